@@ -11,7 +11,7 @@ fail() { echo "$1" >&2; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 command -v dotnet >/dev/null || fail "dotnet was not found. Install the .NET SDK that global.json names and put it on PATH."
 
 # program:package of every server and tool that tests start
-needed="redis-server:redis-server etcd:etcd-server nginx:nginx-light pg_ctlcluster:postgresql pgbouncer:pgbouncer gdb:gdb g++:g++ eu-stack:elfutils valgrind:valgrind zstd:zstd xz:xz-utils tcpdump:tcpdump chromium:chromium setsid:util-linux ps:procps node:nodejs npm:npm python3:python3 javac:default-jdk-headless dockerd:docker.io docker-registry:docker-registry curl:curl ssh:openssh-client sshd:openssh-server mariadbd:mariadb-server rabbitmq-server:rabbitmq-server"
+needed="redis-server:redis-server etcd:etcd-server nginx:nginx-light pg_ctlcluster:postgresql pgbouncer:pgbouncer gdb:gdb g++:g++ eu-stack:elfutils valgrind:valgrind zstd:zstd xz:xz-utils tcpdump:tcpdump chromium:chromium setsid:util-linux ps:procps ip:iproute2 node:nodejs npm:npm python3:python3 javac:default-jdk-headless dockerd:docker.io docker-registry:docker-registry curl:curl ssh:openssh-client sshd:openssh-server mariadbd:mariadb-server rabbitmq-server:rabbitmq-server"
 missing=""
 for pair in $needed; do
   command -v "${pair%%:*}" >/dev/null || [ -x "/usr/sbin/${pair%%:*}" ] || missing="$missing ${pair##*:}"
@@ -40,7 +40,7 @@ tools=$!
 export PATH="$PWD/artifacts/tools:$PATH"
 
 # Most tests wait for servers, so several projects share the processors. The longest ones start first, so that none runs alone at the end.
-longest="emulator/tests/Armadillo.ArangodEmulator.Tests tests/Armadillo.Testing.Containers.Tests tests/Armadillo.Testing.ArangoDb.Tests tests/Armadillo.Testing.XunitV3.Tests"
+longest="emulator/tests/Armadillo.ArangodEmulator.Tests $(printf 'tests/Armadillo.Testing.%s.Tests ' Containers TUnit Postgres Xunit XunitV3)"
 projects="$longest $(printf '%s\n' tests/*.Tests $(grep -rl --include='*.csproj' Microsoft.NET.Test.Sdk samples | xargs -n 1 dirname | sort) | grep -vxF "$(tr ' ' '\n' <<<"$longest")")"
 case "${1:-}" in
   "") ;;
@@ -94,7 +94,7 @@ fi
 # Most test processes live for seconds: compiling their busy methods a second time costs more than it saves.
 export DOTNET_TC_CallCountingDelayMs=EA60
 
-[ -z "$engine" ] || if wait "$engine"; then eval "$(<"$results/engine")"; else export CONTAINER_TESTS="$(tail -1 "$results/engine.log")"; fi
+[ -z "$engine" ] || if wait "$engine"; then eval "$(<"$results/engine")"; cat "$results/engine.log" >&2; else export CONTAINER_TESTS="$(tail -1 "$results/engine.log")"; fi
 
 # Runs one test project and reports it. Writes its counts to a file, because several projects run at the same time.
 run() {
@@ -110,7 +110,10 @@ run() {
   {
     echo "$name: ${p:-0} passed, ${f:-0} failed, ${s:-0} skipped in $((SECONDS - began)) s"
     if [ "$code" -ne 0 ] || [ -z "$line" ]; then
-      grep -v '^\[xUnit.net.*\] *[A-Za-z.]*: \[' "$log" | tail -80
+      # The end says why a run was aborted, but what tests print can push the failures out of it.
+      grep -v '^\[xUnit.net' "$log" | grep -A 30 '^  Failed ' | head -100
+      tail -30 "$log"
+      { sed -n 's/^  Failed \(.*\) \[.*/Failed: \1/p' "$log" | grep . || echo "Aborted: $name"; } > "$results/$name.failed"
       [ "${f:-0}" -gt 0 ] || f=1
     fi
   } > "$results/$name.report"
@@ -137,6 +140,7 @@ wait
 
 read -r passed failed skipped < <(cat "$results"/*.count 2>/dev/null | awk '{ p += $1; f += $2; s += $3 } END { print p + 0, f + 0, s + 0 }')
 [ "$((passed + failed + skipped))" -gt 0 ] || fail "No test ran."
+cat "$results"/*.failed 2>/dev/null | head -40
 echo "$passed passed, $failed failed, $skipped skipped"
 if [ -n "${CI:-}" ] && [ "$skipped" -gt 0 ]; then
   echo "Skipped tests are failures in CI." >&2

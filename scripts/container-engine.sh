@@ -6,14 +6,14 @@ set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
 
 start() {
-  command -v dockerd >/dev/null || { echo "dockerd is not installed" >&2; exit 1; }
   [ "$(id -u)" = 0 ] || { echo "only root can start a private engine" >&2; exit 1; }
+  local dockerd home
+  dockerd=$("$(dirname "$0")/find-dockerd.sh")
 
-  # The path of a socket has 107 characters at most.
-  local home
+  # The path of a socket has 107 characters at most. The engine needs the docker-proxy of its own version, which lies beside it.
   home=$(mktemp -d /tmp/engine-XXXXXX)
-  setsid dockerd --data-root "$home/data" --exec-root "$home/exec" --pidfile "$home/dockerd.pid" -H "unix://$home/docker.sock" \
-    --bridge=none --iptables=false --ip-forward=false </dev/null >"$home/dockerd.log" 2>&1 &
+  PATH=$(dirname "$dockerd"):$PATH setsid "$dockerd" --data-root "$home/data" --exec-root "$home/exec" --pidfile "$home/dockerd.pid" \
+    -H "unix://$home/docker.sock" --bridge=none --iptables=false --ip-forward=false </dev/null >"$home/dockerd.log" 2>&1 &
   local left=400
   until curl -sf -o /dev/null --unix-socket "$home/docker.sock" http://engine/_ping; do
     if [ $((left -= 1)) -eq 0 ] || ! kill -0 $! 2>/dev/null; then
@@ -72,11 +72,19 @@ stop() {
   home=${home%/docker.sock}
   case $home in /tmp/engine-*) ;; *) echo "DOCKER_HOST is not an engine of this script: ${DOCKER_HOST:-}" >&2; exit 1 ;; esac
   if [ -f "$home/dockerd.pid" ]; then
-    local pid left=200
+    # An engine that hangs ends itself after 15 s.
+    local pid left=400
     pid=$(cat "$home/dockerd.pid")
     kill "$pid" 2>/dev/null || true
     while kill -0 "$pid" 2>/dev/null && [ $((left -= 1)) -gt 0 ]; do sleep 0.05; done
   fi
+
+  # It leaves the bridges of networks that nobody has deleted, and their addresses would be missing in the next engine.
+  # Those of this engine are named after the beginning of an id in its database.
+  local id
+  for id in $(ls /sys/class/net | sed -n 's/^br-\([0-9a-f]\{12\}\)$/\1/p'); do
+    if grep -qsF "\"id\":\"$id" "$home/data/network/files/local-kv.db"; then ip link delete "br-$id" || true; fi
+  done
 
   # The engine leaves the name of a network namespace mounted.
   awk -v home="$home/" 'index($2, home) == 1 { print $2 }' /proc/mounts | sort -r | xargs -r umount

@@ -17,14 +17,14 @@ internal sealed class PriorKnowledge(ConnectionDelegate next, TimeSpan patience)
 
     public async Task OnConnectionAsync(ConnectionContext connection)
     {
-        using var limit = new CancellationTokenSource(patience, TimeProvider.System);
         try
         {
+            using var limit = FirstBytes.CreateTimeout(connection, patience);
             await LookAsync(connection, limit.Token);
         }
         catch (OperationCanceledException)
         {
-            // Silent for too long: Kestrel's own limits begin only after this.
+            // Silent for too long, or until the shutdown.
             return;
         }
 

@@ -19,7 +19,7 @@ internal sealed class TlsConnections(TlsCertificates certificates)
         await using var tls = new SslStream(new DuplexStream(plain));
         try
         {
-            using var patience = new CancellationTokenSource(_handshakeTimeout, TimeProvider.System);
+            using var patience = FirstBytes.CreateTimeout(connection, _handshakeTimeout);
             using var end = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, connection.ConnectionClosed);
             await tls.AuthenticateAsServerAsync(certificates.Options, end.Token);
         }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Armadillo.ArangodEmulator.Tests.Processes;
@@ -18,18 +19,35 @@ public sealed class SilentConnectionTests
         Assert.Equal("", await connection.ReadToEndAsync());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_shutdown_closes_a_silent_connection_instead_of_waiting_for_it(bool isTls)
+    {
+        using var scratch = new ScratchDirectory();
+        using var certificate = CreateCertificate();
+        var ports = FreePorts.Take(2);
+        await using var server = StartWithTls(scratch, certificate, ports[0], ports[1]);
+        await server.WaitUntilReadyAsync();
+        using var silent = new TcpClient();
+        await silent.ConnectAsync(IPAddress.Loopback, ports[isTls ? 1 : 0]);
+
+        // Connections are accepted in order, so the server has the silent one when it has ended a later one.
+        await RawConnection.ExchangeAsync(ports[isTls ? 1 : 0], "?", endSending: true);
+        server.Signal(Signals.Terminate);
+
+        // A connection for which it has waited in vain is reset, and reading from it throws.
+        Assert.Equal(0, await silent.GetStream().ReadAsync(new byte[1]).AsTask().WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.Equal(0, await server.WaitForExitAsync());
+    }
+
     [Fact]
     public async Task What_is_no_tls_does_not_get_through_a_tls_port_and_leaves_nothing_there()
     {
         using var scratch = new ScratchDirectory();
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
-        var file = scratch.Write("server.pem", certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem());
+        using var certificate = CreateCertificate();
         var ports = FreePorts.Take(2);
-        await using var server = EmulatorProcess.Start(SingleServer.Arguments(
-            ports[0], scratch.At("data"),
-            ["--server.endpoint", $"ssl://127.0.0.1:{ports[1]}", "--ssl.keyfile", file, "--server.authentication", "false"]));
+        await using var server = StartWithTls(scratch, certificate, ports[0], ports[1]);
         await server.WaitUntilReadyAsync();
         var random = new Random(1);
         await StormAsync();
@@ -80,6 +98,22 @@ public sealed class SilentConnectionTests
         };
         using var answer = await client.SendAsync(request);
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, answer.StatusCode);
+    }
+
+    private static X509Certificate2 CreateCertificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        return new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
+    }
+
+    private static EmulatorProcess StartWithTls(ScratchDirectory scratch, X509Certificate2 certificate, int plainPort, int tlsPort)
+    {
+        using var key = certificate.GetECDsaPrivateKey()!;
+        var file = scratch.Write("server.pem", certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem());
+        return EmulatorProcess.Start(SingleServer.Arguments(
+            plainPort, scratch.At("data"),
+            ["--server.endpoint", $"ssl://127.0.0.1:{tlsPort}", "--ssl.keyfile", file, "--server.authentication", "false"]));
     }
 
     private sealed class UnknownLength(int length) : HttpContent

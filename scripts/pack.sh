@@ -10,6 +10,9 @@ cd "$(dirname "$0")/.."
 version=${2:-0.1.$(date +%s)}
 [ $# = 2 ] && options=("-p:Version=$version" -p:EmbedSources=true) || options=(-p:ArangodEmulatorPackNative=false)
 
+# The compilers live for a minute. By default, .NET spends a third of it on profiling them and compiling their methods again.
+export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000
+
 # All projects at once, so that each is restored and built once. What is packed has been checked before.
 mkdir -p artifacts
 projects=$(ls src/*/*.csproj emulator/src/*/*.csproj templates/*.csproj | sed 's/.*/"&"/' | paste -sd,)

@@ -7,7 +7,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 if [ $# = 0 ]; then
     RECORD_API=1 dotnet test tests/Armadillo.Testing.Tool.Tests --filter ReleasedNamesTests --nologo -v quiet
-    set -- src/Armadillo.Testing{,.Containers,.ArangoDb,.Postgres,.Xunit,.XunitV3,.NUnit,.MSTest,.TUnit}
+    set -- $(dirname src/*/PublicAPI.Unshipped.txt)
 fi
 export RunAnalyzersDuringBuild=true
 log=$(mktemp)

@@ -13,7 +13,8 @@ namespace Armadillo.Testing.Containers;
 /// <summary>The connection of one service provider to Docker or Podman. It is opened when the first topology needs it.</summary>
 internal sealed class ContainerEngine(IServiceProvider services) : IContainerEngine, IAsyncDisposable
 {
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
+    /// <summary>Podman starts other programs to find its version, which takes seconds on a busy machine.</summary>
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ContainerOptions _options = services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.Containers;
     private readonly string _rootDirectory = services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.RootDirectory ?? Path.GetTempPath();
@@ -23,6 +24,7 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
     private readonly Lock _lock = new();
     private Task<EngineConnection>? _connectionTask;
     private Task _cleanupTask = Task.CompletedTask;
+    private ContainerGuard? _guard;
     private ShellGuardian? _shellGuardian;
     private EngineTunnel? _tunnel;
 
@@ -35,7 +37,19 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
     }
 
     /// <inheritdoc/>
-    public async Task<IProcessLauncher> CreateLauncherAsync(string topology) => new ContainerLauncher(await ConnectAsync().ConfigureAwait(false), topology, _time);
+    public async Task<bool> CanKeepContainersAsync() => (await ConnectAsync().ConfigureAwait(false)).HasNetworkOfThisMachine && _guard is not null;
+
+    /// <inheritdoc/>
+    public async Task<IContainerLauncher> CreateLauncherAsync(string topology, StandbyContainers? running = null)
+    {
+        var connection = await ConnectAsync().ConfigureAwait(false);
+        if (HostPlatform.IsLinux && running is not null && _guard is { } guard)
+        {
+            await guard.AddAsync(running.Label).ConfigureAwait(false);
+        }
+
+        return new ContainerLauncher(connection, topology, _time, running);
+    }
 
     /// <inheritdoc/>
     public async Task<bool> IsHostNetworkLocalAsync()
@@ -76,7 +90,10 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
                 if (!connection.HasUndeletedResources)
                 {
                     _shellGuardian?.StopGuarding();
-                    await (HostPlatform.IsLinux && _processLauncher is LinuxProcessLauncher launcher ? launcher.StopGuardingContainersAsync(connection.ConnectionLabel) : Task.CompletedTask).ConfigureAwait(false);
+                    if (HostPlatform.IsLinux && _guard is { } guard)
+                    {
+                        await guard.ReleaseAsync(connection.HasStandbyContainers ? connection.ConnectionLabel : null).ConfigureAwait(false);
+                    }
                 }
 
                 _shellGuardian?.Dispose();
@@ -133,9 +150,11 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
         var address = EngineLocator.Find(_options.Engine);
         _tunnel = address.Endpoint.Scheme == "ssh" ? await EngineTunnel.OpenAsync(_processLauncher, address, ConnectTimeout, _time).ConfigureAwait(false) : null;
         var client = EngineClient.Create(_tunnel?.GetLocalAddress(address) ?? address);
+        string? versionNumber = null;
         try
         {
             var version = await client.System.GetVersionAsync().WaitAsync(ConnectTimeout, TimeProvider.System).ConfigureAwait(false);
+            versionNumber = version.Version;
             if (Version.TryParse(version.APIVersion, out var apiVersion))
             {
                 client.Dispose();
@@ -146,13 +165,17 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
             var hostAccess = address.Endpoint.Scheme == "unix"
                 ? await OwnContainer.FindHostAccessAsync(client, _rootDirectory).WaitAsync(ConnectTimeout, TimeProvider.System).ConfigureAwait(false)
                 : null;
-            var connection = new EngineConnection(client, address, version, information, hostAccess);
+            EngineConnection connection;
             if (HostPlatform.IsLinux && _processLauncher is LinuxProcessLauncher launcher && await address.ResolveAsync().ConfigureAwait(false) is { } socket)
             {
-                await launcher.GuardContainersAsync(socket, connection.ConnectionLabel, apiVersion is null ? "" : $"/v{apiVersion}").ConfigureAwait(false);
+                var guard = new ContainerGuard(launcher, socket, apiVersion is null ? "" : $"/v{apiVersion}");
+                connection = new EngineConnection(client, address, version, information, hostAccess, HostLabels.Create(await guard.GetGuardianAsync().ConfigureAwait(false)));
+                await guard.AddAsync(connection.ConnectionLabel).ConfigureAwait(false);
+                _guard = guard;
             }
             else
             {
+                connection = new EngineConnection(client, address, version, information, hostAccess, HostLabels.Create());
                 _shellGuardian = ShellGuardian.TryStart(address, connection.ConnectionLabel);
             }
 
@@ -169,8 +192,10 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
             }
 
             var reason = e is TimeoutException ? string.Create(CultureInfo.InvariantCulture, $"no answer in {ConnectTimeout.TotalSeconds:0} s") : EngineError.Describe(e);
-            throw new ProcessLaunchException(
-                $"The container engine at {address} does not answer: {reason}. Start it, or set DOCKER_HOST to the address of another one.", e);
+            var advice = e is TimeoutException && versionNumber is not null
+                ? EngineError.ExplainHang(versionNumber)
+                : "Start it, or set DOCKER_HOST to the address of another one.";
+            throw new ProcessLaunchException($"The container engine at {address} does not answer: {reason}. {advice}", e);
         }
     }
 }

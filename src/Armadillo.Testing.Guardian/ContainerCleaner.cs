@@ -10,8 +10,11 @@ namespace Armadillo.Testing.Guardian;
 internal sealed class ContainerCleaner
 {
     private const int MaxParallelDeletions = 4;
-    private const int RequiredEmptyChecks = 3;
-    private const int CheckIntervalMilliseconds = 300;
+    private const int FirstPauseMilliseconds = 100;
+    private const int MaxPauseMilliseconds = 1000;
+
+    /// <summary>How long the engine may take for a request that was under way, or refuse a deletion.</summary>
+    internal static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (EngineSocket Engine, string PathPrefix)> _engines = [];
@@ -38,15 +41,16 @@ internal sealed class ContainerCleaner
     }
 
     /// <summary>Deletes everything, in the background.</summary>
+    /// <param name="hasHostDied">Whether the host has ended without saying so, perhaps in the middle of a request.</param>
     /// <returns>The threads that do it.</returns>
-    internal List<Thread> DeleteAll()
+    internal List<Thread> DeleteAll(Func<bool> hasHostDied)
     {
         lock (_lock)
         {
             var threads = new List<Thread>();
             foreach (var (label, (engine, pathPrefix)) in _engines)
             {
-                threads.Add(new Thread(() => Delete(engine, pathPrefix, label)) { IsBackground = true });
+                threads.Add(new Thread(() => Delete(engine, pathPrefix, label, hasHostDied)) { IsBackground = true });
                 threads[^1].Start();
             }
 
@@ -54,24 +58,38 @@ internal sealed class ContainerCleaner
         }
     }
 
-    private static void Delete(EngineSocket engine, string prefix, string label)
+    private static void Delete(EngineSocket engine, string prefix, string label, Func<bool> hasHostDied)
     {
-        // The engine completes requests even after their sender has died, so one empty result proves nothing.
-        var filter = $"filters=%7B%22label%22%3A%5B%22{label}%22%5D%7D";
-        for (var emptyChecks = 0; emptyChecks < RequiredEmptyChecks;)
+        var deadline = Environment.TickCount64 + (long)Timeout.TotalMilliseconds;
+        _ = DeleteOnce(engine, prefix, label);
+        for (var pause = FirstPauseMilliseconds; Environment.TickCount64 < deadline; pause = Math.Min(2 * pause, MaxPauseMilliseconds))
         {
-            var containers = ExtractValues(engine.Request("GET", $"{prefix}/containers/json?all=1&{filter}"), "\"Id\":\"");
-            DeleteEach(engine, containers.ConvertAll(id => $"{prefix}/containers/{id}?force=1&v=1"));
-            emptyChecks = containers.Count == 0 ? emptyChecks + 1 : 0;
-            if (emptyChecks > 0)
+            // The engine completes requests even after their sender has died (moby/moby#24858), a busy one seconds later. Then an empty
+            // list proves nothing.
+            Pause.For(pause);
+            if (DeleteOnce(engine, prefix, label) == 0 && !hasHostDied())
             {
-                Pause.For(CheckIntervalMilliseconds);
+                return;
             }
         }
+    }
 
-        // Networks and volumes can be deleted only when no container uses them.
-        DeleteEach(engine, ExtractValues(engine.Request("GET", $"{prefix}/networks?{filter}"), "\"Id\":\"").ConvertAll(id => $"{prefix}/networks/{id}"));
-        DeleteEach(engine, ExtractValues(engine.Request("GET", $"{prefix}/volumes?{filter}"), "\"Name\":\"").ConvertAll(name => $"{prefix}/volumes/{name}?force=1"));
+    /// <summary>Asks the engine to delete what has the label now.</summary>
+    /// <returns>How much was found.</returns>
+    private static int DeleteOnce(EngineSocket engine, string prefix, string label)
+    {
+        // In this order: networks and volumes can be deleted only when no container uses them.
+        return DeleteListed("containers/json?all=1&", "Id", static id => $"containers/{id}?force=1&v=1")
+            + DeleteListed("networks?", "Id", static id => $"networks/{id}")
+            + DeleteListed("volumes?", "Name", static name => $"volumes/{name}?force=1");
+
+        int DeleteListed(string list, string key, Func<string, string> getTarget)
+        {
+            var response = engine.Request("GET", $"{prefix}/{list}filters=%7B%22label%22%3A%5B%22{label}%22%5D%7D");
+            var found = ExtractValues(response, $"\"{key}\":\"");
+            DeleteEach(engine, found.ConvertAll(value => $"{prefix}/{getTarget(value)}"));
+            return found.Count;
+        }
     }
 
     private static void DeleteEach(EngineSocket engine, List<string> targets)

@@ -23,6 +23,9 @@ internal sealed unsafe class NextHost(HostChannel channel, ServerTable servers)
     private string _path = "";
     private WorkspaceLock? _directoryLock;
 
+    /// <summary>Whether the last host has asked to keep its servers for another one.</summary>
+    internal bool IsExpected => _listener >= 0;
+
     /// <summary>Whether a server has exited. Nobody may have been told.</summary>
     private bool HasLostServer => servers.Count < _serverCount;
 
@@ -64,7 +67,7 @@ internal sealed unsafe class NextHost(HostChannel channel, ServerTable servers)
     /// <returns>The host that has taken over; null when everything must end.</returns>
     internal HostWatch? Wait()
     {
-        if (_listener < 0)
+        if (!IsExpected)
         {
             return null;
         }

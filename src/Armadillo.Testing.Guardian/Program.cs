@@ -20,20 +20,21 @@ channel.SendReady();
 // started the child, not to the process.
 var nextHost = new NextHost(channel, servers);
 var dispatcher = new CommandDispatcher(channel, servers, containers, nextHost);
-for (var host = new HostWatch(hostPid, hostStart); host is not null; host = nextHost.Wait())
+var host = new HostWatch(hostPid, hostStart);
+dispatcher.Serve(host);
+while (nextHost.Wait() is { } successor)
 {
-    using (host)
-    {
-        dispatcher.Serve(host);
-    }
+    host.Dispose();
+    host = successor;
+    dispatcher.Serve(host);
 }
 
 // The host is gone, or has closed its side to end the guardian. Either way, everything must be deleted.
-var deletions = containers.DeleteAll();
+var deletions = containers.DeleteAll(hasHostDied: () => !host.IsHostRunning && !nextHost.IsExpected);
 
 // The timeout is for processes stuck in the kernel; nothing else survives SIGKILL.
 Descendants.KillAll(servers, TimeSpan.FromSeconds(8));
 reaper.ReapAllEnded();
+deletions.ForEach(static deletion => deletion.Join(ContainerCleaner.Timeout));
 nextHost.CleanUp();
-deletions.ForEach(static deletion => deletion.Join(TimeSpan.FromSeconds(30)));
 return 0;

@@ -70,25 +70,26 @@ public sealed class MariaDbServer
         return rows;
     }
 
-    /// <summary>MariaDB has no command for this. Copies functions and procedures, tables with their rows and triggers, then views.</summary>
+    /// <summary>MariaDB has no command for this. Copies functions and procedures, sequences, tables with their rows and triggers, then views.</summary>
     internal async Task CopyAsync(string source, string target, CancellationToken cancellationToken)
     {
         var statements = $"CREATE DATABASE {target}; USE {target}; SET foreign_key_checks = 0;";
         var items = await ReadAsync(
             $"""
             SELECT routine_name, routine_type AS kind FROM information_schema.routines WHERE routine_schema = '{source}'
-            UNION ALL SELECT table_name, if(table_type = 'VIEW', 'VIEW', 'TABLE') FROM information_schema.tables WHERE table_schema = '{source}' AND table_type IN ('BASE TABLE', 'VIEW') ORDER BY kind
+            UNION ALL SELECT table_name, if(table_type IN ('SEQUENCE', 'VIEW'), table_type, 'TABLE') FROM information_schema.tables WHERE table_schema = '{source}' ORDER BY kind
             """, cancellationToken, valueColumn: 1).ConfigureAwait(false);
         foreach (var (name, kind) in items)
         {
-            statements += await (kind == "TABLE" ? DescribeTableAsync(source, name, cancellationToken) : DescribeAsync(source, kind, name, cancellationToken)).ConfigureAwait(false);
+            statements += await (kind is "SEQUENCE" or "TABLE" ? DescribeTableAsync(source, name, cancellationToken) : DescribeAsync(source, kind, name, cancellationToken)).ConfigureAwait(false);
         }
 
         await ExecuteAsync(statements, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Lists sequences, which MariaDB treats as tables, before the tables that may use them.</summary>
     private Task<IReadOnlyList<KeyValuePair<string, string>>> ListTablesAsync(string database, CancellationToken cancellationToken) =>
-        ReadAsync($"SELECT table_name FROM information_schema.tables WHERE table_schema = '{database}' AND table_type = 'BASE TABLE'", cancellationToken);
+        ReadAsync($"SELECT table_name FROM information_schema.tables WHERE table_schema = '{database}' AND table_type <> 'VIEW' ORDER BY table_type <> 'SEQUENCE'", cancellationToken);
 
     /// <summary>Returns the statements that create a table with its rows and, after them, its triggers.</summary>
     private async Task<string> DescribeTableAsync(string source, string table, CancellationToken cancellationToken)

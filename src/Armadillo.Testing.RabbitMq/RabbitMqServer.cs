@@ -12,8 +12,8 @@ namespace Armadillo.Testing.RabbitMq;
 [ExclusiveAccess]
 public sealed class RabbitMqServer : IDisposable
 {
-    private const string SharedVirtualHost = "%2F";
     private readonly HttpClient _http;
+    private readonly string _sharedVirtualHost;
     private HashSet<string> _queues = [];
     private HashSet<string> _exchanges = [];
     private int _lastNumber;
@@ -22,7 +22,8 @@ public sealed class RabbitMqServer : IDisposable
     {
         Instance = instance;
         _http = new HttpClient { BaseAddress = new Uri(instance.Access["managementUrl"]) };
-        var credentials = Encoding.UTF8.GetBytes($"guest:{instance.Access["password"]}");
+        _sharedVirtualHost = new Uri(ConnectionString).AbsolutePath[1..];
+        var credentials = Encoding.UTF8.GetBytes($"{instance.Access["user"]}:{instance.Access["password"]}");
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(credentials));
     }
 
@@ -33,7 +34,7 @@ public sealed class RabbitMqServer : IDisposable
     public string ConnectionString => Instance.Access["connectionString"];
 
     /// <summary>Returns the number of messages in each queue of the default virtual host, by the name of the queue.</summary>
-    public Task<IReadOnlyDictionary<string, int>> GetQueueLengthsAsync(CancellationToken cancellationToken = default) => GetQueueLengthsAsync(SharedVirtualHost, cancellationToken);
+    public Task<IReadOnlyDictionary<string, int>> GetQueueLengthsAsync(CancellationToken cancellationToken = default) => GetQueueLengthsAsync(_sharedVirtualHost, cancellationToken);
 
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();
@@ -42,7 +43,7 @@ public sealed class RabbitMqServer : IDisposable
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"test_{Interlocked.Increment(ref _lastNumber)}");
         await SendAsync(HttpMethod.Put, $"vhosts/{name}", new JsonObject(), cancellationToken).ConfigureAwait(false);
-        await SendAsync(HttpMethod.Put, $"permissions/{name}/guest", new JsonObject { ["configure"] = ".*", ["write"] = ".*", ["read"] = ".*" }, cancellationToken).ConfigureAwait(false);
+        await SendAsync(HttpMethod.Put, $"permissions/{name}/{Uri.EscapeDataString(Instance.Access["user"])}", new JsonObject { ["configure"] = ".*", ["write"] = ".*", ["read"] = ".*" }, cancellationToken).ConfigureAwait(false);
         return new TestVirtualHost(this, name);
     }
 
@@ -77,17 +78,17 @@ public sealed class RabbitMqServer : IDisposable
     {
         foreach (var queue in (await GetQueueLengthsAsync(cancellationToken).ConfigureAwait(false)).Keys)
         {
-            await SendAsync(HttpMethod.Delete, $"queues/{SharedVirtualHost}/{Uri.EscapeDataString(queue)}{(_queues.Contains(queue) ? "/contents" : "")}", content: null, cancellationToken).ConfigureAwait(false);
+            await SendAsync(HttpMethod.Delete, $"queues/{_sharedVirtualHost}/{Uri.EscapeDataString(queue)}{(_queues.Contains(queue) ? "/contents" : "")}", content: null, cancellationToken).ConfigureAwait(false);
         }
 
         foreach (var exchange in (await GetExchangesAsync(cancellationToken).ConfigureAwait(false)).Where(exchange => !_exchanges.Contains(exchange)))
         {
-            await SendAsync(HttpMethod.Delete, $"exchanges/{SharedVirtualHost}/{Uri.EscapeDataString(exchange)}", content: null, cancellationToken).ConfigureAwait(false);
+            await SendAsync(HttpMethod.Delete, $"exchanges/{_sharedVirtualHost}/{Uri.EscapeDataString(exchange)}", content: null, cancellationToken).ConfigureAwait(false);
         }
     }
 
     private async Task<IEnumerable<string>> GetExchangesAsync(CancellationToken cancellationToken) =>
-        (await _http.GetFromJsonAsync<JsonArray>($"/api/exchanges/{SharedVirtualHost}", cancellationToken).ConfigureAwait(false))!.Select(exchange => (string)exchange!["name"]!);
+        (await _http.GetFromJsonAsync<JsonArray>($"/api/exchanges/{_sharedVirtualHost}", cancellationToken).ConfigureAwait(false))!.Select(exchange => (string)exchange!["name"]!);
 
     private async Task SendAsync(HttpMethod method, string path, JsonObject? content, CancellationToken cancellationToken)
     {

@@ -12,9 +12,7 @@ public sealed record RabbitMqSpec : ITopologySpec
     private const string Management = "management";
     private const string Distribution = "distribution";
     private const string PortMapper = "epmd";
-
-    /// <summary>A directory. The words of its file are hidden in reports, unlike those of the other settings.</summary>
-    private const string SecretSettings = "secret-settings";
+    private const string PasswordSetting = "default_pass";
 
     /// <summary>Where Debian keeps the program itself. The one on PATH starts it as another user, and only for root.</summary>
     private const string DebianProgram = "/usr/lib/rabbitmq/bin/rabbitmq-server";
@@ -25,7 +23,7 @@ public sealed record RabbitMqSpec : ITopologySpec
     /// <summary>Runs the server from an image, for example <c>rabbitmq:4-management</c>. Default: the installed program.</summary>
     public string? Image { get; init; }
 
-    /// <summary>Lines of <c>rabbitmq.conf</c>, for example <c>max_message_size = 1000000</c>. They override those of this library. Default: none.</summary>
+    /// <summary>Lines of <c>rabbitmq.conf</c>, for example <c>default_user = shop</c>. They override those of this library. Default: none.</summary>
     public IReadOnlyList<string> Settings { get; init; } = [];
 
     /// <inheritdoc/>
@@ -78,21 +76,26 @@ public sealed record RabbitMqSpec : ITopologySpec
 
     private static string GetPath(PlanContext plan, string file) => Path.Combine(plan.Self.Directories.Root, file);
 
-    private static Dictionary<string, string> Describe(PlanContext plan)
+    /// <summary>A file in a directory of its own. Its words are hidden in reports, unlike those of the other settings.</summary>
+    private string GetPasswordPath(PlanContext plan) => FindSetting(PasswordSetting) is null
+        ? GetPath(plan, "secret-settings/password.conf")
+        : SecretFile.GetUserSecretPath(plan, "password.conf");
+
+    private Dictionary<string, string> Describe(PlanContext plan)
     {
-        var password = SecretFile.ReadPassword(plan);
-        var url = $"amqp://guest:{password}@{plan.Self.Address}:{plan.Self.Port}/%2F";
+        var (user, password) = (FindSetting("default_user") ?? "guest", FindSetting(PasswordSetting) ?? SecretFile.ReadPassword(plan));
+        var url = $"amqp://{Uri.EscapeDataString(user)}:{Uri.EscapeDataString(password)}@{plan.Self.Address}:{plan.Self.Port}/{Uri.EscapeDataString(FindSetting("default_vhost") ?? "/")}";
         return new()
         {
             ["connectionString"] = url,
             ["url"] = url,
             ["managementUrl"] = $"http://{plan.Self.Address}:{plan.Self.GetPort(Management)}",
-            ["user"] = "guest",
+            ["user"] = user,
             ["password"] = password,
         };
     }
 
-    private static Dictionary<string, string> GetEnvironment(PlanContext plan) => new()
+    private Dictionary<string, string> GetEnvironment(PlanContext plan) => new()
     {
         ["RABBITMQ_NODENAME"] = "rabbit@localhost",
         ["RABBITMQ_NODE_IP_ADDRESS"] = plan.Self.ListenAddress,
@@ -104,7 +107,7 @@ public sealed record RabbitMqSpec : ITopologySpec
         ["ERL_EPMD_ADDRESS"] = "127.0.0.1",
         ["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "-kernel inet_dist_use_interface {127,0,0,1}",
         ["RABBITMQ_CONFIG_FILE"] = GetPath(plan, "rabbitmq.conf"),
-        ["RABBITMQ_CONFIG_FILES"] = GetPath(plan, SecretSettings),
+        ["RABBITMQ_CONFIG_FILES"] = Path.GetDirectoryName(GetPasswordPath(plan))!,
         ["RABBITMQ_ENABLED_PLUGINS_FILE"] = GetPath(plan, "enabled_plugins"),
         ["RABBITMQ_CONF_ENV_FILE"] = GetPath(plan, "none"),
         ["RABBITMQ_MNESIA_BASE"] = plan.Self.Directories.Data,
@@ -115,17 +118,22 @@ public sealed record RabbitMqSpec : ITopologySpec
         ["RUNNING_UNDER_SYSTEMD"] = "true",
     };
 
+    private string? FindSetting(string name) => Settings.Select(line => line.Split('=', 2)).LastOrDefault(parts => parts.Length == 2 && parts[0].Trim() == name)?[1].Trim();
+
     private static string Format(int number) => number.ToString(CultureInfo.InvariantCulture);
 
     private async Task WriteFilesAsync(PlanContext plan, CancellationToken cancellationToken)
     {
         await File.WriteAllTextAsync(GetPath(plan, "enabled_plugins"), "[rabbitmq_management].\n", cancellationToken).ConfigureAwait(false);
-        await File.WriteAllLinesAsync(
-            GetPath(plan, "rabbitmq.conf"),
-            [$"management.tcp.ip = {plan.Self.ListenAddress}", $"management.tcp.port = {Format(plan.Self.GetPort(Management))}", "loopback_users = none", .. Settings],
-            cancellationToken).ConfigureAwait(false);
-        var password = await SecretFile.CreatePasswordAsync(plan, cancellationToken).ConfigureAwait(false);
-        var settings = Directory.CreateDirectory(GetPath(plan, SecretSettings)).FullName;
-        await SecretFile.WriteAsync(Path.Combine(settings, "password.conf"), $"default_pass = {password}\n", cancellationToken).ConfigureAwait(false);
+        string[] lines =
+        [
+            $"management.tcp.ip = {plan.Self.ListenAddress}",
+            $"management.tcp.port = {Format(plan.Self.GetPort(Management))}",
+            "loopback_users = none",
+            .. Settings.Where(line => line.Split('=')[0].Trim() != PasswordSetting),
+        ];
+        await File.WriteAllLinesAsync(GetPath(plan, "rabbitmq.conf"), lines, cancellationToken).ConfigureAwait(false);
+        var password = FindSetting(PasswordSetting) ?? await SecretFile.CreatePasswordAsync(plan, cancellationToken).ConfigureAwait(false);
+        await SecretFile.WriteAsync(GetPasswordPath(plan), $"{PasswordSetting} = {password}\n", cancellationToken).ConfigureAwait(false);
     }
 }

@@ -11,7 +11,7 @@ public sealed class TestVirtualHost
     public string Name { get; }
 
     /// <summary>Address for <c>ConnectionFactory.Uri</c>, with user, password and virtual host.</summary>
-    public string ConnectionString => $"amqp://guest:{_server.Instance.Access["password"]}@{_server.Instance.Address}/{Name}";
+    public string ConnectionString => new Uri(new Uri(_server.ConnectionString), Name).AbsoluteUri;
 
     /// <summary>Returns the number of messages in each queue, by the name of the queue.</summary>
     public Task<IReadOnlyDictionary<string, int>> GetQueueLengthsAsync(CancellationToken cancellationToken = default) => _server.GetQueueLengthsAsync(Name, cancellationToken);

@@ -7,20 +7,15 @@ namespace Armadillo.Testing.Redis;
 /// <summary>Sends single commands, so that the client library of the tests, whatever its version, is the only one in the process.</summary>
 internal static class RedisConnection
 {
-    public static async Task<string?> ExecuteAsync(Uri endpoint, int database, IReadOnlyList<string> command, CancellationToken cancellationToken)
+    public static async Task<string?> ExecuteAsync(Uri endpoint, string? password, int database, IReadOnlyList<string> command, CancellationToken cancellationToken)
     {
         using var client = new TcpClient { NoDelay = true };
         await client.ConnectAsync(endpoint.Host, endpoint.Port, cancellationToken).ConfigureAwait(false);
         var stream = client.GetStream();
-        await stream.WriteAsync((byte[])[.. Encode(["SELECT", database.ToString(CultureInfo.InvariantCulture)]), .. Encode(command)], cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<string>[] commands = [.. password is null ? [] : new[] { new[] { "AUTH", password } }, ["SELECT", database.ToString(CultureInfo.InvariantCulture)], command];
+        await stream.WriteAsync((byte[])[.. commands.SelectMany(Encode)], cancellationToken).ConfigureAwait(false);
         using var reader = new BinaryReader(new BufferedStream(stream), Encoding.UTF8);
-        return await Task.Run(
-            () =>
-            {
-                _ = ReadAnswer(reader);
-                return ReadAnswer(reader);
-            },
-            cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false);
+        return await Task.Run(() => commands.Select(_ => ReadAnswer(reader)).ToList()[^1], cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private static byte[] Encode(IReadOnlyList<string> words) => Encoding.UTF8.GetBytes(

@@ -20,6 +20,8 @@ public sealed class RedisServer
     /// <summary>Connection string for StackExchange.Redis.</summary>
     public string ConnectionString => Instance.Access["connectionString"];
 
+    internal string? Password => Instance.Access.GetValueOrDefault("password");
+
     /// <summary>Runs a command, for example <c>ExecuteAsync("SET", "key", "value")</c>.</summary>
     /// <param name="command">The command and its arguments.</param>
     /// <returns>The answer as text, a list line by line; <see langword="null"/> when there is none.</returns>
@@ -27,7 +29,7 @@ public sealed class RedisServer
     public Task<string?> ExecuteAsync(params IReadOnlyList<string> command) => ExecuteAsync(0, command, CancellationToken.None);
 
     internal Task<string?> ExecuteAsync(int database, IReadOnlyList<string> command, CancellationToken cancellationToken) =>
-        RedisConnection.ExecuteAsync(Instance.Endpoint!, database, command, cancellationToken);
+        RedisConnection.ExecuteAsync(Instance.Endpoint!, Password, database, command, cancellationToken);
 
     /// <summary>Copies the shared databases to those behind them.</summary>
     internal Task RememberAsync(CancellationToken cancellationToken) => CopyAsync(0, SharedDatabases, cancellationToken);

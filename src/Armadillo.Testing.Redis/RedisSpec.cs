@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -10,6 +11,7 @@ namespace Armadillo.Testing.Redis;
 public sealed record RedisSpec : ITopologySpec
 {
     private const int Databases = 1000;
+    private const string PasswordOption = "--requirepass";
 
     /// <summary>Name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>redis</c>.</summary>
     public string Name { get; init; } = "redis";
@@ -17,15 +19,23 @@ public sealed record RedisSpec : ITopologySpec
     /// <summary>Runs the server from an image, for example <c>redis:7</c> or <c>valkey/valkey:8</c>. Default: the program <c>redis-server</c> on PATH.</summary>
     public string? Image { get; init; }
 
-    /// <summary>More arguments of the server, for example <c>--maxmemory 100mb</c> as two. Default: none.</summary>
+    /// <summary>More arguments of the server, for example <c>--requirepass secret</c> as two; connection strings then have the password. Default: none.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
+        var (arguments, password) = SeparatePassword();
+
         // Data survives a kill of the server, as in production, but nobody waits for the disk.
+        string[] defaults =
+        [
+            "--port", "{port}", "--dir", "{data}", "--save", "", "--appendonly", "yes", "--appendfsync", "no",
+            "--databases", Databases.ToString(CultureInfo.InvariantCulture),
+        ];
+
         // In an image, the program replaces the entry point, which would run it as a user without access to the directory.
-        var server = new ServerSpec("redis-server", ["--port", "{port}", "--dir", "{data}", "--save", "", "--appendonly", "yes", "--appendfsync", "no", "--databases", Databases.ToString(CultureInfo.InvariantCulture), .. Arguments])
+        var server = new ServerSpec("redis-server", [.. defaults, .. arguments])
         {
             Name = Name,
             Container = Image is null ? null : new ContainerSpec(Image),
@@ -43,11 +53,22 @@ public sealed record RedisSpec : ITopologySpec
                 instance with
                 {
                     Scheme = "redis",
-                    Arguments = plan => ["--bind", plan.Self.ListenAddress, "--protected-mode", "no", .. instance.Arguments(plan)],
-                    Access = plan => Describe($"{plan.Self.Address}:{plan.Self.Port}", 0),
+                    Prepare = password is null ? null : (plan, token) => SecretFile.WriteAsync(GetFile(plan), FormatSetting(password), token),
+                    Arguments = plan =>
+                    [
+                        .. password is null ? Array.Empty<string>() : [GetFile(plan)],
+                        "--bind", plan.Self.ListenAddress, "--protected-mode", "no", .. instance.Arguments(plan),
+                    ],
+                    Access = plan => Describe($"{plan.Self.Address}:{plan.Self.Port}", 0, password),
                 },
             ],
         };
+
+        static string GetFile(PlanContext plan) => SecretFile.GetUserSecretPath(plan, "password.conf");
+
+        // As bytes, so that no character means anything to the parser of the file.
+        static string FormatSetting(string password) =>
+            $"requirepass \"{string.Concat(Encoding.UTF8.GetBytes(password).Select(value => $"\\x{value:x2}"))}\"\n";
     }
 
     /// <summary>Whether both describe the same server, so that fixtures can share it.</summary>
@@ -67,9 +88,29 @@ public sealed record RedisSpec : ITopologySpec
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<RedisSpec>("Redis");
 
     /// <summary>What a client needs for one of the databases.</summary>
-    internal static Dictionary<string, string> Describe(string address, int database) => new()
+    internal static IEnumerable<KeyValuePair<string, string>> Describe(string address, int database, string? password)
     {
-        ["connectionString"] = string.Create(CultureInfo.InvariantCulture, $"{address},defaultDatabase={database},allowAdmin=true"),
-        ["url"] = string.Create(CultureInfo.InvariantCulture, $"redis://{address}/{database}"),
-    };
+        yield return new("connectionString", string.Create(CultureInfo.InvariantCulture, $"{address},defaultDatabase={database},allowAdmin=true{(password is null ? "" : $",password={password}")}"));
+        yield return new("url", string.Create(CultureInfo.InvariantCulture, $"redis://{(password is null ? "" : $":{Uri.EscapeDataString(password)}@")}{address}/{database}"));
+        if (password is not null)
+        {
+            yield return new("password", password);
+        }
+    }
+
+    /// <summary>Takes the password out of the arguments, which every user of the machine can read. An empty one is none.</summary>
+    private (List<string> Arguments, string? Password) SeparatePassword()
+    {
+        var arguments = Arguments.ToList();
+        string? password = null;
+        while (arguments.FindIndex(IsPasswordOption) is var index and >= 0 && index + 1 < arguments.Count)
+        {
+            password = arguments[index + 1];
+            arguments.RemoveRange(index, 2);
+        }
+
+        return (arguments, password is "" ? null : password);
+
+        static bool IsPasswordOption(string argument) => argument.Equals(PasswordOption, StringComparison.OrdinalIgnoreCase);
+    }
 }

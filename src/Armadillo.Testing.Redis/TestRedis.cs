@@ -11,7 +11,7 @@ public sealed class TestRedis
     {
         _server = server;
         Number = number;
-        Access = RedisSpec.Describe(server.Instance.Address, number);
+        Access = RedisSpec.Describe(server.Instance.Address, number, server.Password).ToDictionary();
     }
 
     /// <summary>Number of the database.</summary>

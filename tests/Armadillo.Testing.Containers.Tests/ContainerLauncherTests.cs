@@ -18,7 +18,7 @@ public sealed class ContainerLauncherTests() : ProcessLauncherTests(new HostProg
     private sealed class HostProgramsLauncher : IProcessLauncher
     {
         private readonly ServiceProvider _services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
-        private Task<IProcessLauncher>? _launcher;
+        private Task<IContainerLauncher>? _launcher;
 
         public async Task<IServerProcess> LaunchAsync(ProcessLaunch launch, CancellationToken cancellationToken)
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Containers.Engines;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Containers.Tests;
@@ -22,6 +23,15 @@ public sealed class ErrorTests : ContainerTest
         Assert.Contains("engine at unix:///nowhere/docker.sock (option Containers:Engine) does not answer", failure.Message, StringComparison.Ordinal);
         Assert.InRange(Stopwatch.GetElapsedTime(began), TimeSpan.Zero, TimeSpan.FromSeconds(30));
     }
+
+    [Theory]
+    [InlineData("20.10.24+dfsg1", "Docker 20.10.24 can lock up")]
+    [InlineData("20.10.21-ce", "Docker 20.10.21 can lock up")]
+    [InlineData("20.10.27", "It runs, but hangs")]
+    [InlineData("4.3.1", "It runs, but hangs")]
+    [InlineData("dev", "It runs, but hangs")]
+    public void An_engine_that_hangs_is_explained_by_the_defect_of_its_version(string version, string explanation) =>
+        Assert.StartsWith(explanation, EngineError.ExplainHang(version), StringComparison.Ordinal);
 
     [ContainerFact]
     public Task A_missing_image_is_reported() =>

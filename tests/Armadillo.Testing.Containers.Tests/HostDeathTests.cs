@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Docker.DotNet.Models;
 using Xunit.Abstractions;
 
 namespace Armadillo.Testing.Containers.Tests;
@@ -12,6 +13,7 @@ public sealed class HostDeathTests(ITestOutputHelper output) : ContainerTest
 {
     private const int Containers = 5;
 
+    private static readonly TimeSpan DeletionTimeout = TimeSpan.FromMinutes(1);
     private static readonly int _rounds = int.Parse(Environment.GetEnvironmentVariable("HOST_DEATH_ROUNDS") ?? "2", CultureInfo.InvariantCulture);
     private static readonly string? _log = Environment.GetEnvironmentVariable("HOST_DEATH_LOG");
 
@@ -22,7 +24,12 @@ public sealed class HostDeathTests(ITestOutputHelper output) : ContainerTest
         {
             // Even rounds wait until all containers run, odd ones until one is being created.
             var moment = round % 2 == 0 ? $"Running server-{Containers}" : $"Starting server-{1 + (round / 2 % Containers)}";
-            await KillHostAsync($"doomed-{Guid.NewGuid():N}", moment, TimeSpan.FromMilliseconds(round * 13 % 150));
+            var name = $"doomed-{Guid.NewGuid():N}";
+            using var host = await StartHostAsync(name, moment);
+
+            // After the delay, the engine may have started the operation or be halfway through it.
+            await Task.Delay(round * 13 % 150);
+            await KillAsync(host, name);
         }
     }
 
@@ -30,53 +37,86 @@ public sealed class HostDeathTests(ITestOutputHelper output) : ContainerTest
     public async Task No_container_outlives_a_host_whose_engine_is_on_the_network()
     {
         using var engine = EnginePort.Open();
-        await KillHostAsync($"remote-{Guid.NewGuid():N}", $"Running server-{Containers}", TimeSpan.Zero, $"tcp://127.0.0.1:{engine.Port}");
+        var name = $"remote-{Guid.NewGuid():N}";
+        using var host = await StartHostAsync(name, $"Running server-{Containers}", $"tcp://127.0.0.1:{engine.Port}");
+
+        await KillAsync(host, name);
     }
 
     [ContainerFact]
-    public Task No_container_outlives_a_host_without_a_guardian() =>
-        KillHostAsync($"portable-{Guid.NewGuid():N}", $"Running server-{Containers}", TimeSpan.Zero, launcher: "Portable");
+    public Task The_guardian_deletes_what_the_engine_creates_after_the_death_of_the_host() => CreateAfterDeathAsync("Automatic");
 
-    private async Task KillHostAsync(string topologyName, string moment, TimeSpan delay, string? engine = null, string launcher = "Automatic")
+    [ContainerFact]
+    public Task Without_a_guardian_a_shell_deletes_it() => CreateAfterDeathAsync("Portable");
+
+    /// <summary>Does what a busy engine does with requests that were under way: completes them when all else has been deleted.</summary>
+    private async Task CreateAfterDeathAsync(string launcher)
     {
-        using var host = Process.Start(new ProcessStartInfo(
-            Path.Combine(AppContext.BaseDirectory, "container-host"), [Root, topologyName, RedisImage, Containers.ToString(CultureInfo.InvariantCulture)])
+        var name = $"late-{Guid.NewGuid():N}";
+        using var client = Engine.Connect();
+        using var host = await StartHostAsync(name, $"Running server-{Containers}", launcher: launcher);
+        var labels = (await client.Containers.InspectContainerAsync((await Engine.GetContainerIdsAsync(name))[0])).Config!.Labels;
+        await KillAsync(host, name);
+
+        await client.Containers.CreateContainerAsync(new CreateContainerParameters { Name = name, Image = RedisImage, Labels = labels });
+        await client.Networks.CreateNetworkAsync(new NetworksCreateParameters { Name = $"armadillo-{name}", Labels = labels });
+
+        Assert.Empty(await WaitUntilGoneAsync(() => Engine.GetContainerIdsAsync(name), DeletionTimeout));
+        Assert.Empty(await WaitUntilGoneAsync(() => Engine.GetNetworkNamesAsync(name), DeletionTimeout));
+    }
+
+    /// <summary>Starts a test host and returns when it has printed the line.</summary>
+    private async Task<Process> StartHostAsync(string topologyName, string line, string? engine = null, string launcher = "Automatic")
+    {
+        var program = Path.Combine(AppContext.BaseDirectory, "container-host");
+        var host = Process.Start(new ProcessStartInfo(program, [Root, topologyName, RedisImage, $"{Containers}"])
         {
             RedirectStandardOutput = true,
-            Environment = { ["DOCKER_HOST"] = engine ?? Environment.GetEnvironmentVariable("DOCKER_HOST"), ["ARMADILLO_LAUNCHER"] = launcher },
+            Environment =
+            {
+                ["DOCKER_HOST"] = engine ?? Environment.GetEnvironmentVariable("DOCKER_HOST"),
+                ["ARMADILLO_LAUNCHER"] = launcher,
+            },
         })!;
-        while (await host.StandardOutput.ReadLineAsync() is { } line && line != moment)
+        while (await host.StandardOutput.ReadLineAsync() is { } printed && printed != line)
         {
         }
 
-        // After the delay, the engine may have started the operation or be halfway through it.
-        await Task.Delay(delay);
+        return host;
+    }
+
+    /// <summary>Kills the host and waits until its containers and its network are gone.</summary>
+    private async Task KillAsync(Process host, string topologyName)
+    {
         Assert.False(host.HasExited, "the host ended before its time");
         host.Kill();
         var killed = Stopwatch.GetTimestamp();
-        var (limit, left) = (TimeSpan.FromSeconds(_log is null ? 60 : 2), int.MaxValue);
-        while (left > 0 && Stopwatch.GetElapsedTime(killed) < limit)
-        {
-            left = (await Engine.GetContainerIdsAsync(topologyName)).Count;
-        }
-
-        var took = Stopwatch.GetElapsedTime(killed);
-
-        // The engine completes pending requests, so a container may still appear after none was left. The network is removed last.
-        while ((await Engine.GetNetworkNamesAsync(topologyName)).Count > 0 && Stopwatch.GetElapsedTime(killed) < TimeSpan.FromMinutes(1))
-        {
-            await Task.Delay(20);
-        }
-
-        left = Math.Max(left, (await Engine.GetContainerIdsAsync(topologyName)).Count);
-        var report = string.Create(CultureInfo.InvariantCulture, $"{moment}: {left} left after {took.TotalMilliseconds:F0} ms");
+        var timeout = _log is null ? DeletionTimeout : TimeSpan.FromSeconds(2);
+        var left = await WaitUntilGoneAsync(() => Engine.GetContainerIdsAsync(topologyName), timeout);
+        var report = $"{topologyName}: {left.Count} left after {(int)Stopwatch.GetElapsedTime(killed).TotalMilliseconds} ms";
         output.WriteLine(report);
         if (_log is not null)
         {
             await File.AppendAllTextAsync(_log, report + "\n");
         }
 
-        Assert.Equal(0, left);
-        Assert.Empty(await Engine.GetNetworkNamesAsync(topologyName));
+        Assert.Empty(left);
+        Assert.Empty(await WaitUntilGoneAsync(() => Engine.GetNetworkNamesAsync(topologyName), DeletionTimeout));
+
+        // One that was being created may have appeared since.
+        Assert.Empty(await WaitUntilGoneAsync(() => Engine.GetContainerIdsAsync(topologyName), DeletionTimeout));
+    }
+
+    /// <summary>Returns what is left after the timeout.</summary>
+    private static async Task<IReadOnlyList<string>> WaitUntilGoneAsync(Func<Task<IReadOnlyList<string>>> list, TimeSpan timeout)
+    {
+        var began = Stopwatch.GetTimestamp();
+        IReadOnlyList<string> left;
+        while ((left = await list()).Count > 0 && Stopwatch.GetElapsedTime(began) < timeout)
+        {
+            await Task.Delay(20);
+        }
+
+        return left;
     }
 }

@@ -22,6 +22,11 @@ public sealed class KitImageTests : ContainerTest
     });
 
     [ContainerFact]
+    public Task Redis_in_a_container_reads_its_password_from_the_file() => UseAsync<TestRedis>(
+        new RedisSpec { Image = RedisImage, Arguments = ["--requirepass", "secret"] },
+        async database => Assert.Equal("PONG", await database.ExecuteAsync("PING")));
+
+    [ContainerFact]
     public async Task A_test_has_a_virtual_host_of_RabbitMQ_in_a_container()
     {
         const string Image = "armadillo-tests/rabbitmq:3";

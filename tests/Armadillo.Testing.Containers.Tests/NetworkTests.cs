@@ -25,6 +25,19 @@ public sealed class NetworkTests : ContainerTest
     }
 
     [ContainerFact]
+    public async Task A_server_that_first_listens_for_its_own_container_is_not_ready_yet()
+    {
+        await using var topology = await Starter.StartAsync(new ServerSpec
+        {
+            Container = new(RedisImage, port: 6379),
+            Program = "sh",
+            Arguments = ["-c", "redis-server --bind 127.0.0.1 & sleep 1; kill $!; wait $!; exec redis-server --protected-mode no"],
+        });
+
+        Assert.Equal("+PONG", await AskRedisAsync(topology.Instances[0].Address, "PING"));
+    }
+
+    [ContainerFact]
     public async Task A_process_and_a_container_on_the_hosts_network_reach_each_other()
     {
         var redis = new ServerSpec { Name = "store", Container = new(RedisImage), Arguments = ["--port", "{port}", "--bind", "127.0.0.1"] }.ToInstanceSpec();

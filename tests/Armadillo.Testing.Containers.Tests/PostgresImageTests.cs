@@ -9,7 +9,7 @@ public sealed class PostgresImageTests : ContainerTest
 {
     private const string Image = "armadillo-tests/postgres:15";
 
-    /// <summary>The parts of the official entry point that matter: it fills an empty directory, and starts the server once without a port.</summary>
+    /// <summary>The parts of the official entry point that matter: it fills an empty directory, and starts the server once without a port. After the immediate stop, the next start has much to do before it takes clients.</summary>
     private const string EntryPoint = """
         #!/bin/bash
         set -e
@@ -18,8 +18,8 @@ public sealed class PostgresImageTests : ContainerTest
         if [ "$1" = postgres ] && [ ! -s "$PGDATA/PG_VERSION" ]; then
           initdb --username=postgres --pwfile=<(echo "$POSTGRES_PASSWORD") -D "$PGDATA" $POSTGRES_INITDB_ARGS
           pg_ctl -D "$PGDATA" -o "$(printf '%q ' "${@:2}" -c listen_addresses='' -p 5432)" -w start
-          psql -v ON_ERROR_STOP=1 --username postgres --no-password --no-psqlrc -c 'SELECT 1'
-          pg_ctl -D "$PGDATA" -m fast -w stop
+          psql -v ON_ERROR_STOP=1 --username postgres --no-password --no-psqlrc -c 'CREATE TABLE numbers (n int)' -c 'INSERT INTO numbers SELECT generate_series(1, 2000000)' -c 'DROP TABLE numbers'
+          pg_ctl -D "$PGDATA" -m immediate -w stop
         fi
         exec "$@"
         """;

@@ -40,7 +40,7 @@ public sealed class RemoteEngineTests : ContainerTest
         await using var services = CreateServices(engine);
 
         await using var cluster = await services.GetRequiredService<IArangoStarter>().StartAsync(
-            new ClusterSpec { Arangod = Arangod.FromImage(ArangodImage.Name), Agents = 1, DbServers = 1, Coordinators = 1 });
+            new ClusterSpec { Arangod = Arangod.FromImage(ArangodImage.Name), Agents = 1, Coordinators = 1 });
 
         Assert.Equal("COORDINATOR", (await cluster.Coordinators[0].GetAsync("/_admin/server/role"))["role"]!.ToString());
     }

@@ -18,6 +18,9 @@ public sealed class Orders : TopologyFixture<MariaDbSpec>
         END //
         CREATE PROCEDURE add_order(amount int) BEGIN INSERT INTO orders (customer, amount) VALUES (1, amount); END//
         DELIMITER ;
+        CREATE SEQUENCE numbers START WITH 100;
+        CREATE TABLE prices (id int DEFAULT nextval(numbers), price int) WITH SYSTEM VERSIONING;
+        INSERT INTO prices (price) VALUES (5);
         -- The end.
         """;
 
@@ -40,6 +43,8 @@ public sealed class MariaDbTests(TestMariaDb database) : IClassFixture<Orders>
         Assert.Equal(10L - amount, Convert.ToInt64(await ExecuteAsync("SELECT total FROM totals")));
         Assert.Equal(-2L * amount, Convert.ToInt64(await ExecuteAsync("SELECT tax FROM orders WHERE id = 2")));
         Assert.Equal("Ana; the first", await ExecuteAsync("SELECT name FROM customers"));
+        Assert.Equal(100, await ExecuteAsync("SELECT id FROM prices"));
+        Assert.Equal(1100, await ExecuteAsync("INSERT INTO prices (price) VALUES (6) RETURNING id"));
 
         async Task<object?> ExecuteAsync(string sql)
         {
@@ -57,6 +62,7 @@ public sealed class MariaDbServerTests(MariaDbServer server) : IClassFixture<Ord
     [InlineData("SET foreign_key_checks = 0; DROP TABLE customers")]
     [InlineData("DELETE FROM orders")]
     [InlineData("CREATE TABLE left_behind (id int)")]
+    [InlineData("INSERT INTO prices (price) VALUES (6); CREATE SEQUENCE left_behind")]
     public async Task Each_test_finds_the_data_of_the_migrations(string change)
     {
         await using var connection = new MySqlConnection(server.ConnectionString);
@@ -64,7 +70,10 @@ public sealed class MariaDbServerTests(MariaDbServer server) : IClassFixture<Ord
         await using var query = new MySqlCommand("SELECT concat(name, amount) FROM customers JOIN orders ON customer = customers.id", connection);
         Assert.Equal("Ana; the first10", await query.ExecuteScalarAsync());
         await using var schema = new MySqlCommand("SELECT concat((SELECT group_concat(trigger_name) FROM information_schema.triggers WHERE trigger_schema = database()), ' ', count(*)) FROM information_schema.tables WHERE table_schema = database()", connection);
-        Assert.Equal("positive 3", await schema.ExecuteScalarAsync());
+        Assert.Equal("positive 5", await schema.ExecuteScalarAsync());
+
+        await using var prices = new MySqlCommand("SELECT count(*) * 10000 + nextval(numbers) FROM prices", connection);
+        Assert.Equal(11100L, Convert.ToInt64(await prices.ExecuteScalarAsync()));
 
         await using var command = new MySqlCommand(change, connection);
         await command.ExecuteNonQueryAsync();

@@ -5,7 +5,11 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Armadillo.Testing.Kits.Tests;
 
-public sealed class Queues : TopologyFixture<RabbitMqSpec>;
+public sealed class Queues : TopologyFixture<RabbitMqSpec>
+{
+    /// <summary>Applications often expect a user of their own.</summary>
+    protected override RabbitMqSpec Configure(RabbitMqSpec spec) => spec with { Settings = ["default_user = shop", "default_pass=top/secret", "default_vhost = orders"] };
+}
 
 /// <summary>Tests that ask only for a virtual host of their own run in parallel.</summary>
 public sealed class RabbitMqTests(TestVirtualHost virtualHost) : IClassFixture<Queues>
@@ -23,6 +27,20 @@ public sealed class RabbitMqTests(TestVirtualHost virtualHost) : IClassFixture<Q
 
         Assert.Equal(1, Assert.Single(await virtualHost.GetQueueLengthsAsync()).Value);
         Assert.Equal(text, Encoding.UTF8.GetString((await channel.BasicGetAsync("orders", autoAck: true))!.Body.Span));
+    }
+}
+
+/// <summary>The user, password and virtual host of the settings are those of the server.</summary>
+public sealed class RabbitMqUserTests(RabbitMqServer server) : IClassFixture<Queues>
+{
+    [Fact]
+    public async Task Its_default_user_and_virtual_host_can_be_set()
+    {
+        await using var connection = await new ConnectionFactory { Uri = new Uri(server.ConnectionString) }.CreateConnectionAsync();
+
+        Assert.Equal(("shop", "top/secret"), (server.Instance.Access["user"], server.Instance.Access["password"]));
+        Assert.EndsWith("/orders", server.ConnectionString, StringComparison.Ordinal);
+        Assert.Empty(await server.GetQueueLengthsAsync());
     }
 }
 

@@ -32,6 +32,25 @@ public sealed class RedisTests(TestRedis redis) : IClassFixture<Cache>
     }
 }
 
+/// <summary>Applications often expect that Redis has a password.</summary>
+public sealed class RedisPasswordTests(RedisServer server) : IClassFixture<RedisPasswordTests.ProtectedCache>
+{
+    [Fact]
+    public async Task A_password_among_the_arguments_is_used()
+    {
+        await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString);
+
+        Assert.True(await client.GetDatabase().StringSetAsync("key", "value"));
+        Assert.Equal("value", await server.ExecuteAsync("GET", "key"));
+        Assert.StartsWith("redis://:top%3Dsecret@", server.Instance.Access["url"]);
+    }
+
+    public sealed class ProtectedCache : TopologyFixture<RedisSpec>
+    {
+        protected override RedisSpec Configure(RedisSpec spec) => spec with { Arguments = ["--requirepass", "top=secret"] };
+    }
+}
+
 /// <summary>Tests that ask for the server run one after another.</summary>
 public sealed class RedisServerTests(RedisServer server) : IClassFixture<RedisServerTests.FilledCache>
 {

@@ -1,5 +1,6 @@
 using Microsoft.EntityFrameworkCore;
 using Npgsql;
+using Npgsql.Replication;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
@@ -254,6 +255,18 @@ public sealed class PostgresServerTests : ServerTestBase
         await using var orders = new OrdersContext(database.ConnectionString);
         Assert.Empty(await orders.Database.GetPendingMigrationsAsync());
         Assert.Equal(1, await orders.Database.ExecuteSqlRawAsync("INSERT INTO orders VALUES (1)"));
+    }
+
+    [Fact]
+    public async Task A_test_can_follow_changes_by_logical_replication()
+    {
+        await using var server = await StartAsync(new PostgresSpec { Settings = new Dictionary<string, string> { ["wal_level"] = "logical" } });
+        await using var database = await server.CreateDatabaseAsync();
+        await using var connection = new LogicalReplicationConnection(database.ConnectionString);
+
+        await connection.Open();
+
+        Assert.Equal("changes", (await connection.CreatePgOutputReplicationSlot("changes", temporarySlot: true)).Name);
     }
 
     [Fact]

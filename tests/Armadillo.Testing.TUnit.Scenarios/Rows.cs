@@ -77,6 +77,8 @@ public sealed class Cancelled(CancelledServer fixture)
     [Test]
     public async Task Waits_for_something_else(CancellationToken cancellationToken)
     {
+        var output = TestContext.Current!.Output;
+        _ = cancellationToken.Register(() => output.WriteLine("the token was cancelled"));
         Outside.Kill(fixture.Server.Instance);
         await Task.Delay(Timeout.Infinite, cancellationToken);
     }

@@ -48,7 +48,7 @@ public sealed class ScenarioTests(TUnitRun run) : SharedScenarioTests(run), ICla
         var cancelled = _run["Cancelled.Waits_for_something_else"];
 
         Assert.Contains("crashed: killed by SIGKILL", cancelled.Message, StringComparison.Ordinal);
-        Assert.True(cancelled.Duration < TimeSpan.FromSeconds(5), $"{cancelled.Duration}");
+        Assert.Contains("the token was cancelled", cancelled.Output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -91,6 +91,26 @@ public sealed partial class ArchitectureTests
         Assert.Empty(files.Except(known));
     }
 
+    [Fact]
+    public void A_new_file_has_the_name_of_its_public_type()
+    {
+        // Files that were released with the name of an internal type, or of a group.
+        string[] known =
+        [
+            "HttpCondition", "IServerProcess", "LifecycleEvents", "PostgresStarter", "ProcessLaunch", "ProcessLauncher", "TestServices",
+            "TopologyStarter", "WorkspaceRoot",
+        ];
+        var files =
+            from path in Directory.GetDirectories(_sources).SelectMany(FindFiles)
+            let name = Path.GetFileName(path).Split('.')[0]
+            let types = Declarations().Matches(File.ReadAllText(path))
+                .Where(type => type.Value.StartsWith("public ", StringComparison.Ordinal))
+            where types.Any() && types.All(type => type.Groups["name"].Value != name)
+            select name;
+
+        Assert.Empty(files.Except(known));
+    }
+
     /// <summary>Returns one line for each dependency in a cycle back to the first folder, or null.</summary>
     private static IReadOnlyList<string>? FindCycle(Dictionary<string, Dictionary<string, string>> uses, IReadOnlyList<string> path)
     {

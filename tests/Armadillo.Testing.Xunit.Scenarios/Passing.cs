@@ -17,6 +17,10 @@ public sealed class Passing(PassingServer fixture, ITestOutputHelper output) : I
     {
         output.WriteLine($"process {fixture.Server.Instance.LastProcess}");
         Assert.NotNull(await fixture.Server.GetAsync("/_api/version"));
+
+        // In this process no adapter has done it: the fixture has added threads beside those that the test platform blocks.
+        ThreadPool.GetMinThreads(out var workers, out _);
+        Assert.InRange(workers, Environment.ProcessorCount + 3, int.MaxValue);
     }
 
     [Fact]

@@ -29,6 +29,7 @@ public sealed partial class Injecting(
         Check.Empty(crashes.All);
         Check.True(logger.IsEnabled(LogLevel.Critical));
         Check.Equal("hello from the assembly", greeting.Text);
+        Check.True(ScenarioServices.MinimumThreads > Environment.ProcessorCount, "the run began without threads for its start");
         Check.True(!scopedService.IsDisposed);
         Check.Equal(nameof(A_gets_all_of_them), run.Test.MethodName);
         FirstTest.Fixture = fixture;

@@ -53,9 +53,16 @@ public interface IUnknownService;
 /// <summary>The assembly's services, set as Services of the adapter's assembly attribute.</summary>
 public sealed class ScenarioServices : IAssemblyServices
 {
-    public void ConfigureServices(IServiceCollection services) => services
-        .AddSingleton(new Greeting("hello from the assembly"))
-        .AddLogging(logging => logging.AddProvider(new AlwaysEnabledLogger()));
+    /// <summary>The minimum of the thread pool before the framework creates the first fixture.</summary>
+    public static int MinimumThreads { get; private set; }
+
+    public void ConfigureServices(IServiceCollection services)
+    {
+        ThreadPool.GetMinThreads(out var workers, out _);
+        MinimumThreads = workers;
+        services.AddSingleton(new Greeting("hello from the assembly"));
+        services.AddLogging(logging => logging.AddProvider(new AlwaysEnabledLogger()));
+    }
 }
 
 /// <summary>A logger of the assembly, which its fixtures use, too.</summary>

@@ -62,7 +62,7 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
         return await GetAsync(route, pollTimeout, parse, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Retries with increasing delays until there is an answer, for the agency's timeout, but not beyond the deadline of the test.</summary>
+    /// <summary>Retries with increasing delays until there is an answer, for the agency's timeout, within the test and the run.</summary>
     /// <param name="request">The request in words.</param>
     /// <param name="attemptAsync">Sends it once.</param>
     /// <param name="getUnconfirmedWriteId">Returns the id of a write whose result is unknown.</param>
@@ -71,7 +71,15 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
     public async Task<ArangoResponse> RetryAsync(
         string request, Func<CancellationToken, Task<AgencyAttempt>> attemptAsync, Func<string?>? getUnconfirmedWriteId, CancellationToken cancellationToken)
     {
-        var deadline = Deadline.After(timeout * topology.TimeoutMultiplier, time).LimitTo(topology.TestDeadline);
+        var deadline = topology.GetDeadline(timeout);
+        if (deadline.HasPassed)
+        {
+            throw new AgencyException($"The time of the run (RunTimeout) or of the test is over, so {request} was not sent.")
+            {
+                UnconfirmedWriteId = getUnconfirmedWriteId?.Invoke(),
+            };
+        }
+
         using var timeoutSource = deadline.CreateTokenSource(cancellationToken);
         var lastAttempt = default(AgencyAttempt);
         try

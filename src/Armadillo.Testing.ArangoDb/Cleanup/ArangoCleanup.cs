@@ -8,6 +8,12 @@ namespace Armadillo.Testing.ArangoDb.Cleanup;
 /// </summary>
 internal sealed class ArangoCleanup(KitServers<ArangoTopology> topologies) : ITestCleanup
 {
+    public Task PrepareInstanceRemovalAsync(Instance instance, CancellationToken cancellationToken) => Task.WhenAll(
+        from cluster in topologies.All.OfType<ArangoCluster>()
+        from server in cluster.Servers
+        where server.Instance == instance && instance.State == InstanceState.Running
+        select cluster.ShutDownAndLeaveAsync(server, cancellationToken));
+
     public async Task<IReadOnlyList<string>> UndoAsync(CancellationToken cancellationToken)
     {
         var lines = await Task.WhenAll(topologies.All.Select(topology => UndoAsync(topology, cancellationToken))).ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json.Nodes;
 using Flurl.Http;
@@ -8,13 +7,12 @@ namespace Armadillo.Testing.ArangoDb.Http;
 /// <summary>Sends requests with the superuser token.</summary>
 internal sealed class ArangoHttp(HttpClient client, string? token)
 {
-    // Flurl can wrap a client only before its first request, and readiness probes share the client.
-    private static readonly ConditionalWeakTable<HttpClient, IFlurlClient> Wrappers = [];
-
     /// <summary>Far larger than the agency's state in any test. An endless response would otherwise fill the memory of the test host.</summary>
     private const int MaxResponseBytes = 64 * 1024 * 1024;
 
-    private readonly IFlurlClient _client = Wrappers.GetValue(client, static c => new FlurlClient(c).AllowAnyHttpStatus().WithAutoRedirect(false));
+    // Flurl sets the timeout of its client, which throws once a client has been used; this one is shared with other requests and probes.
+    private readonly FlurlClient _client =
+        new FlurlClient(LoopbackHttp.CreateClient(new ForwardingHandler(client))).AllowAnyHttpStatus().WithAutoRedirect(false);
 
     /// <summary>Sends a GET request. One without an answer is no error.</summary>
     /// <returns>The response, whatever its status, or the reason why there is none.</returns>
@@ -74,6 +72,22 @@ internal sealed class ArangoHttp(HttpClient client, string? token)
         catch (FlurlHttpException e)
         {
             throw new OperationCanceledException($"{method} {path} at {endpoint.Authority} was cancelled.", e, cancellationToken);
+        }
+    }
+
+    /// <summary>Sends with a client that it does not own, so there is nothing to dispose.</summary>
+    private sealed class ForwardingHandler(HttpClient client) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            // A client refuses a message that another one has sent.
+            var copy = new HttpRequestMessage(request.Method, request.RequestUri) { Content = request.Content };
+            foreach (var (name, values) in request.Headers.NonValidated)
+            {
+                copy.Headers.TryAddWithoutValidation(name, values);
+            }
+
+            return client.SendAsync(copy, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
         }
     }
 }

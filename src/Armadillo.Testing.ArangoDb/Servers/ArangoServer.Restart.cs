@@ -65,8 +65,10 @@ public sealed partial class ArangoServer
     private async Task<ArangodBuild> AskAsync(Arangod arangod, InstanceSpec spec, StartupOptions userOptions, CancellationToken cancellationToken)
     {
         var environment = spec.Questions([]) is [var question, ..] ? question.Environment : new Dictionary<string, string>();
+        var questions = new ArangodQuestions(arangod);
         var answers = await Instance.AskProgramAsync(
-            spec with { Questions = answers => ArangodBuild.GetQuestions(arangod, userOptions, environment, answers) }, cancellationToken).ConfigureAwait(false);
-        return ArangodBuild.Read(arangod, userOptions, answers);
+            spec with { Questions = answers => questions.GetNext(userOptions, environment, answers) },
+            cancellationToken).ConfigureAwait(false);
+        return questions.ReadBuild(userOptions, answers);
     }
 }

@@ -12,11 +12,11 @@ public sealed partial class ArangoServer
     private static readonly Dictionary<string, string> _noHeaders = [];
     private readonly ArangoTopologyClient _connection;
 
-    internal ArangoServer(Instance instance, ArangoTopologyClient connection, Arangod arangod)
+    internal ArangoServer(Instance instance, ArangoTopologyClient connection, Arangod arangod, (string Name, string Password) credentials)
     {
         Instance = instance;
         Arangod = arangod;
-        (User, Password) = arangod.Credentials;
+        (User, Password) = credentials;
         Role = ArangoRoles.Parse(instance.Role)!.Value;
         _connection = connection;
     }
@@ -36,7 +36,7 @@ public sealed partial class ArangoServer
     /// <summary>Name of the user that every new database has.</summary>
     public string User { get; }
 
-    /// <summary>Password of <see cref="User"/>. Empty, as in a new installation, unless a test changes it.</summary>
+    /// <summary>Password of <see cref="User"/>. Empty, as in a new installation, unless the option <c>database.password</c> sets it.</summary>
     public string Password { get; }
 
     /// <summary>

@@ -12,6 +12,8 @@ namespace Armadillo.Testing.ArangoDb;
 /// <summary>Base class of all ArangoDB specs. Immutable; change it with <c>with</c>.</summary>
 public abstract record ArangoSpec : ITopologySpec
 {
+    internal const string PasswordVariable = "ARANGODB_DEFAULT_ROOT_PASSWORD";
+
     /// <summary>
     /// Name in a <see cref="SystemSpec"/>, for example <c>db</c>: others find the single server, or the first coordinator, by <c>{db:url}</c>. The
     /// names of the other servers begin with it, as in <c>db-dbserver-1</c>. Default: none; the servers are <c>single-1</c>,
@@ -132,6 +134,10 @@ public abstract record ArangoSpec : ITopologySpec
 
     /// <summary>Returns a new token for a running deployment; null for tokens that do not expire.</summary>
     internal Func<string>? RenewToken { get; private init; }
+
+    /// <summary>The user that every new database has, with the password that the options or the environment give it.</summary>
+    internal (string Name, string Password) Credentials => Arangod!.Address is not null ? Arangod.Credentials
+        : (Arangod.Credentials.Name, Options.With(GetRoleOptions(EntryPointRole))["database.password"] is [.., var password] ? password : Environment.GetValueOrDefault(PasswordVariable, ""));
 
     internal TopologySecrets CreateSecrets() => new(Authentication, JwtSecretFile, RotatableJwtSecret)
     {

@@ -64,6 +64,7 @@ internal static class ArangoTopologyBuilder
             Questions = answers => arguments.GetQuestions(role, answers),
             Arguments = context => arguments.Build(role, context),
             Environment = context => arguments.BuildEnvironment(role, context),
+            WithheldVariables = [ArangoSpec.PasswordVariable],
             Access = context => DescribeAccess(spec, role, secrets, context.Directory),
             DependsOn = role switch
             {
@@ -86,7 +87,7 @@ internal static class ArangoTopologyBuilder
     public static IEnumerable<KeyValuePair<string, string>> DescribeAccess(
         ArangoSpec spec, ArangoRole role, TopologySecrets secrets, string topologyDirectory) => role switch
         {
-            ArangoRole.SingleServer or ArangoRole.Coordinator when spec.Arangod!.Credentials is var (name, password) => [new("user", name), new("password", password)],
+            ArangoRole.SingleServer or ArangoRole.Coordinator when spec.Credentials is var (name, password) => [new("user", name), new("password", password)],
             _ when spec is { Authentication: true, JwtSecretFile: null, Arangod.Address: null } =>
                 [new("tokenFile", secrets.GetTokenPath(topologyDirectory))],
             _ => [],

@@ -13,6 +13,7 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
 {
     private const string ReplicationVersionOption = "database.default-replication-version";
 
+    private readonly ArangodQuestions _questions = new(arangod);
     private readonly Lazy<ArangodFiles> _files = new(() => spec.JavaScriptDirectory is { } directory
         ? ArangodFiles.Find(arangod) with { JavaScriptDirectory = arangod.Image is null ? Path.GetFullPath(directory) : directory }
         : ArangodFiles.Find(arangod));
@@ -20,11 +21,11 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
     private bool HasFastFailover => spec is ClusterSpec { FastFailover: true };
 
     public IReadOnlyList<ProgramQuestion> GetQuestions(ArangoRole role, IReadOnlyList<ProgramAnswer> answers) =>
-        ArangodBuild.GetQuestions(arangod, GetUserOptions(role), BuildQuestionEnvironment(), answers);
+        _questions.GetNext(GetUserOptions(role), BuildQuestionEnvironment(), answers);
 
     public IEnumerable<string> Build(ArangoRole role, PlanContext context)
     {
-        var build = ArangodBuild.Read(arangod, GetUserOptions(role), context.Answers);
+        var build = _questions.ReadBuild(GetUserOptions(role), context.Answers);
         var options = build.Adapt(GetCommonOptions(context).With(GetRoleDefaults(role, context)), role.ToRoleName())
             .With(build.Require(GetRequestedOptions(build, context), role.ToRoleName()))
             .With(GetEmulatorOptions())

@@ -10,6 +10,9 @@ public sealed partial class ArangoCluster
     /// <summary>A coordinator tries for a minute to remove a server before it answers.</summary>
     private static readonly TimeSpan RemovalTimeout = TimeSpan.FromSeconds(90);
 
+    /// <summary>As long as the other way takes: until the supervision calls a server FAILED.</summary>
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(10);
+
     private readonly ConcurrentDictionary<ArangoRole, int> _lastServerNumbers = new();
 
     /// <summary>Returns the agency's records of all database servers and coordinators, including those that were removed or never joined.</summary>
@@ -52,6 +55,27 @@ public sealed partial class ArangoCluster
         var id = server.Id ?? throw new InvalidOperationException($"{server.Name} has no id yet; it has never been part of the cluster.");
         await server.StopAsync(cancellationToken).ConfigureAwait(false);
         await RemoveFromClusterAsync(server.Name, server.Role, id, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Asks a server without shards to shut down and leave the cluster. Any other, or when this fails, can only be removed when the
+    /// supervision calls it FAILED, ten seconds later.
+    /// </summary>
+    internal async Task ShutDownAndLeaveAsync(ArangoServer server, CancellationToken cancellationToken)
+    {
+        using var limit = Topology.GetDeadline(LeaveTimeout).CreateTokenSource(cancellationToken);
+        try
+        {
+            var collections = await Agency.ReadAsync(AgencyPath.Plan / "Collections", limit.Token).ConfigureAwait(false);
+            if (server.Id is { } id && collections?.ToJsonString().Contains(id, StringComparison.Ordinal) != true)
+            {
+                await server.SendAsync(HttpMethod.Delete, "/_admin/shutdown?remove_from_cluster=1", null, limit.Token).ConfigureAwait(false);
+            }
+        }
+        catch (Exception e) when (e is ArangoRequestException or WaitTimeoutException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            // It is removed later.
+        }
     }
 
     /// <summary>Removes a stopped server from the cluster.</summary>

@@ -25,7 +25,7 @@ public abstract partial class ArangoTopology : IAsyncDisposable
         _connection = new ArangoTopologyClient(topology, spec.CreateSecrets().GetToken(topology.Workspace.Directory), () => ArangoHttpClientFactory.CreateClient(topology, spec.Http2, spec.UnixSockets), time);
         _session = spec.RenewToken is { } renewToken ? new UserSession(Token!, renewToken, token => _connection.Token = token, time) : null;
         Spec = spec;
-        _servers = new ServerList(() => GetInstances(topology, spec), instance => new ArangoServer(instance, _connection, spec.Arangod!));
+        _servers = new ServerList(() => GetInstances(topology, spec), instance => new ArangoServer(instance, _connection, spec.Arangod!, spec.Credentials));
         TopologyFailurePoints = new TopologyFailurePoints(topology, Servers);
         Changes = new TemporaryChanges(topology.Events);
         topology.CrashReports.AddDetails(_ => TopologyFailurePoints.Describe().Concat(Changes.Describe()).Concat(AgencyDumpFiles.StartWritingAfterCrash(topology, Servers, Token)));

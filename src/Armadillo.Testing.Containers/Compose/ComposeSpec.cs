@@ -68,6 +68,13 @@ public sealed record ComposeSpec : ITopologySpec
         return Adjust(ComposeTopology.Read(GetFiles(file, variables), variables, problems, profiles, KeepPorts, IgnoredKeys)) with { Source = this };
     }
 
+    /// <inheritdoc/>
+    IReadOnlyList<string> ITopologySpec.FindInputFiles()
+    {
+        var file = Locate();
+        return GetFiles(file, ComposeProject.CreateVariables(Path.GetDirectoryName(file)!, new ComposeProblems()));
+    }
+
     /// <summary>Whether both describe the same topology, so that fixtures can share it.</summary>
     public bool Equals(ComposeSpec? other) => StructuralEquality.AreEqual(this, other);
 

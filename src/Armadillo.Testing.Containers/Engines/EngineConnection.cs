@@ -11,7 +11,9 @@ namespace Armadillo.Testing.Containers.Engines;
 /// <param name="version">What the engine has said about itself.</param>
 /// <param name="information">What it has said about its set-up.</param>
 /// <param name="hostAccess">Set when the engine has also started the container in which these tests run.</param>
-internal sealed class EngineConnection(DockerClient client, EngineAddress address, VersionResponse version, SystemInfoResponse information, HostAccess? hostAccess)
+/// <param name="labels">The labels of everything that this test host creates, so that it can be found again.</param>
+internal sealed class EngineConnection(
+    DockerClient client, EngineAddress address, VersionResponse version, SystemInfoResponse information, HostAccess? hostAccess, IDictionary<string, string> labels)
 {
     private ImmutableList<string> _hiddenPaths = [];
 
@@ -22,13 +24,16 @@ internal sealed class EngineConnection(DockerClient client, EngineAddress addres
     internal VersionResponse Version { get; } = version;
 
     /// <summary>The labels of everything that this test host creates, so that it can be found again.</summary>
-    internal IDictionary<string, string> Labels { get; } = HostLabels.Create();
+    internal IDictionary<string, string> Labels { get; } = labels;
 
     /// <summary>The label that only this connection uses, as <c>name=value</c> for filters.</summary>
     internal string ConnectionLabel => $"{HostLabels.Connection}={Labels[HostLabels.Connection]}";
 
     /// <summary>Whether something could not be deleted.</summary>
     internal bool HasUndeletedResources { get; set; }
+
+    /// <summary>Whether containers wait for the next test host.</summary>
+    internal bool HasStandbyContainers { get; set; }
 
     /// <summary>The host name or address at which published ports can be reached from here.</summary>
     internal string PublishedHost { get; } = hostAccess?.Host ?? (address.Endpoint.Scheme is "tcp" or "http" or "https" or "ssh" ? address.Endpoint.Host : "127.0.0.1");

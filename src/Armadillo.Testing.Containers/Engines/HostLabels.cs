@@ -9,16 +9,21 @@ internal static class HostLabels
     /// <summary>Name of the label whose value differs for each connection.</summary>
     internal const string Connection = "armadillo.host";
 
-    /// <summary>Name of the label that says where the test host runs, its pid and its start time.</summary>
+    /// <summary>Name of the label that says which process deletes what is left: where it runs, its pid and its start time.</summary>
     internal const string Owner = "armadillo.owner";
 
     private static readonly string _pidScope = GetPidScope();
 
-    internal static IDictionary<string, string> Create() => new Dictionary<string, string>
+    /// <param name="guardian">The process that deletes what is left. Default: this one.</param>
+    internal static IDictionary<string, string> Create(ProcessIdentity? guardian = null)
     {
-        [Connection] = Guid.NewGuid().ToString("N"),
-        [Owner] = string.Create(CultureInfo.InvariantCulture, $"{_pidScope}/{Environment.ProcessId}/{ProcessTable.GetStartTicks(Environment.ProcessId)}"),
-    };
+        var owner = guardian ?? new ProcessIdentity(Environment.ProcessId, ProcessTable.GetStartTicks(Environment.ProcessId) ?? 0);
+        return new Dictionary<string, string>
+        {
+            [Connection] = Guid.NewGuid().ToString("N"),
+            [Owner] = string.Create(CultureInfo.InvariantCulture, $"{_pidScope}/{owner.Pid}/{owner.StartTicks}"),
+        };
+    }
 
     /// <summary>Whether the owner is still alive; <see langword="null"/> when it is not visible from here: another machine, another container, an earlier boot.</summary>
     internal static bool? IsAlive(string owner) => owner.Split('/') is [var pidScope, var pid, var startTicks] && pidScope == _pidScope

@@ -13,30 +13,30 @@ internal sealed class ShellGuardian(Process shell) : IDisposable
 {
     private const string ReleaseWord = "release";
 
-    /// <summary>Checks three times: the engine completes requests even after their sender died. Arguments: the command, the label.</summary>
+    /// <summary>
+    /// Looks again for half a minute: a busy engine completes requests seconds after their sender has died. Arguments: the command, the label.
+    /// </summary>
     private const string PosixScript = """
         trap '' HUP INT TERM
         exec >/dev/null 2>&1
         read -r word; [ "$word" = release ] && exit
-        empty=0 checks=0
-        while [ $empty -lt 3 ] && [ $checks -lt 100 ]; do
-          found=$("$0" ps -aq --filter "label=$1")
-          if [ -n "$found" ]; then "$0" rm -f -v $found; empty=0; else empty=$((empty + 1)); fi
-          checks=$((checks + 1)); sleep 0.3
+        for pause in 0 1 1 2 4 8 16; do
+          sleep $pause
+          found=$("$0" ps -aq --filter "label=$1"); [ -z "$found" ] || "$0" rm -f -v $found
+          for found in $("$0" network ls -q --filter "label=$1"); do "$0" network rm $found; done
+          for found in $("$0" volume ls -q --filter "label=$1"); do "$0" volume rm $found; done
         done
-        for found in $("$0" network ls -q --filter "label=$1"); do "$0" network rm $found; done
-        for found in $("$0" volume ls -q --filter "label=$1"); do "$0" volume rm $found; done
         """;
 
     private const string WindowsScript = """
         if ([Console]::In.ReadLine() -eq 'release') { exit }
-        for ($empty = $checks = 0; $empty -lt 3 -and $checks -lt 100; $checks++) {
+        foreach ($pause in 0, 1, 1, 2, 4, 8, 16) {
+          Start-Sleep -Seconds $pause
           $found = @(& '{0}' ps -aq --filter 'label={1}')
-          if ($found) { & '{0}' rm -f -v $found | Out-Null; $empty = 0 } else { $empty++ }
-          Start-Sleep -Milliseconds 300
+          if ($found) { & '{0}' rm -f -v $found | Out-Null }
+          & '{0}' network ls -q --filter 'label={1}' | ForEach-Object { & '{0}' network rm $_ | Out-Null }
+          & '{0}' volume ls -q --filter 'label={1}' | ForEach-Object { & '{0}' volume rm $_ | Out-Null }
         }
-        & '{0}' network ls -q --filter 'label={1}' | ForEach-Object { & '{0}' network rm $_ | Out-Null }
-        & '{0}' volume ls -q --filter 'label={1}' | ForEach-Object { & '{0}' volume rm $_ | Out-Null }
         """;
 
     /// <summary>Starts it.</summary>

@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 
 namespace Armadillo.Testing.Containers.Images;
 
-/// <summary>Packs the directory that an image is built from, without what <c>.dockerignore</c> excludes.</summary>
+/// <summary>Packs the directory that an image is built from, without what <c>.dockerignore</c> excludes. A Dockerfile may have rules of its own, in <c>Dockerfile.dockerignore</c> beside it.</summary>
 internal static class BuildContext
 {
     private const string IgnoreFile = ".dockerignore";
@@ -18,7 +18,8 @@ internal static class BuildContext
     {
         var root = Path.GetFullPath(build.Directory);
         var dockerfile = GetDockerfileName(build);
-        var rules = ReadRules(Path.Combine(root, IgnoreFile));
+        var ownRules = Path.GetFullPath(build.Dockerfile, root) + IgnoreFile;
+        var rules = ReadRules(build.DockerfileContent is null && File.Exists(ownRules) ? ownRules : Path.Combine(root, IgnoreFile));
         if (dockerfile == SeparateDockerfile)
         {
             var content = build.DockerfileContent is { } text

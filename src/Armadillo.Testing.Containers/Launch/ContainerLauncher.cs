@@ -2,24 +2,24 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Armadillo.Testing.Containers.Engines;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Processes;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 
 namespace Armadillo.Testing.Containers.Launch;
 
-/// <summary>
-/// Starts the containers of one topology. A container lives until the topology ends: an instance that is started again reuses its container and
-/// the files in it. Only a changed command or image needs a new one, which takes over the volumes and the directories of the topology.
-/// </summary>
-internal sealed class ContainerLauncher(EngineConnection connection, string topology, TimeProvider time) : IProcessLauncher
+/// <summary>Starts the containers of one topology. They live until the topology ends.</summary>
+/// <param name="connection">The engine.</param>
+/// <param name="topology">Name of the topology.</param>
+/// <param name="time">Clock for exit times and waits.</param>
+/// <param name="running">Containers that run already. The first launches of their instances hand them out. Default: none.</param>
+internal sealed class ContainerLauncher(EngineConnection connection, string topology, TimeProvider time, StandbyContainers? running = null) : IContainerLauncher
 {
     /// <summary>Limit for engine requests that the start cannot cancel. Otherwise an engine that hangs would block the test run forever.</summary>
     internal static readonly TimeSpan EngineTimeout = TimeSpan.FromMinutes(5);
 
-    /// <summary>Not keyed by name: a removed instance may be replaced by another one with the same name.</summary>
-    private readonly ConcurrentDictionary<object, CreatedContainer> _createdContainers = new(ReferenceEqualityComparer.Instance);
+    private readonly CreatedContainers _created = new(connection, topology, running);
     private readonly ConcurrentBag<ContainerProcess> _processes = [];
-    private readonly SharedResources _sharedResources = new(connection, topology);
     private volatile bool _disposed;
 
     private IContainerOperations Containers => connection.Client.Containers;
@@ -43,38 +43,47 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
         ObjectDisposedException.ThrowIf(_disposed, this);
         cancellationToken.ThrowIfCancellationRequested();
         var network = ResolveNetwork(launch);
-        var id = await GetOrCreateContainerAsync(launch, network).ConfigureAwait(false);
-        ContainerOutput? output = null;
-        ContainerExitWatcher? exitWatcher = null;
-        var relays = new List<PortRelay>();
+        if (_created.TakeRunning(launch) is { } runningId)
+        {
+            return await TakeOverAsync(launch, network, runningId, cancellationToken).ConfigureAwait(false);
+        }
+
+        var id = await _created.GetOrCreateAsync(launch, network).ConfigureAwait(false);
+        ContainerAttachments? attachments = null;
         ContainerProcess? process = null;
         try
         {
             // Attached before the start, so that the log is complete even if the program exits at once.
-            output = await ContainerOutput.AttachAsync(connection.Client, id, launch, cancellationToken).ConfigureAwait(false);
+            var output = await ContainerOutput.AttachAsync(connection.Client, id, launch, cancellationToken).ConfigureAwait(false);
+            attachments = new ContainerAttachments(output, network != ContainerNetwork.Host);
             var startTask = Containers.StartContainerAsync(id, new ContainerStartParameters(), CancellationToken.None);
-            exitWatcher = connection.IsOnThisMachine ? await MainProcessFinder.FindAsync(id, startTask).ConfigureAwait(false) : null;
+            attachments.ExitWatcher =
+                connection.IsOnThisMachine ? await MainProcessFinder.FindAsync(id, startTask).ConfigureAwait(false) : null;
             _ = await startTask.ConfigureAwait(false);
-            if (network == ContainerNetwork.SharedNamespace || (network == ContainerNetwork.Topology && !connection.IsOnThisMachine))
+            if (network == ContainerNetwork.SharedNamespace)
             {
-                await StartRelaysAsync(launch, network == ContainerNetwork.SharedNamespace ? await _sharedResources.GetNetworkContainerAsync(launch).ConfigureAwait(false) : id, relays).ConfigureAwait(false);
+                var publisher = await _created.Shared.GetNetworkContainerAsync(launch).ConfigureAwait(false);
+                await StartRelaysAsync(launch, publisher, attachments.Relays).ConfigureAwait(false);
+            }
+            else if (network == ContainerNetwork.Topology && !connection.IsOnThisMachine)
+            {
+                await StartRelaysAsync(launch, id, attachments.Relays).ConfigureAwait(false);
             }
 
-            if (exitWatcher is null && HostPlatform.IsLinux)
+            if (attachments.ExitWatcher is null && HostPlatform.IsLinux)
             {
-                exitWatcher = ContainerExitWatcher.TryOpen((int)(await Containers.InspectContainerAsync(id, CancellationToken.None).ConfigureAwait(false)).State!.Pid, id);
+                var state = (await Containers.InspectContainerAsync(id, CancellationToken.None).ConfigureAwait(false)).State!;
+                attachments.ExitWatcher = ContainerExitWatcher.TryOpen((int)state.Pid, id);
             }
 
-            process = new ContainerProcess(connection, id, launch, network != ContainerNetwork.Host, time, exitWatcher, output, relays);
+            process = new ContainerProcess(connection, id, launch, time, attachments);
             await process.RunCommandsAsync(static settings => settings.StartCommands, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e)
         {
             if (process is null)
             {
-                relays.ForEach(relay => relay.Dispose());
-                exitWatcher?.Dispose();
-                output?.Dispose();
+                attachments?.Dispose();
             }
 
             await KillContainerAsync(id).ConfigureAwait(false);
@@ -95,6 +104,31 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
         return process;
     }
 
+    /// <summary>Continues with a container that another test host has started. What it printed since that host ended is lost.</summary>
+    private async Task<IServerProcess> TakeOverAsync(ProcessLaunch launch, ContainerNetwork network, string id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var state = (await Containers.InspectContainerAsync(id, cancellationToken).ConfigureAwait(false)).State!;
+            if (!state.Running)
+            {
+                // It may have had an end, such as a migration.
+                return new EndedProcess(ExitDecoding.FromShellExitCode((int)state.ExitCode, time.GetUtcNow()));
+            }
+
+            var exitWatcher = ContainerExitWatcher.TryOpen((int)state.Pid, id) ?? throw LaunchErrors.Create(launch, "its process is not visible.");
+            var output = await ContainerOutput.AttachAsync(connection.Client, id, launch, cancellationToken).ConfigureAwait(false);
+            var attachments = new ContainerAttachments(output, network != ContainerNetwork.Host) { ExitWatcher = exitWatcher };
+            var process = new ContainerProcess(connection, id, launch, time, attachments);
+            _processes.Add(process);
+            return process;
+        }
+        catch (Exception e) when (EngineError.IsEngineError(e))
+        {
+            throw LaunchErrors.FromEngineError(launch, e);
+        }
+    }
+
     /// <summary>Ends the program of a failed launch, which may have started. The next launch would otherwise find it running.</summary>
     private async Task KillContainerAsync(string id)
     {
@@ -109,15 +143,26 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
     }
 
     /// <inheritdoc/>
+    public StandbyContainers Detach()
+    {
+        connection.HasStandbyContainers = true;
+        foreach (var process in _processes)
+        {
+            process.Detach();
+        }
+
+        return _created.Describe();
+    }
+
+    /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         _disposed = true;
         try
         {
-            await Task.WhenAll(_createdContainers.Values.Select(container => SharedResources.DeleteContainerAsync(connection, container.Id))).WaitAsync(EngineTimeout, time).ConfigureAwait(false);
+            await _created.DeleteAsync().WaitAsync(EngineTimeout, time).ConfigureAwait(false);
             await Task.WhenAll(_processes.Select(process => process.Exited)).WaitAsync(EngineTimeout, time).ConfigureAwait(false);
-            _createdContainers.Clear();
-            await _sharedResources.DisposeAsync().ConfigureAwait(false);
+            await _created.Shared.DisposeAsync().ConfigureAwait(false);
         }
         catch (Exception e) when (e is TimeoutException || EngineError.IsEngineError(e))
         {
@@ -141,116 +186,6 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
             : ContainerNetwork.SharedNamespace;
     }
 
-    /// <summary>Returns the instance's container. Creates it first, or a new one when the launch has changed. Not cancelled, so that no created container is lost.</summary>
-    private async Task<string> GetOrCreateContainerAsync(ProcessLaunch launch, ContainerNetwork network)
-    {
-        var key = launch.Container!.Key;
-        if (_createdContainers.TryGetValue(key, out var existing) && existing.Fits(launch))
-        {
-            return existing.Id;
-        }
-
-        var id = await CreateContainerAsync(launch, network, existing?.Id).ConfigureAwait(false);
-        try
-        {
-            if (launch.Container.Spec.Settings is EngineSettings { Files.Count: > 0 } settings)
-            {
-                await ContainerFileCopier.WriteAsync(connection, id, settings.Files).ConfigureAwait(false);
-            }
-
-            if (GetMountedPaths(launch).Any(path => !connection.Sees(path)))
-            {
-                await ContainerFileCopier.SendMountsAsync(connection, id, launch).ConfigureAwait(false);
-                await (existing is null ? Task.CompletedTask : ContainerFileCopier.CopyBetweenContainersAsync(connection, existing.Id, id, launch)).ConfigureAwait(false);
-            }
-        }
-        catch
-        {
-            await SharedResources.DeleteContainerAsync(connection, id).ConfigureAwait(false);
-            throw;
-        }
-
-        _createdContainers[key] = new CreatedContainer(id, launch);
-        await (existing is null ? Task.CompletedTask : SharedResources.DeleteContainerAsync(connection, existing.Id)).ConfigureAwait(false);
-        return id;
-    }
-
-    private async Task<string> CreateContainerAsync(ProcessLaunch launch, ContainerNetwork network, string? predecessorId)
-    {
-        if (network != ContainerNetwork.Host)
-        {
-            LaunchErrors.ThrowIfPeerUnreachable(launch, sharesLoopback: network == ContainerNetwork.SharedNamespace);
-        }
-
-        try
-        {
-            var settings = launch.Container!.Spec.Settings as EngineSettings;
-            var networkMode = network switch
-            {
-                _ when settings?.NetworkMode is { } mode =>
-                    mode.Contains(':', StringComparison.Ordinal) ? $"container:{GetContainerId(launch, mode)}" : mode,
-                ContainerNetwork.Host => "host",
-                ContainerNetwork.SharedNamespace => $"container:{await _sharedResources.GetNetworkContainerAsync(launch).ConfigureAwait(false)}",
-                _ => await _sharedResources.GetNetworkAsync(settings?.Addresses).ConfigureAwait(false),
-            };
-            foreach (var mount in launch.Container.Spec.Mounts.Where(mount => settings is { CreatesMountedDirectories: true } && !SharedResources.IsVolume(mount) && !Path.Exists(mount.Source)))
-            {
-                Directory.CreateDirectory(mount.Source);
-            }
-
-            var parameters = ContainerParameters.Create(launch, topology, networkMode, _sharedResources, connection);
-            parameters.HostConfig!.VolumesFrom = predecessorId is null ? null! : [predecessorId];
-            if (launch.FileName.Length == 0 && !launch.Container.Spec.RunsAsInitProcess && await NeedsInitProcessAsync(parameters.Image!).ConfigureAwait(false))
-            {
-                (parameters.HostConfig!.PidMode, parameters.HostConfig.Init) = (null!, null);
-            }
-
-            parameters.Platform = settings?.Platform!;
-            settings?.Apply(parameters, peer => GetContainerId(launch, peer));
-            var externalNetworks =
-                await ExternalLinks.AddAsync(connection, parameters, settings?.ExternalLinks ?? []).ConfigureAwait(false);
-            var id = (await Containers.CreateContainerAsync(parameters, CancellationToken.None).ConfigureAwait(false)).ID;
-            foreach (var name in externalNetworks)
-            {
-                var connect = new NetworkConnectParameters { Container = id };
-                await connection.Client.Networks.ConnectNetworkAsync(name, connect, CancellationToken.None).ConfigureAwait(false);
-            }
-
-            return id;
-        }
-        catch (InvalidOperationException e)
-        {
-            throw LaunchErrors.Create(launch, e.Message + ".", e);
-        }
-        catch (Exception e) when (EngineError.IsEngineError(e))
-        {
-            return connection.TryHide(EngineError.Describe(e), GetMountedPaths(launch))
-                ? await CreateContainerAsync(launch, network, predecessorId).ConfigureAwait(false)
-                : throw LaunchErrors.FromEngineError(launch, e);
-        }
-    }
-
-    private static IEnumerable<string> GetMountedPaths(ProcessLaunch launch) => launch.Container!.Spec.Mounts.Where(mount => !SharedResources.IsVolume(mount)).Select(mount => mount.Source)
-        .Concat(launch.Container.SharedDirectory is { } directory ? [directory] : Array.Empty<string>());
-
-    /// <summary>
-    /// Returns the container that <c>service:NAME</c> or <c>container:NAME</c> means. One of the topology must have been started before.
-    /// </summary>
-    private string GetContainerId(ProcessLaunch launch, string reference)
-    {
-        var (kind, name) = reference.Split(':', 2) is [var first, var second] ? (first, second) : ("", reference);
-        var isContainer = kind == "container";
-        return _createdContainers.Values.FirstOrDefault(known => known.Launch.Name == name
-                || (isContainer && known.Launch.Container!.Spec.Aliases.Contains(name)))?.Id
-            ?? (isContainer
-                ? name
-                : throw LaunchErrors.Create(launch, $"it shares what belongs to the container of '{name}', which has not been started."));
-    }
-
-    /// <summary>Whether the entry point of the image is a supervisor that insists on being process 1, such as that of s6.</summary>
-    private async Task<bool> NeedsInitProcessAsync(string image) =>
-        (await connection.Client.Images.InspectImageAsync(image).ConfigureAwait(false)).Config?.Entrypoint is ["/init" or "/sbin/init" or "/usr/sbin/init" or "/lib/systemd/systemd", ..];
-
     /// <summary>Forwards the planned ports to the ports that the engine has published.</summary>
     private async Task StartRelaysAsync(ProcessLaunch launch, string publishingContainerId, List<PortRelay> relays)
     {
@@ -262,14 +197,5 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
                 ? PortRelay.Create(port.HostPort, connection.PublishedHost, int.Parse(binding.HostPort!, CultureInfo.InvariantCulture))
                 : throw LaunchErrors.Create(launch, "the engine has not published its port. A server that joins a running topology needs ContainerNetwork.Topology here."));
         }
-    }
-
-    /// <summary>A container and the launch that it was created for. An engine cannot change its command afterwards.</summary>
-    private sealed record CreatedContainer(string Id, ProcessLaunch Launch)
-    {
-        public bool Fits(ProcessLaunch launch) =>
-            launch.FileName == Launch.FileName && launch.Container!.Spec == Launch.Container!.Spec && launch.Limits == Launch.Limits
-            && launch.Arguments.SequenceEqual(Launch.Arguments)
-            && launch.Environment.Count == Launch.Environment.Count && !launch.Environment.Except(Launch.Environment).Any();
     }
 }

@@ -61,7 +61,7 @@ internal static partial class ContainerParameters
         [
             .. GetMounts(container, connection)
                 .Where(mount => !HasBindOptions(mount) && (SharedResources.IsVolume(mount) || connection.Sees(mount.Source)))
-                .Select(mount => sharedResources.CreateMount(mount, container.Spec.Settings as EngineSettings)),
+                .Select(sharedResources.CreateMount),
         ],
         Binds = [.. GetMounts(container, connection).Where(mount => HasBindOptions(mount) && connection.Sees(mount.Source)).Select(mount => $"{mount.Source}:{mount.Target}:{string.Join(',', mount.GetOptions())}")],
         UsernsMode = KeepsHostUser(container, connection) ? "keep-id" : null!,

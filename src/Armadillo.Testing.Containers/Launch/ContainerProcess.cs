@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.Containers.Engines;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Network;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 
@@ -16,28 +17,17 @@ internal sealed class ContainerProcess : IServerProcess
     private readonly EngineConnection _connection;
     private readonly string _id;
     private readonly ProcessLaunch _launch;
-    private readonly bool _hasPublishedPorts;
     private readonly TimeProvider _time;
+    private readonly ContainerAttachments _attachments;
     private volatile bool _isKilled;
 
-    /// <summary>Takes over the watcher, the output and the relays, and releases them when the process has ended.</summary>
+    /// <summary>Takes over the attachments, and releases them when the process has ended.</summary>
     internal ContainerProcess(
-        EngineConnection connection,
-        string id,
-        ProcessLaunch launch,
-        bool hasPublishedPorts,
-        TimeProvider time,
-        ContainerExitWatcher? exitWatcher,
-        ContainerOutput output,
-        IReadOnlyList<PortRelay> relays)
+        EngineConnection connection, string id, ProcessLaunch launch, TimeProvider time, ContainerAttachments attachments)
     {
-        _connection = connection;
-        _id = id;
-        _launch = launch;
-        _hasPublishedPorts = hasPublishedPorts;
-        _time = time;
-        Identity = exitWatcher?.Process ?? default;
-        Exited = AwaitExitAsync(exitWatcher, output, relays);
+        (_connection, _id, _launch, _time, _attachments) = (connection, id, launch, time, attachments);
+        Identity = attachments.ExitWatcher?.Process ?? default;
+        Exited = AwaitExitAsync();
     }
 
     /// <inheritdoc/>
@@ -47,6 +37,9 @@ internal sealed class ContainerProcess : IServerProcess
     public Task<ProcessExit> Exited { get; }
 
     private IContainerOperations Containers => _connection.Client.Containers;
+
+    /// <summary>Leaves its output to another test host.</summary>
+    internal void Detach() => _attachments.Output.Dispose();
 
     /// <inheritdoc/>
     public async ValueTask<bool> SignalAsync(ProcessSignal signal, CancellationToken cancellationToken)
@@ -172,16 +165,20 @@ internal sealed class ContainerProcess : IServerProcess
     }
 
     /// <inheritdoc/>
-    public ValueTask<bool> HasAcceptedAsync(Socket connection, CancellationToken cancellationToken)
+    public async ValueTask<bool> HasAcceptedAsync(Socket connection, CancellationToken cancellationToken)
     {
-        if (!_hasPublishedPorts || connection.RemoteEndPoint is not IPEndPoint { Port: var hostPort })
+        if (!_attachments.HasPublishedPorts || connection.RemoteEndPoint is not IPEndPoint { Port: var hostPort }
+            || _launch.Container!.Ports.FirstOrDefault(port => port.HostPort == hostPort) is not { ContainerPort: var port })
         {
-            return ValueTask.FromResult(true);
+            return true;
         }
 
-        return Identity.Pid > 0 && _launch.Container!.Ports.FirstOrDefault(port => port.HostPort == hostPort) is { } port
-            ? ValueTask.FromResult(ListeningPorts.Contains(Identity.Pid, port.ContainerPort))
-            : PublishedConnection.StaysOpenAsync(connection, _time, cancellationToken);
+        // Nobody outside of the container reaches a server on its loopback address.
+        var isOpen = HostPlatform.IsLinux && Identity.Pid > 0
+            ? TcpTable.ReadListeners(Identity.Pid)
+                .Exists(socket => socket.Address.Port == port && !IPAddress.IsLoopback(socket.Address.Address))
+            : await PublishedConnection.StaysOpenAsync(connection, _time, cancellationToken).ConfigureAwait(false);
+        return isOpen && await EarlyConnection.IsServedAsync(connection, port, _time, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -211,8 +208,9 @@ internal sealed class ContainerProcess : IServerProcess
         }
     }
 
-    private async Task<ProcessExit> AwaitExitAsync(ContainerExitWatcher? exitWatcher, ContainerOutput output, IReadOnlyList<PortRelay> relays)
+    private async Task<ProcessExit> AwaitExitAsync()
     {
+        var exitWatcher = _attachments.ExitWatcher;
         var status = exitWatcher is null || !HostPlatform.IsLinux ? null : await exitWatcher.WaitAsync().ConfigureAwait(false);
         var exitedAt = _time.GetUtcNow();
         exitWatcher?.Dispose();
@@ -222,13 +220,10 @@ internal sealed class ContainerProcess : IServerProcess
             exit = await GetExitFromEngineAsync(exit).ConfigureAwait(false);
         }
 
-        foreach (var relay in relays)
-        {
-            relay.Dispose();
-        }
+        _attachments.Relays.ForEach(relay => relay.Dispose());
 
         // The engine may still be sending the last lines.
-        await output.Completion.ConfigureAwait(false);
+        await _attachments.Output.Completion.ConfigureAwait(false);
         return exit;
     }
 
@@ -242,10 +237,28 @@ internal sealed class ContainerProcess : IServerProcess
             var state = (await Containers.InspectContainerAsync(_id).ConfigureAwait(false)).State!;
             return exit with { IsOutOfMemory = state.OOMKilled && exit.Signal == ProcessSignal.Kill };
         }
-        catch (Exception e) when (EngineError.IsEngineError(e))
+        catch (Exception e) when (EngineError.IsEngineError(e) || e is ObjectDisposedException)
         {
-            // The engine is gone, or the container was deleted.
+            // The engine is gone, the container was deleted, or it has outlived the connection.
             return exit ?? new ProcessExit(null, null, CoreDumped: false, _time.GetUtcNow());
         }
+    }
+}
+
+/// <summary>What connects this process to one start of a container.</summary>
+/// <param name="Output">Copies what it prints.</param>
+/// <param name="HasPublishedPorts">Whether clients reach it through ports of the engine.</param>
+internal sealed record ContainerAttachments(ContainerOutput Output, bool HasPublishedPorts) : IDisposable
+{
+    /// <summary>Learns of its exit from the kernel; null when only the engine can tell.</summary>
+    public ContainerExitWatcher? ExitWatcher { get; set; }
+
+    public List<PortRelay> Relays { get; } = [];
+
+    public void Dispose()
+    {
+        Relays.ForEach(relay => relay.Dispose());
+        ExitWatcher?.Dispose();
+        Output.Dispose();
     }
 }

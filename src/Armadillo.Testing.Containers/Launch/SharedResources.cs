@@ -1,19 +1,29 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Armadillo.Testing.Containers.Engines;
+using Armadillo.Testing.Processes;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 
 namespace Armadillo.Testing.Containers.Launch;
 
 /// <summary>What the containers of one topology share: a network, created for the first one that needs it, and volumes.</summary>
-internal sealed class SharedResources(EngineConnection connection, string topology) : IAsyncDisposable
+/// <param name="connection">The engine.</param>
+/// <param name="topology">Name of the topology.</param>
+/// <param name="running">Containers that run already, with what they share. Default: none.</param>
+internal sealed class SharedResources(EngineConnection connection, string topology, StandbyContainers? running = null) : IAsyncDisposable
 {
-    private readonly string _name = ContainerParameters.CreateName(topology);
-    private readonly ConcurrentDictionary<string, string> _volumes = new(StringComparer.Ordinal);
+    private readonly string _name = running?.ResourceName ?? ContainerParameters.CreateName(topology);
+    private readonly ConcurrentDictionary<string, Lazy<Task>> _volumes =
+        new((running?.Volumes ?? []).Select(source => KeyValuePair.Create(source, new Lazy<Task>(Task.CompletedTask))), StringComparer.Ordinal);
+
     private readonly Lock _lock = new();
-    private Task<string>? _network;
+    private Task<string>? _network = running is { HasNetwork: true } ? Task.FromResult(running.ResourceName) : null;
     private Task<string>? _networkContainer;
+
+    /// <summary>Describes containers that use this, for the next test host.</summary>
+    internal StandbyContainers Describe(IReadOnlyDictionary<string, string> ids) =>
+        new(connection.ConnectionLabel, ids, _name, _network is { IsCompletedSuccessfully: true }, [.. _volumes.Keys]);
 
     /// <param name="addresses">The addresses of the network, which all containers of the topology name alike. Default: the engine chooses them.</param>
     internal Task<string> GetNetworkAsync(IReadOnlyList<IPAMConfig>? addresses = null)
@@ -43,24 +53,28 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
     internal static Task DeleteContainerAsync(EngineConnection connection, string id) =>
         DeleteAsync(() => connection.Client.Containers.RemoveContainerAsync(id, new ContainerRemoveParameters { Force = true, RemoveVolumes = true }, CancellationToken.None));
 
-    /// <summary>Returns the mount for the engine. A volume is created with the first container that uses it.</summary>
-    internal Mount CreateMount(ContainerMount mount, EngineSettings? settings)
+    /// <summary>Creates the volumes among the mounts, unless another container has them already. Podman would create them without labels.</summary>
+    internal async Task CreateVolumesAsync(IEnumerable<ContainerMount> mounts, EngineSettings? settings)
+    {
+        foreach (var source in mounts.Where(IsVolume).Select(mount => mount.Source).Distinct())
+        {
+            var driver = settings?.VolumeDrivers.GetValueOrDefault(source);
+            var parameters = new VolumesCreateParameters { Name = GetVolumeName(source), Labels = connection.Labels, Driver = driver?.Name!, DriverOpts = driver?.Options! };
+            await _volumes.GetOrAdd(source, _ => new Lazy<Task>(() => connection.Client.Volumes.CreateAsync(parameters))).Value.ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Returns the mount for the engine.</summary>
+    internal Mount CreateMount(ContainerMount mount)
     {
         var isVolume = IsVolume(mount);
         return new Mount
         {
             Type = isVolume ? "volume" : "bind",
-            Source = isVolume ? _volumes.GetOrAdd(mount.Source, source => $"{_name}-{source}") : mount.Source,
+            Source = isVolume ? GetVolumeName(mount.Source) : mount.Source,
             Target = mount.Target,
             ReadOnly = mount.IsReadOnly,
-            VolumeOptions = isVolume
-                ? new VolumeOptions
-                {
-                    Labels = connection.Labels,
-                    DriverConfig = settings?.VolumeDrivers.GetValueOrDefault(mount.Source)!,
-                    NoCopy = mount.GetOptions().Contains("nocopy"),
-                }
-                : null!,
+            VolumeOptions = isVolume ? new VolumeOptions { NoCopy = mount.GetOptions().Contains("nocopy") } : null!,
         };
     }
 
@@ -72,9 +86,9 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
             await DeleteContainerAsync(connection, await _networkContainer.ConfigureAwait(false)).ConfigureAwait(false);
         }
 
-        foreach (var volume in _volumes.Values)
+        foreach (var source in _volumes.Keys)
         {
-            await DeleteAsync(() => connection.Client.Volumes.RemoveAsync(volume, force: true)).ConfigureAwait(false);
+            await DeleteAsync(() => connection.Client.Volumes.RemoveAsync(GetVolumeName(source), force: true)).ConfigureAwait(false);
         }
 
         if (_network is { IsCompletedSuccessfully: true })
@@ -82,6 +96,8 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
             await DeleteAsync(async () => await connection.Client.Networks.DeleteNetworkAsync(await _network.ConfigureAwait(false)).ConfigureAwait(false)).ConfigureAwait(false);
         }
     }
+
+    private string GetVolumeName(string source) => $"{_name}-{source}";
 
     private static async Task DeleteAsync(Func<Task> delete)
     {

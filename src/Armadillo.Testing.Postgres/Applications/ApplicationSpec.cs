@@ -4,7 +4,7 @@ namespace Armadillo.Testing.Postgres;
 /// <remarks>
 /// The program gets the variables <c>DATABASE_URL</c> (through PgBouncer when it runs), <c>DIRECT_URL</c>, <c>PORT</c>, <c>HOST</c> and
 /// <c>INSTANCE_NAME</c>. In <see cref="Arguments"/>, <see cref="Environment"/> and commands, <c>{port}</c>, <c>{url}</c>, <c>{directUrl}</c>,
-/// <c>{connectionString}</c> and <c>{directConnectionString}</c> are replaced.
+/// <c>{connectionString}</c> and <c>{directConnectionString}</c> are replaced; write <c>{{url}}</c> for the text <c>{url}</c>.
 /// </remarks>
 /// <param name="Name">Name of the instance: 1 to 50 letters, digits, hyphens and underscores.</param>
 /// <param name="Program">Name of a program on PATH, or a path. A relative path starts at <see cref="WorkingDirectory"/> in the copied folder, or else at the current directory.</param>

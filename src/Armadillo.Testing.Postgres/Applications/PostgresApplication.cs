@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Applications;
 using Armadillo.Testing.Postgres.Programs;
 
@@ -223,12 +224,14 @@ public sealed class PostgresApplication
         : Spec.UsesPrisma ?? PrismaDetection.IsUsedIn(_files.WorkingDirectory) ? $"{Database.PooledUrl}?pgbouncer=true"
         : Database.PooledUrl;
 
-    private string ReplacePlaceholders(string text, int port) => text
-        .Replace("{port}", port.ToString(CultureInfo.InvariantCulture), StringComparison.Ordinal)
-        .Replace("{url}", RuntimeDatabaseUrl, StringComparison.Ordinal)
-        .Replace("{directUrl}", Database.Url, StringComparison.Ordinal)
-        .Replace("{connectionString}", _server.PgBouncer is null ? Database.ConnectionString : Database.PooledConnectionString, StringComparison.Ordinal)
-        .Replace("{directConnectionString}", Database.ConnectionString, StringComparison.Ordinal);
+    private string ReplacePlaceholders(string text, int port) => PlaceholderText.Fill(text, new Dictionary<string, string>
+    {
+        ["port"] = port.ToString(CultureInfo.InvariantCulture),
+        ["url"] = RuntimeDatabaseUrl,
+        ["directUrl"] = Database.Url,
+        ["connectionString"] = _server.PgBouncer is null ? Database.ConnectionString : Database.PooledConnectionString,
+        ["directConnectionString"] = Database.ConnectionString,
+    });
 }
 
 /// <summary>Runs applications under test on a server.</summary>

@@ -69,7 +69,7 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
     public static string GetTestDatabaseName(int number) => string.Create(CultureInfo.InvariantCulture, $"test_{number}");
 
     /// <summary>The statement that creates a test's database.</summary>
-    public static string BuildCloneStatement(int number, string strategy) => $"CREATE DATABASE {GetTestDatabaseName(number)} TEMPLATE {Template} OWNER {TestUser} STRATEGY {strategy}";
+    public static string BuildCloneStatement(int number, string strategy, string template = Template) => $"CREATE DATABASE {GetTestDatabaseName(number)} TEMPLATE {template} OWNER {TestUser} STRATEGY {strategy}";
 
     /// <summary>The statement that gives a copy what <c>ALTER DATABASE … SET</c> has set for its source. CREATE DATABASE does not copy it.</summary>
     public static string BuildCopySettingsStatement(string source, string copy) =>
@@ -85,12 +85,15 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
     public static string GetClientAddresses(PlanContext plan) => plan.Self.ListenAddress == "127.0.0.1" ? "127.0.0.1/32" : "0.0.0.0/0";
 
     /// <summary>Creates a data source for the superuser. It supports only basic types, so that connections open faster.</summary>
-    public NpgsqlDataSource CreateSuperuserDataSource(string database)
+    /// <param name="database">Name of the database.</param>
+    /// <param name="isPooled">Whether connections stay open. Others cannot drop the database then.</param>
+    public NpgsqlDataSource CreateSuperuserDataSource(string database, bool isPooled = true)
     {
         var builder = CreateConnectionStringBuilder(Port, database, Superuser, SuperuserPassword);
 
         // Copying a large template takes longer than Npgsql's 30 s.
         builder.CommandTimeout = 600;
+        builder.Pooling = isPooled;
         builder.ServerCompatibilityMode = ServerCompatibilityMode.NoTypeLoading;
         return NpgsqlDataSource.Create(builder);
     }

@@ -75,7 +75,7 @@ public class PostgresDatabase
         get
         {
             var run = GetServerRun();
-            if (Interlocked.Exchange(ref _connectedRun, run) is { } previousRun && previousRun != run)
+            if (Interlocked.Exchange(ref _connectedRun, run) is { } previousRun && !previousRun.Equals(run))
             {
                 // The restart of the server has ended the pooled connections.
                 _dataSource.Value.ClearPool();
@@ -85,8 +85,8 @@ public class PostgresDatabase
         }
     }
 
-    /// <summary>Identifies the current launch of the server.</summary>
-    internal Func<object?> GetServerRun { get; init; } = static () => null;
+    /// <summary>Identifies the current launch of the server, and of everything else that could end connections.</summary>
+    internal Func<object?> GetServerRun { get; set; } = static () => null;
 
     private int PooledPort => _pooledPort ?? throw new InvalidOperationException("PgBouncer is not running in front of this server. Set PgBouncer to true in the spec.");
 

@@ -10,6 +10,8 @@ internal static class PostgresCleanup
             server.ApplicationDatabase = await RestoredDatabase.CreateAsync(
                 server, token => Task.WhenAll(server.GetApplications().Select(application => application.RestartAsync(token))), cancellationToken).ConfigureAwait(false);
         }
+
+        await (server.ApplicationDatabase?.RememberAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     public static async Task<IReadOnlyList<string>> RestoreAsync(PostgresServer server, CancellationToken cancellationToken)

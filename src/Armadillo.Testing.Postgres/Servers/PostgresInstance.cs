@@ -62,7 +62,7 @@ public sealed class PostgresInstance : PostgresDatabase
     public Task BackUpAsync(string path, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
-        return RunAsync("pg_dump", static (file, database) => ["--format=custom", "--no-owner", "--no-privileges", $"--file={file}", $"--dbname={database}"], this, path, writesFile: true, cancellationToken);
+        return _server.Programs.RunAsync(InstanceName, "pg_dump", static (file, database) => ["--format=custom", "--no-owner", "--no-privileges", $"--file={file}", $"--dbname={database}"], this, Path.GetFullPath(path), writesFile: true, cancellationToken);
     }
 
     /// <summary>Replaces the content of the database with that of a file from <see cref="BackUpAsync"/>.</summary>
@@ -101,7 +101,7 @@ public sealed class PostgresInstance : PostgresDatabase
         try
         {
             var access = new PostgresDatabase(database.Name, role, password, Port, pooledPort: null);
-            await RunAsync("pg_restore", static (file, target) => ["--no-owner", "--no-privileges", "--exit-on-error", $"--dbname={target}", file], access, path, writesFile: false, cancellationToken).ConfigureAwait(false);
+            await _server.Programs.RunAsync(InstanceName, "pg_restore", static (file, target) => ["--no-owner", "--no-privileges", "--exit-on-error", $"--dbname={target}", file], access, Path.GetFullPath(path), writesFile: false, cancellationToken).ConfigureAwait(false);
             await TakeOwnershipAsync(database.Name, role, cancellationToken).ConfigureAwait(false);
             isRestored = true;
         }
@@ -190,15 +190,6 @@ public sealed class PostgresInstance : PostgresDatabase
 
                 DataSource.ClearPool();
             }
-        }
-    }
-
-    private async Task RunAsync(string program, Func<string, string, string[]> getArguments, PostgresDatabase database, string path, bool writesFile, CancellationToken cancellationToken)
-    {
-        var (exitCode, output) = await _server.Programs.RunAsync(program, getArguments, database, Path.GetFullPath(path), writesFile, cancellationToken).ConfigureAwait(false);
-        if (exitCode != 0)
-        {
-            throw new IOException($"{program} failed for '{InstanceName}': {output}");
         }
     }
 }

@@ -4,8 +4,8 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Servers;
 
 /// <summary>
-/// The database of an application that keeps running. After each test, the tables that it changed get the rows of an untouched copy, while the
-/// application's connections stay open.
+/// The database of an application that keeps running. After each test, the tables that it changed get the rows of a copy, while the application's connections
+/// stay open.
 /// </summary>
 internal sealed class RestoredDatabase(
     PostgresServer server, TestDatabase database, TestDatabase original, Func<CancellationToken, Task> restartApplicationAsync) : IAsyncDisposable
@@ -21,7 +21,7 @@ internal sealed class RestoredDatabase(
 
     private const string SequenceQuery = "SELECT format('%I.%I', schemaname, sequencename), last_value FROM pg_sequences";
 
-    /// <summary>Everything that a test can change besides rows. Numbers are those of the copied database.</summary>
+    /// <summary>Everything that a test can change besides rows.</summary>
     private const string SchemaQuery = """
         SELECT md5(concat(
             (SELECT string_agg(concat(oid, relname, relnamespace, relkind, relowner, relrowsecurity), ',' ORDER BY oid) FROM pg_class WHERE relpersistence <> 't' AND oid >= 16384),
@@ -36,10 +36,11 @@ internal sealed class RestoredDatabase(
             (SELECT count(*) FROM pg_largeobject_metadata)))
         """;
 
-    private readonly NpgsqlDataSource _target = server.Access.CreateSuperuserDataSource(database.Name);
+    private readonly NpgsqlDataSource _target = server.Access.CreateSuperuserDataSource(database.Name, isPooled: false);
     private readonly NpgsqlDataSource _source = server.Access.CreateSuperuserDataSource(original.Name);
-    private readonly Dictionary<string, uint> _files = [];
+    private Dictionary<string, uint> _files = [];
     private ChangedTables _changes = null!;
+    private uint _id;
     private bool _hasUnloggedTables;
     private Dictionary<string, long?> _originalSequences = [];
     private string _originalSchema = "";
@@ -51,10 +52,10 @@ internal sealed class RestoredDatabase(
     public static async Task<RestoredDatabase> CreateAsync(PostgresServer server, Func<CancellationToken, Task> restartApplicationAsync, CancellationToken cancellationToken)
     {
         var database = await server.Queue.TakeReservedAsync(cancellationToken).ConfigureAwait(false);
-        var original = await server.Queue.TakeAsync(cancellationToken).ConfigureAwait(false);
-        var restored = new RestoredDatabase(server, database, original, restartApplicationAsync);
-        await restored.BeginAsync(cancellationToken).ConfigureAwait(false);
-        return restored;
+
+        // Some applications replace the database whenever they start.
+        database.GetServerRun = () => string.Join(' ', server.Topology.Instances.Select(instance => instance.LastProcess));
+        return new RestoredDatabase(server, database, await server.Queue.TakeAsync(cancellationToken).ConfigureAwait(false), restartApplicationAsync);
     }
 
     public async ValueTask DisposeAsync()
@@ -65,77 +66,126 @@ internal sealed class RestoredDatabase(
         await original.CloseConnectionsAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Remembers the data as it is now, after the start of the application.</summary>
+    public async Task RememberAsync(CancellationToken cancellationToken)
+    {
+        _id = await FindIdAsync(cancellationToken).ConfigureAwait(false);
+        _changes = new ChangedTables(server.SuperuserClient, _id);
+        var changes = await _changes.BeginAsync(cancellationToken).ConfigureAwait(false);
+        if (changes is not { HasNewSchema: false })
+        {
+            await CopyAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        var connection = await _target.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        await using (connection.ConfigureAwait(false))
+        {
+            _originalSchema = await QueryTextAsync(connection, SchemaQuery, cancellationToken).ConfigureAwait(false);
+            _originalSequences = await ReadSequencesAsync(connection, cancellationToken).ConfigureAwait(false);
+            var tables = await ReadTablesAsync(connection, cancellationToken).ConfigureAwait(false);
+            _files = tables.ToDictionary(table => table.Name, table => table.File);
+            _hasUnloggedTables = tables.Exists(table => !table.IsLogged);
+            if (changes is { HasNewSchema: false })
+            {
+                var copy = await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+                await using (copy.ConfigureAwait(false))
+                {
+                    await CopyRowsAsync(connection, copy, tables.FindAll(table => HasChanged(table, changes)), cancellationToken).ConfigureAwait(false);
+                    await CopySequencesAsync(connection, copy, await ReadSequencesAsync(copy, cancellationToken).ConfigureAwait(false), _originalSequences, cancellationToken).ConfigureAwait(false);
+                }
+            }
+        }
+    }
+
     /// <summary>Restores what the last test has changed.</summary>
     /// <returns>What was done, for the output of the test; <see langword="null"/> when that is of no interest.</returns>
     public async Task<string?> RestoreAsync(CancellationToken cancellationToken)
     {
+        if (await FindIdAsync(cancellationToken).ConfigureAwait(false) != _id)
+        {
+            return await RecreateAsync("the application's database was replaced by another one", cancellationToken).ConfigureAwait(false);
+        }
+
         var changes = await _changes.FindAsync(_lastTransaction, cancellationToken).ConfigureAwait(false);
         var connection = await _target.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
             if (changes is not { HasNewSchema: false } && await QueryTextAsync(connection, SchemaQuery, cancellationToken).ConfigureAwait(false) != _originalSchema)
             {
-                await RecreateAsync(cancellationToken).ConfigureAwait(false);
-                return "the test changed the schema of the application's database, so the application was restarted with a new one";
+                return await RecreateAsync("the test changed the schema of the application's database", cancellationToken).ConfigureAwait(false);
             }
 
             var changedTables = changes is { Files.Count: 0, HasNewSchema: false } && !_hasUnloggedTables ? []
-                : (await ReadTablesAsync(connection, cancellationToken).ConfigureAwait(false))
-                    .Where(table => changes is null || changes.Value.Files.Contains(table.File) || (table.ToastFile is { } toastFile && changes.Value.Files.Contains(toastFile)) || !table.IsLogged || _files[table.Name] != table.File)
-                    .ToList();
-            await RestoreRowsAsync(connection, changedTables, cancellationToken).ConfigureAwait(false);
-            await RestoreSequencesAsync(connection, cancellationToken).ConfigureAwait(false);
+                : (await ReadTablesAsync(connection, cancellationToken).ConfigureAwait(false)).FindAll(table => HasChanged(table, changes) || _files[table.Name] != table.File);
+            var sequences = await ReadSequencesAsync(connection, cancellationToken).ConfigureAwait(false);
+            if (changedTables.Count > 0 || sequences.Any(sequence => _originalSequences.GetValueOrDefault(sequence.Key) != sequence.Value))
+            {
+                var copy = await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+                await using (copy.ConfigureAwait(false))
+                {
+                    _lastTransaction = await CopyRowsAsync(copy, connection, changedTables, cancellationToken).ConfigureAwait(false);
+                    await CopySequencesAsync(copy, connection, sequences, _originalSequences, cancellationToken).ConfigureAwait(false);
+                }
+
+                changedTables.ForEach(table => _files[table.Name] = table.File);
+            }
+
             return null;
         }
     }
 
-    private async Task BeginAsync(CancellationToken cancellationToken)
+    /// <summary>Applications may have created tables and rows at their start. Clients are connected, so that the server could not copy the database itself.</summary>
+    private async Task CopyAsync(CancellationToken cancellationToken)
     {
-        var id = (await server.SuperuserClient.QueryAsync($"SELECT oid FROM pg_database WHERE datname = '{Database.Name}'", row => row.GetFieldValue<uint>(0), cancellationToken).ConfigureAwait(false))[0];
-        _changes = new ChangedTables(server.SuperuserClient, id);
-        await _changes.TryBeginAsync(cancellationToken).ConfigureAwait(false);
-        var connection = await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        await using (connection.ConfigureAwait(false))
-        {
-            _originalSchema = await QueryTextAsync(connection, SchemaQuery, cancellationToken).ConfigureAwait(false);
-            _originalSequences = await ReadSequencesAsync(connection, cancellationToken).ConfigureAwait(false);
-            foreach (var table in await ReadTablesAsync(connection, cancellationToken).ConfigureAwait(false))
-            {
-                // Both copies of the template have the same numbers.
-                _files[table.Name] = table.File;
-                _hasUnloggedTables |= !table.IsLogged;
-            }
-        }
+        CloseCopy();
+        await server.SuperuserClient.ExecuteAsync(
+            [$"DROP DATABASE IF EXISTS {original.Name} WITH (FORCE)", PostgresAccess.BuildCloneStatement(original.Number, "file_copy", "template0"), PostgresAccess.BuildCopySettingsStatement(Database.Name, original.Name)],
+            cancellationToken).ConfigureAwait(false);
+        var file = Path.Combine(server.Instance.Directories.Temporary, "application.dump");
+        await RunAsync("pg_dump", static (path, name) => ["--format=custom", "--compress=0", $"--file={path}", $"--dbname={name}"], Database.Name, writesFile: true).ConfigureAwait(false);
+        await RunAsync("pg_restore", static (path, name) => ["--exit-on-error", $"--dbname={name}", path], original.Name, writesFile: false).ConfigureAwait(false);
+        File.Delete(file);
+
+        Task RunAsync(string program, Func<string, string, string[]> getArguments, string name, bool writesFile) => server.Programs.RunAsync(
+            Database.Name, program, getArguments, new PostgresDatabase(name, PostgresAccess.Superuser, server.Access.SuperuserPassword, server.Port, pooledPort: null), file, writesFile, cancellationToken);
     }
 
-    private async Task RestoreRowsAsync(NpgsqlConnection connection, List<Table> tables, CancellationToken cancellationToken)
+    private void CloseCopy()
     {
-        if (tables.Count == 0)
-        {
-            return;
-        }
+        _source.ClearPool();
+        original.CloseIdleConnections();
+    }
 
-        var source = await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        await using (source.ConfigureAwait(false))
+    /// <summary>Returns the number of the database, which changes when a test or the application drops it and creates it again.</summary>
+    private async Task<uint> FindIdAsync(CancellationToken cancellationToken) =>
+        (await server.SuperuserClient.QueryAsync($"SELECT oid FROM pg_database WHERE datname = '{Database.Name}'", row => row.GetFieldValue<uint>(0), cancellationToken).ConfigureAwait(false)).FirstOrDefault();
+
+    /// <param name="table">The table.</param>
+    /// <param name="changes">What the log of changes says; null when it is not known.</param>
+    private static bool HasChanged(Table table, (IReadOnlySet<uint> Files, bool HasNewSchema)? changes) =>
+        changes is not { Files: var files } || !table.IsLogged || files.Contains(table.File) || (table.ToastFile is { } toastFile && files.Contains(toastFile));
+
+    /// <summary>Replaces the rows of tables by those of the same tables in another database.</summary>
+    /// <returns>The transaction that did it.</returns>
+    private static async Task<string> CopyRowsAsync(NpgsqlConnection source, NpgsqlConnection target, List<Table> tables, CancellationToken cancellationToken)
+    {
+        var transaction = await target.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
+        await using (transaction.ConfigureAwait(false))
         {
-            var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
-            await using (transaction.ConfigureAwait(false))
+            // As in a replica, neither triggers nor foreign keys act.
+            var deletions = string.Concat(tables.Select(table => $"DELETE FROM ONLY {table.Name};"));
+            var id = await QueryTextAsync(
+                target, $"SET LOCAL session_replication_role = replica; SET LOCAL lock_timeout = '10s'; {deletions} SELECT pg_current_xact_id()::xid::text", cancellationToken).ConfigureAwait(false);
+            foreach (var table in tables)
             {
-                // As in a replica, neither triggers nor foreign keys act.
-                var deletions = string.Concat(tables.Select(table => $"DELETE FROM ONLY {table.Name};"));
-                _lastTransaction = await QueryTextAsync(
-                    connection, $"SET LOCAL session_replication_role = replica; SET LOCAL lock_timeout = '10s'; {deletions} SELECT pg_current_xact_id()::xid::text", cancellationToken).ConfigureAwait(false);
-                foreach (var table in tables)
+                if (await QueryTextAsync(source, $"SELECT EXISTS (SELECT FROM ONLY {table.Name})::text", cancellationToken).ConfigureAwait(false) == "true")
                 {
-                    if (await QueryTextAsync(source, $"SELECT EXISTS (SELECT FROM ONLY {table.Name})::text", cancellationToken).ConfigureAwait(false) == "true")
-                    {
-                        await CopyRowsAsync(source, connection, table, cancellationToken).ConfigureAwait(false);
-                    }
+                    await CopyRowsAsync(source, target, table, cancellationToken).ConfigureAwait(false);
                 }
-
-                await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
-                tables.ForEach(table => _files[table.Name] = table.File);
             }
+
+            await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+            return id;
         }
     }
 
@@ -152,40 +202,52 @@ internal sealed class RestoredDatabase(
         }
     }
 
-    /// <summary>The log of changes has not every step of a sequence.</summary>
-    private async Task RestoreSequencesAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    /// <summary>Sets the sequences that differ. The log of changes has not every step of them.</summary>
+    private static async Task CopySequencesAsync(
+        NpgsqlConnection source, NpgsqlConnection target, Dictionary<string, long?> values, Dictionary<string, long?> wantedValues, CancellationToken cancellationToken)
     {
-        var changedSequences = (await ReadSequencesAsync(connection, cancellationToken).ConfigureAwait(false)).Where(sequence => _originalSequences.GetValueOrDefault(sequence.Key) != sequence.Value).Select(sequence => sequence.Key).ToList();
-        if (changedSequences.Count == 0)
+        foreach (var name in values.Where(sequence => wantedValues.GetValueOrDefault(sequence.Key) != sequence.Value).Select(sequence => sequence.Key))
         {
-            return;
-        }
-
-        var source = await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
-        await using (source.ConfigureAwait(false))
-        {
-            foreach (var name in changedSequences)
-            {
-                var state = await QueryTextAsync(source, $"SELECT concat(last_value, ', ', is_called::text) FROM {name}", cancellationToken).ConfigureAwait(false);
-                await QueryTextAsync(connection, $"SELECT setval('{name.Replace("'", "''", StringComparison.Ordinal)}', {state})::text", cancellationToken).ConfigureAwait(false);
-            }
+            var state = await QueryTextAsync(source, $"SELECT concat(last_value, ', ', is_called::text) FROM {name}", cancellationToken).ConfigureAwait(false);
+            await QueryTextAsync(target, $"SELECT setval('{name.Replace("'", "''", StringComparison.Ordinal)}', {state})::text", cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Copies the template again. That closes the application's connections, so it must start again.</summary>
-    private async Task RecreateAsync(CancellationToken cancellationToken)
+    /// <summary>Replaces the whole database. That closes the application's connections, so it must start again.</summary>
+    private async Task<string> RecreateAsync(string reason, CancellationToken cancellationToken)
     {
-        _target.ClearPool();
+        CloseCopy();
         await server.SuperuserClient.ExecuteAsync(
             [
                 $"DROP DATABASE IF EXISTS {Database.Name} WITH (FORCE)",
-                PostgresAccess.BuildCloneStatement(Database.Number, "file_copy"),
-                PostgresAccess.BuildCopySettingsStatement(PostgresAccess.Template, Database.Name),
+                PostgresAccess.BuildCloneStatement(Database.Number, "file_copy", original.Name),
+                PostgresAccess.BuildCopySettingsStatement(original.Name, Database.Name),
             ],
             cancellationToken).ConfigureAwait(false);
-        Database.CloseIdleConnections();
-        await BeginAsync(cancellationToken).ConfigureAwait(false);
         await restartApplicationAsync(cancellationToken).ConfigureAwait(false);
+        await Database.CloseConnectionsAsync(keepsDataSource: true).ConfigureAwait(false);
+        await UndoSecondStartAsync(cancellationToken).ConfigureAwait(false);
+        await RememberAsync(cancellationToken).ConfigureAwait(false);
+        return $"{reason}, so the application was restarted with a new one";
+    }
+
+    /// <summary>Removes rows that the application adds at each start; later tests would find more than earlier ones.</summary>
+    private async Task UndoSecondStartAsync(CancellationToken cancellationToken)
+    {
+        var connection = await _target.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        await using var closesConnection = connection.ConfigureAwait(false);
+        var copy = await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        await using var closesCopy = copy.ConfigureAwait(false);
+
+        // An application that has made its tables anew has filled them as at its first start.
+        var schema = await QueryTextAsync(connection, SchemaQuery, cancellationToken).ConfigureAwait(false);
+        if (schema == await QueryTextAsync(copy, SchemaQuery, cancellationToken).ConfigureAwait(false))
+        {
+            var tables = await ReadTablesAsync(connection, cancellationToken).ConfigureAwait(false);
+            await CopyRowsAsync(copy, connection, tables, cancellationToken).ConfigureAwait(false);
+            var sequences = await ReadSequencesAsync(connection, cancellationToken).ConfigureAwait(false);
+            await CopySequencesAsync(copy, connection, sequences, _originalSequences, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private static async Task<string> QueryTextAsync(NpgsqlConnection connection, string sql, CancellationToken cancellationToken)

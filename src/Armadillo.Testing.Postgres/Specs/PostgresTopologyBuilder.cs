@@ -45,6 +45,14 @@ internal static partial class PostgresTopologyBuilder
         ["log_line_prefix"] = "%m [%p] %d ",
     };
 
+    /// <summary>The entry point of an image first starts a temporary server without a port, which logs that it is ready. The next one accepts connections before it serves them.</summary>
+    private static readonly Condition _takesClients = Condition.When("the server takes clients", static async (context, token) =>
+    {
+        var access = new PostgresAccess(context.Target.Endpoint!.Port, await File.ReadAllTextAsync(PostgresAccess.GetPasswordFile(context.Target.Directories), token).ConfigureAwait(false));
+        await access.ExecuteAsync("postgres", token, "SELECT 1").ConfigureAwait(false);
+        return (true, "connected");
+    });
+
     public static TopologySpec Build(PostgresSpec spec)
     {
         ShellVariables.HideFromNpgsql();
@@ -90,8 +98,7 @@ internal static partial class PostgresTopologyBuilder
                 await SecretFile.WriteAsync(PostgresAccess.GetPasswordFile(plan.Self.Directories), password, token).ConfigureAwait(false);
             },
 
-            // The entry point of an image first starts a temporary server without a port, so the log line alone is not enough.
-            Readiness = Condition.LogLine("database system is ready to accept connections").Then(Condition.Tcp()),
+            Readiness = Condition.LogLine("database system is ready to accept connections").Then(spec.Image is null ? Condition.Tcp() : _takesClients),
             StartTimeout = spec.StartTimeout,
             IsImportantLogLine = line => (line.Contains(" FATAL: ", StringComparison.Ordinal) || line.Contains(" PANIC: ", StringComparison.Ordinal)) && !_harmlessLogTexts.Any(text => line.Contains(text, StringComparison.Ordinal)),
             HarmlessLogTexts = _harmlessLogTexts,
@@ -131,6 +138,12 @@ internal static partial class PostgresTopologyBuilder
     {
         var settings = new Dictionary<string, string>(_fastSettings, StringComparer.Ordinal);
         settings["default_text_search_config"] = spec.Image is null ? FindTextSearchConfiguration(plan.Self.Directories.Data) : DefaultTextSearchConfiguration;
+        if (spec.Settings.GetValueOrDefault("wal_level", "minimal") != "minimal")
+        {
+            // Clients that follow the changes are such senders.
+            settings.Remove("max_wal_senders");
+        }
+
         foreach (var (name, value) in spec.Settings)
         {
             settings[name] = value;

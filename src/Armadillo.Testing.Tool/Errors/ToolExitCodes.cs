@@ -31,3 +31,9 @@ internal static class ToolExitCodes
         _ => null,
     };
 }
+
+/// <summary>An error that the user can fix; the message says how.</summary>
+internal sealed class ToolException(string message, int exitCode = ToolExitCodes.Failure) : Exception(message)
+{
+    public int ExitCode => exitCode;
+}

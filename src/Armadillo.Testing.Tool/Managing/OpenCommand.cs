@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.IO.Compression;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Tool.Errors;
 
 namespace Armadillo.Testing.Tool.Managing;
@@ -43,14 +44,8 @@ internal static class OpenCommand
     {
         foreach (var directory in new DirectoryInfo(Path.GetTempPath()).GetDirectories(Prefix + "*").Where(directory => directory.CreationTimeUtc < TimeProvider.System.GetUtcNow().UtcDateTime.AddDays(-1)))
         {
-            try
-            {
-                directory.Delete(recursive: true);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // It belongs to another user.
-            }
+            // Some belong to other users.
+            FileErrors.Ignore(() => directory.Delete(recursive: true));
         }
     }
 

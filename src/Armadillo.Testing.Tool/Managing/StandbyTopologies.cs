@@ -14,9 +14,10 @@ internal static class StandbyTopologies
         foreach (var entry in entries)
         {
             Console.WriteLine($"{entry.Name}: {entry.ServerDescription}, waits until {entry.Until.ToLocalTime():HH:mm:ss} for the next run of the tests in {entry.Project}, pid {entry.Guardian.Pid}");
-            foreach (var server in entry.Servers)
+            var servers = entry.Servers.Select(server => (server.Name, $"pid {server.Process.Pid}"));
+            foreach (var (name, identity) in servers.Concat(entry.Containers?.Ids.Select(container => (container.Key, $"container {container.Value[..12]}")) ?? []))
             {
-                Console.WriteLine($"  {server.Name,-16} {"Waiting",-10} {entry.Ports[server.Name].Select(port => $"127.0.0.1:{port.Value}").FirstOrDefault(""),-16} pid {server.Process.Pid}");
+                Console.WriteLine($"  {name,-16} {(entry.CompletedServers.Contains(name) ? "Ended" : "Waiting"),-10} {entry.Ports[name].Select(port => $"127.0.0.1:{port.Value}").FirstOrDefault(""),-16} {identity}");
             }
         }
 

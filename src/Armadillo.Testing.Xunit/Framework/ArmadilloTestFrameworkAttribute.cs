@@ -1,4 +1,7 @@
+using System.Reflection;
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Xunit.Framework;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -24,4 +27,117 @@ internal sealed class FrameworkDiscoverer : ITestFrameworkTypeDiscoverer
 {
     public Type GetTestFrameworkType(IAttributeInfo attribute) =>
         typeof(ScopingFramework<>).MakeGenericType(attribute.GetNamedArgument<Type>(nameof(ArmadilloTestFrameworkAttribute.Inner)) ?? typeof(XunitTestFramework));
+}
+
+/// <summary>A test framework that runs the test cases of another one in scopes. Created by xUnit.</summary>
+internal sealed class ScopingFramework<TInner> : ITestFramework
+    where TInner : ITestFramework
+{
+    private readonly IMessageSink _diagnostics;
+    private readonly ITestFramework _inner;
+
+    public ScopingFramework(IMessageSink diagnostics)
+    {
+        _diagnostics = diagnostics;
+        _inner = typeof(TInner).GetConstructor([typeof(IMessageSink)]) is null
+            ? Activator.CreateInstance<TInner>()
+            : (ITestFramework)Activator.CreateInstance(typeof(TInner), diagnostics)!;
+    }
+
+    public ISourceInformationProvider SourceInformationProvider
+    {
+        set => _inner.SourceInformationProvider = value;
+    }
+
+    public ITestFrameworkDiscoverer GetDiscoverer(IAssemblyInfo assembly) => _inner.GetDiscoverer(assembly);
+
+    public ITestFrameworkExecutor GetExecutor(AssemblyName assemblyName) =>
+        new ScopingExecutor(_inner.GetExecutor(assemblyName), Assembly.Load(assemblyName), _diagnostics, _inner.GetDiscoverer);
+
+    public void Dispose() => _inner.Dispose();
+}
+
+/// <summary>Runs test cases through another executor, each in its scope, all of them in one <see cref="AssemblyRun"/>.</summary>
+internal sealed class ScopingExecutor(
+    ITestFrameworkExecutor inner, Assembly assembly, IMessageSink diagnostics, Func<IAssemblyInfo, ITestFrameworkDiscoverer> getDiscoverer) : ITestFrameworkExecutor
+{
+    public ITestCase Deserialize(string value) => inner.Deserialize(value);
+
+    public void RunAll(IMessageSink executionMessageSink, ITestFrameworkDiscoveryOptions discoveryOptions, ITestFrameworkExecutionOptions executionOptions)
+    {
+        using var discoverer = getDiscoverer(Reflector.Wrap(assembly));
+        using var discovered = new DiscoveredTestCases();
+        discoverer.Find(includeSourceInformation: false, discovered, discoveryOptions);
+        RunTests(discovered.Wait(), executionMessageSink, executionOptions);
+    }
+
+    public void RunTests(IEnumerable<ITestCase> testCases, IMessageSink executionMessageSink, ITestFrameworkExecutionOptions executionOptions)
+    {
+        var run = new AssemblyRun(
+            line => diagnostics.OnMessage(new DiagnosticMessage(line)),
+            assembly.GetCustomAttribute<ArmadilloTestFrameworkAttribute>()?.Services,
+            // For fixtures that ask for it in their constructor.
+            services => services.AddSingleton(diagnostics));
+        var scopedTestCases = testCases.Select(testCase => testCase is IXunitTestCase xunit ? new ScopedTestCase(xunit, run) : testCase).ToList();
+        // RunTests returns at the first await; tests that continue later still belong to this run.
+        using (run.Enter())
+        {
+            run.Prewarm(scopedTestCases.OfType<ScopedTestCase>().Where(c => c.SkipReason is null).Select(c => c.TestMethod.TestClass.Class.ToRuntimeType()).OfType<Type>());
+            inner.RunTests(scopedTestCases, new AssemblyFinishedSink(executionMessageSink, run), executionOptions);
+        }
+    }
+
+    public void Dispose() => inner.Dispose();
+}
+
+/// <summary>Collects the test cases that a discoverer reports.</summary>
+internal sealed class DiscoveredTestCases : IMessageSink, IDisposable
+{
+    private readonly List<ITestCase> _testCases = [];
+    private readonly ManualResetEventSlim _complete = new();
+
+    public bool OnMessage(IMessageSinkMessage message)
+    {
+        switch (message)
+        {
+            case ITestCaseDiscoveryMessage discovered:
+                _testCases.Add(discovered.TestCase);
+                break;
+            case IDiscoveryCompleteMessage:
+                _complete.Set();
+                break;
+        }
+
+        return true;
+    }
+
+    public IReadOnlyList<ITestCase> Wait()
+    {
+        _complete.Wait();
+        return _testCases;
+    }
+
+    public void Dispose() => _complete.Dispose();
+}
+
+/// <summary>Ends the run before xUnit reports the end of the assembly, so that errors of the teardown are errors of the assembly.</summary>
+internal sealed class AssemblyFinishedSink(IMessageSink inner, AssemblyRun run) : IMessageSink
+{
+    public bool OnMessage(IMessageSinkMessage message)
+    {
+        if (message is ITestAssemblyFinished finished)
+        {
+            try
+            {
+                // xUnit v2 has no asynchronous hook for this, and no test is running any more.
+                Task.Run(() => run.DisposeAsync().AsTask()).GetAwaiter().GetResult();
+            }
+            catch (Exception e)
+            {
+                inner.OnMessage(new TestAssemblyCleanupFailure(finished.TestCases, finished.TestAssembly, e));
+            }
+        }
+
+        return inner.OnMessage(message);
+    }
 }

@@ -101,16 +101,13 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
             var text = result.Output + output;
             switch (result)
             {
-                case ITestPassed or ITestSkipped when problems.Count > 0:
+                case var _ when Outcome != TestOutcome.Failed && problems.Count > 0:
+                    // The framework has counted a test that skipped itself as failed already.
+                    isNewFailure = result is not ITestFailed;
                     _deferredMessages[0] = new TestFailed(result.Test, result.ExecutionTime, text, TestProblems.Combine(problems));
-                    isNewFailure = true;
                     break;
                 case ITestPassed:
                     _deferredMessages[0] = new TestPassed(result.Test, result.ExecutionTime, text);
-                    break;
-                case ITestFailed when Outcome == TestOutcome.Skipped && problems.Count > 0:
-                    // The framework has counted it as failed already.
-                    _deferredMessages[0] = new TestFailed(result.Test, result.ExecutionTime, text, TestProblems.Combine(problems));
                     break;
                 case ITestFailed failed:
                     _deferredMessages[0] = new TestFailed(

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Armadillo.Testing.Callbacks;
@@ -22,6 +23,8 @@ public sealed class AssemblyRun : IAsyncDisposable
     private static readonly AsyncLocal<AssemblyRun?> _current = new();
 
     private readonly ServiceProvider _services;
+
+    /// <summary>All fixtures that were created during the run and have not been stopped.</summary>
     private ImmutableList<ITopologyFixture> _fixtures = [];
 
     /// <summary>Creates the run with its services.</summary>
@@ -32,6 +35,7 @@ public sealed class AssemblyRun : IAsyncDisposable
     public AssemblyRun(Action<string> writeProgress, Type? servicesType = null, Action<IServiceCollection>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(writeProgress);
+        ThreadPoolMinimum.Raise();
         WriteProgress = writeProgress;
         var collection = new ServiceCollection().AddArmadillo();
         // These belong to a topology, and the assembly has none of its own.
@@ -68,9 +72,6 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     internal CiReport CiReport { get; }
 
-    /// <summary>All fixtures that were created during the run and have not been stopped.</summary>
-    internal IReadOnlyList<ITopologyFixture> ActiveFixtures => _fixtures;
-
     /// <summary>The fixtures that the framework does not create.</summary>
     internal FixtureCache SharedFixtures { get; }
 
@@ -96,7 +97,10 @@ public sealed class AssemblyRun : IAsyncDisposable
         }
     }
 
-    /// <summary>Begins a test: waits for its turn to use its topologies, checks its requirements, and remembers the state of the servers.</summary>
+    /// <summary>
+    /// Begins a test: starts its fixtures, waits for its turn to use their topologies, checks its requirements, and remembers the state of
+    /// the servers.
+    /// </summary>
     /// <param name="run">The test.</param>
     /// <param name="testClass">Its class.</param>
     /// <param name="arguments">What the framework would pass to the constructor of the class, fixtures included.</param>
@@ -104,13 +108,27 @@ public sealed class AssemblyRun : IAsyncDisposable
     /// <returns>The scope of the test; call its EndAsync after the body.</returns>
     /// <exception cref="TestSkippedException">A requirement is not met.</exception>
     /// <exception cref="TopologyUnusableException">Its topology became unusable in an earlier test.</exception>
-    public Task<TestScope> BeginAsync(ITestRun run, Type testClass, IReadOnlyList<object?> arguments, IEnumerable<RequirementAttribute> requirements)
+    public async Task<TestScope> BeginAsync(
+        ITestRun run, Type testClass, IReadOnlyList<object?> arguments, IEnumerable<RequirementAttribute> requirements)
     {
         ArgumentNullException.ThrowIfNull(run);
         ArgumentNullException.ThrowIfNull(testClass);
         ArgumentNullException.ThrowIfNull(arguments);
         ArgumentNullException.ThrowIfNull(requirements);
-        return TestScope.BeginAsync(this, run, testClass, arguments, [.. requirements, .. TestClasses.GetRequirements(testClass)]);
+        CiReport.SetTestAssembly(testClass);
+        IReadOnlyList<ITopologyFixture> fixtures;
+        try
+        {
+            fixtures = await StartFixturesAsync(testClass, arguments).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            CiReport.Annotate("Servers could not be started", e, seen: null, testClass, run.Test.MethodName);
+            throw;
+        }
+
+        return await TestScope.BeginAsync(
+            this, run, testClass, fixtures, [.. requirements, .. TestClasses.GetRequirements(testClass)]).ConfigureAwait(false);
     }
 
     /// <summary>Stops everything that is still running.</summary>
@@ -129,4 +147,67 @@ public sealed class AssemblyRun : IAsyncDisposable
     internal void Add(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Add(fixture));
 
     internal void Remove(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Remove(fixture));
+
+    /// <summary>Starts the fixtures of the test class: those that the framework has created, and those that it does not know.</summary>
+    private async Task<IReadOnlyList<ITopologyFixture>> StartFixturesAsync(Type testClass, IReadOnlyList<object?> arguments)
+    {
+        var fixtures = arguments.OfType<ITopologyFixture>().ToList();
+        foreach (var type in TestClasses.GetUndeclaredFixtures(testClass).Where(type => !fixtures.Any(type.IsInstanceOfType)))
+        {
+            fixtures.Add(await SharedFixtures.StartAsync(type).ConfigureAwait(false));
+        }
+
+        await AddDeclaredAsync(TestClasses.GetDeclaredFixtures(testClass)).ConfigureAwait(false);
+        if (fixtures.Count == 0 && TestClasses.GetConstructorParameters(testClass).Count > 0)
+        {
+            // Declarations on the class take precedence, and a class that asks for nothing needs no topology.
+            await AddDeclaredAsync(TestClasses.GetFixturesDeclaredByAssembly(testClass)).ConfigureAwait(false);
+        }
+
+        await Task.WhenAll(fixtures.Select(fixture => fixture.StartAsync())).ConfigureAwait(false);
+        return fixtures;
+
+        async Task AddDeclaredAsync(IEnumerable<Type> fixtureTypes)
+        {
+            foreach (var type in fixtureTypes.Where(type => !fixtures.Any(type.IsInstanceOfType)))
+            {
+                // Frameworks do not show which instance belongs to a class that does not ask for it. When classes that run in parallel have
+                // declared the same type, they use one that lives as long as the assembly.
+                switch (_fixtures.Where(type.IsInstanceOfType).ToList())
+                {
+                    case [var fixture]:
+                        fixtures.Add(fixture);
+                        break;
+                    case { Count: > 1 }:
+                        fixtures.Add(await SharedFixtures.StartAsync(type).ConfigureAwait(false));
+                        break;
+                }
+            }
+        }
+    }
+}
+
+/// <summary>Fixtures that the test framework does not create: one of each type, created when first needed.</summary>
+internal sealed class FixtureCache(IServiceProvider services)
+{
+    private readonly ConcurrentDictionary<Type, Lazy<Task<ITopologyFixture>>> _fixtures = new();
+
+    /// <summary>Creates and starts a fixture. A failed start fails every test that needs the fixture.</summary>
+    public Task<ITopologyFixture> StartAsync(Type type) => _fixtures.GetOrAdd(type, t => new Lazy<Task<ITopologyFixture>>(() => Task.Run(() => CreateAsync(t)))).Value;
+
+    /// <summary>Stops all fixtures in parallel.</summary>
+    public Task StopAsync(Problems problems) => Task.WhenAll(_fixtures.Values.Where(fixture => fixture.IsValueCreated).Select(fixture => problems.TryAsync(async () =>
+    {
+        if (await Task.WhenAny(fixture.Value).ConfigureAwait(false) is { IsCompletedSuccessfully: true } startTask)
+        {
+            await (await startTask.ConfigureAwait(false)).StopAsync().ConfigureAwait(false);
+        }
+    })));
+
+    private async Task<ITopologyFixture> CreateAsync(Type type)
+    {
+        var fixture = (ITopologyFixture)ActivatorUtilities.CreateInstance(services, type);
+        await fixture.StartAsync().ConfigureAwait(false);
+        return fixture;
+    }
 }

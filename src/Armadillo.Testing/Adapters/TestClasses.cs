@@ -45,29 +45,19 @@ internal static class TestClasses
         var attributes = GetSelfAndBaseTypes(testClass)
             .Select(type => type.GetCustomAttributesData().Where(a => a.AttributeType.Name.StartsWith("CollectionAttribute", StringComparison.Ordinal)).ToList())
             .FirstOrDefault(attributes => attributes.Count > 0);
-        foreach (var attribute in attributes ?? [])
+        return (attributes ?? []).SelectMany(attribute => attribute switch
         {
-            if (attribute.AttributeType.GenericTypeArguments is [var definitionType])
-            {
-                yield return definitionType;
-            }
-
-            switch (attribute.ConstructorArguments.FirstOrDefault().Value)
-            {
-                case Type type:
-                    yield return type;
-                    break;
-                case string name:
-                    foreach (var definition in testClass.Assembly.GetTypes().Where(t => t.GetCustomAttributesData().Any(a =>
-                        a.AttributeType.Name == "CollectionDefinitionAttribute" && name.Equals(a.ConstructorArguments.FirstOrDefault().Value))))
-                    {
-                        yield return definition;
-                    }
-
-                    break;
-            }
-        }
+            { AttributeType.GenericTypeArguments: [var definition] } => [definition],
+            { ConstructorArguments: [{ Value: Type definition }, ..] } => [definition],
+            { ConstructorArguments: [{ Value: string name }, ..] } =>
+                testClass.Assembly.GetTypes().Where(type => DefinesCollection(type, name)),
+            _ => Enumerable.Empty<Type>(),
+        });
     }
+
+    private static bool DefinesCollection(Type type, string name) => type.GetCustomAttributesData()
+        .Where(attribute => attribute.AttributeType.Name == "CollectionDefinitionAttribute")
+        .Any(attribute => name.Equals(attribute.ConstructorArguments.FirstOrDefault().Value));
 
     private static IEnumerable<Type> GetSelfAndBaseTypes(Type testClass)
     {

@@ -100,22 +100,14 @@ public sealed class TestScope
         return end.Problems.All;
     }
 
-    /// <summary>Starts the fixtures of the test, and begins its steps when it is its turn.</summary>
+    /// <summary>Begins the steps of a test whose fixtures run.</summary>
     internal static async Task<TestScope> BeginAsync(
-        AssemblyRun assemblyRun, ITestRun run, Type testClass, IReadOnlyList<object?> arguments, IReadOnlyList<RequirementAttribute> requirements)
+        AssemblyRun assemblyRun,
+        ITestRun run,
+        Type testClass,
+        IReadOnlyList<ITopologyFixture> fixtures,
+        IReadOnlyList<RequirementAttribute> requirements)
     {
-        IReadOnlyList<ITopologyFixture> fixtures;
-        assemblyRun.CiReport.SetTestAssembly(testClass);
-        try
-        {
-            fixtures = await StartFixturesAsync(assemblyRun, testClass, arguments).ConfigureAwait(false);
-        }
-        catch (Exception e)
-        {
-            assemblyRun.CiReport.Annotate("Servers could not be started", e, seen: null, testClass, run.Test.MethodName);
-            throw;
-        }
-
         var scope = new TestScope(assemblyRun, run, testClass, fixtures);
         try
         {
@@ -139,44 +131,6 @@ public sealed class TestScope
             }
 
             throw;
-        }
-    }
-
-    /// <summary>Starts the fixtures of the test class: those that the framework has created, and those that it does not know.</summary>
-    private static async Task<IReadOnlyList<ITopologyFixture>> StartFixturesAsync(AssemblyRun assemblyRun, Type testClass, IReadOnlyList<object?> arguments)
-    {
-        var fixtures = arguments.OfType<ITopologyFixture>().ToList();
-        foreach (var type in TestClasses.GetUndeclaredFixtures(testClass).Where(type => !fixtures.Any(type.IsInstanceOfType)))
-        {
-            fixtures.Add(await assemblyRun.SharedFixtures.StartAsync(type).ConfigureAwait(false));
-        }
-
-        await AddDeclaredAsync(TestClasses.GetDeclaredFixtures(testClass)).ConfigureAwait(false);
-        if (fixtures.Count == 0 && TestClasses.GetConstructorParameters(testClass).Count > 0)
-        {
-            // Declarations on the class take precedence, and a class that asks for nothing needs no topology.
-            await AddDeclaredAsync(TestClasses.GetFixturesDeclaredByAssembly(testClass)).ConfigureAwait(false);
-        }
-
-        await Task.WhenAll(fixtures.Select(fixture => fixture.StartAsync())).ConfigureAwait(false);
-        return fixtures;
-
-        async Task AddDeclaredAsync(IEnumerable<Type> fixtureTypes)
-        {
-            foreach (var type in fixtureTypes.Where(type => !fixtures.Any(type.IsInstanceOfType)))
-            {
-                // Frameworks do not show which instance belongs to a class that does not ask for it. When classes that run in parallel have
-                // declared the same type, they use one that lives as long as the assembly.
-                switch (assemblyRun.ActiveFixtures.Where(type.IsInstanceOfType).ToList())
-                {
-                    case [var fixture]:
-                        fixtures.Add(fixture);
-                        break;
-                    case { Count: > 1 }:
-                        fixtures.Add(await assemblyRun.SharedFixtures.StartAsync(type).ConfigureAwait(false));
-                        break;
-                }
-            }
         }
     }
 

@@ -6,12 +6,8 @@ namespace Armadillo.Testing.Adapters;
 
 /// <summary>
 /// Resolves what a test class asks for: its fixtures, the services of their containers, the services of the assembly. Scoped
-/// services live as long as the test.
+/// services live as long as the test. When one instance of the class serves several tests, there is no run of a test.
 /// </summary>
-/// <param name="assemblyRun">The run.</param>
-/// <param name="run">The test; <see langword="null"/> when one instance of the class serves several tests.</param>
-/// <param name="testClass">Its class.</param>
-/// <param name="fixtures">The fixtures that it uses.</param>
 internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type testClass, IReadOnlyList<ITopologyFixture> fixtures)
 {
     private readonly List<Source> _sources =
@@ -64,15 +60,10 @@ internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type 
         };
     }
 
-    /// <summary>Disposes the services of one topology.</summary>
-    public Task DisposeAsync(TestBed testBed, Problems problems) => DisposeAsync(_sources.Where(source => source.TestBed == testBed), problems);
-
-    /// <summary>Disposes all services.</summary>
-    public Task DisposeAsync(Problems problems) => DisposeAsync(_sources.Append(_assemblySource), problems);
-
-    private static async Task DisposeAsync(IEnumerable<Source> sources, Problems problems)
+    /// <summary>Disposes the services of one topology, or all.</summary>
+    public async Task DisposeAsync(Problems problems, TestBed? testBed = null)
     {
-        foreach (var source in sources)
+        foreach (var source in _sources.Append(_assemblySource).Where(source => testBed is null || source.TestBed == testBed))
         {
             await problems.TryAsync(() => source.DisposeAsync().AsTask()).ConfigureAwait(false);
         }

@@ -27,40 +27,24 @@ internal sealed class SecretMask
         return SecretText.Redact(text);
     }
 
-    private static string? ReadSecret(string path)
-    {
-        try
-        {
-            return new FileInfo(path).Length is >= MinFileLength and <= MaxFileLength && PrivateFile.IsPrivate(path) ? File.ReadAllText(path) : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // Deleted meanwhile, or written by another user, whose secrets this one does not know.
-            return null;
-        }
-    }
+    /// <summary>One that cannot be read was deleted meanwhile, or written by another user, whose secrets this one does not know.</summary>
+    private static string? ReadSecret(string path) => FileErrors.ReadOr(null, () =>
+        new FileInfo(path).Length is >= MinFileLength and <= MaxFileLength && PrivateFile.IsPrivate(path) ? File.ReadAllText(path) : null);
 
     private static IEnumerable<string> FindSecrets(string directory)
     {
         if (!Directory.Exists(directory))
         {
             // The topology has ended, and its files are deleted.
-            yield break;
+            return [];
         }
 
-        foreach (var path in Directory.EnumerateFiles(directory, "*", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2, IgnoreInaccessible = true }))
-        {
-            // Some servers make all their data private, PostgreSQL even the file with its command line.
-            if (Path.GetFileName(Path.GetDirectoryName(path)) != "data" && ReadSecret(path) is { } secret)
-            {
-                foreach (var word in secret.Split(['\n', '"', '\'', ' ', '=', ':'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
-                {
-                    if (word.Length >= MinFileLength * 2)
-                    {
-                        yield return word;
-                    }
-                }
-            }
-        }
+        // Some servers make all their data private, PostgreSQL even the file with its command line.
+        var options = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2, IgnoreInaccessible = true };
+        char[] separators = ['\n', '"', '\'', ' ', '=', ':'];
+        return Directory.EnumerateFiles(directory, "*", options)
+            .Where(path => Path.GetFileName(Path.GetDirectoryName(path)) != "data").Select(ReadSecret).OfType<string>()
+            .SelectMany(secret => secret.Split(separators, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+            .Where(word => word.Length >= MinFileLength * 2);
     }
 }

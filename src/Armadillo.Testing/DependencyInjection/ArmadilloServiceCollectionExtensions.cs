@@ -48,7 +48,8 @@ public static class ArmadilloServiceCollectionExtensions
                 GetOptions(provider).RootDirectory, GetOptions(provider).Retention, GetOptions(provider).MaxKeptDirectories, provider.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton(static provider => new ProgramAnswers(provider));
         services.TryAddSingleton<TopologyPlanner>();
-        services.TryAddSingleton(CreateTopologyServices);
+        services.TryAddSingleton<InstanceServices>();
+        services.TryAddSingleton<TopologyServices>();
         services.TryAddSingleton<ITopologyStarter, TopologyStarter>();
         services.AddTestServices();
         return services;
@@ -67,30 +68,4 @@ public static class ArmadilloServiceCollectionExtensions
     }
 
     private static ArmadilloOptions GetOptions(IServiceProvider provider) => provider.GetRequiredService<IOptions<ArmadilloOptions>>().Value;
-
-    private static TopologyServices CreateTopologyServices(IServiceProvider provider)
-    {
-        var instanceServices = new InstanceServices(
-            provider.GetRequiredService<IProcessLauncher>(),
-            provider.GetRequiredService<IContainerEngine>,
-            provider.GetRequiredService<ProgramAnswers>(),
-            provider.GetRequiredService<LogFollower>(),
-            GetOptions(provider).LogLinesInMemory,
-            GetOptions(provider).PauseForDebugger,
-            GetOptions(provider).Crashes.AttachDebugger && GetOptions(provider).PauseForDebugger == DebuggerPause.Never);
-
-        // Without trace headers: a probe is not a request of a test.
-        var probeHandler = LoopbackHttp.CreateHandler();
-        probeHandler.ActivityHeadersPropagator = null;
-        return new TopologyServices(
-            provider.GetRequiredService<TopologyPlanner>(),
-            instanceServices,
-            LoopbackHttp.CreateClient(probeHandler),
-            provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<ILoggerFactory>(),
-            GetOptions(provider).EffectiveTimeoutMultiplier,
-            instanceServices.DebuggerPause == DebuggerPause.Never ? Deadline.After(GetOptions(provider).RunTimeout, provider.GetRequiredService<TimeProvider>()) : Deadline.Never,
-            GetOptions(provider).Crashes,
-            GetOptions(provider).Lifecycle);
-    }
 }

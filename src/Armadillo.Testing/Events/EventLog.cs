@@ -27,7 +27,6 @@ public sealed class EventLog
     /// <param name="time">The clock for both timestamps.</param>
     internal EventLog(TimeProvider time)
     {
-        ArgumentNullException.ThrowIfNull(time);
         _time = time;
         _startTimestamp = time.GetTimestamp();
     }

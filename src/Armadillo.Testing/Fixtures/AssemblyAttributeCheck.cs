@@ -8,8 +8,8 @@ namespace Armadillo.Testing.Fixtures;
 /// </summary>
 internal static class AssemblyAttributeCheck
 {
-    private const string MissingAttribute =
-        "Add one line to the test project: [assembly: ArmadilloTestFramework] for xUnit (package Armadillo.Testing.Xunit or .XunitV3), [assembly: ArmadilloTests] for NUnit and TUnit (package Armadillo.Testing.NUnit or .TUnit). "
+    private const string NoEffect =
+        "has no effect, because the test framework does not tell this library about its tests. Add one line to the test project: [assembly: ArmadilloTestFramework] for xUnit (package Armadillo.Testing.Xunit or .XunitV3), [assembly: ArmadilloTests] for NUnit and TUnit (package Armadillo.Testing.NUnit or .TUnit). "
         + "For MSTest, use [TopologyTests] instead of [TestClass] (package Armadillo.Testing.MSTest).";
 
     /// <summary>Returns the assemblies that use this library; a fixture of a kit does not say which of them has the tests.</summary>
@@ -24,15 +24,19 @@ internal static class AssemblyAttributeCheck
     {
         if (assemblies.Select(FindRequirement).FirstOrDefault(found => found is not null) is { } requirement)
         {
-            throw new InvalidOperationException($"{requirement} has no effect, because the test framework does not tell this library about its tests. {MissingAttribute}");
+            throw new InvalidOperationException($"{requirement} {NoEffect}");
         }
 
         if (options.Sharing != TopologySharing.Fixture)
         {
             throw new InvalidOperationException(
-                $"The option {nameof(TestOptions.Sharing)} is {options.Sharing}, which has no effect, because the test framework does not tell this library about its tests. {MissingAttribute}");
+                $"The option {nameof(TestOptions.Sharing)} is {options.Sharing}, which {NoEffect}");
         }
     }
+
+    /// <summary>Describes an option without effect that may be meant for other projects, because developers set it in their shell; null when there is none.</summary>
+    public static string? DescribeIneffectiveOption(TestOptions options) =>
+        options is { KeepWarm.Ticks: > 0, IsCi: false } ? $"Tests:{nameof(TestOptions.KeepWarm)} {NoEffect}" : null;
 
     private static string? FindRequirement(Assembly testAssembly)
     {
@@ -41,20 +45,17 @@ internal static class AssemblyAttributeCheck
             return "A requirement on the assembly";
         }
 
-        foreach (var type in GetLoadableTypes(testAssembly))
+        const BindingFlags Declared =
+            BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+        var members = GetLoadableTypes(testAssembly).SelectMany(type => type.GetMethods(Declared).Prepend<MemberInfo>(type));
+        if (members.FirstOrDefault(member => member.IsDefined(typeof(RequirementAttribute), inherit: false)) is not { } member)
         {
-            var member = type.IsDefined(typeof(RequirementAttribute), inherit: false)
-                ? (MemberInfo)type
-                : type.GetMethods(BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
-                    .FirstOrDefault(method => method.IsDefined(typeof(RequirementAttribute), inherit: false));
-            if (member is not null)
-            {
-                var name = member.GetCustomAttributesData().First(a => a.AttributeType.IsAssignableTo(typeof(RequirementAttribute))).AttributeType.Name;
-                return $"[{(name.EndsWith("Attribute", StringComparison.Ordinal) ? name[..^"Attribute".Length] : name)}] on {(member is MethodInfo ? $"{type.Name}.{member.Name}" : type.Name)}";
-            }
+            return null;
         }
 
-        return null;
+        var name = member.GetCustomAttributesData().First(a => a.AttributeType.IsAssignableTo(typeof(RequirementAttribute))).AttributeType.Name;
+        var shortName = name.EndsWith("Attribute", StringComparison.Ordinal) ? name[..^"Attribute".Length] : name;
+        return $"[{shortName}] on {(member is MethodInfo ? $"{member.DeclaringType!.Name}." : "")}{member.Name}";
     }
 
     /// <summary>Returns the types that can be loaded. Others have missing references.</summary>

@@ -28,7 +28,11 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     private bool _stopped;
 
     /// <summary>Creates the fixture; the test framework does that. The first test that needs it starts its topology.</summary>
-    protected TopologyFixture() => RegisterWith(AssemblyRun.Current);
+    protected TopologyFixture()
+    {
+        ThreadPoolMinimum.Raise();
+        RegisterWith(AssemblyRun.Current);
+    }
 
     /// <summary>The running topology: instances, events, crashes, directory. After a crash another one may take its place.</summary>
     /// <exception cref="TopologyStartException">The start failed; nothing runs, the logs are kept.</exception>
@@ -175,6 +179,10 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         if (_assemblyRun is null)
         {
             AssemblyAttributeCheck.ThrowIfAttributeRequired(AssemblyAttributeCheck.FindTestAssemblies(), candidate.Options);
+            if (AssemblyAttributeCheck.DescribeIneffectiveOption(candidate.Options) is { } problem)
+            {
+                ConsoleLine.Write($"[{GetType().Name}] {problem}");
+            }
         }
 
         // Fixtures share a topology when the same code has configured it with the same values. What a class creates may depend on its constructor or on

@@ -34,7 +34,7 @@ public sealed class Instance : IInstanceInfo
 
     /// <summary>Host and port where it listens, for example <c>127.0.0.1:24017</c>.</summary>
     /// <exception cref="InvalidOperationException">It has no port.</exception>
-    public string Address => Endpoint?.Authority ?? throw new InvalidOperationException($"{Name} has no port.");
+    public string Address => ReachableEndpoint.Authority;
 
     /// <summary>
     /// What it offers: <c>host</c>, <c>port</c>, <c>address</c>, <c>url</c>, and what its kit adds, for example <c>connectionString</c>, <c>user</c> and
@@ -46,7 +46,7 @@ public sealed class Instance : IInstanceInfo
     /// <exception cref="InvalidOperationException">It has no port.</exception>
     public HttpClient HttpClient => field ??= new HttpClient
     {
-        BaseAddress = new UriBuilder(Endpoint ?? throw new InvalidOperationException($"{Name} has no port.")) { Scheme = Endpoint.Scheme == "https" ? "https" : "http" }.Uri,
+        BaseAddress = new UriBuilder(ReachableEndpoint) { Scheme = ReachableEndpoint.Scheme == "https" ? "https" : "http" }.Uri,
 
         // While somebody debugs, an answer may take any time.
         Timeout = Debugger.IsAttached ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(100),
@@ -86,7 +86,8 @@ public sealed class Instance : IInstanceInfo
     /// <summary>Whether the process was suspended by a debugger, or by a signal that <see cref="SuspendAsync"/> did not send.</summary>
     internal bool IsSuspendedFromOutside => State is InstanceState.Starting or InstanceState.Running or InstanceState.Stopping
         && (LastProcess ?? Plan.Spec.External?.Process) is { } process
-        && ProcessTable.IsSuspended(process.Pid, process.StartTicks);
+        && ProcessTable.IsSuspended(process.Pid, process.StartTicks)
+        && !_parts.Host.Hangs.IsReading;
 
     /// <summary>
     /// Returns the condition that a matching line is written from now on, for <see cref="Topology.WaitAsync(Condition, Instance, TimeSpan, CancellationToken)"/>. Create it before
@@ -134,23 +135,7 @@ public sealed class Instance : IInstanceInfo
     /// <exception cref="TestSkippedException">It is external.</exception>
     /// <exception cref="TimeoutException">It did not become ready in time.</exception>
     /// <exception cref="InstanceCrashedException">An instance of the topology crashed.</exception>
-    public async Task RestartAsync(CancellationToken cancellationToken = default)
-    {
-        _parts.ThrowIfExternal("restart");
-        var hasProcess = _parts.HasProcess;
-        if (hasProcess)
-        {
-            _parts.Host.Use.ThrowIfShared($"Restarting {Name}");
-        }
-
-        RecordFault("restart");
-        if (hasProcess)
-        {
-            await StopAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        await StartAsync(cancellationToken).ConfigureAwait(false);
-    }
+    public Task RestartAsync(CancellationToken cancellationToken = default) => _parts.Faults.RestartAsync(cancellationToken);
 
     /// <summary>
     /// Stops the process gracefully if it runs, then starts it with another program, other arguments or another environment. Port and data stay.
@@ -160,108 +145,31 @@ public sealed class Instance : IInstanceInfo
     /// <param name="change">Gets the plan and returns the new one, which must keep the name, ports and directories.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     /// <inheritdoc cref="RestartAsync(CancellationToken)"/>
-    public async Task RestartAsync(Func<InstancePlan, InstancePlan> change, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(change);
-        var newPlan = change(Plan);
-        if (newPlan.Allocation != Plan.Allocation || newPlan.Spec.Name != Name)
-        {
-            throw new ArgumentException($"The name, ports and directories of {Name} cannot change.", nameof(change));
-        }
-
-        _parts.ThrowIfExternal("restart");
-        await StopAsync(cancellationToken).ConfigureAwait(false);
-        var keepsNewPlan = false;
-        var ranToCompletion = Plan.Spec.RunsToCompletion;
-        var restorePlan = _parts.Replace(newPlan);
-        try
-        {
-            await RestartAsync(cancellationToken).ConfigureAwait(false);
-            keepsNewPlan = newPlan.Spec.RunsToCompletion == ranToCompletion;
-        }
-        finally
-        {
-            if (!keepsNewPlan)
-            {
-                await (_parts.HasProcess ? KillAsync(CancellationToken.None) : Task.CompletedTask).ConfigureAwait(false);
-                restorePlan();
-            }
-        }
-    }
+    public Task RestartAsync(Func<InstancePlan, InstancePlan> change, CancellationToken cancellationToken = default) =>
+        _parts.Faults.RestartAsync(change, cancellationToken);
 
     /// <summary>
     /// Stops the process gracefully. After the grace period it is killed with all its descendants. Does
     /// nothing when no process runs. A suspended process is resumed first.
     /// </summary>
-    public async Task<InstanceStopResult> StopAsync(CancellationToken cancellationToken = default)
-    {
-        _parts.Host.Use.ThrowIfShared($"Stopping {Name}");
-        using var operation = await _parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
-        return await _parts.Stop.RunAsync(cancellationToken).ConfigureAwait(false);
-    }
+    public Task<InstanceStopResult> StopAsync(CancellationToken cancellationToken = default) => _parts.Faults.StopAsync(cancellationToken);
 
     /// <summary>Kills the process and all its descendants with SIGKILL and waits until they have exited. This is not a crash.</summary>
     /// <exception cref="InstanceStateException">No process runs.</exception>
-    public async Task KillAsync(CancellationToken cancellationToken = default)
-    {
-        using var operation = await _parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
-        _parts.ThrowIfExternal("kill");
-        _parts.Host.Use.ThrowIfShared($"Killing {Name}");
-        var run = _parts.GetRunOrThrow("kill", InstanceState.Starting, InstanceState.Running, InstanceState.Suspended, InstanceState.Stopping);
-        run.IsKillRequested = true;
-        RecordFault("kill");
-        await _parts.Stop.KillAsync(run, cancellationToken).ConfigureAwait(false);
-    }
+    public Task KillAsync(CancellationToken cancellationToken = default) => _parts.Faults.KillAsync(cancellationToken);
 
     /// <summary>Suspends the process with SIGSTOP and waits until the process table shows it stopped. Does nothing when it is already suspended.</summary>
     /// <exception cref="InstanceStateException">It is not running.</exception>
-    public async Task SuspendAsync(CancellationToken cancellationToken = default)
-    {
-        using var operation = await _parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
-        _parts.ThrowIfExternal("suspend");
-        _parts.Host.Use.ThrowIfShared($"Suspending {Name}");
-        if (State == InstanceState.Suspended)
-        {
-            return;
-        }
-
-        var run = _parts.GetRunOrThrow("suspend", InstanceState.Running);
-        if (run.Debugger is not null)
-        {
-            throw new InstanceStateException($"{Name} cannot be suspended, because the option Crashes:AttachDebugger is on and gdb lets no SIGSTOP through.");
-        }
-
-        RecordFault("suspend");
-        await run.Process.SuspendAsync(cancellationToken).ConfigureAwait(false);
-        _parts.TransitionTo(InstanceState.Suspended);
-    }
+    public Task SuspendAsync(CancellationToken cancellationToken = default) => _parts.Faults.SuspendAsync(cancellationToken);
 
     /// <summary>Resumes a suspended process. Does nothing when it is already running.</summary>
     /// <exception cref="InstanceStateException">It is neither suspended nor running.</exception>
-    public async Task ResumeAsync(CancellationToken cancellationToken = default)
-    {
-        using var operation = await _parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
-        if (State == InstanceState.Running)
-        {
-            return;
-        }
-
-        var run = _parts.GetRunOrThrow("resume", InstanceState.Suspended);
-        RecordFault("resume");
-        await run.Process.ResumeAsync(cancellationToken).ConfigureAwait(false);
-        _parts.TransitionTo(InstanceState.Running);
-    }
+    public Task ResumeAsync(CancellationToken cancellationToken = default) => _parts.Faults.ResumeAsync(cancellationToken);
 
     /// <summary>Sends a signal. An exit caused by it counts as a crash.</summary>
     /// <exception cref="InstanceStateException">No process runs.</exception>
-    public async Task SignalAsync(ProcessSignal signal, CancellationToken cancellationToken = default)
-    {
-        _parts.ThrowIfExternal($"sending {signal}");
-        _parts.Host.Use.ThrowIfShared($"Sending {signal} to {Name}");
-        var run = _parts.GetRunOrThrow($"sending {signal}", InstanceState.Starting, InstanceState.Running, InstanceState.Suspended, InstanceState.Stopping);
-        RecordFault(signal.Name);
-        await run.Process.SignalAsync(signal, cancellationToken).ConfigureAwait(false);
-    }
+    public Task SignalAsync(ProcessSignal signal, CancellationToken cancellationToken = default) =>
+        _parts.Faults.SignalAsync(signal, cancellationToken);
 
     /// <summary>
     /// Writes a core file of the running process into its directory, for example of one that hangs. The process is paused meanwhile and then
@@ -276,7 +184,7 @@ public sealed class Instance : IInstanceInfo
     public Task<string> WriteCoreDumpAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         _parts.ThrowIfExternal("writing a core");
-        var run = _parts.GetRunOrThrow("writing a core", InstanceState.Starting, InstanceState.Running, InstanceState.Suspended, InstanceState.Stopping);
+        var run = _parts.GetLiveRunOrThrow("writing a core");
         return _parts.Host.Hangs.WriteCoreDumpAsync(this, run.Process.Identity.Pid, timeout ?? _defaultCoreTimeout, cancellationToken);
     }
 
@@ -294,5 +202,5 @@ public sealed class Instance : IInstanceInfo
     internal Task<ProcessUsage?> MeasureAsync(bool withSockets, CancellationToken cancellationToken) =>
         State == InstanceState.Running && _parts.Run is { } run ? run.Process.MeasureAsync(withSockets, cancellationToken) : Task.FromResult<ProcessUsage?>(null);
 
-    private void RecordFault(string kind) => _parts.Host.Events.Append(new FaultChanged(kind) { Instance = Name });
+    private Uri ReachableEndpoint => Endpoint ?? throw new InvalidOperationException($"{Name} has no port. Name one in its spec, or for a service of a compose file under 'ports'.");
 }

@@ -17,7 +17,7 @@ internal sealed class InstanceExit(InstanceParts parts)
     public async Task WatchAsync(InstanceRun run, bool crashEndsWaits, CancellationTokenSource startCancellation)
     {
         var exit = await run.Process.Exited.ConfigureAwait(false);
-        var wasRequested = run.IsExitRequested || (parts.CanComplete && exit.IsSuccess);
+        var wasRequested = run.IsExitRequested || ((parts.CanComplete || run.MayLeave) && exit.IsSuccess);
         try
         {
             run.FinishLogs();

@@ -1,5 +1,8 @@
+using Armadillo.Testing.Logs;
+using Armadillo.Testing.Plans;
 using Armadillo.Testing.Readiness;
 using Armadillo.Testing.Time;
+using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing.Instances;
 
@@ -57,6 +60,9 @@ internal interface ICrashHandler
 /// <summary>Finds out what running processes do.</summary>
 internal interface IHangDiagnosis
 {
+    /// <summary>Whether a debugger of this library suspends the instances just now.</summary>
+    bool IsReading { get; }
+
     /// <summary>Reads the stacks of all running instances because one of them hangs.</summary>
     /// <returns>Those of the instance; <see langword="null"/> when they are not wanted.</returns>
     Task<InstanceStacks?> ReadStacksAsync(Instance instance);
@@ -64,4 +70,17 @@ internal interface IHangDiagnosis
     /// <summary>Writes the core file of a running instance, and keeps the directory that it is in.</summary>
     /// <returns>Its path.</returns>
     Task<string> WriteCoreDumpAsync(Instance instance, int pid, TimeSpan timeout, CancellationToken cancellationToken);
+}
+
+/// <summary>What all instances of a service container share.</summary>
+internal sealed record InstanceServices(
+    IProcessLauncher Launcher, ProgramAnswers Answers, LogFollower Logs, IOptions<ArmadilloOptions> ConfiguredOptions)
+{
+    public ArmadilloOptions Options => ConfiguredOptions.Value;
+
+    /// <summary>Whether a person debugs the servers, which may take any time.</summary>
+    public bool IsDebugging => Options.PauseForDebugger != DebuggerPause.Never;
+
+    /// <summary>Whether gdb is attached to each server, to print the stacks at a crash.</summary>
+    public bool AttachesDebugger => Options.Crashes.AttachDebugger && !IsDebugging;
 }

@@ -22,11 +22,13 @@ internal sealed class InstanceParts
         Host = host;
         Services = services;
         Sanitizers = CreateSanitizerLog(plan, previous: null);
-        Log = new InstanceLog(plan.StandardOutputPath, plan.StandardErrorPath, services.LogLinesInMemory, problem => Note($"log: {problem}"));
+        Log = new InstanceLog(
+            plan.StandardOutputPath, plan.StandardErrorPath, services.Options.LogLinesInMemory, problem => Note($"log: {problem}"));
         Health = new HealthRecord(this);
         Start = new InstanceStart(this);
         Exit = new InstanceExit(this);
         Stop = new InstanceStop(this);
+        Faults = new InstanceFaults(this);
     }
 
     public Instance Instance { get; }
@@ -51,6 +53,8 @@ internal sealed class InstanceParts
     public InstanceExit Exit { get; }
 
     public InstanceStop Stop { get; }
+
+    public InstanceFaults Faults { get; }
 
     /// <summary>The last launch; null before the first.</summary>
     public InstanceRun? Run
@@ -116,6 +120,10 @@ internal sealed class InstanceParts
 
         return run;
     }
+
+    /// <exception cref="InstanceStateException">No process runs.</exception>
+    public InstanceRun GetLiveRunOrThrow(string operation) =>
+        GetRunOrThrow(operation, InstanceState.Starting, InstanceState.Running, InstanceState.Suspended, InstanceState.Stopping);
 
     /// <summary>Skips the test instead of failing it, because the same tests may also run against a deployment that others manage.</summary>
     public void ThrowIfExternal(string operation)

@@ -31,6 +31,9 @@ internal sealed class InstanceRun(IServerProcess process, long launchTimestamp, 
     /// <summary>Whether it is started again after a crash. Not when it has been stopped meanwhile.</summary>
     public volatile bool MayRestart = true;
 
+    /// <summary>Whether a kit may have told the server to end by itself, so that a successful exit is no crash.</summary>
+    public volatile bool MayLeave;
+
     /// <summary>Marks the exit as requested, unless the process has already exited.</summary>
     /// <returns>Whether the exit counts as requested, because of this call or an earlier one.</returns>
     public bool TryMarkExitRequested()

@@ -11,7 +11,7 @@ internal sealed class InstanceStart(InstanceParts parts)
 
     /// <summary>Whether a restart does not count yet. See <see cref="RestartPolicy.SettlingTime"/>.</summary>
     public bool IsSettling => _firstLaunchTimestamp is { } timestamp
-        && parts.Host.Time.GetElapsedTime(timestamp) < parts.Plan.Spec.Restart.SettlingTime * parts.Host.Deadlines.Multiplier;
+        && parts.Host.Time.GetElapsedTime(timestamp) < parts.Host.Deadlines.Scale(parts.Plan.Spec.Restart.SettlingTime);
 
     /// <param name="onLaunched">Called after the first launch.</param>
     /// <param name="crashEndsWaits">Whether the topology fails when this does.</param>
@@ -185,8 +185,8 @@ internal sealed class InstanceStart(InstanceParts parts)
         }
 
         var directories = plan.Allocation.Directories;
-        var hasDebugger = services.AttachDebugger && plan.Container is null;
-        var isHeld = hasDebugger || (services.DebuggerPause == DebuggerPause.BeforeStart && plan.Container is null);
+        var hasDebugger = services.AttachesDebugger && plan.Container is null;
+        var isHeld = hasDebugger || (services.Options.PauseForDebugger == DebuggerPause.BeforeStart && plan.Container is null);
         IServerProcess process;
         try
         {
@@ -217,12 +217,13 @@ internal sealed class InstanceStart(InstanceParts parts)
         var run = new InstanceRun(process, time.GetTimestamp(), output, error, logSubscriptions);
         if (hasDebugger)
         {
-            run.Debugger = new AttachedDebugger(services.Launcher, time, process.Identity.Pid, DebuggerWait.GetHoldFilePath(directories.Root), directories.Log);
+            var runner = new ToolRunner(services.Launcher, time, directories.Log);
+            run.Debugger = new AttachedDebugger(runner, process.Identity.Pid, DebuggerWait.GetHoldFilePath(directories.Root));
         }
 
         parts.Run = run;
         parts.Host.Events.Append(new InstanceLaunched(process.Identity.Pid) { Instance = parts.Name });
-        if (!isHeld && (services.AttachDebugger || services.DebuggerPause == DebuggerPause.BeforeStart))
+        if (!isHeld && (services.AttachesDebugger || services.Options.PauseForDebugger == DebuggerPause.BeforeStart))
         {
             parts.Note("runs in a container: no debugger is attached, and it does not wait for one");
         }

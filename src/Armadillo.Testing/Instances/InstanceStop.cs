@@ -13,7 +13,7 @@ internal sealed class InstanceStop(InstanceParts parts)
     private static readonly TimeSpan _diagnosisTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan _preparationTimeout = TimeSpan.FromSeconds(30);
 
-    private TimeSpan HangTimeout => _hangTimeout * parts.Host.Deadlines.Multiplier * parts.Plan.Spec.TimeoutMultiplier;
+    private TimeSpan HangTimeout => parts.Host.Deadlines.Scale(_hangTimeout * parts.Plan.Spec.TimeoutMultiplier);
 
     /// <summary>Stops the process gracefully, or detaches from an external server.</summary>
     public async Task<InstanceStopResult> RunAsync(CancellationToken cancellationToken)
@@ -111,7 +111,7 @@ internal sealed class InstanceStop(InstanceParts parts)
     {
         try
         {
-            var deadline = Deadline.After(_preparationTimeout, parts.Host.Time);
+            var deadline = parts.Host.Deadlines.After(_preparationTimeout);
             await Callback.RunAsync("a command before the stop", run.Process.PrepareStopAsync, deadline, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
@@ -162,7 +162,7 @@ internal sealed class InstanceStop(InstanceParts parts)
     private async Task<bool> WaitForExitAsync(InstanceRun run, Deadline grace, CancellationToken cancellationToken)
     {
         var requestTime = parts.Host.Time.GetUtcNow();
-        var gracePeriod = parts.Plan.Spec.Stop.GracePeriod * parts.Host.Deadlines.Multiplier;
+        var gracePeriod = parts.Host.Deadlines.Scale(parts.Plan.Spec.Stop.GracePeriod);
         while (grace.Remaining is var remaining && remaining > TimeSpan.Zero)
         {
             try
@@ -228,7 +228,7 @@ internal sealed class InstanceStop(InstanceParts parts)
 
         try
         {
-            var deadline = Deadline.After(_diagnosisTimeout, parts.Host.Time);
+            var deadline = parts.Host.Deadlines.After(_diagnosisTimeout);
             await Callback.RunAsync("it", token => diagnose(parts.Instance, run.Process.Identity.Pid, token), deadline, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)

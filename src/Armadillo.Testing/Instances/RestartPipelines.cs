@@ -9,19 +9,17 @@ internal static class RestartPipelines
     /// <param name="policy">Maximum number of attempts and their pauses; at least 1 attempt.</param>
     /// <param name="time">Clock that measures the delays.</param>
     /// <param name="onRetry">Called before each pause with the number of the attempt, the error and the pause.</param>
-    public static ResiliencePipeline Build(RestartPolicy policy, TimeProvider time, Func<int, Exception, TimeSpan, Task> onRetry) =>
-        Build(policy, policy.Limit, new PredicateBuilder().Handle<InstanceCrashedException>().Handle<WaitTimeoutException>().Handle<ProcessLaunchException>(), time, onRetry);
-
-    /// <summary>Builds a pipeline without a limit of its own: after each crash it asks whether one more attempt may follow.</summary>
-    public static ResiliencePipeline Build(RestartPolicy policy, TimeProvider time, Func<int, Exception, TimeSpan, Task> onRetry, Func<bool> mayRetry) =>
-        Build(policy, int.MaxValue, new PredicateBuilder().Handle<InstanceCrashedException>(_ => mayRetry()), time, onRetry);
-
-    private static ResiliencePipeline Build(RestartPolicy policy, int limit, PredicateBuilder<object> handledErrors, TimeProvider time, Func<int, Exception, TimeSpan, Task> onRetry) =>
+    /// <param name="mayRetry">Decides after each crash whether one more attempt may follow. Default: the limit of the policy does.</param>
+    public static ResiliencePipeline Build(
+        RestartPolicy policy, TimeProvider time, Func<int, Exception, TimeSpan, Task> onRetry, Func<bool>? mayRetry = null) =>
         new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(new RetryStrategyOptions
             {
-                ShouldHandle = handledErrors,
-                MaxRetryAttempts = limit,
+                ShouldHandle = mayRetry is not null
+                    ? new PredicateBuilder().Handle<InstanceCrashedException>(_ => mayRetry())
+                    : new PredicateBuilder().Handle<InstanceCrashedException>().Handle<WaitTimeoutException>()
+                        .Handle<ProcessLaunchException>(),
+                MaxRetryAttempts = mayRetry is null ? policy.Limit : int.MaxValue,
                 BackoffType = DelayBackoffType.Exponential,
                 Delay = policy.FirstDelay,
                 MaxDelay = policy.MaxDelay,

@@ -14,6 +14,14 @@ public interface ITestCleanup
     /// <param name="cancellationToken">Cancels the wait.</param>
     Task WaitUntilQuietAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
+    /// <summary>
+    /// Prepares an instance that the test has added for its removal. The library then stops and removes it, before
+    /// <see cref="UndoAsync"/>. From now on, an exit with code 0 is no crash. Default: nothing.
+    /// </summary>
+    /// <param name="instance">The instance.</param>
+    /// <param name="cancellationToken">Cancels the cleanup.</param>
+    Task PrepareInstanceRemovalAsync(Instance instance, CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>Undoes what the test did through the kit's handles and has not undone itself.</summary>
     /// <param name="cancellationToken">Cancels the cleanup.</param>
     /// <returns>What was undone, for the output of the test; empty when there was nothing.</returns>

@@ -32,18 +32,29 @@ public static class SecretFile
         return File.ReadAllText(Path.Combine(plan.Self.Directories.Root, Password));
     }
 
+    /// <summary>Returns the path for a file with a secret that the test author gave. It is deleted even when the logs are kept.</summary>
+    /// <param name="plan">The server.</param>
+    /// <param name="name">Name of the file.</param>
+    public static string GetUserSecretPath(PlanContext plan, string name)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        return Path.Combine(plan.Self.Directories.UserSecrets, name);
+    }
+
     /// <summary>
     /// Writes a file that only the user of the server can read: the owner of the directory. Replaces an existing file. The directory may be kept
-    /// after the tests, so write only what the kit has made; a secret that the test author gave stays in the author's own file.
+    /// after the tests, so a secret that the test author gave stays in the author's own file, or goes to <see cref="GetUserSecretPath"/>.
     /// </summary>
     /// <param name="path">The file, in a directory of the topology.</param>
     /// <param name="text">The secret, or lines that contain it.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     public static async Task WriteAsync(string path, string text, CancellationToken cancellationToken)
     {
+        var directory = Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!).FullName;
+
         // An existing file would keep its mode.
         File.Delete(path);
         await PrivateFile.WriteAsync(path, text, cancellationToken).ConfigureAwait(false);
-        FileOwner.Copy(Path.GetDirectoryName(Path.GetFullPath(path))!, path);
+        FileOwner.Copy(directory, path);
     }
 }

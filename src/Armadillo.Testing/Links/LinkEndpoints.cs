@@ -52,7 +52,7 @@ internal sealed class LinkEndpoints(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     }
 
     [SupportedOSPlatform("linux")]
-    private string? FindHolder(long inode)
+    private string? FindHolder(string inode)
     {
         var runningProcesses = _endpoints.Select(endpoint => (endpoint.Name, Process: endpoint.GetProcess()))
             .Where(endpoint => endpoint.Process is { } process && ProcStat.IsRunning(process.Pid, process.StartTicks))

@@ -57,15 +57,6 @@ internal static class ConsoleLine
         return Console.OpenStandardOutput();
     }
 
-    private static FileStream? TryOpen(string path)
-    {
-        try
-        {
-            return new FileStream(path, FileMode.Append, FileAccess.Write);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private static FileStream? TryOpen(string path) =>
+        FileErrors.ReadOr(null, () => new FileStream(path, FileMode.Append, FileAccess.Write));
 }

@@ -20,8 +20,6 @@ public sealed class InstanceLog
     private readonly Action<string> _onProblem;
     private ImmutableArray<Action<LogLine>> _listeners = [];
     private int _lineCountSinceLaunch;
-    private long _outputAtLaunch;
-    private long _errorAtLaunch;
 
     private event Action? Activity;
 
@@ -35,7 +33,7 @@ public sealed class InstanceLog
         StandardOutputPath = standardOutputPath;
         StandardErrorPath = standardErrorPath;
         _capacity = capacity;
-        Beginning = new LogMark(GetFileLength(standardOutputPath), GetFileLength(standardErrorPath));
+        Beginning = FindEnd();
     }
 
     /// <summary>File with everything written to standard output, over all restarts.</summary>
@@ -84,19 +82,17 @@ public sealed class InstanceLog
             _lineCountSinceLaunch = 0;
         }
 
-        _outputAtLaunch = GetFileLength(StandardOutputPath);
-        _errorAtLaunch = GetFileLength(StandardErrorPath);
+        LaunchMark = FindEnd();
     }
 
     /// <summary>Every line since the last launch, read from the files: first standard output, then standard error.</summary>
-    internal IEnumerable<LogLine> ReadSinceLaunch() =>
-        ReadFrom(StandardOutputPath, _outputAtLaunch, LogSource.Output).Concat(ReadFrom(StandardErrorPath, _errorAtLaunch, LogSource.Error));
+    internal IEnumerable<LogLine> ReadSinceLaunch() => ReadFrom(LaunchMark);
 
     /// <summary>Returns the current end of both files.</summary>
     internal LogMark Mark()
     {
         Relay?.Copy();
-        return new LogMark(GetFileLength(StandardOutputPath), GetFileLength(StandardErrorPath));
+        return FindEnd();
     }
 
     /// <summary>The lines from a mark on, read from the files: first standard output, then standard error.</summary>
@@ -105,10 +101,8 @@ public sealed class InstanceLog
     internal LogSlice ReadSince(LogMark mark, long maxBytes)
     {
         var end = Mark();
-        var output = Math.Max(mark.Output, end.Output - maxBytes);
-        var error = Math.Max(mark.Error, end.Error - maxBytes);
-        var lines = ReadFrom(StandardOutputPath, output, LogSource.Output).Concat(ReadFrom(StandardErrorPath, error, LogSource.Error)).ToList();
-        return new LogSlice(lines, output - mark.Output + error - mark.Error);
+        var start = new LogMark(Math.Max(mark.Output, end.Output - maxBytes), Math.Max(mark.Error, end.Error - maxBytes));
+        return new LogSlice([.. ReadFrom(start)], start.Output - mark.Output + start.Error - mark.Error);
     }
 
     /// <summary>Finds lines in both files, from a mark on.</summary>
@@ -122,7 +116,12 @@ public sealed class InstanceLog
     }
 
     /// <summary>The end of both files when the last launch began.</summary>
-    internal LogMark LaunchMark => new(_outputAtLaunch, _errorAtLaunch);
+    internal LogMark LaunchMark { get; private set; }
+
+    private LogMark FindEnd() => new(GetFileLength(StandardOutputPath), GetFileLength(StandardErrorPath));
+
+    private IEnumerable<LogLine> ReadFrom(LogMark mark) =>
+        ReadFrom(StandardOutputPath, mark.Output, LogSource.Output).Concat(ReadFrom(StandardErrorPath, mark.Error, LogSource.Error));
 
     private static IEnumerable<LogLine> ReadFrom(string path, long offset, LogSource source)
     {
@@ -205,7 +204,5 @@ public sealed class InstanceLog
 /// <param name="Error">Bytes of standard error before it.</param>
 internal readonly record struct LogMark(long Output, long Error);
 
-/// <summary>Log lines of an instance after a mark.</summary>
-/// <param name="Lines">The lines.</param>
-/// <param name="SkippedBytes">Number of bytes omitted at the beginning.</param>
+/// <summary>Log lines of an instance after a mark, without the bytes skipped at the beginning.</summary>
 internal sealed record LogSlice(IReadOnlyList<LogLine> Lines, long SkippedBytes);

@@ -54,7 +54,8 @@ internal sealed class LogFileRelay : IDisposable
                 return;
             }
 
-            try
+            // The disk may be full; the lines are still in the program's own files. An exception on the timer would end the test host.
+            FileErrors.Ignore(() =>
             {
                 // First the known files: a rotated one has older lines than its successor.
                 using var target = AppendingFile.Open(_target);
@@ -63,11 +64,7 @@ internal sealed class LogFileRelay : IDisposable
                 {
                     file.CopyLines(target, isLast);
                 }
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // The disk may be full; the lines are still in the program's own files. An exception on the timer would end the test host.
-            }
+            });
         }
     }
 
@@ -78,7 +75,8 @@ internal sealed class LogFileRelay : IDisposable
         var existingIdentities = new HashSet<long>();
         foreach (var path in _patterns.SelectMany(FindFiles))
         {
-            try
+            // One that is gone already, or not readable yet, is tried again by the next copy.
+            FileErrors.Ignore(() =>
             {
                 if (FileIdentity.Of(path) is { } identity && existingIdentities.Add(identity) && !_files.Exists(file => file.Identity == identity))
                 {
@@ -86,11 +84,7 @@ internal sealed class LogFileRelay : IDisposable
                     newFiles.Add(new FollowedFile(identity, stream, fromEnd));
                     _files.Add(newFiles[^1]);
                 }
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // It is gone already, or not readable yet; the next copy tries again.
-            }
+            });
         }
 
         // Only missing files are dropped: one that still exists would be taken for a new one and copied again.

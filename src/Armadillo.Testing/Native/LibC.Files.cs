@@ -57,9 +57,6 @@ internal static unsafe partial class LibC
     [LibraryImport(Library, EntryPoint = "lchown", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     internal static partial int ChangeOwner(string path, uint user, uint group);
 
-    [LibraryImport(Library, EntryPoint = "readlink", SetLastError = true)]
-    internal static partial nint ReadLink(byte* path, byte* buffer, nint size);
-
     /// <summary>struct statx, the same on every processor.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     internal struct FileStatus

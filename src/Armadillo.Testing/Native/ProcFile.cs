@@ -19,38 +19,24 @@ internal static unsafe class ProcFile
         path[length++] = (byte)'/';
         name.CopyTo(path[length..]);
         path[length + name.Length] = 0;
-        fixed (byte* pointer = path)
+        fixed (byte* pathPointer = path, bufferPointer = buffer)
         {
-            return Read(pointer, buffer);
-        }
-    }
-
-    private static int Read(byte* path, Span<byte> buffer)
-    {
-        var descriptor = LibC.Open(path, LibC.OpenReadOnly | LibC.OpenCloseOnExec, 0);
-        if (descriptor < 0)
-        {
-            return -1;
-        }
-
-        var total = 0;
-        fixed (byte* pointer = buffer)
-        {
-            while (total < buffer.Length)
+            var descriptor = LibC.Open(pathPointer, LibC.OpenReadOnly | LibC.OpenCloseOnExec, 0);
+            if (descriptor < 0)
             {
-                var count = LibC.Read(descriptor, pointer + total, buffer.Length - total);
-                if (count <= 0)
-                {
-                    total = count < 0 && total == 0 ? -1 : total;
-                    break;
-                }
+                return -1;
+            }
 
+            var total = 0;
+            nint count;
+            while ((count = LibC.Read(descriptor, bufferPointer + total, buffer.Length - total)) > 0)
+            {
                 total += (int)count;
             }
-        }
 
-        _ = LibC.Close(descriptor);
-        return total;
+            _ = LibC.Close(descriptor);
+            return count < 0 && total == 0 ? -1 : total;
+        }
     }
 
     /// <summary>The name of a process, for messages.</summary>

@@ -53,17 +53,8 @@ internal static class ProcessTable
             ? ResolveLinks(target.FullName)
             : path;
 
-    private static string? GetWorkingDirectory(int pid)
-    {
-        try
-        {
-            return File.ResolveLinkTarget($"/proc/{pid.ToString(CultureInfo.InvariantCulture)}/cwd", returnFinalTarget: false)?.FullName;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private static string? GetWorkingDirectory(int pid) => FileErrors.ReadOr(null, () =>
+        File.ResolveLinkTarget($"/proc/{pid.ToString(CultureInfo.InvariantCulture)}/cwd", returnFinalTarget: false)?.FullName);
 
     private static long? GetStartTicksPortably(int pid)
     {

@@ -149,14 +149,8 @@ internal static class PortClaim
     private static FileStream? TryLock(int port)
     {
         var directory = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), "armadillo-ports"));
-        try
-        {
-            var path = Path.Combine(directory.FullName, port.ToString(CultureInfo.InvariantCulture));
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, 1, FileOptions.DeleteOnClose);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
+        var path = Path.Combine(directory.FullName, port.ToString(CultureInfo.InvariantCulture));
+        return FileErrors.ReadOr(null, () =>
+            new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, 1, FileOptions.DeleteOnClose));
     }
 }

@@ -59,52 +59,28 @@ internal sealed class ArmadilloOptionsValidator : IValidateOptions<ArmadilloOpti
 {
     public ValidateOptionsResult Validate(string? name, ArmadilloOptions options)
     {
-        var problems = new List<string>();
-        if (options.TimeoutMultiplier is not (> 0 and <= 100))
-        {
-            problems.Add($"TimeoutMultiplier is {options.TimeoutMultiplier}; it must be more than 0 and at most 100.");
-        }
-
-        if (options.Ports is not { First: >= 1024, Last: <= 65535 } || options.Ports.Last < options.Ports.First)
-        {
-            problems.Add($"Ports is {options.Ports}; both ends must be within 1024 to 65535, the lower one first.");
-        }
-
-        if (options.RunTimeout <= TimeSpan.Zero && options.RunTimeout != Timeout.InfiniteTimeSpan)
-        {
-            problems.Add($"RunTimeout is {options.RunTimeout}; it must be more than zero, or infinite.");
-        }
-
-        if (options.LogLinesInMemory is < 10 or > 100_000)
-        {
-            problems.Add($"LogLinesInMemory is {options.LogLinesInMemory}; it must be within 10 to 100000.");
-        }
-
-        if (options.MaxKeptDirectories is < 0 or > 10_000)
-        {
-            problems.Add($"MaxKeptDirectories is {options.MaxKeptDirectories}; it must be within 0 to 10000.");
-        }
-
-        if (options.Crashes is not { MaxCoreBytes: >= 0, MaxTotalCoreBytes: >= 0 } || options.Crashes.StackTimeout < TimeSpan.Zero)
-        {
-            problems.Add("Crashes has a size or a time below 0; 0 is the minimum.");
-        }
-
-        if (!options.Lifecycle.IsValid)
-        {
-            problems.Add("Lifecycle has a time of zero or a number below 0; only GracePeriod and StartRetries may be 0.");
-        }
-
-        if (options.PauseForDebugger == DebuggerPause.BeforeStart && !HostPlatform.IsPosix)
-        {
-            problems.Add("PauseForDebugger is BeforeStart, which needs a POSIX shell; use AfterStart on Windows.");
-        }
-
-        if (options.RootDirectory is { } root && !Directory.Exists(root))
-        {
-            problems.Add($"RootDirectory is '{root}', which does not exist. Create it, or remove the option to use the system's temporary directory.");
-        }
-
+        (bool IsWrong, string Problem)[] checks =
+        [
+            (options.TimeoutMultiplier is not (> 0 and <= 100),
+                $"TimeoutMultiplier is {options.TimeoutMultiplier}; it must be more than 0 and at most 100."),
+            (options.Ports is not { First: >= 1024, Last: <= 65535 } || options.Ports.Last < options.Ports.First,
+                $"Ports is {options.Ports}; both ends must be within 1024 to 65535, the lower one first."),
+            (options.RunTimeout <= TimeSpan.Zero && options.RunTimeout != Timeout.InfiniteTimeSpan,
+                $"RunTimeout is {options.RunTimeout}; it must be more than zero, or infinite."),
+            (options.LogLinesInMemory is < 10 or > 100_000,
+                $"LogLinesInMemory is {options.LogLinesInMemory}; it must be within 10 to 100000."),
+            (options.MaxKeptDirectories is < 0 or > 10_000,
+                $"MaxKeptDirectories is {options.MaxKeptDirectories}; it must be within 0 to 10000."),
+            (options.Crashes is not { MaxCoreBytes: >= 0, MaxTotalCoreBytes: >= 0, StackTimeout.Ticks: >= 0 },
+                "Crashes has a size or a time below 0; 0 is the minimum."),
+            (!options.Lifecycle.IsValid, "Lifecycle has a time of zero or a number below 0; only GracePeriod and StartRetries may be 0."),
+            (options.PauseForDebugger == DebuggerPause.BeforeStart && !HostPlatform.IsPosix,
+                "PauseForDebugger is BeforeStart, which needs a POSIX shell; use AfterStart on Windows."),
+            (options.RootDirectory is { } root && !Directory.Exists(root),
+                $"RootDirectory is '{options.RootDirectory}', which does not exist. "
+                    + "Create it, or remove the option to use the system's temporary directory."),
+        ];
+        var problems = checks.Where(check => check.IsWrong).Select(check => check.Problem).ToList();
         return problems.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(problems);
     }
 }

@@ -58,7 +58,7 @@ public sealed class LifecycleOptions
     internal TopologySpec ApplyTo(TopologySpec spec) => StartTimeout is null && StartRetries is null && HealthInterval is null && GracePeriod is null && Wrapper == ServerWrapper.None && !CaptureTraffic ? spec : spec with
     {
         StartTimeout = StartTimeout is { } timeout && timeout * spec.Instances.Count > spec.StartTimeout ? timeout * spec.Instances.Count : spec.StartTimeout,
-        Instances = AddRecorder([.. spec.Instances.Select(ApplyTo)]),
+        Instances = AddRecorder([.. spec.Instances.Select(instance => ApplyTimesTo(Wrap(instance)))]),
     };
 
     /// <summary>Every server waits for the recorder, so that its first packet is recorded.</summary>
@@ -86,8 +86,6 @@ public sealed class LifecycleOptions
             ? instance
             : instance.WithWrapper(wrapper);
     }
-
-    private InstanceSpec ApplyTo(InstanceSpec instance) => ApplyTimesTo(Wrap(instance));
 
     private InstanceSpec ApplyTimesTo(InstanceSpec instance) => instance with
     {

@@ -173,35 +173,23 @@ internal sealed class TestOptionsValidator : IValidateOptions<TestOptions>
 
     public ValidateOptionsResult Validate(string? name, TestOptions options)
     {
-        var problems = new List<string>();
-        if (options.MaxLogCharacters is < 1000 or > 10_000_000)
-        {
-            problems.Add($"MaxLogCharacters is {options.MaxLogCharacters}; it must be within 1000 to 10000000 characters.");
-        }
-
-        if (options.KeepWarm is { } keepWarm && (keepWarm < TimeSpan.Zero || keepWarm > _longestKeepWarm))
-        {
-            problems.Add($"KeepWarm is {keepWarm}; it must be between 0 and one day.");
-        }
-
-        if (options.CleanupTimeout <= TimeSpan.Zero)
-        {
-            problems.Add($"CleanupTimeout is {options.CleanupTimeout}; it must be more than zero.");
-        }
-
         var classLimits = UsageLimit.ForClass(options);
-        problems.AddRange(UsageLimit.ForTest(options).Concat(classLimits)
-            .Where(limit => limit.Max < 0).Select(limit => $"{limit.Option} is {limit.Max}; it must be 0 or more."));
-        if (options.Sharing == TopologySharing.Test && classLimits is [var unusedLimit, ..])
-        {
-            problems.Add($"{unusedLimit.Option} has no effect with Sharing=Test, because no server lives longer than one test.");
-        }
-
-        if (options.ReservedMemoryPerInstance < 0)
-        {
-            problems.Add($"ReservedMemoryPerInstance is {options.ReservedMemoryPerInstance}; it must be 0 or more bytes.");
-        }
-
+        var uselessLimit = options.Sharing == TopologySharing.Test && classLimits is [var first, ..] ? first.Option : null;
+        (bool IsWrong, string Problem)[] checks =
+        [
+            (options.MaxLogCharacters is < 1000 or > 10_000_000,
+                $"MaxLogCharacters is {options.MaxLogCharacters}; it must be within 1000 to 10000000 characters."),
+            (options.KeepWarm < TimeSpan.Zero || options.KeepWarm > _longestKeepWarm,
+                $"KeepWarm is {options.KeepWarm}; it must be between 0 and one day."),
+            (options.CleanupTimeout <= TimeSpan.Zero, $"CleanupTimeout is {options.CleanupTimeout}; it must be more than zero."),
+            .. UsageLimit.ForTest(options).Concat(classLimits)
+                .Select(limit => (limit.Max < 0, $"{limit.Option} is {limit.Max}; it must be 0 or more.")),
+            (uselessLimit is not null,
+                $"{uselessLimit} has no effect with Sharing=Test, because no server lives longer than one test."),
+            (options.ReservedMemoryPerInstance < 0,
+                $"ReservedMemoryPerInstance is {options.ReservedMemoryPerInstance}; it must be 0 or more bytes."),
+        ];
+        var problems = checks.Where(check => check.IsWrong).Select(check => check.Problem).ToList();
         return problems.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(problems);
     }
 }

@@ -21,22 +21,20 @@ internal sealed record UsageLimit(string Option, long Max, Func<ProcessUsage, lo
         (nameof(options.MaxNewThreadsPerClass), options.MaxNewThreadsPerClass),
         (nameof(options.MaxNewMemoryPerClass), options.MaxNewMemoryPerClass));
 
-    private static List<UsageLimit> Create(
+    private static IReadOnlyList<UsageLimit> Create(
         (string Name, long? Max) descriptors, (string Name, long? Max) sockets, (string Name, long? Max) threads, (string Name, long? Max) memory)
     {
-        var limits = new List<UsageLimit>();
-        Add(descriptors, usage => usage.DescriptorCount, count => $"{count} open descriptors");
-        Add(sockets, usage => usage.Sockets.Values.Sum(), count => $"{count} sockets");
-        Add(threads, usage => usage.ThreadCount, count => $"{count} threads");
-        Add(memory, usage => usage.PrivateMemoryBytes, bytes => $"{bytes >> 20} MiB of memory");
-        return limits;
-
-        void Add((string Name, long? Max) option, Func<ProcessUsage, long?> read, Func<long, string> describe)
-        {
-            if (option.Max is { } max)
-            {
-                limits.Add(new UsageLimit(option.Name, max, read, describe));
-            }
-        }
+        ((string Name, long? Max) Option, Func<ProcessUsage, long?> Read, Func<long, string> Describe)[] limits =
+        [
+            (descriptors, usage => usage.DescriptorCount, count => $"{count} open descriptors"),
+            (sockets, usage => usage.Sockets.Values.Sum(), count => $"{count} sockets"),
+            (threads, usage => usage.ThreadCount, count => $"{count} threads"),
+            (memory, usage => usage.PrivateMemoryBytes, bytes => $"{bytes >> 20} MiB of memory"),
+        ];
+        return
+        [
+            .. limits.Where(limit => limit.Option.Max is not null)
+                .Select(limit => new UsageLimit(limit.Option.Name, limit.Option.Max!.Value, limit.Read, limit.Describe)),
+        ];
     }
 }

@@ -6,11 +6,12 @@ namespace Armadillo.Testing.Plans;
 internal sealed class InstanceAllocator(PortLeases ports)
 {
     /// <summary>Returns what instances have that run already. Leases their ports again.</summary>
-    /// <param name="spec">Their topology, without containers and links.</param>
+    /// <param name="spec">Their topology, without links and fixed ports.</param>
     /// <param name="servers">What they have.</param>
     /// <param name="leases">Gets the leases.</param>
+    /// <param name="hasHostNetwork">Whether the network of the container engine is that of this machine.</param>
     /// <exception cref="PortException">Another topology uses one of the ports.</exception>
-    public static List<InstanceAllocation> Resume(TopologySpec spec, EarlierServers servers, List<PortLease> leases)
+    public static List<InstanceAllocation> Resume(TopologySpec spec, EarlierServers servers, List<PortLease> leases, bool hasHostNetwork)
     {
         leases.AddRange(servers.Ports.Values.SelectMany(instancePorts => instancePorts).Select(port => PortLeases.Resume(port.Value)));
         return
@@ -21,7 +22,8 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 Role = instance.Role,
                 Directories = servers.Workspace.GetInstanceDirectories(instance.Name),
                 Ports = servers.Ports[instance.Name],
-                ListenAddress = spec.ListenAddress,
+                IsInContainer = instance.Container is not null,
+                ListenAddress = GetListenAddress(spec, instance, hasHostNetwork),
             }),
         ];
     }
@@ -77,12 +79,15 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 PeerPorts = spec.AllowLinkFaults ? peerPorts : instancePorts,
                 IsInContainer = instance.Container is not null,
                 FixedPorts = [.. instance.Ports.Select(port => port.Number).OfType<int>()],
-                ListenAddress = instance.Container is null || ContainerPlanner.IsOnHostNetwork(instance.Container, hasHostNetwork) ? spec.ListenAddress : "0.0.0.0",
+                ListenAddress = GetListenAddress(spec, instance, hasHostNetwork),
             });
         }
 
         return problems.Count == 0 ? allocations : throw new SpecException($"Topology '{spec.Name}'", problems);
     }
+
+    private static string GetListenAddress(TopologySpec spec, InstanceSpec instance, bool hasHostNetwork) =>
+        instance.Container is null || ContainerPlanner.IsOnHostNetwork(instance.Container, hasHostNetwork) ? spec.ListenAddress : "0.0.0.0";
 
     private static Dictionary<(string Instance, string Port), PortLease> LeaseFixedPorts(IReadOnlyList<InstanceSpec> specs, List<PortLease> leases, List<string> problems)
     {
@@ -116,3 +121,8 @@ internal sealed class InstanceAllocator(PortLeases ports)
         return fixedLeases;
     }
 }
+
+/// <summary>Servers that an earlier run has planned and started, and that still run.</summary>
+/// <param name="Workspace">Their directory.</param>
+/// <param name="Ports">The ports of each by name.</param>
+internal sealed record EarlierServers(Workspace Workspace, IReadOnlyDictionary<string, IReadOnlyList<KeyValuePair<string, int>>> Ports);

@@ -52,12 +52,12 @@ internal sealed class ProgramAnswers(IServiceProvider services, string directory
     private async Task<ProgramAnswer> AskAsync(InstanceSpec instance, InstanceAllocation allocation, ProgramQuestion question, CancellationToken cancellationToken)
     {
         var key = await FindKeyAsync(instance, question).ConfigureAwait(false);
-        if (key is not null && (_answers.TryGetValue(key, out var answer) || TryRead(key, out answer)))
+        if (key is not null && (_answers.GetValueOrDefault(key) ?? Read(key)) is { } knownAnswer)
         {
-            return _answers[key] = answer;
+            return _answers[key] = knownAnswer;
         }
 
-        answer = instance.Container is { } container
+        var answer = instance.Container is { } container
             ? await AskImageAsync(container, allocation, question, cancellationToken).ConfigureAwait(false)
             : await RunAsync(services.GetRequiredService<IProcessLauncher>(), CreateLaunch(allocation, question, BuildEnvironment(allocation, question)), cancellationToken).ConfigureAwait(false);
         if (key is not null)
@@ -175,25 +175,23 @@ internal sealed class ProgramAnswers(IServiceProvider services, string directory
         }
     }
 
-    private bool TryRead(string key, out ProgramAnswer answer)
+    /// <summary>Returns a stored answer. When it cannot be read, asking again is always right.</summary>
+    private ProgramAnswer? Read(string key)
     {
         var path = Path.Combine(directory, key);
-        answer = null!;
         try
         {
-            if (!File.Exists(path) || JsonSerializer.Deserialize<ProgramAnswer>(File.ReadAllText(path)) is not { Output: not null } stored)
+            if (!File.Exists(path) || JsonSerializer.Deserialize<ProgramAnswer>(File.ReadAllText(path)) is not { Output: not null } answer)
             {
-                return false;
+                return null;
             }
 
-            answer = stored;
-            File.SetLastWriteTimeUtc(path, TimeProvider.System.GetUtcNow().UtcDateTime);
-            return true;
+            FileErrors.Ignore(() => File.SetLastWriteTimeUtc(path, TimeProvider.System.GetUtcNow().UtcDateTime));
+            return answer;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {
-            // Asking again is always right.
-            return answer is not null;
+            return null;
         }
     }
 
@@ -205,7 +203,8 @@ internal sealed class ProgramAnswers(IServiceProvider services, string directory
             return;
         }
 
-        try
+        // Without a stored answer, the next process asks again.
+        FileErrors.Ignore(() =>
         {
             Directory.CreateDirectory(directory);
             var unfinished = Path.Combine(directory, $"{key}.{Guid.NewGuid():N}");
@@ -215,10 +214,6 @@ internal sealed class ProgramAnswers(IServiceProvider services, string directory
             {
                 file.Delete();
             }
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The next process asks again.
-        }
+        });
     }
 }

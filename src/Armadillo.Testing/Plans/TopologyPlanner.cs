@@ -1,4 +1,6 @@
 using System.Collections;
+using System.Globalization;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Processes;
@@ -37,9 +39,10 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
                 await callbacks.RunAsync($"Prepare of topology '{spec.Name}'", token => prepare(workspace.Directory, token)).ConfigureAwait(false);
             }
 
+            var hasHostNetwork = await IsHostNetworkLocalAsync(spec.Instances).ConfigureAwait(false);
             var allocations = earlier is not null
-                ? InstanceAllocator.Resume(spec, earlier, leases)
-                : _allocator.Allocate(spec, spec.Instances, workspace, leases, await IsHostNetworkLocalAsync(spec.Instances).ConfigureAwait(false));
+                ? InstanceAllocator.Resume(spec, earlier, leases, hasHostNetwork)
+                : _allocator.Allocate(spec, spec.Instances, workspace, leases, hasHostNetwork);
             var plans = new InstancePlan[allocations.Count];
             foreach (var index in DependencyGraph.GetPlanningOrder(spec))
             {
@@ -54,18 +57,10 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
         catch
         {
             leases.ForEach(lease => lease.Dispose());
-            if (earlier is not null)
-            {
-                throw;
-            }
-
-            try
-            {
-                workspace.DeleteUnlessKept();
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            if (earlier is null)
             {
                 // The cause of the failure matters more. A later run deletes the rest.
+                FileErrors.Ignore(() => workspace.DeleteUnlessKept());
             }
 
             throw;
@@ -228,5 +223,65 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
         }
 
         return variables;
+    }
+}
+
+/// <summary>Runs the callbacks of a spec. Exceptions name the callback that failed.</summary>
+internal sealed class SpecCallbacks(string topology, Deadline deadline, CancellationToken cancellationToken)
+{
+    /// <summary>The error number ENOSPC, which .NET puts into HResult unchanged.</summary>
+    private const int DiskFull = 28;
+
+    public Task<T> RunAsync<T>(string name, Func<T> code) => RunAsync(name, _ => Task.FromResult(code()));
+
+    public Task RunAsync(string name, Func<CancellationToken, Task> code) => RunAsync(name, Callback.WithResult(code));
+
+    public async Task<T> RunAsync<T>(string name, Func<CancellationToken, Task<T>> code)
+    {
+        try
+        {
+            return await Callback.RunAsync(name, code, deadline, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not (SpecException or TestSkippedException) && !cancellationToken.IsCancellationRequested)
+        {
+            throw new SpecException($"Topology '{topology}'", [Describe(name, e)], e);
+        }
+    }
+
+    private static string Describe(string callback, Exception failure) => failure switch
+    {
+        TimeoutException => failure.Message,
+        ProcessLaunchException => failure.Message,
+        IOException { HResult: DiskFull } => $"{callback} found the disk full. Free space, or set the option {nameof(ArmadilloOptions.RootDirectory)} to a directory on another disk.",
+        _ => $"{callback} threw {failure.GetType().Name}: {failure.Message}",
+    };
+}
+
+/// <summary>Finds out what a server offers to tests and to other servers: its address, and what the kit adds, such as a connection string.</summary>
+internal static class ServerAccess
+{
+    /// <param name="plan">The plan of the server.</param>
+    /// <param name="endpoint">Where the reader of the values reaches it.</param>
+    /// <param name="ports">Its ports from there.</param>
+    /// <param name="context">What the kit gets.</param>
+    public static IReadOnlyDictionary<string, string> Describe(InstancePlan plan, Uri? endpoint, IReadOnlyList<KeyValuePair<string, int>> ports, PlanContext context)
+    {
+        var values = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        if (endpoint is not null)
+        {
+            values["host"] = endpoint.Host;
+            values["port"] = endpoint.Port.ToString(CultureInfo.InvariantCulture);
+            values["address"] = endpoint.Authority;
+
+            // Nobody knows what the server speaks; of those that clients address by a URL, nearly all speak HTTP.
+            values["url"] = (endpoint.Scheme == "tcp" ? new UriBuilder(endpoint) { Scheme = "http" }.Uri : endpoint).ToString().TrimEnd('/');
+        }
+
+        foreach (var (name, value) in plan.Spec.Access(context with { Self = context.Self with { Ports = ports, PeerPorts = ports } }))
+        {
+            values[name] = value;
+        }
+
+        return values;
     }
 }

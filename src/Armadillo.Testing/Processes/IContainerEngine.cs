@@ -16,10 +16,31 @@ internal interface IContainerEngine
     /// <summary>Returns the id of an image, which changes with its content; <see langword="null"/> when the engine does not have it yet.</summary>
     Task<string?> GetImageIdAsync(string image);
 
-    /// <summary>Creates a launcher for one topology. Disposing it deletes its containers.</summary>
+    /// <summary>Whether containers can outlive this process: no part of their network is in it, and the guardian can delete them.</summary>
     /// <exception cref="ProcessLaunchException">The engine cannot be reached.</exception>
-    Task<IProcessLauncher> CreateLauncherAsync(string topology);
+    Task<bool> CanKeepContainersAsync();
+
+    /// <summary>Creates a launcher for one topology.</summary>
+    /// <param name="topology">Name of the topology.</param>
+    /// <param name="running">Containers that another process has left running. The launcher hands them out. Default: none.</param>
+    /// <exception cref="ProcessLaunchException">The engine cannot be reached.</exception>
+    Task<IContainerLauncher> CreateLauncherAsync(string topology, StandbyContainers? running = null);
 }
+
+/// <summary>Starts the containers of one topology. Disposing it deletes them.</summary>
+internal interface IContainerLauncher : IProcessLauncher
+{
+    /// <summary>Lets go of the containers, which keep running until their guardian ends.</summary>
+    StandbyContainers Detach();
+}
+
+/// <summary>Containers that their guardian keeps for the next host.</summary>
+/// <param name="Label">What distinguishes them in the engine, as <c>name=value</c>.</param>
+/// <param name="Ids">Their ids, by the names of their instances.</param>
+/// <param name="ResourceName">How the names of their network and volumes begin.</param>
+/// <param name="HasNetwork">Whether they have a network of their own.</param>
+/// <param name="Volumes">The names of their volumes in the spec.</param>
+internal sealed record StandbyContainers(string Label, IReadOnlyDictionary<string, string> Ids, string ResourceName, bool HasNetwork, IReadOnlyCollection<string> Volumes);
 
 /// <summary>Finds the package that runs containers, so that a spec with an image is all that a test project needs.</summary>
 internal static class ContainerEngines

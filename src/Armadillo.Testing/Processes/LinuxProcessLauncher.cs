@@ -37,7 +37,7 @@ internal sealed partial class LinuxProcessLauncher : IProcessLauncher
         _guardian = Task.Run(() => StartGuardianAsync(muxer, nativeGuardian));
     }
 
-    /// <summary>The guardian; for tests, which kill it.</summary>
+    /// <summary>The guardian, once it is ready.</summary>
     internal async Task<ProcessIdentity> GetGuardianAsync()
     {
         var connection = (await _guardian.ConfigureAwait(false)).Connection;
@@ -127,13 +127,8 @@ internal sealed partial class LinuxProcessLauncher : IProcessLauncher
         return new ValueTask(_disposal);
     }
 
-    private async Task SendAsync(FrameKind kind, params IEnumerable<string> values)
-    {
-        var connection = (await _guardian.ConfigureAwait(false)).Connection;
-        await connection.Ready.ConfigureAwait(false);
-        var requestId = connection.CreateRequestId();
-        _ = await connection.RequestAsync(requestId, values.Aggregate(new FrameWriter(kind).Write(requestId), static (frame, value) => frame.Write(value))).ConfigureAwait(false);
-    }
+    private async Task SendAsync(FrameKind kind, params IEnumerable<string> values) =>
+        await (await _guardian.ConfigureAwait(false)).Connection.SendAsync(kind, values).ConfigureAwait(false);
 
     private void ThrowIfEnded(Guardian guardian, ProcessLaunch launch)
     {

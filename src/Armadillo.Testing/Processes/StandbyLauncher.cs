@@ -22,7 +22,7 @@ internal sealed class StandbyLauncher : IProcessLauncher
     private readonly IProcessLauncher _next;
     private readonly Task _exitHandling;
 
-    private StandbyLauncher(GuardianConnection connection, GuardedProcesses processes, string marker, IProcessLauncher next)
+    private StandbyLauncher(GuardianConnection connection, GuardedProcesses processes, string? marker, IProcessLauncher next)
     {
         _connection = connection;
         _next = next;
@@ -31,11 +31,13 @@ internal sealed class StandbyLauncher : IProcessLauncher
 
     /// <summary>Takes over the servers. Afterwards they end with this process.</summary>
     /// <param name="path">Path of the socket at which the guardian listens.</param>
-    /// <param name="servers">The servers.</param>
+    /// <param name="servers">The servers that are its processes; others run in containers.</param>
+    /// <param name="completed">The names of servers that have done their work and ended.</param>
     /// <param name="next">Launches everything else.</param>
     /// <param name="time">Clock for exit times.</param>
     /// <exception cref="ProcessLaunchException">The guardian has ended, or one of its servers.</exception>
-    public static async Task<StandbyLauncher> TakeOverAsync(string path, IReadOnlyList<StandbyServer> servers, IProcessLauncher next, TimeProvider time)
+    public static async Task<StandbyLauncher> TakeOverAsync(
+        string path, IReadOnlyList<StandbyServer> servers, IReadOnlyCollection<string> completed, IProcessLauncher next, TimeProvider time)
     {
         var processes = new GuardedProcesses(time);
         var guarded = servers.ToDictionary(server => server, server => processes.Add(server.Id));
@@ -49,10 +51,10 @@ internal sealed class StandbyLauncher : IProcessLauncher
         catch (SocketException e)
         {
             socket.Dispose();
-            throw new ProcessLaunchException($"the servers cannot be taken over: {e.Message}", e);
+            throw new ProcessLaunchException("one of them has ended", e);
         }
 
-        var launcher = new StandbyLauncher(connection, processes, InstanceMarker.GetLauncherPrefix(servers[0].Marker), next);
+        var launcher = new StandbyLauncher(connection, processes, servers.Count > 0 ? InstanceMarker.GetLauncherPrefix(servers[0].Marker) : null, next);
         try
         {
             await connection.Ready.WaitAsync(_connectionTimeout, TimeProvider.System).ConfigureAwait(false);
@@ -62,12 +64,22 @@ internal sealed class StandbyLauncher : IProcessLauncher
                 launcher._servers[server.Name] = new LinuxServerProcess(connection, server.Id, server.Process, process.Exit.Task, server.Marker);
             }
 
-            return launcher._servers.Values.All(server => server.IsRunning) ? launcher : throw new ProcessLaunchException("one of the servers has ended");
+            if (!launcher._servers.Values.All(server => server.IsRunning))
+            {
+                throw new ProcessLaunchException("one of them has ended");
+            }
+
+            foreach (var name in completed)
+            {
+                launcher._servers[name] = new EndedProcess(new ProcessExit(0, null, CoreDumped: false, time.GetUtcNow()));
+            }
+
+            return launcher;
         }
         catch (Exception e)
         {
             await launcher.DisposeAsync().ConfigureAwait(false);
-            throw e as ProcessLaunchException ?? new ProcessLaunchException("their guardian does not answer", e);
+            throw new ProcessLaunchException(e is TimeoutException ? "their guardian does not answer" : "one of them has ended", e);
         }
     }
 
@@ -78,6 +90,9 @@ internal sealed class StandbyLauncher : IProcessLauncher
         return _servers.TryRemove(launch.Name, out var server) ? Task.FromResult(server) : _next.LaunchAsync(launch, cancellationToken);
     }
 
+    /// <summary>Tells the guardian that another one deletes the containers with the label.</summary>
+    public Task StopGuardingContainersAsync(string label) => _connection.SendAsync(FrameKind.ReleaseContainers, label);
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
@@ -85,9 +100,9 @@ internal sealed class StandbyLauncher : IProcessLauncher
         await _exitHandling.ConfigureAwait(false);
     }
 
-    private async Task HandleGuardianExitAsync(GuardedProcesses processes, string marker)
+    private async Task HandleGuardianExitAsync(GuardedProcesses processes, string? marker)
     {
         await _connection.Ended.ConfigureAwait(false);
-        await processes.KillAsync(marker, _connection.Identity.StartTicks).ConfigureAwait(false);
+        await (marker is null ? Task.CompletedTask : processes.KillAsync(marker, _connection.Identity.StartTicks)).ConfigureAwait(false);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Sanitizers;
 
@@ -34,17 +35,14 @@ internal sealed class SanitizerLog(IReadOnlyDictionary<string, string> environme
             var reports = new List<SanitizerReport>();
             foreach (var prefix in GetPathPrefixes())
             {
-                try
+                // Without the directory there are no reports either.
+                FileErrors.Ignore(() =>
                 {
                     foreach (var path in Directory.EnumerateFiles(Path.GetDirectoryName(prefix)!, $"{Path.GetFileName(prefix)}.*"))
                     {
                         reports.AddRange(SanitizerOutput.Parse(ReadNew(path)));
                     }
-                }
-                catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-                {
-                    // Without the directory there are no reports either.
-                }
+                });
             }
 
             return SanitizerOutput.Merge(reports);

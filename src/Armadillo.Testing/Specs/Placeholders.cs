@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Specs;
 
@@ -46,8 +47,8 @@ internal static partial class Placeholders
     public static string Fill(string text, PlanContext context) => Fill(text, context.Self, context.Instances);
 
     /// <summary>Replaces the placeholders for directories, and leaves everything else in braces as it is.</summary>
-    public static string FillDirectories(string text, InstanceDirectories directories) => DirectoryPlaceholders.Aggregate(
-        text, (filled, placeholder) => filled.Replace($"{{{placeholder.Key}}}", placeholder.Value(directories), StringComparison.Ordinal));
+    public static string FillDirectories(string text, InstanceDirectories directories) =>
+        PlaceholderText.Fill(text, DirectoryPlaceholders.ToDictionary(entry => entry.Key, entry => entry.Value(directories)));
 
     private static string Fill(string text, InstanceAllocation instance, IReadOnlyList<InstanceAllocation> instances) => Pattern().Replace(text, match =>
         IsEscaped(match) ? match.Value[1..^1]

@@ -17,16 +17,14 @@ internal sealed class AttachedDebugger
     private readonly TimeProvider _time;
     private readonly int _pid;
 
-    /// <param name="launcher">Owns gdb, so that it cannot outlive the test host.</param>
-    /// <param name="time">The clock.</param>
+    /// <param name="runner">Runs gdb.</param>
     /// <param name="pid">The process, which is held until <paramref name="holdFile"/> is deleted.</param>
     /// <param name="holdFile">Path of that file.</param>
-    /// <param name="logDirectory">Gets a file with all that gdb printed.</param>
-    internal AttachedDebugger(IProcessLauncher launcher, TimeProvider time, int pid, string holdFile, string logDirectory)
+    internal AttachedDebugger(ToolRunner runner, int pid, string holdFile)
     {
-        (_time, _pid) = (time, pid);
-        _endSource = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        _run = RunAsync(launcher, time, pid, holdFile, logDirectory, _endSource.Token);
+        (_time, _pid) = (runner.Time, pid);
+        _endSource = new CancellationTokenSource(Timeout.InfiniteTimeSpan, _time);
+        _run = RunAsync(runner, pid, holdFile, _endSource.Token);
     }
 
     /// <summary>Waits until gdb has ended after its server, because its files are in a directory that may be deleted next.</summary>
@@ -48,13 +46,13 @@ internal sealed class AttachedDebugger
             var threads = GdbOutput.Parse(run.Output, hasCrashed: true);
             return stacks with { Threads = threads, Duration = _time.GetElapsedTime(began), Problems = threads.Count > 0 ? [] : [$"the attached gdb printed no stacks: {run.Problem}"] };
         }
-        catch (Exception e) when (ToolRun.IsToolFailure(e) || e is OperationCanceledException)
+        catch (Exception e) when (ToolRunner.IsToolFailure(e) || e is OperationCanceledException)
         {
             return stacks with { Duration = _time.GetElapsedTime(began), Problems = [$"the attached gdb could not be used: {e.Message}"] };
         }
     }
 
-    private static async Task<ToolRun> RunAsync(IProcessLauncher launcher, TimeProvider time, int pid, string holdFile, string logDirectory, CancellationToken cancellationToken)
+    private static async Task<ToolRun> RunAsync(ToolRunner runner, int pid, string holdFile, CancellationToken cancellationToken)
     {
         try
         {
@@ -66,9 +64,9 @@ internal sealed class AttachedDebugger
                 "handle all nostop noprint pass", "handle SIGINT nostop noprint pass", "handle SIGSEGV SIGABRT SIGBUS SIGFPE SIGILL SIGSYS stop print pass",
                 $"shell rm {InstancePlan.Quote(holdFile)}", "continue", "thread", .. StackTool.GdbBacktraceCommands, "detach",
             ];
-            return await ToolRun.RunAsync(
-                launcher, time, $"attached-{pidText}.gdb", gdb, [.. StackTool.GdbOptions, "-p", pidText, .. commands.SelectMany(command => new[] { "-ex", command })],
-                logDirectory, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
+            string[] arguments = [.. StackTool.GdbOptions, "-p", pidText, .. commands.SelectMany(command => new[] { "-ex", command })];
+            return await runner.RunAsync($"attached-{pidText}.gdb", gdb, arguments, Timeout.InfiniteTimeSpan, cancellationToken)
+                .ConfigureAwait(false);
         }
         finally
         {

@@ -13,7 +13,7 @@ internal static class CompressedCore
 
     /// <summary>Writes the content into a directory, where debuggers can read it.</summary>
     internal static async Task<CoreFinder.Result> DecompressAsync(
-        IProcessLauncher launcher, TimeProvider time, string path, int pid, InstanceDirectories directories, TimeSpan timeout, CancellationToken cancellationToken)
+        ToolRunner runner, string path, int pid, InstanceDirectories directories, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var name = Programs[Path.GetExtension(path)];
         var pidText = pid.ToString(CultureInfo.InvariantCulture);
@@ -26,8 +26,8 @@ internal static class CompressedCore
         string problem;
         try
         {
-            var run = await ToolRun.RunAsync(
-                launcher, time, $"{name}-{pidText}", "/bin/sh", ["-c", "exec \"$0\" -dc \"$1\" > \"$2\"", program, path, target], directories.Log, timeout, cancellationToken).ConfigureAwait(false);
+            string[] arguments = ["-c", "exec \"$0\" -dc \"$1\" > \"$2\"", program, path, target];
+            var run = await runner.RunAsync($"{name}-{pidText}", "/bin/sh", arguments, timeout, cancellationToken).ConfigureAwait(false);
             if (run.ExitedInTime && CoreFile.TryRead(target) is { } core)
             {
                 return new(target, core.Program);
@@ -35,7 +35,7 @@ internal static class CompressedCore
 
             problem = run.ExitedInTime ? run.Problem : "it takes too long";
         }
-        catch (Exception e) when (ToolRun.IsToolFailure(e))
+        catch (Exception e) when (ToolRunner.IsToolFailure(e))
         {
             problem = e.Message;
         }

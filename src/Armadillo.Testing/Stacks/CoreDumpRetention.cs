@@ -15,7 +15,8 @@ internal static class CoreDumpRetention
             return;
         }
 
-        try
+        // Somebody else may clean up at the same time; the next crash tries again.
+        FileErrors.Ignore(() =>
         {
             // Directories of other users cannot be read.
             var accessible = new EnumerationOptions { IgnoreInaccessible = true };
@@ -31,11 +32,7 @@ internal static class CoreDumpRetention
                     core.Delete();
                 }
             }
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // Somebody else cleans up at the same time; the next crash tries again.
-        }
+        });
     }
 
     /// <summary>Core files are sparse, often of many gigabytes.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Stacks;
 
@@ -19,18 +20,11 @@ internal sealed record CoreFile(int Pid, string? Program, long FullSize)
     private const int MaxNotesBytes = 64 * 1024 * 1024;
 
     /// <summary>Reads a core file; <see langword="null"/> when the file is not one or cannot be read.</summary>
-    internal static CoreFile? TryRead(string path)
+    internal static CoreFile? TryRead(string path) => FileErrors.ReadOr(null, () =>
     {
-        try
-        {
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            return TryRead(file);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        return TryRead(file);
+    });
 
     internal static CoreFile? TryRead(Stream file)
     {

@@ -51,21 +51,12 @@ internal static class CoreFinder
     /// <param name="workingDirectory">The directory.</param>
     /// <param name="since">The time.</param>
     /// <param name="servers">Processes that are not children; several servers may share a directory.</param>
-    internal static int? FindCrashedChild(string workingDirectory, DateTimeOffset since, IReadOnlyCollection<int?> servers)
-    {
-        try
-        {
-            return Directory.EnumerateFiles(workingDirectory, "core*")
-                .Where(path => File.GetLastWriteTimeUtc(path) >= since.UtcDateTime)
-                .OrderByDescending(File.GetLastWriteTimeUtc)
-                .Select(CoreFile.TryRead)
-                .FirstOrDefault(core => core is not null && !servers.Contains(core.Pid))?.Pid;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    internal static int? FindCrashedChild(string workingDirectory, DateTimeOffset since, IReadOnlyCollection<int?> servers) =>
+        FileErrors.ReadOr(null, () => Directory.EnumerateFiles(workingDirectory, "core*")
+            .Where(path => File.GetLastWriteTimeUtc(path) >= since.UtcDateTime)
+            .OrderByDescending(File.GetLastWriteTimeUtc)
+            .Select(CoreFile.TryRead)
+            .FirstOrDefault(core => core is not null && !servers.Contains(core.Pid))?.Pid);
 
     /// <summary>Returns the core file if it already exists.</summary>
     internal static string? FindExisting(int pid, string workingDirectory, DateTimeOffset launchTime)
@@ -91,30 +82,26 @@ internal static class CoreFinder
         return HostPlatform.IsPosix && Posix.Rename(path, target) == 0 ? target : path;
     }
 
-    private static Result? FindFile(int pid, DateTimeOffset launchTime, string directory, string pattern)
+    /// <summary>Files that cannot be read are reported as not found, with the directory.</summary>
+    private static Result? FindFile(int pid, DateTimeOffset launchTime, string directory, string pattern) => FileErrors.ReadOr(null, () =>
     {
-        try
+        foreach (var path in Directory.EnumerateFiles(directory, pattern).Where(path => File.GetLastWriteTimeUtc(path) >= launchTime.UtcDateTime))
         {
-            foreach (var path in Directory.EnumerateFiles(directory, pattern).Where(path => File.GetLastWriteTimeUtc(path) >= launchTime.UtcDateTime))
+            if (CompressedCore.IsCompressed(path))
             {
-                if (CompressedCore.IsCompressed(path))
-                {
-                    return new(path);
-                }
-
-                if (CoreFile.TryRead(path) is { } core && core.Pid == pid)
-                {
-                    var size = new FileInfo(path).Length;
-                    return new(path, core.Program, size >= core.FullSize ? null : string.Create(
-                        CultureInfo.InvariantCulture, $"the core file was cut off at {size >> 20} of {core.FullSize >> 20} MB, so stacks may be missing; raise ProcessLimits.CoreBytes or make room on the disk"));
-                }
+                return new Result(path);
             }
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // Reported as not found, with the directory.
+
+            if (CoreFile.TryRead(path) is { } core && core.Pid == pid)
+            {
+                var size = new FileInfo(path).Length;
+                return new Result(path, core.Program, size >= core.FullSize ? null : string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"the core file was cut off at {size >> 20} of {core.FullSize >> 20} MB, so stacks may be missing; "
+                    + $"raise ProcessLimits.CoreBytes or make room on the disk"));
+            }
         }
 
         return null;
-    }
+    });
 }

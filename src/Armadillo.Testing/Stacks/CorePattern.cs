@@ -1,5 +1,6 @@
 using System.Globalization;
-using System.Text;
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Stacks;
 
@@ -7,20 +8,14 @@ namespace Armadillo.Testing.Stacks;
 /// <param name="Directory">The directory; <see langword="null"/> when nobody but the receiving program knows.</param>
 /// <param name="FilePattern">File name with <c>*</c> for what is not known before the crash.</param>
 /// <param name="Receiver">The program that cores are piped to; <see langword="null"/> when the kernel writes files.</param>
-internal sealed record CorePattern(string? Directory, string FilePattern, string? Receiver = null)
+internal sealed partial record CorePattern(string? Directory, string FilePattern, string? Receiver = null)
 {
     /// <summary>The pattern of this machine, for one process.</summary>
-    internal static CorePattern Read(int pid, string workingDirectory)
+    internal static CorePattern Read(int pid, string workingDirectory) => FileErrors.ReadOr(new(workingDirectory, "core*"), () =>
     {
-        try
-        {
-            return Parse(File.ReadAllText("/proc/sys/kernel/core_pattern"), File.ReadAllText("/proc/sys/kernel/core_uses_pid").Trim() != "0", pid, workingDirectory);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return new CorePattern(workingDirectory, "core*");
-        }
-    }
+        var usesPid = File.ReadAllText("/proc/sys/kernel/core_uses_pid").Trim() != "0";
+        return Parse(File.ReadAllText("/proc/sys/kernel/core_pattern"), usesPid, pid, workingDirectory);
+    });
 
     internal static CorePattern Parse(string pattern, bool usesPid, int pid, string workingDirectory)
     {
@@ -47,28 +42,15 @@ internal sealed record CorePattern(string? Directory, string FilePattern, string
         return new CorePattern(Path.GetDirectoryName(full), Path.GetFileName(full));
     }
 
-    private static string Expand(string pattern, string pid)
+    /// <summary>The pid inside the file decides which match is right.</summary>
+    private static string Expand(string pattern, string pid) => Specifier().Replace(pattern, specifier => specifier.Value switch
     {
-        var text = new StringBuilder();
-        for (var index = 0; index < pattern.Length; index++)
-        {
-            if (pattern[index] != '%')
-            {
-                text.Append(pattern[index]);
-            }
-            else if (++index < pattern.Length)
-            {
-                text.Append(pattern[index] switch
-                {
-                    '%' => "%",
-                    'p' => pid,
+        "%%" => "%",
+        "%p" => pid,
+        "%" => "",
+        _ => "*",
+    });
 
-                    // The pid inside the file decides which match is right.
-                    _ => "*",
-                });
-            }
-        }
-
-        return text.ToString();
-    }
+    [GeneratedRegex("%.?", RegexOptions.CultureInvariant | RegexOptions.Singleline)]
+    private static partial Regex Specifier();
 }

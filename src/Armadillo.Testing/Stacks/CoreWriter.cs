@@ -19,9 +19,9 @@ internal sealed class CoreWriter(IProcessLauncher launcher, TimeProvider time, s
         try
         {
             // gdb takes the rest of the line as the path; quotes would become part of it.
-            var run = await ToolRun.RunAsync(
-                launcher, time, $"core-{pidText}.gdb", gdb, [.. StackTool.GdbOptions, "-p", pidText, "-ex", $"generate-core-file {path}"],
-                directories.Log, timeout, cancellationToken).ConfigureAwait(false);
+            string[] arguments = [.. StackTool.GdbOptions, "-p", pidText, "-ex", $"generate-core-file {path}"];
+            var run = await new ToolRunner(launcher, time, directories.Log)
+                .RunAsync($"core-{pidText}.gdb", gdb, arguments, timeout, cancellationToken).ConfigureAwait(false);
             if (!run.ExitedInTime)
             {
                 throw new TimeoutException(string.Create(CultureInfo.InvariantCulture, $"gdb did not complete the core of {instance} within {timeout.TotalSeconds:0.#} s."));

@@ -5,7 +5,7 @@ using Armadillo.Testing.Processes;
 namespace Armadillo.Testing.Stacks;
 
 /// <summary>Reads the stacks of .NET programs with dotnet-dump. Other debuggers see only the functions of the runtime.</summary>
-internal sealed class ManagedStackReader(IProcessLauncher launcher, TimeProvider time)
+internal sealed class ManagedStackReader(ToolRunner runner)
 {
     internal const string Tool = "dotnet-dump";
     private const string Runtime = "/libcoreclr.so";
@@ -16,7 +16,8 @@ internal sealed class ManagedStackReader(IProcessLauncher launcher, TimeProvider
     /// <summary>Whether a process, or the one that left a core file, is a .NET program.</summary>
     internal static bool IsManaged(string? core, int pid) => core is null ? FindRuntime(pid) is not null : CoreFile.TryRead(core) is { IsManaged: true };
 
-    internal async Task<(List<ThreadBacktrace> Threads, string? Problem)> ReadAsync(string? core, int pid, string logDirectory, TimeSpan timeout, CancellationToken cancellationToken)
+    internal async Task<(List<ThreadBacktrace> Threads, string? Problem)> ReadAsync(
+        string? core, int pid, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (FindTool() is not { } program)
         {
@@ -29,8 +30,8 @@ internal sealed class ManagedStackReader(IProcessLauncher launcher, TimeProvider
             return ([], "the process has ended");
         }
 
-        var startTimestamp = time.GetTimestamp();
-        var file = core ?? Path.Combine(logDirectory, string.Create(CultureInfo.InvariantCulture, $"stacks-{pid}.dump"));
+        var deadline = Deadline.After(timeout, runner.Time);
+        var file = core ?? Path.Combine(runner.LogDirectory, string.Create(CultureInfo.InvariantCulture, $"stacks-{pid}.dump"));
         try
         {
             if (core is null && await RunAsync("createdump", Path.Combine(Path.GetDirectoryName(runtime)!, "createdump"), ["--name", file, HeapOption(pid), FormatPid(pid)]).ConfigureAwait(false) is var dumpRun
@@ -43,7 +44,7 @@ internal sealed class ManagedStackReader(IProcessLauncher launcher, TimeProvider
             var threads = ManagedStackOutput.Parse(run.Output, core is not null);
             return (threads, threads.Count > 0 ? null : run.ExitedInTime ? $"{Tool} printed no stacks: {run.Problem}" : $"{Tool} was not done in time; raise Crashes:StackTimeout");
         }
-        catch (Exception e) when (ToolRun.IsToolFailure(e))
+        catch (Exception e) when (ToolRunner.IsToolFailure(e))
         {
             return ([], $"{Tool} could not be used: {e.Message}");
         }
@@ -55,9 +56,9 @@ internal sealed class ManagedStackReader(IProcessLauncher launcher, TimeProvider
             }
         }
 
-        Task<ToolRun> RunAsync(string name, string path, IReadOnlyList<string> arguments) => timeout - time.GetElapsedTime(startTimestamp) is var remaining && remaining > TimeSpan.Zero
-            ? ToolRun.RunAsync(launcher, time, $"stacks-{FormatPid(pid)}.{name}", path, arguments, logDirectory, remaining, cancellationToken)
-            : throw new TimeoutException("no time was left");
+        Task<ToolRun> RunAsync(string name, string path, IReadOnlyList<string> arguments) => deadline.HasPassed
+            ? throw new TimeoutException("no time was left")
+            : runner.RunAsync($"stacks-{FormatPid(pid)}.{name}", path, arguments, deadline.Remaining, cancellationToken);
     }
 
     private static string HeapOption(int pid) => ProcessUsage.Measure(pid, withSockets: false) is { MemoryBytes: < MaxHeapBytes } ? "--withheap" : "--normal";
@@ -69,15 +70,8 @@ internal sealed class ManagedStackReader(IProcessLauncher launcher, TimeProvider
 
     private static string? FindRuntime(int pid)
     {
-        try
-        {
-            return HostPlatform.IsLinux
-                ? File.ReadLines($"/proc/{FormatPid(pid)}/maps").FirstOrDefault(line => line.EndsWith(Runtime, StringComparison.Ordinal)) is { } line ? line[line.IndexOf('/', StringComparison.Ordinal)..] : null
-                : null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
+        var mapping = !HostPlatform.IsLinux ? null : FileErrors.ReadOr(null, () =>
+            File.ReadLines($"/proc/{FormatPid(pid)}/maps").FirstOrDefault(line => line.EndsWith(Runtime, StringComparison.Ordinal)));
+        return mapping?[mapping.IndexOf('/', StringComparison.Ordinal)..];
     }
 }

@@ -22,10 +22,12 @@ internal sealed class StackReader(IProcessLauncher launcher, TimeProvider time, 
         var startTimestamp = time.GetTimestamp();
         TimeSpan Remaining() => timeout - time.GetElapsedTime(startTimestamp) is var remaining && remaining > TimeSpan.Zero ? remaining : TimeSpan.FromMilliseconds(1);
 
+        var runner = new ToolRunner(launcher, time, directories.Log);
         var found = await CoreFinder.FindAsync(pid, launchTime, workingDirectory, timeout, time, cancellationToken).ConfigureAwait(false);
         if (found.Path is { } compressed && CompressedCore.IsCompressed(compressed))
         {
-            found = await CompressedCore.DecompressAsync(launcher, time, compressed, pid, directories, Remaining(), cancellationToken).ConfigureAwait(false);
+            found = await CompressedCore.DecompressAsync(runner, compressed, pid, directories, Remaining(), cancellationToken)
+                .ConfigureAwait(false);
         }
 
         if (found.Path is not { } path || found.Program is not { } program)
@@ -34,7 +36,8 @@ internal sealed class StackReader(IProcessLauncher launcher, TimeProvider time, 
         }
 
         path = CoreFinder.MoveCore(path, workingDirectory, directories.Root, pid);
-        var stacks = await ReadAsync(File.Exists(program) ? program : null, path, pid, directories.Log, Remaining(), cancellationToken).ConfigureAwait(false);
+        var target = new Target(pid, path, File.Exists(program) ? program : null);
+        var stacks = await ReadAsync(runner, target, Remaining(), cancellationToken).ConfigureAwait(false);
         return (path, stacks with
         {
             Duration = time.GetElapsedTime(startTimestamp),
@@ -44,7 +47,7 @@ internal sealed class StackReader(IProcessLauncher launcher, TimeProvider time, 
 
     /// <summary>Reads the stacks of a running process, which is paused meanwhile.</summary>
     internal Task<ProcessStacks> ReadLiveAsync(int pid, string logDirectory, TimeSpan timeout, CancellationToken cancellationToken) =>
-        ReadAsync(null, null, pid, logDirectory, timeout, cancellationToken);
+        ReadAsync(new ToolRunner(launcher, time, logDirectory), new Target(pid), timeout, cancellationToken);
 
     /// <summary>Reads where one of the tests in this process is. Other debuggers than dotnet-dump would show only the runtime.</summary>
     /// <param name="method">Name of the test method, with its class.</param>
@@ -53,8 +56,8 @@ internal sealed class StackReader(IProcessLauncher launcher, TimeProvider time, 
     /// <returns><see langword="null"/> when the method is no longer running.</returns>
     internal async Task<ProcessStacks?> ReadTestAsync(string method, string logDirectory, TimeSpan timeout)
     {
-        var (threads, problem) = await new ManagedStackReader(launcher, time)
-            .ReadAsync(null, Environment.ProcessId, logDirectory, timeout, CancellationToken.None).ConfigureAwait(false);
+        var (threads, problem) = await new ManagedStackReader(new ToolRunner(launcher, time, logDirectory))
+            .ReadAsync(null, Environment.ProcessId, timeout, CancellationToken.None).ConfigureAwait(false);
 
         // Every test that hangs waits for something, so the wait itself says nothing.
         threads = [.. threads.Where(thread => thread.Frames.Any(frame => frame.Function.StartsWith(method, StringComparison.Ordinal)))
@@ -71,17 +74,17 @@ internal sealed class StackReader(IProcessLauncher launcher, TimeProvider time, 
         static bool IsWait(StackFrame frame) => frame.Function.StartsWith("System.Threading.", StringComparison.Ordinal);
     }
 
-    private async Task<ProcessStacks> ReadAsync(string? program, string? core, int pid, string logDirectory, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<ProcessStacks> ReadAsync(ToolRunner runner, Target target, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var source = core is null ? "live process" : "core file";
         var problems = new List<string>();
         var startTimestamp = time.GetTimestamp();
-        if (ManagedStackReader.IsManaged(core, pid))
+        if (ManagedStackReader.IsManaged(target.Core, target.Pid))
         {
-            var (managedThreads, problem) = await new ManagedStackReader(launcher, time).ReadAsync(core, pid, logDirectory, timeout / 2, cancellationToken).ConfigureAwait(false);
-            if (managedThreads.Count > 0)
+            var (threads, problem) = await new ManagedStackReader(runner)
+                .ReadAsync(target.Core, target.Pid, timeout / 2, cancellationToken).ConfigureAwait(false);
+            if (threads.Count > 0)
             {
-                return new ProcessStacks { Source = source, Pid = pid, Tool = ManagedStackReader.Tool, Duration = time.GetElapsedTime(startTimestamp), Threads = managedThreads };
+                return CreateResult() with { Pid = target.Pid, Tool = ManagedStackReader.Tool, Threads = threads };
             }
 
             problems.Add(problem!);
@@ -89,12 +92,8 @@ internal sealed class StackReader(IProcessLauncher launcher, TimeProvider time, 
 
         foreach (var tool in tools ?? StackTool.All)
         {
-            if (SearchPath.Find(tool.Name) is not { } path)
-            {
-                continue;
-            }
-
-            var (threads, problem) = await RunAsync(tool, path, [.. tool.Arguments(program, core, pid)], core is not null, pid, logDirectory, timeout - time.GetElapsedTime(startTimestamp), cancellationToken).ConfigureAwait(false);
+            var remaining = timeout - time.GetElapsedTime(startTimestamp);
+            var (threads, problem) = await RunAsync(runner, tool, target, remaining, cancellationToken).ConfigureAwait(false);
             if (problem is not null)
             {
                 problems.Add(problem);
@@ -102,21 +101,34 @@ internal sealed class StackReader(IProcessLauncher launcher, TimeProvider time, 
 
             if (threads.Count > 0)
             {
-                return new ProcessStacks { Source = source, Pid = pid, Tool = tool.Name, Duration = time.GetElapsedTime(startTimestamp), Threads = threads, Problems = problems };
+                return CreateResult() with { Pid = target.Pid, Tool = tool.Name, Threads = threads };
             }
         }
 
-        return new ProcessStacks
+        if (problems.Count == 0)
         {
-            Source = source,
+            problems.Add("no debugger was found; install gdb, elfutils or lldb to get stacks");
+        }
+
+        return CreateResult();
+
+        ProcessStacks CreateResult() => new()
+        {
+            Source = target.Core is null ? "live process" : "core file",
             Duration = time.GetElapsedTime(startTimestamp),
-            Problems = problems.Count > 0 ? problems : ["no debugger was found; install gdb, elfutils or lldb to get stacks"],
+            Problems = problems,
         };
     }
 
-    private async Task<(List<ThreadBacktrace> Threads, string? Problem)> RunAsync(
-        StackTool tool, string path, string[] arguments, bool hasCrashed, int pid, string logDirectory, TimeSpan timeout, CancellationToken cancellationToken)
+    /// <returns>Neither threads nor a problem when the debugger is not installed.</returns>
+    private static async Task<(List<ThreadBacktrace> Threads, string? Problem)> RunAsync(
+        ToolRunner runner, StackTool tool, Target target, TimeSpan timeout, CancellationToken cancellationToken)
     {
+        if (SearchPath.Find(tool.Name) is not { } path)
+        {
+            return ([], null);
+        }
+
         if (timeout <= TimeSpan.Zero)
         {
             return ([], $"no time was left for {tool.Name}");
@@ -124,17 +136,24 @@ internal sealed class StackReader(IProcessLauncher launcher, TimeProvider time, 
 
         try
         {
-            var name = string.Create(CultureInfo.InvariantCulture, $"stacks-{pid}.{Path.GetFileName(tool.Name)}");
-            var run = await ToolRun.RunAsync(launcher, time, name, path, arguments, logDirectory, timeout, cancellationToken).ConfigureAwait(false);
-            var threads = tool.Parse(run.Output, hasCrashed);
-            var problem = !run.ExitedInTime
-                ? string.Create(CultureInfo.InvariantCulture, $"{tool.Name} was killed after {timeout.TotalSeconds:0.#} s, so stacks may be missing")
-                : threads.Count > 0 ? null : $"{tool.Name} printed no stacks: {run.Problem}";
-            return (threads, problem);
+            var name = string.Create(CultureInfo.InvariantCulture, $"stacks-{target.Pid}.{Path.GetFileName(tool.Name)}");
+            string[] arguments = [.. tool.Arguments(target.Program, target.Core, target.Pid)];
+            var run = await runner.RunAsync(name, path, arguments, timeout, cancellationToken).ConfigureAwait(false);
+            var threads = tool.Parse(run.Output, target.Core is not null);
+            if (!run.ExitedInTime)
+            {
+                var seconds = timeout.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture);
+                return (threads, $"{tool.Name} was killed after {seconds} s, so stacks may be missing");
+            }
+
+            return (threads, threads.Count > 0 ? null : $"{tool.Name} printed no stacks: {run.Problem}");
         }
-        catch (Exception e) when (ToolRun.IsToolFailure(e))
+        catch (Exception e) when (ToolRunner.IsToolFailure(e))
         {
             return ([], $"{tool.Name} could not be used: {e.Message}");
         }
     }
+
+    /// <summary>A running process, or one that left a core file.</summary>
+    private sealed record Target(int Pid, string? Core = null, string? Program = null);
 }

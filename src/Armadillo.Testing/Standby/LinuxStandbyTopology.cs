@@ -3,6 +3,7 @@ using Armadillo.Testing.Plans;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Topologies;
 using Armadillo.Testing.Workspaces;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Standby;
 
@@ -18,6 +19,8 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
 {
     private readonly Lock _lock = new();
     private Task<Started?>? _start;
+
+    private IContainerEngine Engine => services.Topologies.Provider.GetRequiredService<IContainerEngine>();
 
     /// <inheritdoc/>
     public override async Task<Topology?> TakeOverAsync(TopologySpec spec, Action<Topology> onCreated, CancellationToken cancellationToken)
@@ -82,16 +85,29 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
 
     /// <summary>Returns why the servers of a spec cannot outlive this process; null when they can.</summary>
     private static string? FindObstacle(TopologySpec spec) =>
-        spec.Instances.Any(instance => instance.Container is not null) ? "containers are not kept"
-        : spec.Instances.Any(instance => instance.External is not null) ? "the servers are run by others"
-        : spec.AllowLinkFaults ? "with AllowLinkFaults the servers communicate through the test process"
-        : spec.Instances.Any(instance => instance.RunsToCompletion) ? "a program that ends cannot be kept"
-        : spec.Instances.SelectMany(instance => instance.Ports).FirstOrDefault(port => port.Number is not null) is { } port ? $"port {port.Number} cannot be used by two topologies at once"
+        spec.Instances.Any(instance => instance.External is not null) ? "the servers are run by others"
+        : spec.AllowLinkFaults || spec.Instances.Any(instance => instance.Container?.Network == ContainerNetwork.SharedNamespace)
+            ? $"with {(spec.AllowLinkFaults ? nameof(spec.AllowLinkFaults) : nameof(ContainerNetwork.SharedNamespace))} the servers communicate through the test process"
+        : spec.Instances.SelectMany(instance => instance.Container?.Mounts ?? []).FirstOrDefault(IsSharedDirectory) is { } mount
+            ? $"two servers at once would write to '{mount.Source}', unless it is mounted read-only"
+        : spec.Instances.SelectMany(instance => instance.Ports).FirstOrDefault(port => port.Number is not null) is { } port
+            ? $"port {port.Number} cannot be used by two topologies at once"
         : null;
+
+    /// <summary>Whether it is a directory of this machine that the container may change; not a single file, which is usually a configuration.</summary>
+    private static bool IsSharedDirectory(ContainerMount mount) => Path.IsPathRooted(mount.Source) && !mount.IsReadOnly && !File.Exists(mount.Source);
 
     private async Task HandOverAsync(Started started)
     {
         var topology = started.Topology;
+        var completed = topology.Instances.Where(instance => instance.Parts.HasCompleted).ToList();
+        if (topology.Instances.Except(completed).Any(instance => instance.Parts.Run is not { Process.IsRunning: true }))
+        {
+            // One has crashed. No test has used it, so none fails.
+            await topology.StopAsync().ConfigureAwait(false);
+            return;
+        }
+
         var entry = new StandbyEntry
         {
             Name = topology.Name,
@@ -101,21 +117,17 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             Directory = topology.Workspace.Directory,
             Guardian = await launcher.GetGuardianAsync().ConfigureAwait(false),
             Until = services.Time.GetUtcNow() + duration,
-            Servers = [.. topology.Instances.Select(instance => (instance.Name, Process: instance.Parts.Run?.Process as LinuxServerProcess))
-                .Where(server => server.Process is { IsRunning: true }).Select(server => new StandbyServer(server.Name, server.Process!.Id, server.Process.Identity, server.Process.Marker))],
+            CompletedServers = [.. completed.Select(instance => instance.Name)],
+            Servers = [.. topology.Instances.Except(completed).Select(instance => (instance.Name, Process: instance.Parts.Run?.Process as LinuxServerProcess))
+                .Where(server => server.Process is not null).Select(server => new StandbyServer(server.Name, server.Process!.Id, server.Process.Identity, server.Process.Marker))],
             Ports = topology.Instances.ToDictionary(instance => instance.Name, instance => instance.Plan.Allocation.Ports),
             Spec = started.Spec,
             Plan = started.Plan,
         };
-        if (entry.Servers.Count < topology.Instances.Count)
-        {
-            // One has crashed. No test has used it, so none fails.
-            await topology.StopAsync().ConfigureAwait(false);
-            return;
-        }
 
         StandbyEntry.CreateDirectory();
         await topology.DetachAsync().ConfigureAwait(false);
+        entry = entry with { Containers = topology.Parts.Containers.Detach() };
         try
         {
             await launcher.KeepAsync(duration, entry.Directory, entry.Path).ConfigureAwait(false);
@@ -148,10 +160,15 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
                 throw new NotSupportedException(obstacle);
             }
 
+            if (spec.Instances.Any(instance => instance.Container is not null) && !await Engine.CanKeepContainersAsync().ConfigureAwait(false))
+            {
+                throw new NotSupportedException("the container engine does not run on this machine, or has a network of its own");
+            }
+
             // Before the start, because files may be edited while the tests run.
             var fingerprint = SpecFingerprint.Describe(source);
             var topology = await services.Starter.StartAsync(spec).ConfigureAwait(false);
-            return new Started(topology, fingerprint, SpecFingerprint.Describe(topology.Plan));
+            return new Started(topology, fingerprint, await DescribeAsync(topology.Plan).ConfigureAwait(false));
         }
         catch (Exception e)
         {
@@ -163,22 +180,44 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
     private async Task<Topology?> ContinueAsync(StandbyEntry entry, TopologySpec spec, Action<Topology> onCreated, CancellationToken cancellationToken)
     {
         StandbyLauncher? servers = null;
+        IContainerLauncher? containers = null;
         Workspace? workspace = null;
         TopologyPlan? plan = null;
         try
         {
-            servers = await StandbyLauncher.TakeOverAsync(entry.Path + ".sock", entry.Servers, launcher, services.Time).ConfigureAwait(false);
+            servers = await StandbyLauncher.TakeOverAsync(entry.Path + ".sock", entry.Servers, entry.CompletedServers, launcher, services.Time).ConfigureAwait(false);
+            if (entry.Containers is { } running)
+            {
+                // Builds or pulls as a start would do, so that the ids of the images show a change.
+                var specs = spec.Instances.Select(instance => instance.Container).OfType<ContainerSpec>().ToList();
+                await Engine.EnsureImagesAsync(specs, line => writeLine($"[{spec.Name}] {line}"), cancellationToken).ConfigureAwait(false);
+                containers = await Engine.CreateLauncherAsync(entry.Name, running).ConfigureAwait(false);
+            }
+
             workspace = services.Workspaces.TakeOver(entry.Directory);
             plan = await services.Planner.PlanAsync(spec, () => services.Topologies.CreateDeadlines().Within(spec.StartTimeout), cancellationToken, new EarlierServers(workspace, entry.Ports)).ConfigureAwait(false);
-            if (SpecFingerprint.FindDifference(entry.Plan, SpecFingerprint.Describe(plan)) is { } difference)
+            if (SpecFingerprint.FindDifference(entry.Plan, await DescribeAsync(plan).ConfigureAwait(false)) is { } difference)
             {
                 throw new NotSupportedException($"{difference} has changed");
             }
 
-            return await services.Starter.ContinueAsync(plan, servers, onCreated, cancellationToken).ConfigureAwait(false);
+            var topology = await services.Starter.ContinueAsync(plan, servers, containers, onCreated, cancellationToken).ConfigureAwait(false);
+            if (entry.Containers is not null)
+            {
+                // Not earlier: only the old guardian knows the engine for certain.
+                await servers.StopGuardingContainersAsync(entry.Containers.Label).ConfigureAwait(false);
+            }
+
+            return topology;
         }
         catch (Exception e)
         {
+            if (containers is not null)
+            {
+                // The guardian deletes what this cannot delete.
+                await containers.DisposeAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
             if (servers is not null)
             {
                 await servers.DisposeAsync().ConfigureAwait(false);
@@ -190,6 +229,19 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             WriteReason(spec, GetFirstLine(e));
             return null;
         }
+    }
+
+    /// <summary>Describes a plan with its images, because a name can mean another one now.</summary>
+    private async Task<IReadOnlyDictionary<string, string>> DescribeAsync(TopologyPlan plan)
+    {
+        var parts = new Dictionary<string, string>(SpecFingerprint.Describe(plan));
+        foreach (var instance in plan.Instances.Where(instance => instance.Container is not null))
+        {
+            var image = instance.Container!.Spec.Image;
+            parts[$"the image {image}"] = await Engine.GetImageIdAsync(image).ConfigureAwait(false) ?? "";
+        }
+
+        return parts;
     }
 
     /// <summary>Deletes the directory of servers that cannot be used, unless their guardian has done it.</summary>

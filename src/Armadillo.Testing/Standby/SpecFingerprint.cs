@@ -28,6 +28,10 @@ internal sealed class SpecFingerprint
         "ARMADILLO_", "DOTNET_HOST_PATH", "DOTNET_CLI_", "DOTNET_NUGET_", "NUGET_", "MSBUILD", "VSTEST_", "TESTINGPLATFORM_",
     ];
 
+    /// <summary>They change all the time, and a spec names them as places to write, often within a container.</summary>
+    private static readonly string[] _systemDirectories =
+        ["/tmp", "/var/tmp", "/run", "/var/run", "/var/log", "/dev", "/dev/shm", "/proc", "/sys"];
+
     private readonly SortedDictionary<string, string> _parts = new(StringComparer.Ordinal);
     private readonly HashSet<object> _visited = new(ReferenceEqualityComparer.Instance);
     private int _fileCount;
@@ -45,7 +49,7 @@ internal sealed class SpecFingerprint
         return fingerprint._parts;
     }
 
-    /// <summary>Describes command lines, environments and programs.</summary>
+    /// <summary>Describes command lines, environments, programs and containers.</summary>
     public static IReadOnlyDictionary<string, string> Describe(TopologyPlan plan)
     {
         var fingerprint = new SpecFingerprint();
@@ -53,6 +57,7 @@ internal sealed class SpecFingerprint
         {
             var name = instance.Spec.Name;
             fingerprint.AddText($"the program of {name}", instance.Program);
+            fingerprint.Add($"the container of {name}", instance.Spec.Container);
             fingerprint.AddText($"the working directory of {name}", instance.WorkingDirectory, plan.Workspace.Directory);
             for (var i = 0; i < instance.Arguments.Count; i++)
             {
@@ -104,6 +109,11 @@ internal sealed class SpecFingerprint
                 break;
             case bool or char:
                 _parts[name] = Hash($"{value}");
+                break;
+            case ContainerMount mount:
+                // Its target is no path of this machine.
+                _parts[name] = Hash($"{mount} {mount.Options}");
+                AddText($"{name}.{nameof(mount.Source)}", mount.Source);
                 break;
             case FileSystemInfo file:
                 AddText(name, file.FullName);
@@ -180,7 +190,7 @@ internal sealed class SpecFingerprint
         }
 
         var path = Path.GetFullPath(text, AppContext.BaseDirectory);
-        if (Directory.Exists(path) && path != Path.GetPathRoot(path))
+        if (Directory.Exists(path) && path != Path.GetPathRoot(path) && !_systemDirectories.Contains(path.TrimEnd('/')))
         {
             var files = new DirectoryInfo(path).EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 })
                 .Select(DescribeFile).Order(StringComparer.Ordinal);

@@ -34,7 +34,14 @@ internal sealed record StandbyEntry
     /// <summary>When the guardian ends the servers.</summary>
     public required DateTimeOffset Until { get; init; }
 
+    /// <summary>Those that are processes of the guardian.</summary>
     public required IReadOnlyList<StandbyServer> Servers { get; init; }
+
+    /// <summary>The names of those that have done their work and ended.</summary>
+    public IReadOnlyCollection<string> CompletedServers { get; init; } = [];
+
+    /// <summary>Those in containers; null when there are none.</summary>
+    public StandbyContainers? Containers { get; init; }
 
     /// <summary>The ports of each server.</summary>
     public required IReadOnlyDictionary<string, IReadOnlyList<KeyValuePair<string, int>>> Ports { get; init; }

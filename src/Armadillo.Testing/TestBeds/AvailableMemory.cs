@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.TestBeds;
 
@@ -55,15 +56,5 @@ internal static class AvailableMemory
     private static long? ReadNumber(string file) =>
         ReadLines(file).FirstOrDefault() is { } text && long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private static string[] ReadLines(string file)
-    {
-        try
-        {
-            return File.Exists(file) ? File.ReadAllLines(file) : [];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
-    }
+    private static string[] ReadLines(string file) => FileErrors.ReadOr([], () => File.Exists(file) ? File.ReadAllLines(file) : []);
 }

@@ -78,3 +78,28 @@ internal sealed class ProgressWriter(Action<string> write) : IDisposable
         write(string.Create(CultureInfo.InvariantCulture, $"[{topology.Name}] {e.Elapsed.TotalSeconds,7:0.000} s  {e.Instance ?? "",-14} {e.Describe()}{address}"));
     }
 }
+
+/// <summary>Drops lines that come after the test has ended: its output is closed then.</summary>
+internal sealed class TestOutputWriter(Action<string> writeLine)
+{
+    private readonly Lock _writeLock = new();
+    private bool _closed;
+
+    public void Write(string line)
+    {
+        lock (_writeLock)
+        {
+            try
+            {
+                if (!_closed)
+                {
+                    writeLine(line);
+                }
+            }
+            catch (Exception e) when (e is InvalidOperationException)
+            {
+                _closed = true;
+            }
+        }
+    }
+}

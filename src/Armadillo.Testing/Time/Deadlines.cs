@@ -21,5 +21,8 @@ internal sealed class Deadlines(TimeProvider time, double multiplier, Deadline r
     public Deadline Within(TimeSpan timeout) => After(timeout).LimitTo(run).LimitTo(Start).LimitTo(isDebugging ? Deadline.Never : Test);
 
     /// <summary>Deadline of a step that must be completed whatever else is over, such as a stop.</summary>
-    public Deadline After(TimeSpan timeout) => Deadline.After(timeout == Timeout.InfiniteTimeSpan ? timeout : timeout * multiplier, time);
+    public Deadline After(TimeSpan timeout) => Deadline.After(Scale(timeout), time);
+
+    /// <summary>Returns how long a timeout is on this machine.</summary>
+    public TimeSpan Scale(TimeSpan timeout) => timeout == Timeout.InfiniteTimeSpan ? timeout : timeout * multiplier;
 }

@@ -1,6 +1,8 @@
+using System.Globalization;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Diagnostics;
 using Armadillo.Testing.Logs;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Stacks;
 
@@ -106,15 +108,10 @@ internal static class CrashAnalysis
         }
 
         using var limit = new CancellationTokenSource(ScanTimeout);
-        try
-        {
-            var known = tail.Select(line => line.Text).ToHashSet(StringComparer.Ordinal);
-            return [.. instance.Log.Find(FailureMessages.FatalLineScanner, instance.Log.LaunchMark, maxLines: 20, limit.Token).Where(line => !known.Contains(line))];
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
+        var known = tail.Select(line => line.Text).ToHashSet(StringComparer.Ordinal);
+        var found = FileErrors.ReadOr([], () =>
+            instance.Log.Find(FailureMessages.FatalLineScanner, instance.Log.LaunchMark, maxLines: 20, limit.Token));
+        return [.. found.Where(line => !known.Contains(line))];
     }
 
     private static async Task<(string? Core, ProcessStacks? Stacks)> ReadStacksAsync(
@@ -164,5 +161,37 @@ internal static class CrashAnalysis
         var health = instance.Plan.Spec.Health is null ? "" : $", health {instance.Health}";
         var exit = instance.LastExit is { } last ? $", {last}" : "";
         return $"{instance.Name} is {instance.State}{(instance.IsSuspendedFromOutside ? ", suspended from outside" : "")}{health}{exit}";
+    }
+}
+
+/// <summary>Decides which function and line a crash happened in.</summary>
+internal static class CrashLocation
+{
+    private const int Abort = 6;
+
+    internal static string? Find(ProcessExit exit, IReadOnlyList<FailureMessage> causes, IReadOnlyList<SanitizerReport> sanitizers, ProcessStacks? stacks)
+    {
+        // The last one ended the process.
+        if (sanitizers is [.., { UserCodeFrame: { } sanitizerFrame }])
+        {
+            return (sanitizerFrame with { Arguments = null }).ToString();
+        }
+
+        var stackLocation = stacks?.CrashedThread?.UserCodeFrame is { } frame ? (frame with { Arguments = null }).ToString() : null;
+        var messageLocation = causes.LastOrDefault(cause => cause.Line is not null || cause.Function is not null) is { } cause ? Describe(cause) : null;
+
+        // A program that aborts has written why; a managed one names its code only there. After other signals, an older message may be unrelated.
+        return exit.Signal is { Number: not Abort } ? stackLocation : messageLocation ?? stackLocation;
+    }
+
+    private static string Describe(FailureMessage cause)
+    {
+        if (cause.File is null)
+        {
+            return cause.Function!;
+        }
+
+        var location = string.Create(CultureInfo.InvariantCulture, $"{Path.GetFileName(cause.File)}:{cause.Line}");
+        return cause.Function is null ? location : $"{cause.Function} at {location}";
     }
 }

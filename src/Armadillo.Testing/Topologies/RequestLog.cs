@@ -5,7 +5,6 @@ using System.Net;
 namespace Armadillo.Testing.Topologies;
 
 /// <summary>The last requests that this process sent to the servers of a topology, with any <see cref="HttpClient"/> or with Npgsql.</summary>
-/// <param name="instances">The servers.</param>
 internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposable
 {
     private const int MaxRequests = 5000;
@@ -88,3 +87,56 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
 /// <param name="Result">Status code or kind of error.</param>
 /// <param name="HasFailed">Whether the result is an error.</param>
 internal sealed record ServerRequest(DateTimeOffset Time, TimeSpan Duration, string Instance, string Text, string Result, bool HasFailed);
+
+/// <summary>Remembers how each HTTP request of this process authenticates, which its activity does not say.</summary>
+internal static class RequestCredentials
+{
+    private const string RequestEvent = "System.Net.Http.HttpRequestOut";
+    private const string Property = "armadillo.credentials";
+
+    private static readonly Lazy<IDisposable> _subscription =
+        new(static () => DiagnosticListener.AllListeners.Subscribe(new Observer<DiagnosticListener>(Listen)));
+
+    /// <summary>Starts with the first call; later ones do nothing.</summary>
+    public static void Observe() => _ = _subscription.Value;
+
+    /// <summary>Returns for example <c>with a bearer token</c>.</summary>
+    public static string Describe(Activity activity) => activity.GetCustomProperty(Property) switch
+    {
+        "bearer" => "with a bearer token",
+        "basic" => "with user and password",
+        string scheme => $"with credentials of the kind {scheme}",
+        _ => "without credentials",
+    };
+
+    private static void Listen(DiagnosticListener listener)
+    {
+        if (listener.Name == "HttpHandlerDiagnosticListener")
+        {
+            var observer = new Observer<KeyValuePair<string, object?>>(Remember);
+            listener.Subscribe(observer, static (name, _, _) => name is RequestEvent or RequestEvent + ".Start");
+        }
+    }
+
+    private static void Remember(KeyValuePair<string, object?> started)
+    {
+        var request = started.Value?.GetType().GetProperty("Request")?.GetValue(started.Value) as HttpRequestMessage;
+        if (Activity.Current is { } activity && request?.Headers.Authorization is { } credentials)
+        {
+            activity.SetCustomProperty(Property, credentials.Scheme.ToLowerInvariant());
+        }
+    }
+
+    private sealed class Observer<T>(Action<T> onNext) : IObserver<T>
+    {
+        public void OnNext(T value) => onNext(value);
+
+        public void OnCompleted()
+        {
+        }
+
+        public void OnError(Exception error)
+        {
+        }
+    }
+}

@@ -13,7 +13,8 @@ internal static class SilenceWatch
     public static async Task<TimeoutException> WaitAsync(
         IReadOnlyList<TopologyParts> topologies, string what, string? testMethod, Func<int> getOutputLength, CancellationToken cancellationToken)
     {
-        var timeout = topologies.Select(parts => parts.Services.LifecycleOptions.SilenceTimeout * parts.Deadlines.Multiplier).Max()
+        var timeout = topologies
+            .Max(parts => parts.Services.LifecycleOptions.SilenceTimeout is { } silence ? parts.Deadlines.Scale(silence) : (TimeSpan?)null)
             ?? Timeout.InfiniteTimeSpan;
         var time = topologies.Count > 0 ? topologies[0].Services.Time : TimeProvider.System;
         var (lastSign, outputLength) = (time.GetUtcNow(), getOutputLength());

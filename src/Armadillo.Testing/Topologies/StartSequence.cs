@@ -31,7 +31,8 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
         try
         {
             // Before the start timeout begins: an image may have to be pulled.
-            await parts.Containers.PrepareAsync(parts.Plan.Instances, line => parts.Events.Append(new Note(line)), _abort.Token).ConfigureAwait(false);
+            IReadOnlyList<InstancePlan> created = parts.Plan.IsContinued ? [] : parts.Plan.Instances;
+            await parts.Containers.PrepareAsync(created, line => parts.Events.Append(new Note(line)), _abort.Token).ConfigureAwait(false);
             parts.Deadlines.Start = parts.Deadlines.After(StartTimeout);
             parts.Monitors.WatchResources();
             parts.Links?.Listen();
@@ -60,6 +61,32 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
         }
 
         return problems;
+    }
+
+    /// <summary>Creates the exception for a start that has failed or was cancelled.</summary>
+    /// <param name="problems">What went wrong.</param>
+    /// <param name="stop">How the instances that had been started were stopped.</param>
+    public Exception CreateException(IReadOnlyList<Exception> problems, TopologyStopResult stop)
+    {
+        var survivors = parts.Instances.Where(instance => instance.Plan.Spec.External is null && instance.ProcessId is not null)
+            .Select(instance => $"{instance.Name} (pid {instance.ProcessId})").ToList();
+        if (cancellationToken.IsCancellationRequested)
+        {
+            // The caller gave up waiting; the logs show what the start was waiting for.
+            var artifacts = stop.KeptDirectory is null ? "" : $" artifacts: {parts.Workspace.Directory}";
+            var processStatus = survivors.Count > 0
+                ? $"still running: {string.Join(", ", survivors)}"
+                : "all that was started has been stopped again";
+            return new OperationCanceledException(
+                $"The start of topology '{parts.Name}' was cancelled; {processStatus}.{artifacts}", cancellationToken);
+        }
+
+        // One crash ends the start; those of other servers in the same moment are no less a cause. A restarted server may have crashed
+        // often, always alike.
+        var reported = problems.OfType<InstanceCrashedException>().Select(problem => problem.Report.Instance);
+        var crashes = parts.Crashes.Unexpected.Where(report => !reported.Contains(report.Instance))
+            .GroupBy(report => report.Instance, (_, reports) => new InstanceCrashedException(reports.Last()));
+        return new TopologyStartException(parts.Name, parts.Workspace.Directory, [.. problems, .. crashes, .. stop.Problems], survivors);
     }
 
     /// <returns>Why the start was aborted; null when it was not.</returns>

@@ -136,7 +136,7 @@ internal sealed class StopSequence(TopologyParts parts)
             }
             catch (OperationCanceledException e)
             {
-                var seconds = (StopTimeout * parts.Deadlines.Multiplier).TotalSeconds;
+                var seconds = parts.Deadlines.Scale(StopTimeout).TotalSeconds;
                 _problems.Add(new TimeoutException($"{instance.Name} was killed: it still ran when the stop was cancelled, or after the topology's stop timeout of {seconds:0.#} s.", e));
             }
             catch (Exception e)

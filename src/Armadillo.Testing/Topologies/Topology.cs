@@ -92,6 +92,11 @@ public sealed class Topology : IAsyncDisposable
         return [.. _parts.Instances.Where(instance => instance.Plan.Spec.References.Any(reference => reference.Server == server.Name))];
     }
 
+    /// <summary>Returns the deadline for a wait of a kit, which also ends with the start, the test and the run.</summary>
+    /// <param name="timeout">Multiplied by the option TimeoutMultiplier.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Deadline GetDeadline(TimeSpan timeout) => _parts.Deadlines.Within(timeout);
+
     /// <summary>Waits for a condition about the topology as a whole.</summary>
     /// <param name="condition">The condition; it sees all instances.</param>
     /// <param name="timeout">Multiplied by the option TimeoutMultiplier.</param>
@@ -215,32 +220,12 @@ public sealed class Topology : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts all instances, each as soon as its dependencies allow, and waits until the whole topology is ready.</summary>
-    /// <exception cref="TopologyStartException">It failed; everything is stopped again and the logs are kept.</exception>
-    internal async Task StartAsync(CancellationToken cancellationToken)
+    /// <summary>Stops everything after a start that has failed or was cancelled, and keeps the logs.</summary>
+    /// <param name="cancellationToken">The token of the start.</param>
+    internal async Task<TopologyStopResult> AbortStartAsync(CancellationToken cancellationToken)
     {
-        using var start = new StartSequence(_parts, cancellationToken);
-        var problems = await start.RunAsync().ConfigureAwait(false);
-        if (problems.Count == 0)
-        {
-            return;
-        }
-
         Workspace.Keep(cancellationToken.IsCancellationRequested ? "the start was cancelled" : "the start failed");
-        _stopResult = await new StopSequence(_parts).AbortStartAsync(cancellationToken).ConfigureAwait(false);
-        var survivors = Instances.Where(instance => instance.Plan.Spec.External is null && instance.ProcessId is not null).Select(instance => $"{instance.Name} (pid {instance.ProcessId})").ToList();
-        if (cancellationToken.IsCancellationRequested)
-        {
-            // The caller gave up waiting; the logs show what the start was waiting for.
-            var artifacts = _stopResult.KeptDirectory is null ? "" : $" artifacts: {Workspace.Directory}";
-            var processStatus = survivors.Count > 0 ? $"still running: {string.Join(", ", survivors)}." : "all that was started has been stopped again.";
-            throw new OperationCanceledException($"The start of topology '{Name}' was cancelled; {processStatus}{artifacts}", cancellationToken);
-        }
-
-        // One crash ends the start; others that happened in the same moment are no less a cause.
-        var crashes = _parts.Crashes.Unexpected.Where(report => !problems.OfType<InstanceCrashedException>().Any(problem => ReferenceEquals(problem.Report, report)));
-        throw new TopologyStartException(
-            Name, Workspace.Directory, [.. problems, .. crashes.Select(report => new InstanceCrashedException(report)), .. _stopResult.Problems], survivors);
+        return _stopResult = await new StopSequence(_parts).AbortStartAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Stops watching the servers and lets another process take them over, with their directory.</summary>

@@ -1,8 +1,14 @@
+using System.Collections;
+using System.Collections.Immutable;
 using System.Net;
 using Armadillo.Testing.Faults;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Links;
+using Armadillo.Testing.Plans;
+using Armadillo.Testing.Processes;
 using Armadillo.Testing.Time;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Armadillo.Testing.Topologies;
 
@@ -19,7 +25,7 @@ internal sealed class TopologyParts : IDisposable
         Events = new EventLog(services.Time);
         _logSubscription = Events.Subscribe(new EventLogger(Name, services.LoggerFactory).Write);
         Use = new TestUse(Name);
-        Containers = new TopologyContainers(Name, services.InstanceServices);
+        Containers = new TopologyContainers(Name, services.Provider, services.TakenOverContainers);
         Hangs = new HangDiagnosis(this);
         Waits = new Waits(this);
         Crashes = new Crashes(this);
@@ -124,4 +130,85 @@ internal sealed class TopologyParts : IDisposable
 
     private static string Describe(InstancePlan instance) =>
         instance.Spec.Container?.Image ?? (instance.Spec.External is null ? Path.GetFileName(instance.Program) : $"{instance.Spec.Name} at {instance.Endpoint}");
+}
+
+/// <summary>What all topologies of a service container share.</summary>
+internal sealed record TopologyServices(
+    TopologyPlanner Planner, InstanceServices InstanceServices, TimeProvider Time, ILoggerFactory LoggerFactory, IServiceProvider Provider)
+    : IDisposable
+{
+    private readonly Deadline _runDeadline =
+        InstanceServices.IsDebugging ? Deadline.Never : Deadline.After(InstanceServices.Options.RunTimeout, Time);
+
+    /// <summary>Has the containers of a topology that runs already; null when there are none.</summary>
+    public IContainerLauncher? TakenOverContainers { get; init; }
+
+    /// <summary>Sends the requests of conditions.</summary>
+    public HttpClient Http { get; } = CreateProbeClient();
+
+    public CrashOptions CrashOptions => InstanceServices.Options.Crashes;
+
+    public LifecycleOptions LifecycleOptions => InstanceServices.Options.Lifecycle;
+
+    public Deadlines CreateDeadlines() =>
+        new(Time, InstanceServices.Options.EffectiveTimeoutMultiplier, _runDeadline, InstanceServices.IsDebugging);
+
+    public void Dispose() => Http.Dispose();
+
+    private static HttpClient CreateProbeClient()
+    {
+        // Without trace headers: a probe is not a request of a test.
+        var handler = LoopbackHttp.CreateHandler();
+        handler.ActivityHeadersPropagator = null;
+        return LoopbackHttp.CreateClient(handler);
+    }
+}
+
+/// <summary>The containers of one topology. Connects to an engine only if an instance runs in one.</summary>
+/// <param name="topology">Name of the topology.</param>
+/// <param name="services">Has the engine.</param>
+/// <param name="running">Hands out the containers of a topology that runs already; null for others.</param>
+internal sealed class TopologyContainers(string topology, IServiceProvider services, IContainerLauncher? running) : IAsyncDisposable
+{
+    private IContainerLauncher? _launcher = running;
+
+    /// <summary>Starts containers.</summary>
+    public IProcessLauncher Launcher => _launcher ?? throw new InvalidOperationException($"No container is prepared for topology '{topology}'.");
+
+    /// <summary>Makes the images of the instances available.</summary>
+    public async Task PrepareAsync(IEnumerable<InstancePlan> instances, Action<string> report, CancellationToken cancellationToken)
+    {
+        var containers = instances.Select(instance => instance.Spec.Container).OfType<ContainerSpec>().ToList();
+        if (containers.Count > 0)
+        {
+            var engine = services.GetRequiredService<IContainerEngine>();
+            await engine.EnsureImagesAsync(containers, report, cancellationToken).ConfigureAwait(false);
+            _launcher ??= await engine.CreateLauncherAsync(topology).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Lets go of the containers, which keep running.</summary>
+    /// <returns>What another process needs to take them over; null when there are none.</returns>
+    public StandbyContainers? Detach() => _launcher?.Detach();
+
+    /// <summary>Deletes the containers.</summary>
+    public ValueTask DisposeAsync() => _launcher?.DisposeAsync() ?? ValueTask.CompletedTask;
+}
+
+/// <summary>The instances of a topology. Enumerating it returns a snapshot.</summary>
+internal sealed class InstanceList : IReadOnlyList<Instance>
+{
+    private ImmutableList<Instance> _instances = [];
+
+    public int Count => _instances.Count;
+
+    public Instance this[int index] => _instances[index];
+
+    public IEnumerator<Instance> GetEnumerator() => _instances.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    public void Add(Instance instance) => ImmutableInterlocked.Update(ref _instances, all => all.Add(instance));
+
+    public void Remove(Instance instance) => ImmutableInterlocked.Update(ref _instances, all => all.Remove(instance));
 }

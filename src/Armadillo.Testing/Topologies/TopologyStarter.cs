@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Network;
-using Armadillo.Testing.Plans;
+using Armadillo.Testing.Processes;
 using Armadillo.Testing.Topologies;
 using Microsoft.Extensions.Logging;
 
@@ -29,14 +29,14 @@ public interface ITopologyStarter
     Task<Topology> StartAsync(TopologySpec spec, Action<Topology> onCreated, CancellationToken cancellationToken = default);
 }
 
-internal sealed partial class TopologyStarter(TopologyPlanner planner, TopologyServices services) : ITopologyStarter, IAsyncDisposable
+internal sealed partial class TopologyStarter(TopologyServices services) : ITopologyStarter, IAsyncDisposable
 {
     private const int MaxAttempts = 3;
     private readonly ConcurrentDictionary<Topology, byte> _topologies = new();
     private readonly ILogger _logger = new FaultTolerantLogger(services.LoggerFactory.CreateLogger("Armadillo.Testing.TopologyStarter"));
 
     public Task<TopologyPlan> PlanAsync(TopologySpec spec, CancellationToken cancellationToken = default) =>
-        planner.PlanAsync(spec, () => services.CreateDeadlines().Within(spec.StartTimeout), cancellationToken);
+        services.Planner.PlanAsync(spec, () => services.CreateDeadlines().Within(spec.StartTimeout), cancellationToken);
 
     public Task<Topology> StartAsync(TopologySpec spec, CancellationToken cancellationToken = default) => StartAsync(spec, static _ => { }, cancellationToken);
 
@@ -52,7 +52,7 @@ internal sealed partial class TopologyStarter(TopologyPlanner planner, TopologyS
         ArgumentNullException.ThrowIfNull(onCreated);
         for (var attempt = 1; ; attempt++)
         {
-            var plan = await planner.PlanAsync(spec, () => services.CreateDeadlines().Within(spec.StartTimeout), cancellationToken).ConfigureAwait(false);
+            var plan = await PlanAsync(spec, cancellationToken).ConfigureAwait(false);
             var topology = new Topology(plan, services, Forget);
             try
             {
@@ -70,11 +70,14 @@ internal sealed partial class TopologyStarter(TopologyPlanner planner, TopologyS
     /// <summary>Continues a topology whose servers run already.</summary>
     /// <param name="plan">What they were started with.</param>
     /// <param name="servers">Hands them out. It is disposed with the topology.</param>
+    /// <param name="containers">The same for those in containers; null when there are none.</param>
     /// <param name="onCreated">Gets the topology before it is ready.</param>
     /// <param name="cancellationToken">Cancels the wait until it is ready.</param>
-    public Task<Topology> ContinueAsync(TopologyPlan plan, IProcessLauncher servers, Action<Topology> onCreated, CancellationToken cancellationToken)
+    public Task<Topology> ContinueAsync(
+        TopologyPlan plan, IProcessLauncher servers, IContainerLauncher? containers, Action<Topology> onCreated, CancellationToken cancellationToken)
     {
-        var topology = new Topology(plan, services with { InstanceServices = services.InstanceServices with { Launcher = servers } }, async ended =>
+        var instanceServices = services.InstanceServices with { Launcher = servers };
+        var topology = new Topology(plan, services with { InstanceServices = instanceServices, TakenOverContainers = containers }, async ended =>
         {
             await Forget(ended).ConfigureAwait(false);
             await servers.DisposeAsync().ConfigureAwait(false);
@@ -88,8 +91,11 @@ internal sealed partial class TopologyStarter(TopologyPlanner planner, TopologyS
         try
         {
             onCreated(topology);
-            await topology.StartAsync(cancellationToken).ConfigureAwait(false);
-            return topology;
+            using var start = new StartSequence(topology.Parts, cancellationToken);
+            var problems = await start.RunAsync().ConfigureAwait(false);
+            return problems.Count == 0
+                ? topology
+                : throw start.CreateException(problems, await topology.AbortStartAsync(cancellationToken).ConfigureAwait(false));
         }
         catch
         {

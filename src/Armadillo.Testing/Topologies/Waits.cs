@@ -29,7 +29,7 @@ internal sealed class Waits(TopologyParts parts) : IWaits
 
     /// <summary>Waits until the user has attached a debugger to servers that are ready, when the options ask for that.</summary>
     public Task WaitForDebuggerAsync(IReadOnlyList<Instance> instances, CancellationToken cancellationToken) =>
-        parts.Services.InstanceServices.DebuggerPause == DebuggerPause.AfterStart
+        parts.Services.InstanceServices.Options.PauseForDebugger == DebuggerPause.AfterStart
             ? DebuggerWait.WaitAsync(parts.Name, parts.Workspace.Directory, instances, parts.Events, parts.Services.Time, cancellationToken)
             : Task.CompletedTask;
 

@@ -11,7 +11,6 @@ internal static class SafeName
     /// <summary>Letters, digits, dot, dash and underscore stay; the rest becomes a dash. A changed name ends in a hash, so different texts never collide.</summary>
     public static string From(string text)
     {
-        ArgumentNullException.ThrowIfNull(text);
         var safe = string.Concat(text.Select(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_' ? c : '-')).Trim('.', '-');
 
         // A text that looks like a changed name is changed too, or it could collide with the one that it looks like.

@@ -86,10 +86,20 @@ public sealed class Workspace
         }
 
         KeepReason = keepReason;
+        FileErrors.Ignore(DeleteUserSecrets);
         _workspaceLock.MarkKept(keepReason);
         _workspaceLock.Dispose();
         _released = true;
         return false;
+    }
+
+    private void DeleteUserSecrets()
+    {
+        var secrets = System.IO.Directory.GetDirectories(Directory).Select(root => new InstanceDirectories(root).UserSecrets);
+        foreach (var directory in secrets.Where(System.IO.Directory.Exists))
+        {
+            WritableDirectory.Delete(directory);
+        }
     }
 
     private void Delete()
@@ -118,6 +128,9 @@ public sealed record InstanceDirectories(string Root)
 
     /// <summary>For standard output, standard error and the server's own logs.</summary>
     public string Log => Path.Combine(Root, "log");
+
+    /// <summary>Files with secrets that the test author gave. They are deleted even when everything else is kept.</summary>
+    internal string UserSecrets => Path.Combine(Root, "user-secrets");
 }
 
 /// <summary>What happens to a topology's directory after the stop.</summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Workspaces;
 
@@ -30,7 +31,8 @@ internal sealed class WorkspaceLock : IDisposable
     /// <summary>Who takes a directory over does so at once. After this time it has died.</summary>
     private static readonly TimeSpan _handOverTimeout = TimeSpan.FromMinutes(10);
 
-    private static readonly string BootId = ReadBootId();
+    private static readonly string BootId =
+        FileErrors.ReadOr(Environment.MachineName, static () => File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim());
 
     private readonly FileStream _file;
 
@@ -61,22 +63,19 @@ internal sealed class WorkspaceLock : IDisposable
 
     public static bool Exists(string directory) => File.Exists(Path.Combine(directory, FileName));
 
-    public static WorkspaceStatus ReadStatus(string directory)
+    public static WorkspaceStatus ReadStatus(string directory) => FileErrors.ReadOr(WorkspaceStatus.InUse, () =>
     {
-        try
+        using var file = Lock(Path.Combine(directory, FileName), FileMode.Open);
+        using var reader = new StreamReader(file);
+        var system = reader.ReadLine();
+        if (reader.ReadLine()?.StartsWith(KeptPrefix, StringComparison.Ordinal) == true)
         {
-            using var file = Lock(Path.Combine(directory, FileName), FileMode.Open);
-            using var reader = new StreamReader(file);
-            var system = reader.ReadLine();
-            return reader.ReadLine()?.StartsWith(KeptPrefix, StringComparison.Ordinal) == true ? WorkspaceStatus.Kept
-                : system == BootId || (system == HandedOver && TimeProvider.System.GetUtcNow() - File.GetLastWriteTimeUtc(file.Name) > _handOverTimeout) ? WorkspaceStatus.Abandoned
-                : WorkspaceStatus.InUse;
+            return WorkspaceStatus.Kept;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return WorkspaceStatus.InUse;
-        }
-    }
+
+        var age = TimeProvider.System.GetUtcNow() - File.GetLastWriteTimeUtc(file.Name);
+        return system == BootId || (system == HandedOver && age > _handOverTimeout) ? WorkspaceStatus.Abandoned : WorkspaceStatus.InUse;
+    });
 
     public static DateTime GetKeptTimeUtc(string directory) => File.GetLastWriteTimeUtc(Path.Combine(directory, FileName));
 
@@ -110,18 +109,6 @@ internal sealed class WorkspaceLock : IDisposable
     {
         using var file = TryLock(path);
         return file is null;
-    }
-
-    private static string ReadBootId()
-    {
-        try
-        {
-            return File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return Environment.MachineName;
-        }
     }
 
     /// <summary>Some file systems have no locks, and .NET can be configured not to use them; then a missing lock proves nothing.</summary>

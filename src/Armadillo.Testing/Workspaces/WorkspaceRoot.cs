@@ -60,14 +60,8 @@ internal sealed class WorkspaceRoot(string? directory, Retention retention, int 
         var surplus = candidates[WorkspaceStatus.Kept].OrderByDescending(WorkspaceLock.GetKeptTimeUtc).Skip(maxKept).ToList();
         foreach (var directory in candidates[WorkspaceStatus.Abandoned].Concat(surplus.Where(d => !ProcessTable.HasProcessIn(d))))
         {
-            try
-            {
-                WritableDirectory.DeleteWorkspace(directory);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // One that cannot be deleted is left to the next run.
-            }
+            // One that cannot be deleted is left to the next run.
+            FileErrors.Ignore(() => WritableDirectory.DeleteWorkspace(directory));
         }
     }
 }

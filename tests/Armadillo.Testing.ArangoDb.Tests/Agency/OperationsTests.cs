@@ -184,6 +184,18 @@ public sealed class OperationsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_request_after_the_deadline_names_it_and_not_the_agents()
+    {
+        _arango.Topology.TestDeadline = Deadline.After(TimeSpan.Zero, TimeProvider.System);
+        var write = await Assert.ThrowsAsync<AgencyException>(() => Agency.SetAsync(Key, 1));
+        _arango.Topology.TestDeadline = Deadline.Never;
+
+        Assert.StartsWith("The time of the run (RunTimeout) or of the test is over", write.Message, StringComparison.Ordinal);
+        Assert.Null(write.UnconfirmedWriteId);
+        Assert.Null(await Agency.ReadAsync(Key));
+    }
+
+    [Fact]
     public async Task The_outcome_of_an_unanswered_write_can_be_queried_later()
     {
         var agent = _arango.Agents[0];

@@ -39,6 +39,18 @@ public sealed class CleanupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_cluster_forgets_an_added_server_without_calling_it_failed_first()
+    {
+        var scope = await BeginAsync("adds");
+        var added = await _fixture.Cluster.AddDbServerAsync();
+
+        Assert.Empty(await scope.EndAsync(TestOutcome.Passed, null));
+
+        Assert.DoesNotContain(await _fixture.Cluster.GetRegistrationsAsync(), registration => registration.Id == added.Id && registration.IsPlanned);
+        Assert.DoesNotContain(_fixture.Topology.Events.Events.OfType<ConditionMet>(), wait => wait.Condition.Contains($"{added.Name} is FAILED", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Each_test_gets_its_own_database_which_is_dropped_afterwards()
     {
         var scopes = new[] { await BeginAsync("first", typeof(AsksForDatabase)), await BeginAsync("second", typeof(AsksForDatabase)) };

@@ -25,7 +25,8 @@ public sealed class ClusterTests : IAsyncLifetime
     {
         var older = InstalledArangod.Create(Path.Combine(_lab.Root, "older"), "3.11.14");
         var newer = InstalledArangod.Create(Path.Combine(_lab.Root, "newer"), "4.0.0");
-        await using var cluster = await _lab.Starter.StartAsync(new ClusterSpec { Arangod = older, Agents = 1, DbServers = 1, TlsKeyFile = _lab.WriteCertificate() });
+        await using var cluster = await _lab.Starter.StartAsync(
+            new ClusterSpec { Arangod = older, Agents = 1, TlsKeyFile = _lab.WriteCertificate() });
         Assert.Equal("3.11.14", (await cluster.Coordinators[0].GetAsync("/_api/version"))["version"]!.ToString());
 
         await cluster.UpgradeAsync(newer);
@@ -99,7 +100,7 @@ public sealed class ClusterTests : IAsyncLifetime
     [Fact]
     public async Task The_only_coordinator_fails_and_recovers()
     {
-        await using var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Agents = 1, DbServers = 1 });
+        await using var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Agents = 1 });
         var coordinator = cluster.Coordinators[0];
 
         await coordinator.KillAsync();

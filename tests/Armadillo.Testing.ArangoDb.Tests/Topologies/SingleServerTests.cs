@@ -100,11 +100,20 @@ public sealed class SingleServerTests : IAsyncLifetime
         Assert.Equal(200, (await second.Server.SendAsync(HttpMethod.Get, "/_api/version")).Status);
     }
 
-    [Fact]
-    public async Task The_code_under_test_can_connect_with_HttpClient_or_with_user_and_password()
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("from option", "ignored")]
+    [InlineData("", "from environment")]
+    public async Task The_code_under_test_can_connect_with_HttpClient_or_with_user_and_password(string option, string variable)
     {
-        await using var single = await _lab.Starter.StartAsync(Lab.SingleServer);
+        await using var single = await _lab.Starter.StartAsync(Lab.SingleServer with
+        {
+            Options = option.Length > 0 ? Lab.SingleServer.Options.With("database.password", option) : Lab.SingleServer.Options,
+            Environment = new Dictionary<string, string> { ["ARANGODB_DEFAULT_ROOT_PASSWORD"] = variable },
+        });
 
+        Assert.Equal(option.Length > 0 ? option : variable, single.Server.Password);
+        Assert.Equal(single.Server.Password, single.Server.Instance.Access["password"]);
         Assert.Equal(HttpStatusCode.OK, (await single.Server.HttpClient.GetAsync("/_api/version")).StatusCode);
         using var client = new HttpClient { BaseAddress = single.Server.Endpoint };
         var credentials = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes($"{single.Server.User}:{single.Server.Password}"));

@@ -1,3 +1,4 @@
+using System.Formats.Tar;
 using Armadillo.Testing.Containers.Images;
 
 namespace Armadillo.Testing.Containers.Tests.Images;
@@ -18,6 +19,38 @@ public sealed class BuildContextTests
     [InlineData("# docs\n\n", "# docs", false)]
     public void Files_are_ignored_by_the_rules_of_dockerignore(string rules, string name, bool isIgnored) =>
         Assert.Equal(isIgnored, BuildContext.IsIgnored(BuildContext.ParseRules(rules.Split('\n')), name));
+
+    /// <summary>Several Dockerfiles may share a directory.</summary>
+    [Theory]
+    [InlineData("api/Dockerfile", ".dockerignore api/Dockerfile api/Dockerfile.dockerignore api/a.cs")]
+    [InlineData("web/Dockerfile", ".dockerignore api/Dockerfile api/Dockerfile.dockerignore web/Dockerfile web/w.js")]
+    public async Task A_Dockerfile_can_have_rules_of_its_own(string dockerfile, string files)
+    {
+        var root = Directory.CreateTempSubdirectory("context-");
+        foreach (var (file, text) in new Dictionary<string, string>
+        {
+            [".dockerignore"] = "**/*.cs",
+            ["api/Dockerfile.dockerignore"] = "web",
+            ["api/Dockerfile"] = "",
+            ["api/a.cs"] = "",
+            ["web/Dockerfile"] = "",
+            ["web/w.js"] = "",
+        })
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(root.FullName, file))!);
+            await File.WriteAllTextAsync(Path.Combine(root.FullName, file), text);
+        }
+
+        await using var archive = new TarReader(await BuildContext.PackAsync(new ImageBuild(root.FullName) { Dockerfile = dockerfile }, CancellationToken.None));
+        var names = new List<string>();
+        while (await archive.GetNextEntryAsync() is { } entry)
+        {
+            names.Add(entry.Name);
+        }
+
+        Assert.Equal(files, string.Join(' ', names.Where(name => Path.HasExtension(name) || name.EndsWith("Dockerfile", StringComparison.Ordinal)).Order(StringComparer.Ordinal)));
+        root.Delete(recursive: true);
+    }
 
     [Theory]
     [InlineData("redis", "redis", "latest", "https://index.docker.io/v1/")]

@@ -126,6 +126,17 @@ public sealed class TopologyFixtureTests : IDisposable
     }
 
     [Fact]
+    public void An_option_for_the_whole_shell_is_no_error_where_it_has_no_effect()
+    {
+        var options = new TestOptions { KeepWarm = TimeSpan.FromMinutes(10), IsCi = false };
+
+        AssemblyAttributeCheck.ThrowIfAttributeRequired([], options);
+
+        Assert.StartsWith("Tests:KeepWarm has no effect", AssemblyAttributeCheck.DescribeIneffectiveOption(options), StringComparison.Ordinal);
+        Assert.Null(AssemblyAttributeCheck.DescribeIneffectiveOption(new TestOptions()));
+    }
+
+    [Fact]
     public void An_option_without_effect_is_an_error()
     {
         using var fixture = new ShellFixture(_root, Sleeper("server")) { Options = o => o.Sharing = TopologySharing.Test };

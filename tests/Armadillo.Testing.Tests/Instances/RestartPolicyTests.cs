@@ -105,7 +105,7 @@ public sealed class RestartPolicyTests : IAsyncLifetime
 
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() => _container.Starter.StartAsync(spec));
 
-        Assert.Equal(7, Assert.IsType<InstanceCrashedException>(failure.Problems[0]).Report.Exit.ExitCode);
+        Assert.Equal(7, Assert.IsType<InstanceCrashedException>(Assert.Single(failure.Problems)).Report.Exit.ExitCode);
         Assert.Equal(3, Directory.GetFiles(failure.Directory, "stdout.log", SearchOption.AllDirectories).Sum(f => File.ReadAllLines(f).Count(l => l == "no")));
     }
 

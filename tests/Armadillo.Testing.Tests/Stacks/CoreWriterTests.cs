@@ -59,7 +59,9 @@ public sealed class CoreWriterTests : IAsyncLifetime
         }
 
         File.Move(core + ending, core + ".kept" + ending);
-        var found = await CompressedCore.DecompressAsync(_bench.Launcher, TimeProvider.System, core + ".kept" + ending, pid, new(_bench.Directory), TimeSpan.FromMinutes(1), Workbench.TimeoutToken);
+        var runner = new ToolRunner(_bench.Launcher, TimeProvider.System, _bench.Directory);
+        var found = await CompressedCore.DecompressAsync(
+            runner, core + ".kept" + ending, pid, new(_bench.Directory), TimeSpan.FromMinutes(1), Workbench.TimeoutToken);
 
         Assert.Null(found.Problem);
         Assert.Equal(pid, CoreFile.TryRead(found.Path!)?.Pid);

@@ -90,13 +90,36 @@ public sealed class StandbyTopologyTests : IAsyncLifetime
         await WaitUntilEndedAsync(old);
     }
 
-    private Task<(int Pid, bool WasRunning)> RunAsync(string script) => RunAsync(script, TimeSpan.FromMinutes(5));
+    [Fact]
+    public async Task A_program_that_has_done_its_work_does_it_once()
+    {
+        var file = Path.Combine(_root, "runs.txt");
 
-    private async Task<(int Pid, bool WasRunning)> RunAsync(string script, TimeSpan keepWarm)
+        // A file that the script names would count as a part of the spec.
+        var path = Path.Combine(_root, "runs");
+        InstanceSpec[] instances =
+        [
+            Shell("migration", $"path={path}; echo run >> $path.txt") with { RunsToCompletion = true },
+            Shell("server", "echo up; exec sleep 1000") with { Readiness = Condition.LogLine("^up$"), DependsOn = [Dependency.OnInstance("migration")] },
+        ];
+
+        await RunAsync(TimeSpan.FromMinutes(5), instances);
+        Assert.Equal(2, (await File.ReadAllLinesAsync(file)).Length);
+        Assert.True((await RunAsync(TimeSpan.FromMinutes(5), instances)).WasRunning);
+
+        // Only the servers for the next run are new.
+        Assert.Equal(3, (await File.ReadAllLinesAsync(file)).Length);
+        File.Delete(file);
+    }
+
+    private Task<(int Pid, bool WasRunning)> RunAsync(string script, TimeSpan? keepWarm = null) =>
+        RunAsync(keepWarm ?? TimeSpan.FromMinutes(5), Shell("server", script) with { Readiness = Condition.LogLine("^up$") });
+
+    private async Task<(int Pid, bool WasRunning)> RunAsync(TimeSpan keepWarm, params InstanceSpec[] instances)
     {
         await using var run = new AssemblyRun(static _ => { });
         using var entered = run.Enter();
-        await using var fixture = new ShellFixture(_root, Shell("server", script) with { Readiness = Condition.LogLine("^up$") })
+        await using var fixture = new ShellFixture(_root, instances)
         {
             Options = options => (options.KeepWarm, options.IsCi) = (keepWarm, false),
         };

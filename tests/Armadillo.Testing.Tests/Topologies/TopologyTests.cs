@@ -38,6 +38,23 @@ public sealed class TopologyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task While_the_library_reads_stacks_no_server_counts_as_suspended_from_outside()
+    {
+        await using var topology = await _container.Starter.StartAsync(Topology(Shell("server", "exec sleep 1000")));
+        var server = topology["server"];
+        await server.SignalAsync(ProcessSignal.Stop);
+        await topology.WaitAsync(Condition.When("suspended", (_, _) => ValueTask.FromResult((server.DescribeUnavailability() is not null, ""))), TimeSpan.FromSeconds(30));
+
+        var reading = topology.ReadStacksAsync();
+
+        // On a busy machine the reading may be over before this thread goes on.
+        Assert.True(server.DescribeUnavailability() is null || !topology.Parts.Hangs.IsReading);
+        await reading;
+        Assert.Contains("suspended from outside", server.DescribeUnavailability(), StringComparison.Ordinal);
+        await server.SignalAsync(ProcessSignal.Continue);
+    }
+
+    [Fact]
     public async Task A_crash_ends_pending_waits_with_a_report()
     {
         await using var topology = await _container.Starter.StartAsync(Topology(

@@ -3,7 +3,6 @@ using Armadillo.Testing.Readiness;
 using Armadillo.Testing.Specs;
 using Armadillo.Testing.Stacks;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing.Adapters.Steps;
 
@@ -39,7 +38,7 @@ internal static class FailureSections
     /// <summary>Finds out what the test and the servers are doing, because one of them may hang.</summary>
     private static async Task<IReadOnlyList<InstanceStacks>> ReadStacksAsync(Turn turn)
     {
-        if (turn.TestBed.Services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.Crashes.StackTimeout == TimeSpan.Zero)
+        if (turn.Topology.Parts.Services.CrashOptions.StackTimeout == TimeSpan.Zero)
         {
             return [];
         }

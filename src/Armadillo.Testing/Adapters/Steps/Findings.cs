@@ -1,7 +1,5 @@
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Sanitizers;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing.Adapters.Steps;
 
@@ -75,7 +73,7 @@ internal sealed class Findings(Turn turn) : TestStep
 
         // A crash report already contains those of its process.
         var reports = Topology.CrashReports.FirstUnaccepted is null ? SanitizerOutput.Merge(Topology.SanitizerReports.Skip(_sanitizerReportCount)) : [];
-        var failsOnSanitizers = turn.TestBed.Services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.Crashes.Sanitizers == SanitizerMode.FailTest;
+        var failsOnSanitizers = Topology.Parts.Services.CrashOptions.Sanitizers == SanitizerMode.FailTest;
         return reports.Count > 0 && failsOnSanitizers ? [new SanitizerException(reports)] : [];
     }
 }

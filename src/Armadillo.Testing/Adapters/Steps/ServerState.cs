@@ -50,6 +50,8 @@ internal sealed class ServerState(Turn turn) : TestStep
         var actions = (await Topology.Parts.Faults.HealLinksExceptAsync(_faults, cancellationToken).ConfigureAwait(false)).Select(fault => fault.ToString()).ToList();
         foreach (var instance in Topology.Instances.Except(_instances).ToList())
         {
+            instance.Parts.Run?.MayLeave = true;
+            await Task.WhenAll(Cleanups.Select(cleanup => cleanup.PrepareInstanceRemovalAsync(instance, cancellationToken))).ConfigureAwait(false);
             var stop = await Topology.RemoveInstanceAsync(instance, cancellationToken).ConfigureAwait(false);
             actions.Add($"{instance.Name} removed");
             if (!stop.IsClean && Topology.Parts.Crashes.Unexpected.All(crash => crash.Instance != instance.Name))
@@ -109,7 +111,7 @@ internal sealed class ServerState(Turn turn) : TestStep
             return;
         }
 
-        using var limit = Deadline.After(turn.CleanupTimeout / 2, turn.TestBed.Services.GetRequiredService<TimeProvider>()).CreateTokenSource(cancellationToken);
+        using var limit = Deadline.After(turn.CleanupTimeout / 2, Topology.Parts.Services.Time).CreateTokenSource(cancellationToken);
         try
         {
             await WaitUntilRecoveredAsync(limit.Token).ConfigureAwait(false);

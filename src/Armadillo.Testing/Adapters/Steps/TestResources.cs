@@ -52,7 +52,7 @@ internal sealed class TestResources(IReadOnlyList<Turn> turns, ITestRun run, Typ
     /// <summary>Services that live as long as the test may delete what they have created, which is no leftover then.</summary>
     private async Task ReleaseAsync(TestBed testBed, TestEnd end)
     {
-        await services.DisposeAsync(testBed, end.Problems).ConfigureAwait(false);
+        await services.DisposeAsync(end.Problems, testBed).ConfigureAwait(false);
         await Task.WhenAll(_resources.Where(entry => entry.TestBed == testBed)
             .Select(async entry => await entry.Factory.ReleaseAsync(entry.Resource, end.Outcome).ConfigureAwait(false))).ConfigureAwait(false);
     }

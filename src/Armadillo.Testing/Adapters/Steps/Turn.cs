@@ -1,5 +1,4 @@
 using Armadillo.Testing.TestBeds;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Adapters.Steps;
 
@@ -28,7 +27,7 @@ internal sealed class Turn(TestBed testBed, ITestRun run, bool isShared) : TestS
 
     /// <summary>The time for all parts of the cleanup together.</summary>
     public TimeSpan CleanupTimeout =>
-        testBed.Options.CleanupTimeout * Topology.TimeoutMultiplier * Topology.Parts.SlowestInstanceMultiplier;
+        Topology.Parts.Deadlines.Scale(testBed.Options.CleanupTimeout * Topology.Parts.SlowestInstanceMultiplier);
 
     public override async Task BeginAsync()
     {
@@ -58,7 +57,7 @@ internal sealed class Turn(TestBed testBed, ITestRun run, bool isShared) : TestS
         }
 
         var timeout = CleanupTimeout;
-        _cleanupDeadline ??= Deadline.After(timeout, testBed.Services.GetRequiredService<TimeProvider>());
+        _cleanupDeadline ??= Deadline.After(timeout, Topology.Parts.Services.Time);
         using var timeoutSource = _cleanupDeadline.Value.CreateTokenSource(CancellationToken.None);
         try
         {

@@ -1,5 +1,4 @@
 using Armadillo.Testing.TestBeds;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Adapters.Steps;
 
@@ -40,7 +39,7 @@ internal sealed class UsageGrowth(Turn turn) : TestStep
             return;
         }
 
-        var time = TestBed.Services.GetRequiredService<TimeProvider>();
+        var time = turn.Topology.Parts.Services.Time;
         var deadline = Deadline.After(SettleTimeout, time);
         while (true)
         {

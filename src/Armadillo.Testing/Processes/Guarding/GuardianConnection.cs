@@ -89,6 +89,15 @@ internal sealed class GuardianConnection
         return response.Task.IsCompletedSuccessfully ? await response.Task.ConfigureAwait(false) : null;
     }
 
+    /// <summary>Sends a command with texts, once the guardian is ready, and waits until it was carried out.</summary>
+    internal async Task SendAsync(FrameKind kind, params IEnumerable<string> values)
+    {
+        await Ready.ConfigureAwait(false);
+        var requestId = CreateRequestId();
+        var command = values.Aggregate(new FrameWriter(kind).Write(requestId), static (frame, value) => frame.Write(value));
+        _ = await RequestAsync(requestId, command).ConfigureAwait(false);
+    }
+
     /// <summary>Closes the host's side: unless the guardian was asked to keep the processes, it kills them, reports their exits and exits.</summary>
     internal void Close()
     {

@@ -1,0 +1,117 @@
+namespace Armadillo.Testing.Instances;
+
+/// <summary>Does what a test does to one server: stop, restart, kill, suspend, signal. Each is recorded before it is done.</summary>
+internal sealed class InstanceFaults(InstanceParts parts)
+{
+    public async Task<InstanceStopResult> StopAsync(CancellationToken cancellationToken)
+    {
+        parts.Host.Use.ThrowIfShared($"Stopping {parts.Name}");
+        using var operation = await parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
+        return await parts.Stop.RunAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task RestartAsync(CancellationToken cancellationToken)
+    {
+        parts.ThrowIfExternal("restart");
+        var hasProcess = parts.HasProcess;
+        if (hasProcess)
+        {
+            parts.Host.Use.ThrowIfShared($"Restarting {parts.Name}");
+        }
+
+        Record("restart");
+        if (hasProcess)
+        {
+            await StopAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        await parts.Instance.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task RestartAsync(Func<InstancePlan, InstancePlan> change, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        var newPlan = change(parts.Plan);
+        if (newPlan.Allocation != parts.Plan.Allocation || newPlan.Spec.Name != parts.Name)
+        {
+            throw new ArgumentException($"The name, ports and directories of {parts.Name} cannot change.", nameof(change));
+        }
+
+        parts.ThrowIfExternal("restart");
+        await StopAsync(cancellationToken).ConfigureAwait(false);
+        var keepsNewPlan = false;
+        var ranToCompletion = parts.Plan.Spec.RunsToCompletion;
+        var restorePlan = parts.Replace(newPlan);
+        try
+        {
+            await RestartAsync(cancellationToken).ConfigureAwait(false);
+            keepsNewPlan = newPlan.Spec.RunsToCompletion == ranToCompletion;
+        }
+        finally
+        {
+            if (!keepsNewPlan)
+            {
+                await (parts.HasProcess ? KillAsync(CancellationToken.None) : Task.CompletedTask).ConfigureAwait(false);
+                restorePlan();
+            }
+        }
+    }
+
+    public async Task KillAsync(CancellationToken cancellationToken)
+    {
+        using var operation = await parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
+        parts.ThrowIfExternal("kill");
+        parts.Host.Use.ThrowIfShared($"Killing {parts.Name}");
+        var run = parts.GetLiveRunOrThrow("kill");
+        run.IsKillRequested = true;
+        Record("kill");
+        await parts.Stop.KillAsync(run, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task SuspendAsync(CancellationToken cancellationToken)
+    {
+        using var operation = await parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
+        parts.ThrowIfExternal("suspend");
+        parts.Host.Use.ThrowIfShared($"Suspending {parts.Name}");
+        if (parts.State == InstanceState.Suspended)
+        {
+            return;
+        }
+
+        var run = parts.GetRunOrThrow("suspend", InstanceState.Running);
+        if (run.Debugger is not null)
+        {
+            throw new InstanceStateException(
+                $"{parts.Name} cannot be suspended, because the option Crashes:AttachDebugger is on and gdb lets no SIGSTOP through.");
+        }
+
+        Record("suspend");
+        await run.Process.SuspendAsync(cancellationToken).ConfigureAwait(false);
+        parts.TransitionTo(InstanceState.Suspended);
+    }
+
+    public async Task ResumeAsync(CancellationToken cancellationToken)
+    {
+        using var operation = await parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
+        if (parts.State == InstanceState.Running)
+        {
+            return;
+        }
+
+        var run = parts.GetRunOrThrow("resume", InstanceState.Suspended);
+        Record("resume");
+        await run.Process.ResumeAsync(cancellationToken).ConfigureAwait(false);
+        parts.TransitionTo(InstanceState.Running);
+    }
+
+    public async Task SignalAsync(ProcessSignal signal, CancellationToken cancellationToken)
+    {
+        parts.ThrowIfExternal($"sending {signal}");
+        parts.Host.Use.ThrowIfShared($"Sending {signal} to {parts.Name}");
+        var run = parts.GetLiveRunOrThrow($"sending {signal}");
+        Record(signal.Name);
+        await run.Process.SignalAsync(signal, cancellationToken).ConfigureAwait(false);
+    }
+
+    private void Record(string kind) => parts.Host.Events.Append(new FaultChanged(kind) { Instance = parts.Name });
+}

@@ -27,7 +27,7 @@ internal sealed class InstanceExit(InstanceParts parts)
             }
 
             run.SanitizerReports = parts.Host.Sanitizers.Collect(parts.Instance);
-            parts.Host.Events.Append(new InstanceExited(exit.ToString(), wasRequested) { Instance = parts.Name });
+            var exited = parts.Host.Events.Append(new InstanceExited(exit.ToString(), wasRequested) { Instance = parts.Name });
             if (exit.IsOutOfMemory)
             {
                 parts.Alert(AlertKind.MemoryLimit, $"{parts.Name} was killed because its container had no memory left");
@@ -44,7 +44,7 @@ internal sealed class InstanceExit(InstanceParts parts)
             }
             else
             {
-                await OnCrashAsync(run, exit, crashEndsWaits).ConfigureAwait(false);
+                await OnCrashAsync(run, exit, exited, crashEndsWaits).ConfigureAwait(false);
             }
         }
         finally
@@ -85,10 +85,11 @@ internal sealed class InstanceExit(InstanceParts parts)
 
             // Only its parent knows how it ended.
             var exit = new ProcessExit(null, null, false, parts.Host.Time.GetUtcNow());
-            parts.Host.Events.Append(new InstanceExited(exit.ToString(), WasRequested: false) { Instance = parts.Name });
+            var exited = parts.Host.Events.Append(new InstanceExited(exit.ToString(), WasRequested: false) { Instance = parts.Name });
             parts.TransitionTo(InstanceState.Crashed, "the external process ended");
-            var report = await parts.Host.Crashes.ReportAsync(parts.Instance, exit, parts.Host.Time.GetElapsedTime(startTimestamp)).ConfigureAwait(false);
-            parts.Host.Crashes.CancelWaits(report);
+            var uptime = parts.Host.Time.GetElapsedTime(startTimestamp);
+            var report = await parts.Host.Crashes.AnalyzeAsync(parts.Instance, exit, uptime).ConfigureAwait(false);
+            parts.Host.Crashes.Publish(report, exited, cancelsWaits: true);
         }
     }
 
@@ -137,16 +138,15 @@ internal sealed class InstanceExit(InstanceParts parts)
         }
     }
 
-    private async Task OnCrashAsync(InstanceRun run, ProcessExit exit, bool crashEndsWaits)
+    private async Task OnCrashAsync(InstanceRun run, ProcessExit exit, LifecycleEvent exited, bool crashEndsWaits)
     {
         var wasStarting = parts.State == InstanceState.Starting;
         parts.TransitionTo(InstanceState.Crashed, exit.ToString());
-        var report = run.Crash = await parts.Host.Crashes.ReportAsync(parts.Instance, exit, parts.Host.Time.GetElapsedTime(run.LaunchTimestamp)).ConfigureAwait(false);
-        if (wasStarting ? crashEndsWaits : parts.Plan.Spec.Restart.Limit <= _restartCount && !parts.Start.IsSettling)
-        {
-            parts.Host.Crashes.CancelWaits(report);
-        }
-        else if (!wasStarting)
+        var uptime = parts.Host.Time.GetElapsedTime(run.LaunchTimestamp);
+        var report = run.Crash = await parts.Host.Crashes.AnalyzeAsync(parts.Instance, exit, uptime).ConfigureAwait(false);
+        var cancelsWaits = wasStarting ? crashEndsWaits : parts.Plan.Spec.Restart.Limit <= _restartCount && !parts.Start.IsSettling;
+        parts.Host.Crashes.Publish(report, exited, cancelsWaits);
+        if (!cancelsWaits && !wasStarting)
         {
             _ = RestartAsync(run, new InstanceCrashedException(report), report);
         }

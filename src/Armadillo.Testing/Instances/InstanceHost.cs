@@ -50,8 +50,14 @@ internal interface ICrashHandler
     /// <summary>Returns the callback for an exit that a test expects; null for any other exit.</summary>
     Func<ProcessExit, TimeSpan, Task<CrashReport>>? TakeExpectedExitHandler(Instance instance);
 
-    /// <summary>Creates and records the report about an unexpected exit.</summary>
-    Task<CrashReport> ReportAsync(Instance instance, ProcessExit exit, TimeSpan uptime);
+    /// <summary>Creates the report about an unexpected exit.</summary>
+    Task<CrashReport> AnalyzeAsync(Instance instance, ProcessExit exit, TimeSpan uptime);
+
+    /// <summary>Makes the report about an unexpected exit visible to tests.</summary>
+    /// <param name="report">The report.</param>
+    /// <param name="exited">The event of the exit. A test that has accepted crashes since then has accepted this one.</param>
+    /// <param name="cancelsWaits">Whether the crash cancels all pending waits; not if the instance will be restarted.</param>
+    void Publish(CrashReport report, LifecycleEvent exited, bool cancelsWaits);
 
     /// <summary>Cancels all pending waits.</summary>
     void CancelWaits(CrashReport report);

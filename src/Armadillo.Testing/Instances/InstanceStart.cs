@@ -19,6 +19,12 @@ internal sealed class InstanceStart(InstanceParts parts)
     public async Task RunAsync(Action? onLaunched, bool crashEndsWaits, CancellationToken cancellationToken)
     {
         using var operation = await parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
+        if (parts.State == InstanceState.Crashed && parts.Run is { } crashed)
+        {
+            // The report of the crash is still being read from this run and its logs.
+            await crashed.ExitHandled.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         await parts.Host.Crashes.CancelOnCrashAsync(
             token => RunWithRetriesAsync(onLaunched, crashEndsWaits, token), cancellationToken).ConfigureAwait(false);
     }

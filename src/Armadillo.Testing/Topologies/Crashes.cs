@@ -17,16 +17,35 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
     private ImmutableList<CrashReport> _reports = [];
     private ImmutableList<ExpectedCrash> _expectations = [];
     private ImmutableList<Func<Instance, IEnumerable<string>>> _details = [];
-    private volatile CrashReport? _unaccepted;
+    private CrashReport? _unaccepted;
+    private long _lastAcceptedEvent;
 
-    public IReadOnlyList<CrashReport> All => _reports;
+    public IReadOnlyList<CrashReport> All
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _reports;
+            }
+        }
+    }
 
     /// <summary>The crashes that nobody expected.</summary>
-    public IReadOnlyList<CrashReport> Unexpected => [.. _reports.Where(report => !report.WasExpected)];
+    public IReadOnlyList<CrashReport> Unexpected => [.. All.Where(report => !report.WasExpected)];
 
-    public IReadOnlyList<CrashReport> ForCurrentTest => parts.Events.CurrentTest is { } test ? [.. _reports.Where(r => r.Test == test)] : _reports;
+    public IReadOnlyList<CrashReport> ForCurrentTest => parts.Events.CurrentTest is { } test ? [.. All.Where(r => r.Test == test)] : All;
 
-    public CrashReport? FirstUnaccepted => _unaccepted;
+    public CrashReport? FirstUnaccepted
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _unaccepted;
+            }
+        }
+    }
 
     /// <summary>Cancelled by the next crash that is neither expected nor handled by the restart policy.</summary>
     public CancellationToken CrashToken => _source.Token;
@@ -54,6 +73,8 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
     {
         lock (_lock)
         {
+            // A test can see a crash in the state of the instance or in the event log long before its report is ready.
+            _lastAcceptedEvent = parts.Events.Events.Count;
             if (_unaccepted is null)
             {
                 return;
@@ -77,15 +98,25 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
         .. _details.SelectMany(getDetails => getDetails(crashed)).Distinct(StringComparer.Ordinal),
     ];
 
-    /// <summary>Reports a crash without cancelling anything, because a restart policy may handle it.</summary>
-    public async Task<CrashReport> ReportAsync(Instance instance, ProcessExit exit, TimeSpan uptime)
+    public Task<CrashReport> AnalyzeAsync(Instance instance, ProcessExit exit, TimeSpan uptime)
     {
         parts.Workspace.Keep($"{instance.Name} crashed");
-        var report = await CrashAnalysis.AnalyzeAsync(parts, instance, exit, uptime, isExpected: false).ConfigureAwait(false);
         Telemetry.RecordInstanceCrash(parts.Name, instance);
-        parts.Events.Append(new InstanceCrashed(report.Summary) { Instance = instance.Name });
-        Record(report);
-        return report;
+        return CrashAnalysis.AnalyzeAsync(parts, instance, exit, uptime, isExpected: false);
+    }
+
+    public void Publish(CrashReport report, LifecycleEvent exited, bool cancelsWaits)
+    {
+        // In one step, so that whoever sees the event or the report also finds the crash waiting to be accepted.
+        lock (_lock)
+        {
+            parts.Events.Append(new InstanceCrashed(report.Summary) { Instance = report.Instance });
+            _reports = _reports.Add(report);
+            if (cancelsWaits && exited.Sequence > _lastAcceptedEvent)
+            {
+                CancelWaits(report);
+            }
+        }
     }
 
     /// <summary>Reports the limits, because the command line does not show them.</summary>
@@ -132,14 +163,16 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
         return async (exit, uptime) =>
         {
             var report = await CrashAnalysis.AnalyzeAsync(parts, instance, exit, uptime, isExpected: true).ConfigureAwait(false);
-            parts.Events.Append(new Note($"expected: {report.Summary}") { Instance = instance.Name });
-            Record(report);
+            lock (_lock)
+            {
+                parts.Events.Append(new Note($"expected: {report.Summary}") { Instance = instance.Name });
+                _reports = _reports.Add(report);
+            }
+
             expectation.SetReport(report);
             return report;
         };
     }
-
-    private void Record(CrashReport report) => ImmutableInterlocked.Update(ref _reports, all => all.Add(report));
 
     public void Forget(ExpectedCrash expectation) => ImmutableInterlocked.Update(ref _expectations, all => all.Remove(expectation));
 
@@ -169,7 +202,7 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
         catch (Exception e) when (crashToken.IsCancellationRequested && !cancellationToken.IsCancellationRequested && e is not InstanceCrashedException)
         {
             // Whatever the operation says now, the crash is the reason.
-            throw new InstanceCrashedException(FirstUnaccepted ?? _reports.Last(report => !report.WasExpected));
+            throw new InstanceCrashedException(FirstUnaccepted ?? All.Last(report => !report.WasExpected));
         }
     }
 }

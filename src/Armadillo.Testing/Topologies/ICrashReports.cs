@@ -31,6 +31,9 @@ public interface ICrashReports
     /// <param name="getDetails">Gets the crashed instance; called while the report is made, with 2 s to return.</param>
     void AddDetails(Func<Instance, IEnumerable<string>> getDetails);
 
-    /// <summary>Accepts all crashes so far: waits work again, and crashed instances can be restarted. The directory is still kept.</summary>
+    /// <summary>
+    /// Accepts all crashes so far, including those whose reports are not ready yet: waits work again, and crashed instances can be
+    /// restarted. The directory is still kept.
+    /// </summary>
     void Accept();
 }

@@ -258,15 +258,19 @@ public sealed class PostgresServerTests : ServerTestBase
     }
 
     [Fact]
-    public async Task A_test_can_follow_changes_by_logical_replication()
+    public async Task A_test_can_follow_changes_by_logical_replication_with_new_and_with_cached_data()
     {
-        await using var server = await StartAsync(new PostgresSpec { Settings = new Dictionary<string, string> { ["wal_level"] = "logical" } });
-        await using var database = await server.CreateDatabaseAsync();
-        await using var connection = new LogicalReplicationConnection(database.ConnectionString);
+        var spec = new PostgresSpec { Settings = new Dictionary<string, string> { ["wal_level"] = "logical" } };
+        for (var start = 0; start < 2; start++)
+        {
+            await using var server = await StartAsync(spec);
+            await using var database = await server.CreateDatabaseAsync();
+            await using var connection = new LogicalReplicationConnection(database.ConnectionString);
 
-        await connection.Open();
+            await connection.Open();
 
-        Assert.Equal("changes", (await connection.CreatePgOutputReplicationSlot("changes", temporarySlot: true)).Name);
+            Assert.Equal("changes", (await connection.CreatePgOutputReplicationSlot("changes", temporarySlot: true)).Name);
+        }
     }
 
     [Fact]

@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
-using System.Text.Json;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes;
-using Armadillo.Testing.Standby;
 using Armadillo.Testing.Tool.Errors;
 
 namespace Armadillo.Testing.Tool.Tests;
@@ -68,24 +66,21 @@ public sealed class CommandTests : IAsyncLifetime
     public async Task Servers_that_wait_for_a_test_run_are_listed_and_ended()
     {
         // A process and a socket take the place of the guardian, which ends when somebody connects and says nothing.
-        using var guardian = Process.Start("sleep", ["1000"]);
-        var identity = new ProcessIdentity(guardian.Id, ProcessTable.GetStartTicks(guardian.Id)!.Value);
-        var entry = new StandbyEntry
-        {
-            Name = "shop",
-            ServerDescription = "PostgreSQL 17",
-            Project = "/shop",
-            Fixture = "Shop",
-            Directory = _root,
-            Guardian = identity,
-            Until = DateTimeOffset.UnixEpoch,
-            Servers = [new StandbyServer("db", 1, identity, "")],
-            Ports = new Dictionary<string, IReadOnlyList<KeyValuePair<string, int>>> { ["db"] = [new("main", 5432)] },
-            Spec = new Dictionary<string, string>(),
-            Plan = new Dictionary<string, string>(),
-        };
+        // The process also ends with its standard input, so that a failure of this test does not leave it running.
+        using var guardian = Process.Start(new ProcessStartInfo("cat") { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        var identity = $$"""{ "Pid": {{guardian.Id}}, "StartTicks": {{ProcessTable.GetStartTicks(guardian.Id)}} }""";
+
+        // As release 28be4379 writes it, whose servers may still be waiting after an upgrade.
+        var entry = $$"""
+            {
+              "Name": "shop", "ServerDescription": "PostgreSQL 17", "Project": "/shop", "Fixture": "Shop", "Directory": "{{_root}}",
+              "Guardian": {{identity}}, "Until": "1970-01-01T00:00:00+00:00",
+              "Servers": [{ "Name": "db", "Id": 1, "Process": {{identity}}, "Marker": "" }],
+              "Ports": { "db": [{ "Key": "main", "Value": 5432 }] }, "Spec": {}, "Plan": {}
+            }
+            """;
         var path = Path.Combine(Directory.CreateDirectory(Path.Combine(_root, $"armadillo.{Environment.UserName}", "standby")).FullName, "shop");
-        await File.WriteAllTextAsync(path + ".json", JsonSerializer.Serialize(entry, StandbyJson.Default.StandbyEntry));
+        await File.WriteAllTextAsync(path + ".json", entry);
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         socket.Bind(new UnixDomainSocketEndPoint(path + ".sock"));
         socket.Listen();

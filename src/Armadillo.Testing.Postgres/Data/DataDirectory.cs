@@ -16,7 +16,7 @@ internal sealed class DataDirectory(
     PostgresInstallation? installation, SystemUser? user, string locale, string? cacheDirectory, IReadOnlyList<string>? migrationInputs)
 {
     /// <summary>Must be incremented when this library changes how it prepares the data.</summary>
-    private const string FormatVersion = "7";
+    private const string FormatVersion = "6";
 
     private readonly DataDirectoryCache _cache = DataDirectoryCache.Open(cacheDirectory);
 

@@ -33,8 +33,8 @@ internal static partial class TemplateDatabase
         var access = PostgresAccess.FromInstance(server);
         await access.ExecuteAsync("postgres", cancellationToken,
 
-            // As in most containers for development, migrations may create roles and extensions. Tests may create databases, as EnsureCreated() does, and follow changes.
-            $"CREATE ROLE {PostgresAccess.TestUser} LOGIN SUPERUSER CREATEDB REPLICATION PASSWORD '{access.TestPassword}'",
+            // As in most containers for development, migrations may create roles and extensions. Tests may create databases, as EnsureCreated() does.
+            $"CREATE ROLE {PostgresAccess.TestUser} LOGIN SUPERUSER CREATEDB PASSWORD '{access.TestPassword}'",
             $"CREATE DATABASE {PostgresAccess.Template} OWNER {PostgresAccess.TestUser}").ConfigureAwait(false);
         try
         {

@@ -68,10 +68,25 @@ internal static partial class PostgresTopologyBuilder
             Name = spec.Name,
             ServerDescription = installation is null ? spec.Image : string.Create(CultureInfo.InvariantCulture, $"PostgreSQL {installation.Version}"),
             Instances = spec.PgBouncer ? [server, PgBouncerBuilder.Build(user, spec.Name, spec.PgBouncerImage, spec.PgBouncerSettings, spec.StartTimeout)] : [server],
-            Seeds = [new SeedStep("migrations", (instances, token) => TemplateDatabase.CreateAsync(spec.Extensions, spec.Migrations, spec.CreateDataSource, new ClientPrograms(installation, (Instance)instances[0]), data, (Instance)instances[0], token))],
+            Seeds = [new SeedStep("migrations", (instances, token) => SeedAsync((Instance)instances[0], token))],
             StartTimeout = spec.StartTimeout,
         };
+
+        async Task SeedAsync(Instance instance, CancellationToken token)
+        {
+            var programs = new ClientPrograms(installation, instance);
+            await TemplateDatabase.CreateAsync(spec.Extensions, spec.Migrations, spec.CreateDataSource, programs, data, instance, token)
+                .ConfigureAwait(false);
+            if (AllowsReplication(spec))
+            {
+                // At each start and not in the cached data, so that the caches of earlier releases stay valid.
+                await PostgresAccess.FromInstance(instance)
+                    .ExecuteAsync("postgres", token, $"ALTER ROLE {PostgresAccess.TestUser} REPLICATION").ConfigureAwait(false);
+            }
+        }
     }
+
+    private static bool AllowsReplication(PostgresSpec spec) => spec.Settings.GetValueOrDefault("wal_level", "minimal") != "minimal";
 
     private static InstanceSpec BuildServer(PostgresSpec spec, PostgresInstallation? installation, SystemUser? user, DataDirectory data)
     {
@@ -138,7 +153,7 @@ internal static partial class PostgresTopologyBuilder
     {
         var settings = new Dictionary<string, string>(_fastSettings, StringComparer.Ordinal);
         settings["default_text_search_config"] = spec.Image is null ? FindTextSearchConfiguration(plan.Self.Directories.Data) : DefaultTextSearchConfiguration;
-        if (spec.Settings.GetValueOrDefault("wal_level", "minimal") != "minimal")
+        if (AllowsReplication(spec))
         {
             // Clients that follow the changes are such senders.
             settings.Remove("max_wal_senders");

@@ -38,7 +38,8 @@ internal sealed record StandbyEntry
     public required IReadOnlyList<StandbyServer> Servers { get; init; }
 
     /// <summary>The names of those that have done their work and ended.</summary>
-    public IReadOnlyCollection<string> CompletedServers { get; init; } = [];
+    /// <remarks>Entries of release 28be4379 lack it, and the generated JSON reader then assigns null.</remarks>
+    public IReadOnlyCollection<string> CompletedServers { get; init => field = value ?? []; } = [];
 
     /// <summary>Those in containers; null when there are none.</summary>
     public StandbyContainers? Containers { get; init; }

@@ -40,6 +40,8 @@ find_inputs() {
 is_affected() {
   local file input
   for file in "${changed[@]}"; do
+    # The packages are tested as a whole, so only changes to how they are put together count.
+    case $1:$file in *.Packages.Tests:*src/*.csproj | *.Packages.Tests:*src/*.targets) return 0 ;; esac
     case $file in
       # The tests of the documentation are in this project.
       *.md) [ "$1" != tests/Armadillo.Testing.Tool.Tests ] || return 0; continue ;;

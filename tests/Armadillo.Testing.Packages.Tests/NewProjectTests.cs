@@ -1,0 +1,84 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Containers.Tests;
+
+namespace Armadillo.Testing.Packages.Tests;
+
+/// <summary>Creates projects from the installed template, and runs their tests on the packages.</summary>
+[Collection(nameof(Installation))]
+public sealed class NewProjectTests(Installation installation)
+{
+    private const string Containers = "Armadillo.Testing.Containers";
+
+    private static readonly string[] _templateServers = ["arangodb", "postgres", "redis", "program"];
+    private static readonly string[] _kitsBeyondTemplate = ["Armadillo.Testing.MariaDb", "Armadillo.Testing.RabbitMq"];
+
+    private static readonly string[] _packagesOfTemplate =
+    [
+        "Armadillo.Testing", "Armadillo.ArangodEmulator",
+        "Armadillo.Testing.ArangoDb", "Armadillo.Testing.Postgres", "Armadillo.Testing.Redis",
+    ];
+
+    private static readonly Dictionary<string, string> _adapters = new()
+    {
+        ["xunit"] = "Armadillo.Testing.Xunit",
+        ["xunit3"] = "Armadillo.Testing.XunitV3",
+        ["nunit"] = "Armadillo.Testing.NUnit",
+        ["mstest"] = "Armadillo.Testing.MSTest",
+        ["tunit"] = "Armadillo.Testing.TUnit",
+    };
+
+    public static TheoryData<string> Frameworks => [.. _adapters.Keys];
+
+    [Fact]
+    public void Every_package_is_used_by_a_test()
+    {
+        string[] used =
+        [
+            Installation.ToolPackage, Installation.TemplatePackage, Containers,
+            .. _packagesOfTemplate, .. _kitsBeyondTemplate, .. _adapters.Values,
+        ];
+
+        Assert.Equal(used.Order(StringComparer.Ordinal), installation.PackageIds.Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [MemberData(nameof(Frameworks))]
+    public async Task The_tests_of_the_template_pass_for_every_server(string framework)
+    {
+        var project = await installation.CreateProjectAsync(
+            $"With_{framework}", ["--framework", framework, .. _templateServers.SelectMany(server => new[] { "--server", server })]);
+
+        var output = await project.CheckAsync("dotnet", framework == "tunit" ? "run" : "test");
+
+        AssertPassed(_templateServers.Length, output);
+        var restored = await File.ReadAllTextAsync(Path.Combine(project.Directory, "obj", "project.assets.json"));
+        Assert.All(
+            _packagesOfTemplate.Append(_adapters[framework]),
+            package => Assert.Contains($"\"{package}/{installation.Version}\"", restored, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_other_kits_work_when_their_packages_are_added() =>
+        AssertPassed(2, await RunUserTestsAsync("KitTests", _kitsBeyondTemplate));
+
+    [ContainerFact]
+    public async Task Containers_work_when_their_package_is_added() =>
+        AssertPassed(1, await RunUserTestsAsync("ContainerTests", Containers));
+
+    /// <summary>Both test platforms also succeed when they find no test.</summary>
+    private static void AssertPassed(int count, string output) =>
+        Assert.True(Regex.IsMatch(output, $@"(Passed|succeeded): +{count}\b"), output);
+
+    private async Task<string> RunUserTestsAsync(string file, params string[] packages)
+    {
+        var project = await installation.CreateProjectAsync(file, "--server", "program");
+        File.Delete(Path.Combine(project.Directory, "PageTests.cs"));
+        File.Copy(Path.Combine(AppContext.BaseDirectory, "UserTests", $"{file}.cs"), Path.Combine(project.Directory, $"{file}.cs"));
+        foreach (var package in packages)
+        {
+            await project.CheckAsync("dotnet", "add", "package", package, "--version", installation.Version, "--no-restore");
+        }
+
+        return await project.CheckAsync("dotnet", "test");
+    }
+}

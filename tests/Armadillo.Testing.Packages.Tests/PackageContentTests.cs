@@ -1,0 +1,63 @@
+using System.IO.Compression;
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
+using System.Runtime.InteropServices;
+
+namespace Armadillo.Testing.Packages.Tests;
+
+[Collection(nameof(Installation))]
+public sealed class PackageContentTests(Installation installation)
+{
+    /// <summary>A missing assembly would otherwise show only when a command first needs it.</summary>
+    [Fact]
+    public void The_tool_contains_every_assembly_that_its_assemblies_reference()
+    {
+        using var package = ZipFile.OpenRead(installation.GetPackagePath(Installation.ToolPackage));
+        var assemblies = package.Entries.Where(entry => Path.GetDirectoryName(entry.FullName) == "tools/net10.0/any")
+            .Where(entry => Path.GetExtension(entry.Name) == ".dll").ToList();
+        var available = assemblies.Select(entry => entry.Name).Concat(Directory.GetFiles(RuntimeEnvironment.GetRuntimeDirectory()))
+            .Select(Path.GetFileNameWithoutExtension).ToHashSet();
+
+        Assert.Contains("Armadillo.Testing.Postgres", available);
+        Assert.Empty(
+            from assembly in assemblies
+            from reference in ReadReferences(assembly)
+            where !available.Contains(reference)
+            select $"{assembly.Name} needs {reference}");
+    }
+
+    [Fact]
+    public void A_package_has_its_assembly_twice_portable_and_compiled_for_the_platform_that_packs_it()
+    {
+        const string Assembly = "lib/net10.0/Armadillo.Testing.Redis.dll";
+        using var package = ZipFile.OpenRead(installation.GetPackagePath("Armadillo.Testing.Redis"));
+
+        Assert.False(HasNativeCode(package.GetEntry(Assembly)!));
+        var compiled = package.Entries.Where(entry => entry.FullName.StartsWith("runtimes/", StringComparison.Ordinal)).ToList();
+        Assert.Equal(installation.HasCompiler ? 1 : 0, compiled.Count);
+        Assert.All(compiled, entry => Assert.EndsWith(Assembly, entry.FullName, StringComparison.Ordinal));
+        Assert.All(compiled, entry => Assert.True(HasNativeCode(entry)));
+    }
+
+    private static List<string> ReadReferences(ZipArchiveEntry assembly)
+    {
+        using var file = Open(assembly);
+        var metadata = file.GetMetadataReader();
+        return [.. metadata.AssemblyReferences.Select(handle => metadata.GetString(metadata.GetAssemblyReference(handle).Name))];
+    }
+
+    private static bool HasNativeCode(ZipArchiveEntry assembly)
+    {
+        using var file = Open(assembly);
+        return file.PEHeaders.CorHeader!.ManagedNativeHeaderDirectory.Size > 0;
+    }
+
+    private static PEReader Open(ZipArchiveEntry assembly)
+    {
+        using var stream = assembly.Open();
+        var content = new MemoryStream();
+        stream.CopyTo(content);
+        content.Position = 0;
+        return new PEReader(content);
+    }
+}

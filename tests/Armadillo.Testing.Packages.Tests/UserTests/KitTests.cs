@@ -1,0 +1,32 @@
+using Armadillo.Testing;
+using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.RabbitMq;
+using MySqlConnector;
+using Xunit;
+
+public sealed class Orders : TopologyFixture<MariaDbSpec>
+{
+    protected override MariaDbSpec Configure(MariaDbSpec spec) =>
+        spec with { Migrations = [MariaDbMigration.FromSql("CREATE TABLE orders AS SELECT 'tea' AS product")] };
+}
+
+public sealed class OrderTests(TestMariaDb database) : IClassFixture<Orders>
+{
+    [Fact]
+    public async Task The_database_is_migrated()
+    {
+        await using var connection = new MySqlConnection(database.ConnectionString);
+        await connection.OpenAsync();
+        await using var query = new MySqlCommand("SELECT product FROM orders", connection);
+
+        Assert.Equal("tea", await query.ExecuteScalarAsync());
+    }
+}
+
+public sealed class Broker : TopologyFixture<RabbitMqSpec>;
+
+public sealed class QueueTests(TestVirtualHost host) : IClassFixture<Broker>
+{
+    [Fact]
+    public async Task The_virtual_host_has_no_queues() => Assert.Empty(await host.GetQueueLengthsAsync());
+}

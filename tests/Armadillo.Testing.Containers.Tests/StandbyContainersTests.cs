@@ -9,7 +9,8 @@ namespace Armadillo.Testing.Containers.Tests;
 /// <summary>Runs one after the other, as a developer starts them, without a test framework.</summary>
 public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
 {
-    private IEnumerable<StandbyEntry> Entries => StandbyEntry.List().Where(entry => entry.Directory.StartsWith(Root, StringComparison.Ordinal));
+    private IEnumerable<StandbyEntry> Entries =>
+        StandbyEntry.List().Where(entry => entry.Directory.StartsWith(Root, StringComparison.Ordinal));
 
     public new async Task DisposeAsync()
     {
@@ -52,13 +53,18 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         Assert.Empty(await Engine.GetContainerIdsAsync("kept"));
         Assert.Empty(await Engine.GetNetworkNamesAsync("kept"));
         using var client = Engine.Connect();
-        Assert.DoesNotContain((await client.Volumes.ListAsync(CancellationToken.None)).Volumes ?? [], volume => volume.Name.Contains("kept", StringComparison.Ordinal));
+        var volumes = (await client.Volumes.ListAsync(CancellationToken.None)).Volumes ?? [];
+        Assert.DoesNotContain(volumes, volume => volume.Name.Contains("kept", StringComparison.Ordinal));
     }
 
     [ContainerFact]
     public async Task The_crash_of_a_container_that_has_waited_is_reported()
     {
-        var spec = Shell("trap 'echo last words; kill -SEGV $$' USR1; echo ready; while :; do sleep 0.05; done") with { Name = "crashing", Readiness = Condition.LogLine("ready") };
+        var spec = Shell("trap 'echo last words; kill -SEGV $$' USR1; echo ready; while :; do sleep 0.05; done") with
+        {
+            Name = "crashing",
+            Readiness = Condition.LogLine("ready"),
+        };
         Assert.False(await RunAsync(spec, (_, _) => Task.CompletedTask));
         var waiting = Assert.Single(Entries).Containers!.Ids["crashing"];
 
@@ -79,7 +85,13 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
     {
         using var client = Engine.Connect();
         await TagAsync(RedisImage);
-        var spec = new ServerSpec { Name = "changed", Container = new ContainerSpec("standby-image:1"), Program = "sh", Arguments = ["-c", "exec sleep 1000"] };
+        var spec = new ServerSpec
+        {
+            Name = "changed",
+            Container = new ContainerSpec("standby-image:1"),
+            Program = "sh",
+            Arguments = ["-c", "exec sleep 1000"],
+        };
         Assert.False(await RunAsync(spec, (_, _) => Task.CompletedTask));
         Assert.True(await RunAsync(spec, (_, _) => Task.CompletedTask));
 
@@ -93,7 +105,8 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         await TagAsync(RedisImage);
         Assert.False(await RunAsync(spec, (_, _) => Task.CompletedTask));
 
-        Task TagAsync(string image) => client.Images.TagImageAsync(image, new ImageTagParameters { RepositoryName = "standby-image", Tag = "1" });
+        Task TagAsync(string image) =>
+            client.Images.TagImageAsync(image, new ImageTagParameters { RepositoryName = "standby-image", Tag = "1" });
     }
 
     [ContainerFact]
@@ -102,18 +115,27 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         var context = Directory.CreateDirectory(Path.Combine(Root, "context")).FullName;
         await File.WriteAllTextAsync(Path.Combine(context, "Dockerfile"), $"FROM {RedisImage}\nCOPY word /word");
         await File.WriteAllTextAsync(Path.Combine(context, "word"), "first");
-        var spec = Shell("cat /word; exec sleep 1000") with { Name = "built", Container = new ContainerSpec("armadillo-tests/kept-build:1") { Build = new ImageBuild(context) } };
+        var spec = Shell("cat /word; exec sleep 1000") with
+        {
+            Name = "built",
+            Container = new ContainerSpec("armadillo-tests/kept-build:1") { Build = new ImageBuild(context) },
+        };
 
         Assert.False(await RunAsync(spec, (_, _) => File.WriteAllTextAsync(Path.Combine(context, "word"), "second")));
 
-        Assert.False(await RunAsync(spec, (topology, server) => topology.WaitAsync(Condition.LogLine("second"), server, TimeSpan.FromSeconds(30))));
+        Assert.False(await RunAsync(
+            spec, (topology, server) => topology.WaitAsync(Condition.LogLine("second"), server, TimeSpan.FromSeconds(30))));
     }
 
     [ContainerFact]
     public async Task Two_containers_never_write_to_the_same_directory()
     {
         var data = Directory.CreateDirectory(Path.Combine(Root, "data")).FullName;
-        var spec = Shell("touch /data/lock; exec sleep 1000") with { Name = "writer", Container = new ContainerSpec(RedisImage) { Mounts = [new ContainerMount(data, "/data")] } };
+        var spec = Shell("touch /data/lock; exec sleep 1000") with
+        {
+            Name = "writer",
+            Container = new ContainerSpec(RedisImage) { Mounts = [new ContainerMount(data, "/data")] },
+        };
 
         Assert.False(await RunAsync(spec, (_, _) => Task.CompletedTask));
 
@@ -126,7 +148,8 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         var spec = new ServerSpec { Name = "deleted", Container = new ContainerSpec(RedisImage, port: 6379) };
         Assert.False(await RunAsync(spec, (_, _) => Task.CompletedTask));
         using var client = Engine.Connect();
-        await client.Containers.RemoveContainerAsync(Assert.Single(Entries).Containers!.Ids["deleted"], new ContainerRemoveParameters { Force = true });
+        await client.Containers.RemoveContainerAsync(
+            Assert.Single(Entries).Containers!.Ids["deleted"], new ContainerRemoveParameters { Force = true });
 
         Assert.False(await RunAsync(spec, async (_, server) => Assert.Equal("+PONG", await AskRedisAsync(server.Address, "PING"))));
     }
@@ -162,7 +185,9 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         static async Task FindTextAsync(Topology topology, string text)
         {
             var hasText = Condition.When("the migration has ended", async (_, _) =>
-                await AskRedisAsync(topology["cache"].Address, "STRLEN text") is var length && length == $":{text.Length}" ? (true, "") : (false, length));
+                await AskRedisAsync(topology["cache"].Address, "STRLEN text") is var length && length == $":{text.Length}"
+                    ? (true, "")
+                    : (false, length));
             await topology.WaitAsync(hasText, TimeSpan.FromSeconds(30));
 
             // It has been done once, by the first run.

@@ -6,8 +6,8 @@ using Docker.DotNet.Models;
 namespace Armadillo.Testing.Containers.Launch;
 
 /// <summary>
-/// Creates the containers of one topology. An instance that is started again reuses its container and the files in it. Only a changed command or image
-/// needs a new one, which takes over the volumes and the directories of the topology.
+/// Creates the containers of one topology. An instance that is started again reuses its container and the files in it. Only a changed
+/// command or image needs a new one, which takes over the volumes and the directories of the topology.
 /// </summary>
 /// <param name="connection">The engine.</param>
 /// <param name="topology">Name of the topology.</param>
@@ -16,12 +16,16 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
 {
     /// <summary>Not keyed by name: a removed instance may be replaced by another one with the same name.</summary>
     private readonly ConcurrentDictionary<object, CreatedContainer> _containers = new(ReferenceEqualityComparer.Instance);
-    private readonly ConcurrentDictionary<string, string> _runningIds = new(running?.Ids ?? new Dictionary<string, string>(), StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _runningIds =
+        new(running?.Ids ?? new Dictionary<string, string>(), StringComparer.Ordinal);
 
     /// <summary>What they share. It can be deleted after them.</summary>
     internal SharedResources Shared { get; } = new(connection, topology, running);
 
-    /// <summary>Returns the instance's container. Creates it first, or a new one when the launch has changed. Not cancelled, so that no created container is lost.</summary>
+    /// <summary>
+    /// Returns the instance's container. Creates it first, or a new one when the launch has changed. Not cancelled, so that no created
+    /// container is lost.
+    /// </summary>
     internal async Task<string> GetOrCreateAsync(ProcessLaunch launch, ContainerNetwork network)
     {
         var key = launch.Container!.Key;
@@ -50,7 +54,11 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
             if (GetMountedPaths(launch).Any(path => !connection.Sees(path)))
             {
                 await ContainerFileCopier.SendMountsAsync(connection, id, launch).ConfigureAwait(false);
-                await (existing is null ? Task.CompletedTask : ContainerFileCopier.CopyBetweenContainersAsync(connection, existing.Id, id, launch)).ConfigureAwait(false);
+                if (existing is not null)
+                {
+                    await ContainerFileCopier.CopyBetweenContainersAsync(connection, existing.Id, id, launch).ConfigureAwait(false);
+                }
+
             }
         }
         catch
@@ -82,7 +90,8 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
                 ContainerNetwork.SharedNamespace => $"container:{await Shared.GetNetworkContainerAsync(launch).ConfigureAwait(false)}",
                 _ => await Shared.GetNetworkAsync(settings?.Addresses).ConfigureAwait(false),
             };
-            foreach (var mount in launch.Container.Spec.Mounts.Where(mount => settings is { CreatesMountedDirectories: true } && !SharedResources.IsVolume(mount) && !Path.Exists(mount.Source)))
+            foreach (var mount in launch.Container.Spec.Mounts.Where(
+                mount => settings is { CreatesMountedDirectories: true } && !SharedResources.IsVolume(mount) && !Path.Exists(mount.Source)))
             {
                 Directory.CreateDirectory(mount.Source);
             }
@@ -90,7 +99,8 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
             await Shared.CreateVolumesAsync(launch.Container.Spec.Mounts, settings).ConfigureAwait(false);
             var parameters = ContainerParameters.Create(launch, topology, networkMode, Shared, connection);
             parameters.HostConfig!.VolumesFrom = predecessorId is null ? null! : [predecessorId];
-            if (launch.FileName.Length == 0 && !launch.Container.Spec.RunsAsInitProcess && await NeedsInitProcessAsync(parameters.Image!).ConfigureAwait(false))
+            if (launch.FileName.Length == 0 && !launch.Container.Spec.RunsAsInitProcess
+                && await NeedsInitProcessAsync(parameters.Image!).ConfigureAwait(false))
             {
                 (parameters.HostConfig!.PidMode, parameters.HostConfig.Init) = (null!, null);
             }
@@ -120,7 +130,8 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
         }
     }
 
-    private static IEnumerable<string> GetMountedPaths(ProcessLaunch launch) => launch.Container!.Spec.Mounts.Where(mount => !SharedResources.IsVolume(mount)).Select(mount => mount.Source)
+    private static IEnumerable<string> GetMountedPaths(ProcessLaunch launch) => launch.Container!.Spec.Mounts
+        .Where(mount => !SharedResources.IsVolume(mount)).Select(mount => mount.Source)
         .Concat(launch.Container.SharedDirectory is { } directory ? [directory] : Array.Empty<string>());
 
     /// <summary>
@@ -150,7 +161,8 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
     }
 
     /// <summary>Describes them for the next test host.</summary>
-    internal StandbyContainers Describe() => Shared.Describe(_containers.Values.ToDictionary(container => container.Launch.Name, container => container.Id));
+    internal StandbyContainers Describe() =>
+        Shared.Describe(_containers.Values.ToDictionary(container => container.Launch.Name, container => container.Id));
 
     /// <summary>Deletes them.</summary>
     internal async Task DeleteAsync()
@@ -163,7 +175,8 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
 
     /// <summary>Whether the entry point of the image is a supervisor that insists on being process 1, such as that of s6.</summary>
     private async Task<bool> NeedsInitProcessAsync(string image) =>
-        (await connection.Client.Images.InspectImageAsync(image).ConfigureAwait(false)).Config?.Entrypoint is ["/init" or "/sbin/init" or "/usr/sbin/init" or "/lib/systemd/systemd", ..];
+        (await connection.Client.Images.InspectImageAsync(image).ConfigureAwait(false)).Config?.Entrypoint
+            is ["/init" or "/sbin/init" or "/usr/sbin/init" or "/lib/systemd/systemd", ..];
 
     /// <summary>A container and the launch that it was created for. An engine cannot change its command afterwards.</summary>
     private sealed record CreatedContainer(string Id, ProcessLaunch Launch)

@@ -12,7 +12,8 @@ internal static class EarlyConnection
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns whether the server serves its clients, as far as that can be asked.</summary>
-    internal static async ValueTask<bool> IsServedAsync(Socket connection, int serverPort, TimeProvider time, CancellationToken cancellationToken)
+    internal static async ValueTask<bool> IsServedAsync(
+        Socket connection, int serverPort, TimeProvider time, CancellationToken cancellationToken)
     {
         if (serverPort != AskedPort)
         {
@@ -22,9 +23,11 @@ internal static class EarlyConnection
         try
         {
             // Version 3.0 of the protocol, and a user that exists in most servers.
-            await connection.SendAsync((byte[])[0, 0, 0, 23, 0, 3, 0, 0, .. "user\0postgres\0\0"u8], cancellationToken).ConfigureAwait(false);
+            await connection.SendAsync((byte[])[0, 0, 0, 23, 0, 3, 0, 0, .. "user\0postgres\0\0"u8], cancellationToken)
+                .ConfigureAwait(false);
             var answer = new byte[512];
-            var length = await connection.ReceiveAsync(answer, cancellationToken).AsTask().WaitAsync(AnswerTimeout, time, cancellationToken).ConfigureAwait(false);
+            var length = await connection.ReceiveAsync(answer, cancellationToken).AsTask()
+                .WaitAsync(AnswerTimeout, time, cancellationToken).ConfigureAwait(false);
             return length > 0 && !Encoding.Latin1.GetString(answer, 0, length).Contains("57P03", StringComparison.Ordinal);
         }
         catch (TimeoutException)

@@ -1,8 +1,8 @@
 namespace Armadillo.Testing.Adapters;
 
 /// <summary>
-/// Makes up for the threads of the pool that test platforms block as long as tests run. With two processors none would be left for the start of the servers, and
-/// the pool adds only one or two a second.
+/// Makes up for the threads of the pool that test platforms block as long as tests run. With two processors none would be left for
+/// the start of the servers, and the pool adds only one or two a second.
 /// </summary>
 internal static class ThreadPoolMinimum
 {

@@ -75,7 +75,8 @@ internal sealed class ToolRunner(IProcessLauncher launcher, TimeProvider time, s
     }
 
     /// <summary>Whether an exception says that the debugger could not be used, not that the caller made a mistake.</summary>
-    internal static bool IsToolFailure(Exception e) => e is IOException or UnauthorizedAccessException or ProcessLaunchException or TimeoutException or InvalidOperationException;
+    internal static bool IsToolFailure(Exception e) =>
+        e is IOException or UnauthorizedAccessException or ProcessLaunchException or TimeoutException or InvalidOperationException;
 
     private static bool HasRoom(string directory) =>
         FileErrors.ReadOr(true, () => new DriveInfo(directory).AvailableFreeSpace > MaxOutputBytes);

@@ -22,7 +22,8 @@ public sealed class PlaceholderTextTests
         await using var topology = await container.Starter.StartAsync(spec);
         var server = topology.Instances[0];
 
-        var result = await new InstanceCommand("echo", ["{port}", "{{port}}"], server, useContainer: false).RunAsync(CancellationToken.None);
+        var result = await new InstanceCommand("echo", ["{port}", "{{port}}"], server, useContainer: false)
+            .RunAsync(CancellationToken.None);
 
         Assert.Equal($"{server.Endpoint!.Port} {{port}}\n", result.Output);
     }

@@ -1,14 +1,24 @@
 #!/usr/bin/env bash
 # Builds everything and runs all tests. Installs the Debian packages that the tests need when run as root, otherwise names them.
-# Ends with one line: N passed, N failed, N skipped. With CI set, a skipped test is a failure.
-# Usage: ./test.sh [NAME | --changed [COMMIT]]     Builds and runs only the test projects with NAME in their name, or those that a change since COMMIT (default: the
-# last commit) can affect.
+# Reruns each failed test alone, three times; up to three tests that then pass are reported as flaky and do not fail the run.
+# Ends with the names of failed and flaky tests and one line: N passed, N failed, N skipped. With CI set, a skipped test is a failure.
+# Usage: ./test.sh [--strict] [NAME | --changed [COMMIT]]
+#   --strict             Does not rerun failed tests.
+#   NAME                 Builds and runs only the test projects with NAME in their name.
+#   --changed [COMMIT]   Builds and runs only those that a change since COMMIT (default: the last commit) can affect.
 set -uo pipefail
 cd "$(dirname "$0")"
 
 fail() { echo "$1" >&2; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 
+options=() selection=()
+for argument; do if [ "$argument" = --strict ]; then options+=(--strict); else selection+=("$argument"); fi; done
+set -- "${selection[@]}"
+
 command -v dotnet >/dev/null || fail "dotnet was not found. Install the .NET SDK that global.json names and put it on PATH."
+
+# C# files that are older than this commit keep their wide lines.
+scripts/check-line-width.sh 28be43793502e3576276863f03003c4d0f030e3b || fail "Wrap these lines."
 
 # program:package of every server and tool that tests start
 needed="redis-server:redis-server etcd:etcd-server nginx:nginx-light pg_ctlcluster:postgresql pgbouncer:pgbouncer gdb:gdb g++:g++ eu-stack:elfutils valgrind:valgrind zstd:zstd xz:xz-utils tcpdump:tcpdump chromium:chromium setsid:util-linux ps:procps ip:iproute2 node:nodejs npm:npm python3:python3 javac:default-jdk-headless dockerd:docker.io docker-registry:docker-registry curl:curl ssh:openssh-client sshd:openssh-server mariadbd:mariadb-server rabbitmq-server:rabbitmq-server"
@@ -40,7 +50,7 @@ tools=$!
 export PATH="$PWD/artifacts/tools:$PATH"
 
 # Most tests wait for servers, so several projects share the processors. The longest ones start first, so that none runs alone at the end.
-longest="emulator/tests/Armadillo.ArangodEmulator.Tests $(printf 'tests/Armadillo.Testing.%s.Tests ' Containers TUnit Postgres Xunit XunitV3)"
+longest="emulator/tests/Armadillo.ArangodEmulator.Tests $(printf 'tests/Armadillo.Testing.%s.Tests ' Containers Packages TUnit Postgres Xunit XunitV3)"
 projects="$longest $(printf '%s\n' tests/*.Tests $(grep -rl --include='*.csproj' Microsoft.NET.Test.Sdk samples | xargs -n 1 dirname | sort) | grep -vxF "$(tr ' ' '\n' <<<"$longest")")"
 case "${1:-}" in
   "") ;;
@@ -55,7 +65,7 @@ if [ -n "${1:-}" ]; then
   mkdir -p artifacts
   solution=artifacts/selection.slnf
   printf '{ "solution": { "path": "../Armadillo.Testing.sln", "projects": [%s] } }\n' \
-    "$(for project in $projects; do printf '"%s", ' "$(ls "$project"/*.csproj)"; done | sed 's/, $//')" > $solution
+    "$(for project in $projects tests/TestRunner; do printf '"%s", ' "$(ls "$project"/*.csproj)"; done | sed 's/, $//')" > $solution
 fi
 
 results=$(mktemp -d)
@@ -83,12 +93,22 @@ build_native() { dotnet msbuild "$1" -t:BuildNative -nologo -v:quiet || { echo "
 # For a selection, the portable emulator will do until somebody has compiled the native one.
 if [ -z "${1:-}" ] || [ -d emulator/artifacts/native ]; then build_native emulator/src/Armadillo.ArangodEmulator & else true & fi
 emulator=$!
+# Style and analyzers are errors of the build; only white space is left to check.
+if [ -z "${1:-}" ]; then dotnet format whitespace . --folder --verify-no-changes > "$results/format" 2>&1 & else true & fi
+format=$!
 build_native src/Armadillo.Testing.Guardian || fail "The build failed."
 dotnet build "$solution" -c "$configuration" --nologo -v quiet -clp:ErrorsOnly || fail "The build failed."
 wait $emulator || fail "The build failed."
+wait $format || { head -20 "$results/format"; fail "Run: dotnet format whitespace . --folder"; }
 wait $tools
 if [ -d emulator/artifacts/native ]; then
   find tests samples emulator/tests -path "*/bin/$configuration/*/arangod-emulator" -type d -exec cp -au emulator/artifacts/native/. {} \;
+fi
+
+# Before the tests start, because a compiler beside them would make servers miss their deadlines.
+if [[ $projects == *.Packages.Tests* ]]; then
+  export TESTED_PACKAGES=$results/packages
+  scripts/pack.sh "$TESTED_PACKAGES" > "$results/pack" 2>&1 || { cat "$results/pack"; fail "Packing failed."; }
 fi
 
 # Most test processes live for seconds: compiling their busy methods a second time costs more than it saves.
@@ -96,54 +116,7 @@ export DOTNET_TC_CallCountingDelayMs=EA60
 
 [ -z "$engine" ] || if wait "$engine"; then eval "$(<"$results/engine")"; cat "$results/engine.log" >&2; else export CONTAINER_TESTS="$(tail -1 "$results/engine.log")"; fi
 
-# Runs one test project and reports it. Writes its counts to a file, because several projects run at the same time.
-run() {
-  local project=$1 name log code line p f s began=$SECONDS
-  name=$(basename "$project")
-  log=$results/$name.log
-  timeout --signal=INT --kill-after=30 900 dotnet test "$project/bin/$configuration/net10.0/$name.dll" --nologo --logger "trx;LogFileName=$results/$name.trx" \
-    > "$log" 2>&1
-  code=$?
-  line=$(grep -o '<Counters [^>]*' "$results/$name.trx" 2>/dev/null | head -1)
-  count() { sed -n "s/.* $1=\"\([0-9]*\)\".*/\1/p" <<<"$line"; }
-  p=$(count passed) f=$(count failed) s=$(grep -c 'outcome="NotExecuted"' "$results/$name.trx" 2>/dev/null)
-  {
-    echo "$name: ${p:-0} passed, ${f:-0} failed, ${s:-0} skipped in $((SECONDS - began)) s"
-    if [ "$code" -ne 0 ] || [ -z "$line" ]; then
-      # The end says why a run was aborted, but what tests print can push the failures out of it.
-      grep -v '^\[xUnit.net' "$log" | grep -A 30 '^  Failed ' | head -100
-      tail -30 "$log"
-      { sed -n 's/^  Failed \(.*\) \[.*/Failed: \1/p' "$log" | grep . || echo "Aborted: $name"; } > "$results/$name.failed"
-      [ "${f:-0}" -gt 0 ] || f=1
-    fi
-  } > "$results/$name.report"
-  cat "$results/$name.report"
-  echo "${p:-0} ${f:-0} ${s:-0}" > "$results/$name.count"
-}
-
-# Style and analyzers are errors of the build already; only white space is left to check.
-check_format() {
-  local output
-  output=$(dotnet format whitespace . --folder --verify-no-changes 2>&1) || { echo "dotnet format whitespace would change files:"; head -20 <<<"$output"; echo "0 1 0" > "$results/format.count"; }
-}
-
-# Whether processes waited for a processor more than half of the last ten seconds. Servers then miss their own deadlines, and a third project gains nothing.
-is_busy() { awk '/^some/ { sub("avg10=", "", $2); busy = $2 > 50 } END { exit !busy }' /proc/pressure/cpu 2>/dev/null; }
-
-for project in $projects; do
-  while [ "$(jobs -rp | wc -l)" -ge "${JOBS:-3}" ]; do wait -n; done
-  while [ "$(jobs -rp | wc -l)" -ge 2 ] && is_busy; do sleep 2; done
-  run "$project" &
-done
-[ -n "${1:-}" ] || check_format &
-wait
-
-read -r passed failed skipped < <(cat "$results"/*.count 2>/dev/null | awk '{ p += $1; f += $2; s += $3 } END { print p + 0, f + 0, s + 0 }')
-[ "$((passed + failed + skipped))" -gt 0 ] || fail "No test ran."
-cat "$results"/*.failed 2>/dev/null | head -40
-echo "$passed passed, $failed failed, $skipped skipped"
-if [ -n "${CI:-}" ] && [ "$skipped" -gt 0 ]; then
-  echo "Skipped tests are failures in CI." >&2
-  exit 1
-fi
-[ "$failed" -eq 0 ]
+assemblies=()
+for project in $projects; do assemblies+=("$project/bin/$configuration/net10.0/${project##*/}.dll"); done
+dotnet "tests/TestRunner/bin/$configuration/net10.0/TestRunner.dll" "${assemblies[@]}" "${options[@]}" \
+  --jobs "${JOBS:-3}" --flaky-file artifacts/flaky.txt

@@ -1,0 +1,163 @@
+using Armadillo.Testing.Commands;
+
+namespace TestRunner.Tests;
+
+/// <summary>Runs the planted tests, five in all, as <c>test.sh</c> runs a test project.</summary>
+public sealed class RerunTests : IDisposable
+{
+    private const string Planted = "TestRunner.Planted.PlantedTests";
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("planted-").FullName;
+    private bool _isCi;
+
+    private string FlakyFile => Path.Combine(_directory, "flaky.txt");
+
+    public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    [Fact]
+    public async Task A_run_without_failures_passes_and_forgets_earlier_flaky_tests()
+    {
+        await File.WriteAllTextAsync(FlakyFile, "FLAKY in an earlier run");
+
+        AssertEnd(await RunAsync(), exitCode: 0, "5 passed, 0 failed, 0 skipped");
+        Assert.False(File.Exists(FlakyFile));
+    }
+
+    [Fact]
+    public async Task A_test_that_passes_three_times_alone_is_flaky_and_the_run_passes()
+    {
+        Plant("fact", "fail");
+
+        AssertEnd(await RunAsync(), exitCode: 0, $"FLAKY {Planted}.Fact: planted failure of fact", "5 passed, 0 failed, 0 skipped");
+        Assert.Equal(["fail", "pass", "pass", "pass"], GetRuns("fact"));
+        Assert.Equal(["pass"], GetRuns("neighbor"));
+        var kept = await File.ReadAllTextAsync(FlakyFile);
+        Assert.Contains("second line of the message", kept, StringComparison.Ordinal);
+        Assert.Contains("at TestRunner.Planted.Plan.FollowAsync", kept, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Three_flaky_tests_are_tolerated()
+    {
+        PlantFlakyRows();
+
+        var result = await RunAsync();
+
+        AssertEnd(result, exitCode: 0, "5 passed, 0 failed, 0 skipped");
+        Assert.All(result.Lines[^4..^1], line => Assert.StartsWith($"FLAKY {Planted}.Theory(row: ", line, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Four_flaky_tests_fail_the_run()
+    {
+        PlantFlakyRows();
+        Plant("fact", "fail");
+
+        var result = await RunAsync();
+
+        AssertEnd(result, exitCode: 1, "1 passed, 4 failed, 0 skipped");
+        Assert.Equal("More than 3 tests are flaky, so they count as failed.", result.Lines[^6]);
+        Assert.All(result.Lines[^5..^1], line => Assert.StartsWith("FLAKY ", line, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_test_that_fails_its_last_rerun_fails_the_run_and_is_named_before_the_flaky_ones()
+    {
+        Plant("fact", "fail", "pass", "pass", "fail");
+        Plant("neighbor", "fail");
+
+        AssertEnd(
+            await RunAsync(),
+            exitCode: 1,
+            $"FAILED {Planted}.Fact: planted failure of fact",
+            $"FLAKY {Planted}.Fact_beside_it: planted failure of neighbor",
+            "4 passed, 1 failed, 0 skipped");
+    }
+
+    [Theory]
+    [InlineData("vanish", "selected no test")]
+    [InlineData("skip", $"did not run {Planted}.Fact")]
+    [InlineData("crash", "aborted")]
+    public async Task A_rerun_that_proves_nothing_fails_the_run(string rerun, string reason)
+    {
+        Plant("fact", "fail", rerun);
+
+        var result = await RunAsync();
+
+        AssertEnd(result, exitCode: 1, $"FAILED {Planted}.Fact: planted failure of fact", "4 passed, 1 failed, 0 skipped");
+        Assert.Contains($"Rerun 1 of 3 of {Planted}.Fact: {reason}", result.Lines);
+    }
+
+    [Theory]
+    [InlineData("crash", "Test host process crashed")]
+    [InlineData("fail", "Cleanup Failure")]
+    public async Task A_problem_outside_the_tests_fails_the_run_although_the_failed_test_is_flaky(string cleanup, string reason)
+    {
+        Plant("fact", "fail");
+        Plant("cleanup", cleanup);
+
+        var result = await RunAsync();
+
+        Assert.True(result.ExitCode == 1, result.Output);
+        var aborted = Assert.Single(result.Lines, line => line.StartsWith("ABORTED TestRunner.Planted: ", StringComparison.Ordinal));
+        Assert.Contains(reason, aborted, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_test_host_that_times_out_fails_the_run()
+    {
+        Plant("fact", "hang");
+
+        var result = await RunAsync("--timeout", "5");
+
+        Assert.True(result.ExitCode == 1, result.Output);
+        Assert.Matches("^ABORTED TestRunner.Planted: the test host .*(timed out after|its timeout of) 5 s$", result.Lines[^2]);
+    }
+
+    [Fact]
+    public async Task Strict_turns_reruns_off()
+    {
+        Plant("fact", "fail");
+
+        var result = await RunAsync("--strict");
+
+        AssertEnd(result, exitCode: 1, $"FAILED {Planted}.Fact: planted failure of fact", "4 passed, 1 failed, 0 skipped");
+        Assert.Equal(["fail"], GetRuns("fact"));
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public async Task A_skipped_test_fails_the_run_only_in_CI(bool isCi, int exitCode)
+    {
+        _isCi = isCi;
+        Plant("fact", "skip");
+
+        var result = await RunAsync();
+
+        AssertEnd(result, exitCode, "4 passed, 0 failed, 1 skipped");
+        Assert.Equal(isCi, result.Lines.Contains($"SKIPPED {Planted}.Fact: planted skip"));
+    }
+
+    private static void AssertEnd(CommandResult result, int exitCode, params string[] lastLines)
+    {
+        Assert.True(result.ExitCode == exitCode, $"The exit code is {result.ExitCode}:\n{result.Output}");
+        Assert.Equal(lastLines, result.Lines[^lastLines.Length..]);
+    }
+
+    private void Plant(string test, params string[] runs) => File.WriteAllLines(Path.Combine(_directory, $"{test}.plan"), runs);
+
+    private void PlantFlakyRows() => Array.ForEach(["row (1)", "row 2", "row 3"], row => Plant(row, "fail"));
+
+    private string[] GetRuns(string test) => File.ReadAllLines(Path.Combine(_directory, $"{test}.runs"));
+
+    private Task<CommandResult> RunAsync(params string[] options)
+    {
+        var shell = new Shell(_directory)
+        {
+            Variables = new Dictionary<string, string?> { ["PLANTED_DIRECTORY"] = _directory, ["CI"] = _isCi ? "true" : null },
+        };
+        var (runner, planted) = (Checkout.GetTestAssembly("TestRunner"), Checkout.GetTestAssembly("TestRunner.Planted"));
+        return shell.RunAsync("dotnet", [runner, planted, "--flaky-file", FlakyFile, .. options]);
+    }
+}

@@ -1,0 +1,21 @@
+using System.CommandLine;
+using TestRunner;
+
+var assemblies = new Argument<FileInfo[]>("assemblies") { Description = "Test assemblies, in the order in which they start" };
+var strict = new Option<bool>("--strict") { Description = "Do not rerun failed tests" };
+var jobs = new Option<int>("--jobs") { Description = "How many assemblies run at the same time", DefaultValueFactory = _ => 3 };
+var timeout = new Option<int>("--timeout") { Description = "Seconds after which a test host is stopped", DefaultValueFactory = _ => 900 };
+var flakyFile = new Option<FileInfo>("--flaky-file") { Description = "Receives the failures of flaky tests", Required = true };
+var command = new RootCommand("Runs test assemblies and ends with one line: N passed, N failed, N skipped.")
+{
+    assemblies, strict, jobs, timeout, flakyFile,
+};
+command.SetAction(async arguments =>
+{
+    var verdict = new Verdict(arguments.GetRequiredValue(flakyFile), allowsSkips: Environment.GetEnvironmentVariable("CI") is null or "");
+    using var host = new TestHost(TimeSpan.FromSeconds(arguments.GetValue(timeout)));
+    var runs = await Schedule.RunAsync(host, arguments.GetRequiredValue(assemblies), arguments.GetValue(jobs));
+    var flaky = arguments.GetValue(strict) ? [] : await Reruns.FindFlakyAsync(host, runs);
+    return verdict.Report(runs, flaky) ? 0 : 1;
+});
+return await command.Parse(args).InvokeAsync();

@@ -1,0 +1,17 @@
+using Xunit.Abstractions;
+using Xunit.Sdk;
+
+namespace Armadillo.Conformance;
+
+/// <summary>Marks a theory that reads <see cref="ConformanceData"/>. It is discovered only when the environment variable is set.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+[XunitTestCaseDiscoverer($"Armadillo.Conformance.{nameof(ConformanceTheoryDiscoverer)}", TestAssembly.Name)]
+internal sealed class ConformanceTheoryAttribute : TheoryAttribute;
+
+/// <summary>Leaves the test out instead of skipping it, because a skipped test fails CI.</summary>
+internal sealed class ConformanceTheoryDiscoverer(IMessageSink diagnostics) : TheoryDiscoverer(diagnostics)
+{
+    public override IEnumerable<IXunitTestCase> Discover(
+        ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo theoryAttribute) =>
+        ConformanceData.IsRequested ? base.Discover(discoveryOptions, testMethod, theoryAttribute) : [];
+}

@@ -3,12 +3,11 @@ using System.Text.Json.Nodes;
 
 namespace Armadillo.Testing.Containers.Tests.Compose;
 
-/// <summary>Compares <see cref="ComposeSpec"/> with the recorded answers of the reader behind <c>docker compose</c>. See tests/data/compose/README.md.</summary>
+/// <summary>Compares <see cref="ComposeSpec"/> with the recorded answers of the reader behind <c>docker compose</c>.</summary>
+/// <remarks>Each case is a folder with a compose file, <c>f.yaml</c>, and what that reader made of it, <c>expected.json</c>.</remarks>
 public sealed class ComposeReferenceTests
 {
     private const string RecordedHome = "/home/u";
-
-    private static readonly string _directory = Path.Combine(AppContext.BaseDirectory, "data", "compose");
 
     /// <summary>Where the specification decides otherwise, or says more today than when the answers were recorded.</summary>
     private static readonly Dictionary<string, string> _specifiedAnswers = new()
@@ -17,13 +16,14 @@ public sealed class ComposeReferenceTests
         ["vol-four"] = "refused: a volume has three parts at most",
     };
 
-    public static TheoryData<string> Names => [.. Directory.GetDirectories(_directory).Select(path => Path.GetFileName(path)).Order()];
+    public static TheoryData<string> Names =>
+        [.. Directory.GetDirectories(ConformanceData.GetPath("compose")).Select(path => Path.GetFileName(path)).Order()];
 
-    [Theory]
+    [ConformanceTheory]
     [MemberData(nameof(Names))]
     public void A_small_file_means_what_it_means_to_docker_compose(string name)
     {
-        var directory = Path.Combine(_directory, name);
+        var directory = ConformanceData.GetPath(Path.Combine("compose", name));
         var text = File.ReadAllText(Path.Combine(directory, "expected.json"))
             .Replace("DIR", directory, StringComparison.Ordinal).Replace(RecordedHome, Environment.GetEnvironmentVariable("HOME"), StringComparison.Ordinal);
         var expected = JsonNode.Parse(text)!;

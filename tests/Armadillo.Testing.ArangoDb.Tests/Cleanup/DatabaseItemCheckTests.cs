@@ -1,55 +1,45 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Cleanup;
-using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Cleanup;
 
-/// <summary>Items that the checks find in recorded answers of real servers (3.12).</summary>
 public sealed class DatabaseItemCheckTests
 {
     [Fact]
     public void Views_are_listed_by_name() =>
-        Assert.Equal(["demoView", "productsView", "reviewsView"], DatabaseItemCheck.ParseNames(ReadAnswer("RestViewGetAllViews_single")));
+        Assert.Equal(["open", "paid"], DatabaseItemCheck.ParseNames(Parse("""{"result":[{"id":"1","name":"open"},{"name":"paid"}]}""")));
 
     [Fact]
-    public void Graphs_are_listed_by_name() =>
-        Assert.Equal(["social", "routeplanner"], DatabaseItemCheck.ParseGraphs(ReadAnswer("HttpGharialList_single"), "_system"));
+    public void Graphs_are_listed_by_name_or_else_by_key() =>
+        Assert.Equal(["road", "rail"], DatabaseItemCheck.ParseGraphs(Parse("""{"graphs":[{"name":"road"},{"_key":"rail"}]}"""), "shop"));
 
     [Fact]
     public void Only_running_transactions_are_listed()
     {
-        var answer = ReadAnswer("RestTransactionsGet_single");
-        answer["transactions"]!.AsArray().Add(new JsonObject { ["id"] = "1", ["state"] = "committed" });
+        var response = Parse("""{"transactions":[{"id":"1","state":"committed"},{"id":"2","state":"running"}]}""");
 
-        Assert.Equal(["74784"], DatabaseItemCheck.ParseTransactions(answer, "_system"));
+        Assert.Equal(["2"], DatabaseItemCheck.ParseTransactions(response, "shop"));
     }
 
     [Fact]
-    public void Built_in_analyzers_are_not_leftovers()
+    public void Built_in_analyzers_and_those_of_other_databases_are_not_leftovers()
     {
-        var answer = ReadAnswer("RestAnalyzersGet_single");
-        var own = ReadAnswer("RestAnalyzerPost_single");
-        answer["result"]!.AsArray().Add(own.DeepClone());
+        var response = Parse("""{"result":[{"name":"identity"},{"name":"_system::shared"},{"name":"shop::words"}]}""");
 
-        Assert.True(answer["result"]!.AsArray().Count > 10);
-        Assert.Equal(["testAnalyzer"], DatabaseItemCheck.ParseAnalyzers(answer, "_system"));
-        Assert.Empty(DatabaseItemCheck.ParseAnalyzers(answer, "shop"));
+        Assert.Equal(["words"], DatabaseItemCheck.ParseAnalyzers(response, "shop"));
+        Assert.Equal(["shared"], DatabaseItemCheck.ParseAnalyzers(response, "_system"));
+        Assert.Empty(DatabaseItemCheck.ParseAnalyzers(response, "library"));
     }
 
     [Fact]
     public void Tasks_belong_to_one_database()
     {
-        var answer = new JsonArray(ReadAnswer("RestTasksListOne_single").DeepClone(), ReadAnswer("RestTasksCreate_single").DeepClone());
+        var response = Parse("""[{"id":"backup","database":"_system"},{"id":"reminder","database":"shop"}]""");
 
-        Assert.Equal(["testTask", "74621"], DatabaseItemCheck.ParseTasks(answer, "_system"));
-        Assert.Empty(DatabaseItemCheck.ParseTasks(answer, "shop"));
-        Assert.Empty(DatabaseItemCheck.ParseTasks(ReadAnswer("RestTasksListAll_single"), "_system"));
+        Assert.Equal(["reminder"], DatabaseItemCheck.ParseTasks(response, "shop"));
+        Assert.Empty(DatabaseItemCheck.ParseTasks(response, "library"));
+        Assert.Empty(DatabaseItemCheck.ParseTasks(Parse("[]"), "shop"));
     }
 
-    private static JsonNode ReadAnswer(string name)
-    {
-        var transcripts = TestData.Read("http-transcripts-3.12.json");
-        var answer = transcripts[name]!["output"]!.ToString();
-        return JsonNode.Parse(answer[(answer.IndexOf("\n\n", StringComparison.Ordinal) + 2)..])!;
-    }
+    private static JsonNode Parse(string json) => JsonNode.Parse(json)!;
 }

@@ -1,64 +1,109 @@
 using System.Text.Json.Nodes;
-using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Dumps;
 
-/// <summary>Dumps of real agencies.</summary>
 public sealed class AgencyDumpTests
 {
-    [Theory]
-    [InlineData("3.6", 187, 6)]
-    [InlineData("3.8", 121, 6)]
-    [InlineData("3.9.jobs", 132, 6)]
-    [InlineData("3.10", 0, 6)]
-    public void A_recorded_dump_is_parsed_and_survives_a_round_trip(string version, long index, int servers)
+    private const string Dump = """
+        {
+          "index": 8,
+          "log": [
+            { "_key": "007", "term": 1, "timestamp": "2030-05-06 07:08:09 UTC", "request": { "/arango/Cluster": "first" } },
+            { "_key": "008", "term": 2, "request": {} }
+          ],
+          "agency": {
+            "arango": {
+              "Cluster": "first",
+              "Plan": {
+                "Version": 1,
+                "DBServers": { "PRMR-a": "none", "PRMR-b": "none" },
+                "Collections": {
+                  "shop": {
+                    "100": { "name": "orders", "shards": { "s101": ["PRMR-a"] } },
+                    "200": { "name": "items", "shards": { "s201": ["PRMR-a"] } },
+                    "300": { "name": "prices", "shards": { "s301": ["PRMR-a"] } }
+                  }
+                }
+              },
+              "Supervision": { "Health": { "PRMR-a": { "Status": "GOOD" }, "PRMR-b": { "Status": "FAILED" } } },
+              "Target": {
+                "MapUniqueToShortID": { "PRMR-a": { "ShortName": "left" }, "PRMR-b": { "ShortName": "right" } },
+                "ToDo": { "4": { "type": "moveShard" } },
+                "Pending": { "3": { "type": "failedServer" } },
+                "Finished": { "2": { "type": "addFollower" } },
+                "Failed": { "1": { "type": "cleanOutServer" } }
+              }
+            }
+          }
+        }
+        """;
+
+    [Fact]
+    public void A_dump_is_parsed_and_survives_a_round_trip()
     {
-        var text = Read(version);
+        var dump = AgencyDump.Parse(Dump);
 
-        var dump = AgencyDump.Parse(text);
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(Dump), JsonNode.Parse(dump.ToString())));
+        Assert.Equal(8, dump.Index);
+        Assert.Equal(
+            [("left", ServerHealth.Good, true), ("right", ServerHealth.Failed, true)],
+            dump.Servers.Select(server => (server.ShortName ?? "", server.Health, server.IsPlanned)));
+        Assert.Equal([(7L, 1L), (8L, 2L)], dump.Log.Select(entry => (entry.Index, entry.Term)));
+        Assert.Equal(new DateTimeOffset(2030, 5, 6, 7, 8, 9, TimeSpan.Zero), dump.Log[0].Time);
+    }
 
-        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(text), JsonNode.Parse(dump.ToString())));
-        Assert.Equal(index, dump.Index);
-        Assert.Equal(servers, dump.Servers.Count);
-        Assert.All(dump.Servers, server => Assert.True(server is { IsPlanned: true, Health: ServerHealth.Good, ShortName: not null }, server.ToString()));
-        Assert.Equal(index == 0 ? 0 : index + 1, dump.Log.Count);
-        Assert.All(dump.Log, entry => Assert.True(entry.Time?.Year == 2022 && entry.Term <= 1, entry.ToString()));
+    [Fact]
+    public void A_dump_needs_neither_an_index_nor_a_log()
+    {
+        var dump = AgencyDump.Parse("""{"agency":{}}""");
+
+        Assert.Equal(0, dump.Index);
+        Assert.Empty(dump.Log);
     }
 
     [Fact]
     public void Jobs_have_their_state() => Assert.Equal(
-        [2, 1, 4, 3],
-        AgencyDump.Parse(Read("3.9.jobs")).Jobs.GroupBy(job => job.State).OrderBy(group => group.Key).Select(group => group.Count()));
+        [("4", ClusterJobState.ToDo), ("3", ClusterJobState.Pending), ("2", ClusterJobState.Finished), ("1", ClusterJobState.Failed)],
+        AgencyDump.Parse(Dump).Jobs.Select(job => (job.Id, job.State)));
 
     [Fact]
-    public void Comparing_two_clusters_shows_differing_servers_and_collections()
+    public void Comparing_two_clusters_matches_servers_and_collections_by_name_and_groups_equal_differences()
     {
-        var text = AgencyDump.Parse(Read("3.8")).CompareWith(AgencyDump.Parse(Read("3.10"))).ToString().ReplaceLineEndings("\n");
+        var other = JsonNode.Parse(Dump.Replace("PRMR-", "PRMR-other-", StringComparison.Ordinal))!;
+        var arango = other["agency"]!["arango"]!;
+        arango["Cluster"] = "second";
+        arango["Plan"]!["Version"] = 2;
+        arango["Plan"]!["Collections"]!["shop"] = JsonNode.Parse("""
+            {
+              "400": { "name": "orders", "waitForSync": true, "shards": { "s401": ["PRMR-other-b"] } },
+              "500": { "name": "items", "waitForSync": true, "shards": { "s501": ["PRMR-other-a"] } },
+              "600": { "name": "prices", "waitForSync": true, "shards": { "s601": ["PRMR-other-a"] } }
+            }
+            """);
 
-        Assert.Contains("""
-            arango/Plan/Collections/_system/* (12 times)
-              + internalValidatorType: 0
-            arango/Plan/Collections/_system/*/shards (12 times)
-              ~ shard 1: - "DBServer0002", + "DBServer0003"
-            """, text, StringComparison.Ordinal);
-        Assert.Contains("""
-            arango/Current/ServersRegistered/* (6 times)
-              + extendedNamesDatabases: false
-              + numberOfCores: 2
-            """, text, StringComparison.Ordinal);
-        Assert.InRange(text.Split('\n').Length, 50, 110);
-        Assert.All(text.Split('\n'), line => Assert.InRange(line.Length, 1, 800));
+        var difference = AgencyDump.Parse(Dump).CompareWith(AgencyDump.Parse(other.ToJsonString()));
+
+        Assert.Equal(
+            """
+            arango
+              ~ Cluster: "first" -> "second"
+            arango/Plan/Collections/shop/* (3 times)
+              + waitForSync: true
+            arango/Plan/Collections/shop/orders/shards
+              ~ shard 1: - "left", + "right"
+            counters and times: Version
+            """,
+            difference.ToString(),
+            ignoreLineEndingDifferences: true);
     }
 
     [Fact]
     public void A_dump_does_not_differ_from_itself() =>
-        Assert.Equal("no difference", AgencyDump.Parse(Read("3.6")).CompareWith(AgencyDump.Parse(Read("3.6"))).ToString());
+        Assert.Equal("no difference", AgencyDump.Parse(Dump).CompareWith(AgencyDump.Parse(Dump)).ToString());
 
     [Theory]
     [InlineData("")]
     [InlineData("[]")]
     [InlineData("""{"agency":5}""")]
     public void Text_that_is_not_a_dump_is_rejected(string text) => Assert.Throws<FormatException>(() => AgencyDump.Parse(text));
-
-    private static string Read(string version) => File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "data", $"agency_dump.{version}.json"));
 }

@@ -143,26 +143,26 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
     [Theory]
     [InlineData("3.11.14", "3.11")]
     [InlineData("3.12.5", "3.12")]
-    [InlineData("4.0.0", "4.x")]
+    [InlineData("4.0.0", "4.0")]
     public async Task Every_role_of_every_version_gets_only_options_that_it_knows(string version, string series)
     {
-        var known = TestData.Read($"arangod-options-{series}.json").AsObject();
-        var arangod = InstalledArangod.Create(Path.Combine(_lab.Root, series), version);
-        using var single = await _lab.PlanAsync(Lab.SingleServer with { Arangod = arangod, ReplicationVersion = "1", UnixSockets = true });
-        using var cluster = await _lab.PlanAsync(Lab.Cluster with
-        {
-            Arangod = arangod,
-            ForceOneShard = true,
-            TlsKeyFile = _lab.Write("server.pem", ""),
-            EncryptionKeyFile = _lab.Write("key", ""),
-        });
-        using var small = await _lab.PlanAsync(Lab.Cluster with { Arangod = arangod, DbServers = 1, RotatableJwtSecret = true });
+        // The emulator's table has the roles in its third column, one letter each; P (primary) is the DB server.
+        var roles = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "options", $"options-{series}.tsv"))
+            .Select(line => line.Split('\t')).ToDictionary(columns => columns[0], columns => columns[2]);
 
-        foreach (var instance in single.Instances.Concat(cluster.Instances).Concat(small.Instances))
-        {
-            var unknown = GetOptions(instance).Select(GetName).Where(name => name != "configuration" && !IsSupported(known, name, instance.Spec.Role)).Distinct();
-            Assert.Equal([], unknown.Select(name => $"{instance.Spec.Name}: {name}"));
-        }
+        await AssertOptionsAreSupportedAsync(
+            version, (name, role) => roles.GetValueOrDefault(name, "").Contains(role == "dbserver" ? 'P' : char.ToUpperInvariant(role[0])));
+    }
+
+    [ConformanceTheory]
+    [InlineData("3.11.14", "3.11")]
+    [InlineData("3.12.5", "3.12")]
+    [InlineData("4.0.0", "4.x")]
+    public async Task Every_role_of_every_version_gets_only_options_that_a_real_server_lists(string version, string series)
+    {
+        var known = ConformanceData.ReadJson($"arangod-options-{series}.json").AsObject();
+
+        await AssertOptionsAreSupportedAsync(version, (name, role) => IsSupported(known, name, role));
     }
 
     [Fact]
@@ -251,6 +251,27 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
         instance.Arguments.Where(static a => a.StartsWith("--", StringComparison.Ordinal));
 
     private static string GetName(string argument) => argument[2..argument.IndexOf('=', StringComparison.Ordinal)];
+
+    private async Task AssertOptionsAreSupportedAsync(string version, Func<string, string, bool> isSupported)
+    {
+        var arangod = InstalledArangod.Create(Path.Combine(_lab.Root, version), version);
+        using var single = await _lab.PlanAsync(Lab.SingleServer with { Arangod = arangod, ReplicationVersion = "1", UnixSockets = true });
+        using var cluster = await _lab.PlanAsync(Lab.Cluster with
+        {
+            Arangod = arangod,
+            ForceOneShard = true,
+            TlsKeyFile = _lab.Write("server.pem", ""),
+            EncryptionKeyFile = _lab.Write("key", ""),
+        });
+        using var small = await _lab.PlanAsync(Lab.Cluster with { Arangod = arangod, DbServers = 1, RotatableJwtSecret = true });
+
+        foreach (var instance in single.Instances.Concat(cluster.Instances).Concat(small.Instances))
+        {
+            var unknown = GetOptions(instance).Select(GetName)
+                .Where(name => name != "configuration" && !isSupported(name, instance.Spec.Role)).Distinct();
+            Assert.Equal([], unknown.Select(name => $"{instance.Spec.Name}: {name}"));
+        }
+    }
 
     private void AssertArguments(TopologyPlan plan, string name, string expected)
     {

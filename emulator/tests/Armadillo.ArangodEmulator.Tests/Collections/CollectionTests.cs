@@ -1,4 +1,3 @@
-using Armadillo.ArangodEmulator.Tests.Databases;
 using Armadillo.ArangodEmulator.Tests.Processes;
 using static Armadillo.ArangodEmulator.Tests.Databases.DatabaseTests;
 
@@ -9,13 +8,17 @@ public sealed class CollectionTests
     private const string Path = "/_api/collection";
 
     [Fact]
-    public async Task Collections_are_made_shown_emptied_and_dropped_with_the_recorded_answers()
+    public async Task Collections_are_made_shown_emptied_and_dropped()
     {
         await using var server = await SingleServer.ReadyAsync("--server.authentication", "false");
         var keys = """{"name":"users","keyOptions":{"type":"autoincrement","increment":5}}""";
-        RecordedAnswer.Check("collection-create", await PostAsync(server, Path, keys));
+        var users = await PostAsync(server, Path, keys);
+        Assert.Equal((200, "users", 2), (users.Status, (string?)users.Body!["name"], (int?)users.Body["type"]));
+        Assert.Equal(("autoincrement", 5), ((string?)users.Body["keyOptions"]!["type"], (int?)users.Body["keyOptions"]!["increment"]));
         await PostAsync(server, Path, """{"name":"products","waitForSync":true}""");
-        RecordedAnswer.Check("collection-properties", await server.GetAsync($"{Path}/products/properties"));
+        var properties = await server.GetAsync($"{Path}/products/properties");
+        Assert.Equal((200, true), (properties.Status, (bool?)properties.Body!["waitForSync"]));
+        Assert.Equal("traditional", (string?)properties.Body["keyOptions"]!["type"]);
         Assert.Equal((409, 1207L), Error(await PostAsync(server, Path, """{"name":"products"}""")));
         Assert.Equal((400, 1208L), Error(await PostAsync(server, Path, """{"name":"no/good"}""")));
         Assert.Equal(501, (await PostAsync(server, Path, """{"name":"x","schema":{"rule":{}}}""")).Status);
@@ -33,7 +36,8 @@ public sealed class CollectionTests
                 (await Requests.SendAsync(HttpMethod.Put, server.Port, $"{Path}/products/{part}")).Text);
         }
 
-        RecordedAnswer.Check("collection-truncate", await Requests.SendAsync(HttpMethod.Put, server.Port, $"{Path}/products/truncate"));
+        var truncated = await Requests.SendAsync(HttpMethod.Put, server.Port, $"{Path}/products/truncate");
+        ResponseAssert.HasAttributes(truncated, 200, "error", "code", "globallyUniqueId", "isSystem", "status", "type", "name", "id");
         Assert.Equal(0, (int?)(await server.GetAsync($"{Path}/products/count")).Body!["count"]);
         Assert.Equal(2, (await server.GetAsync(Path)).Body!["result"]!.AsArray().Count);
 

@@ -31,7 +31,8 @@ internal sealed class ConformanceReport
             # Conformance
 
             What was recorded from real arangod servers, of 3.12 where nothing else is said, and how much of it the emulator gives back. Written by its tests; to write it
-            again: `UPDATE_CONFORMANCE=1 dotnet test emulator/tests/Armadillo.ArangodEmulator.Tests --filter FullyQualifiedName~ConformanceReportTests`.
+            again, set `CONFORMANCE_DATA` to the [folder with the recordings](README.md#conformance-checks) and run
+            `UPDATE_CONFORMANCE=1 dotnet test emulator/tests/Armadillo.ArangodEmulator.Tests --filter ConformanceReportTests`.
 
             Answers are compared in status, headers, and names, order and types of keys. Values are compared where they are determined: not
             ids, revisions, times, sizes and addresses. Two things are let pass: a `date` header, which arangod does not send, and the

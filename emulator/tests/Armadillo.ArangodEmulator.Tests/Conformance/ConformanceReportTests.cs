@@ -10,7 +10,7 @@ public sealed class ConformanceReportTests(ConformanceServers servers, ITestOutp
 {
     private const string Variable = "UPDATE_CONFORMANCE";
 
-    [Fact]
+    [ConformanceFact]
     public async Task The_page_about_conformance_says_what_is_true()
     {
         var report = await ReportAsync();
@@ -49,7 +49,7 @@ public sealed class ConformanceReportTests(ConformanceServers servers, ITestOutp
             },
             ExitCodes =
             [
-                .. TestData.Json("exitcodes-3.12.json").AsObject()
+                .. ConformanceData.ReadJson("exitcodes-3.12.json").AsObject()
                     .Select(static x => (Code: int.Parse(x.Key, CultureInfo.InvariantCulture), Name: (string)x.Value!["name"]!))
                     .Select(static x => (x.Code, x.Name, ExitCodeTableTests.Unreachable.GetValueOrDefault(x.Code))),
             ],

@@ -15,7 +15,8 @@ internal sealed record DocumentedEndpoint(
 
     public static IReadOnlyList<DocumentedEndpoint> All { get; } =
     [
-        .. TestData.Json("http-endpoints-3.12.json").AsArray().Select(static e => Parse(e!.AsObject())).DistinctBy(static e => e.Name),
+        .. ConformanceData.ReadJson("http-endpoints-3.12.json").AsArray()
+            .Select(static e => Parse(e!.AsObject())).DistinctBy(static e => e.Name),
     ];
 
     /// <summary>What the documentation says against the answer; null when it says nothing.</summary>

@@ -7,7 +7,7 @@ namespace Armadillo.ArangodEmulator.Tests.Conformance;
 [Collection(ConformanceServers.Collection)]
 public sealed class EndpointTests(ConformanceServers servers, ITestOutputHelper output)
 {
-    [Theory]
+    [ConformanceTheory]
     [InlineData("single")]
     [InlineData("coordinator")]
     public async Task A_documented_endpoint_answers_as_documented_or_says_that_it_is_not_emulated(string role)
@@ -18,7 +18,7 @@ public sealed class EndpointTests(ConformanceServers servers, ITestOutputHelper 
         Assert.True(wrong.Length == 0, string.Join('\n', wrong));
     }
 
-    [Fact]
+    [ConformanceFact]
     public async Task Where_the_documentation_is_known_to_differ_it_does()
     {
         var wrong = (await servers.EndpointsAsync("single")).Concat(await servers.EndpointsAsync("coordinator"))
@@ -26,7 +26,7 @@ public sealed class EndpointTests(ConformanceServers servers, ITestOutputHelper 
         Assert.All(Disagreement.All.Where(static d => d.Kind == DisagreementKind.Documentation), d => Assert.Contains(d, wrong));
     }
 
-    [Fact]
+    [ConformanceFact]
     public async Task A_server_answers_as_documented_before_it_ends_on_request()
     {
         await using var server = await SingleServer.ReadyAsync();

@@ -31,7 +31,7 @@ internal sealed record LogReplay(string Name, int Entries, IReadOnlyList<string>
 
     public static LogReplay Run(string name)
     {
-        var dump = TestData.Json(name + ".json");
+        var dump = ConformanceData.ReadJson($"agency-dumps/{name}.json");
         var tree = ObjectValue.Empty;
         var refused = new List<string>();
         foreach (var entry in dump["log"]!.AsArray())

@@ -16,11 +16,11 @@ public sealed class OptionTests
 
     public static TheoryData<string> Versions => [.. RecordedOption.Versions];
 
-    [Theory]
+    [ConformanceTheory]
     [MemberData(nameof(Versions))]
     public void Every_option_takes_its_values_and_refuses_others(string version) => Assert.Empty(RecordedOption.Complaints(version));
 
-    [Theory]
+    [ConformanceTheory]
     [MemberData(nameof(Versions))]
     public async Task A_single_server_starts_with_all_its_options_set(string version)
     {
@@ -29,7 +29,7 @@ public sealed class OptionTests
         Assert.Equal(200, (await server.GetAsync("/_api/version", Requests.Basic("root", ""))).Status);
     }
 
-    [Fact]
+    [ConformanceFact]
     public async Task Agents_DB_servers_and_coordinators_start_with_all_their_options_set()
     {
         await using var cluster = new TestCluster();

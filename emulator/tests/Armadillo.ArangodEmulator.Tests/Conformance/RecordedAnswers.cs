@@ -14,8 +14,12 @@ internal sealed partial record RecordedAnswers(string Name, IReadOnlyList<Record
 
     public static IReadOnlyList<RecordedAnswers> All { get; } =
     [
-        .. TestData.Json("http-transcripts-3.12.json").AsObject().Select(static x => Parse(x.Key, (string)x.Value!["output"]!)),
+        .. ConformanceData.ReadJson("http-transcripts-3.12.json").AsObject()
+            .Select(static x => Parse(x.Key, (string)x.Value!["output"]!)),
     ];
+
+    /// <summary>Returns the response of a transcript that has exactly one.</summary>
+    public static RecordedHttp GetResponse(string name) => All.Single(transcript => transcript.Name == name).Answers.Single();
 
     private static RecordedAnswers Parse(string name, string output)
     {

@@ -23,7 +23,9 @@ internal sealed partial record RecordedOption(
 
     /// <summary>All options of a version.</summary>
     public static IReadOnlyList<RecordedOption> Of(string version) => _all.GetOrAdd(
-        version, static v => [.. TestData.Json($"arangod-options-{v}.json").AsObject().Select(x => Parse(v, x.Key, x.Value!.AsObject()))]);
+        version,
+        static v => [.. ConformanceData.ReadJson($"arangod-options-{v}.json").AsObject()
+            .Select(x => Parse(v, x.Key, x.Value!.AsObject()))]);
 
     /// <summary>What each option disagrees in; empty when none does. Found once: it takes thousands of command lines.</summary>
     public static IReadOnlyList<string> Complaints(string version) => _complaints.GetOrAdd(version, static v => new(() =>

@@ -35,7 +35,9 @@ internal sealed record RequestStep(
 /// <summary>The requests that lead to the answers of one transcript.</summary>
 internal sealed partial record RequestScript(string Name, IReadOnlyList<RequestStep> Steps)
 {
-    public static IReadOnlyDictionary<string, RequestScript> All { get; } = Parse(TestData.Text("http-requests-3.12.txt")).ToDictionary(static s => s.Name);
+    public static IReadOnlyDictionary<string, RequestScript> All { get; } =
+        Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Conformance", "http-requests-3.12.txt")))
+            .ToDictionary(static s => s.Name);
 
     private static IEnumerable<RequestScript> Parse(string text)
     {

@@ -1,4 +1,3 @@
-using Armadillo.ArangodEmulator.Tests.Databases;
 using Armadillo.ArangodEmulator.Tests.Processes;
 using static Armadillo.ArangodEmulator.Tests.Databases.DatabaseTests;
 
@@ -9,18 +8,24 @@ public sealed class DocumentTests
     private const string Path = "/_api/document/products";
 
     [Fact]
-    public async Task One_document_lives_through_the_recorded_answers()
+    public async Task A_document_is_created_read_and_deleted()
     {
         await using var server = await StartAsync();
-        RecordedAnswer.Check("document-create", await PostAsync(server, $"{Path}?waitForSync=true", """{"hello":"world"}"""));
-        RecordedAnswer.Check("document-new", await PostAsync(server, $"{Path}?returnNew=true", """{"Hello":"World"}"""));
+        var synced = await PostAsync(server, $"{Path}?waitForSync=true", """{"hello":"world"}""");
+        ResponseAssert.HasAttributes(synced, 201, "_id", "_key", "_rev");
+        var returned = await PostAsync(server, $"{Path}?returnNew=true", """{"Hello":"World"}""");
+        ResponseAssert.HasAttributes(returned, 202, "_id", "_key", "_rev", "new");
+        Assert.Equal("World", (string?)returned.Body!["new"]!["Hello"]);
         var made = await PostAsync(server, Path, """{"hello":"world"}""");
-        RecordedAnswer.Check("document-accept", made);
+        ResponseAssert.HasAttributes(made, 202, "_id", "_key", "_rev");
         var key = (string?)made.Body!["_key"];
-        RecordedAnswer.Check("document-read", await server.GetAsync($"{Path}/{key}"));
-        RecordedAnswer.Check("document-conflict", await SendAsync(server, HttpMethod.Patch, $"{Path}/{key}", "{}", ("If-Match", "\"_nonsense\"")));
-        RecordedAnswer.Check("document-delete", await SendAsync(server, HttpMethod.Delete, $"{Path}/{key}?waitForSync=true", null));
-        RecordedAnswer.Check("document-unknown", await server.GetAsync($"{Path}/{key}"));
+        ResponseAssert.HasAttributes(await server.GetAsync($"{Path}/{key}"), 200, "_key", "_id", "_rev", "hello");
+        var conflict = await SendAsync(server, HttpMethod.Patch, $"{Path}/{key}", "{}", ("If-Match", "\"_nonsense\""));
+        ResponseAssert.HasAttributes(conflict, 412, "error", "code", "errorNum", "errorMessage", "_id", "_key", "_rev");
+        Assert.Equal(1200, conflict.ErrorNum);
+        var deleted = await SendAsync(server, HttpMethod.Delete, $"{Path}/{key}?waitForSync=true", null);
+        ResponseAssert.HasAttributes(deleted, 200, "_id", "_key", "_rev");
+        Assert.Equal((404, 1202L), Error(await server.GetAsync($"{Path}/{key}")));
         Assert.Equal((404, 1202L), Error(await SendAsync(server, HttpMethod.Patch, $"{Path}/{key}", "{}")));
     }
 
@@ -76,7 +81,9 @@ public sealed class DocumentTests
     public async Task Arrays_are_answered_element_by_element_and_errors_are_counted_in_a_header()
     {
         await using var server = await StartAsync();
-        RecordedAnswer.Check("document-multi", await PostAsync(server, Path, """[{"_key":"a"},{"_key":"b"},{"_key":"c"}]"""));
+        var inserted = await PostAsync(server, Path, """[{"_key":"a"},{"_key":"b"},{"_key":"c"}]""");
+        Assert.Equal(202, inserted.Status);
+        Assert.Equal(["products/a", "products/b", "products/c"], inserted.Body!.AsArray().Select(static d => (string?)d!["_id"]));
         var mixed = await PostAsync(server, Path, """[{"_key":"a"},{"_key":"d"},{"_key":"b"}]""");
         Assert.Equal(202, mixed.Status);
         Assert.Equal("1210:2", mixed.Headers.GetValues("x-arango-error-codes").Single());

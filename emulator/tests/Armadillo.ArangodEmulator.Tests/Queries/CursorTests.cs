@@ -1,4 +1,3 @@
-using Armadillo.ArangodEmulator.Tests.Databases;
 using Armadillo.ArangodEmulator.Tests.Processes;
 using static Armadillo.ArangodEmulator.Tests.Databases.DatabaseTests;
 
@@ -64,21 +63,25 @@ public sealed class CursorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Batches_come_with_the_recorded_answers_until_there_are_no_more()
+    public async Task Batches_come_until_there_are_no_more()
     {
-        RecordedAnswer.Check("cursor-single", await PostAsync(_server, Path, """{"query":"FOR p IN products LIMIT 2 RETURN p","count":true,"batchSize":2}"""));
+        var only = await PostAsync(_server, Path, """{"query":"FOR p IN products LIMIT 2 RETURN p","count":true,"batchSize":2}""");
+        ResponseAssert.HasAttributes(only, 201, "result", "hasMore", "count", "cached", "extra", "error", "code");
+        Assert.Equal((2, false), (only.Body!["result"]!.AsArray().Count, (bool?)only.Body["hasMore"]));
         var full = """{"query":"FOR i IN 1..1000 FILTER i > 500 LIMIT 10 RETURN i","count":true,"options":{"fullCount":true}}""";
         var counted = await PostAsync(_server, Path, full);
-        RecordedAnswer.Check("cursor-fullcount", counted);
+        Assert.Equal((201, 10), (counted.Status, (int?)counted.Body!["count"]));
         Assert.Equal(500, (int?)counted.Body!["extra"]!["stats"]!["fullCount"]);
 
         var first = await PostAsync(_server, Path, """{"query":"FOR i IN 1..5 RETURN i","count":true,"batchSize":2}""");
         var id = (string?)first.Body!["id"];
-        RecordedAnswer.Check("cursor-more", await PostAsync(_server, $"{Path}/{id}", ""));
+        var second = await PostAsync(_server, $"{Path}/{id}", "");
+        ResponseAssert.HasAttributes(second, 200, "result", "hasMore", "id", "count", "extra", "cached", "nextBatchId", "error", "code");
+        Assert.Equal(("[3,4]", true), (second.Body!["result"]!.ToJsonString(), (bool?)second.Body["hasMore"]));
         var last = await PostAsync(_server, $"{Path}/{id}", "");
         Assert.Equal("[5]", last.Body!["result"]!.ToJsonString());
         Assert.False((bool?)last.Body["hasMore"]);
-        RecordedAnswer.Check("cursor-unknown", await PostAsync(_server, $"{Path}/{id}", ""));
+        Assert.Equal((404, 1600L), Error(await PostAsync(_server, $"{Path}/{id}", "")));
     }
 
     [Fact]
@@ -129,7 +132,7 @@ public sealed class CursorTests : IAsyncLifetime
     [Fact]
     public async Task An_empty_query_and_an_unknown_collection_are_errors()
     {
-        RecordedAnswer.Check("cursor-empty", await PostAsync(_server, Path, ""));
+        Assert.Equal((400, 1502L), Error(await PostAsync(_server, Path, "")));
         Assert.Equal((404, 1203L), Error(await QueryAsync("FOR d IN nowhere RETURN d")));
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Tests.Conformance;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Server;
@@ -7,31 +8,52 @@ namespace Armadillo.ArangodEmulator.Tests.Server;
 /// <summary>Answers have the names, the order and the types of recorded 3.12.10 answers.</summary>
 public sealed class RecordedShapeTests
 {
-    [Fact]
+    [ConformanceFact]
     public async Task Version_engine_and_database_are_as_recorded_to_the_letter()
     {
         await using var server = await SingleServer.ReadyAsync("--server.authentication", "false");
-        Assert.Equal(Text(Recorded("version")["body"]), Text((await server.GetAsync("/_api/version")).Body));
-        Assert.Equal(Text(Recorded("version")["body"]), Text((await server.GetAsync("/_db/_system/_admin/version")).Body));
-        Assert.Equal(Text(Recorded("engine")["body"]), Text((await server.GetAsync("/_api/engine")).Body));
-        Assert.Equal(Text(Recorded("database-current")["body"]), Text((await server.GetAsync("/_api/database/current")).Body));
+        Assert.Equal(Text(Recorded("RestVersion_single")), Text((await server.GetAsync("/_api/version")).Body));
+        Assert.Equal(Text(Recorded("RestVersion_single")), Text((await server.GetAsync("/_db/_system/_admin/version")).Body));
+        Assert.Equal(Text(Recorded("RestEngine_single")), Text((await server.GetAsync("/_api/engine")).Body));
+        Assert.Equal(Text(Recorded("RestDatabaseGetInfo_single")), Text((await server.GetAsync("/_api/database/current")).Body));
     }
 
-    [Fact]
+    [ConformanceFact]
     public async Task All_recorded_headers_are_there_with_their_values()
     {
         await using var server = await SingleServer.ReadyAsync("--server.authentication", "false");
         var answer = await server.GetAsync("/_api/version");
-        foreach (var (name, value) in Recorded("version")["headers"]!.AsObject())
+        foreach (var (name, value) in RecordedAnswers.GetResponse("RestVersion_single").Headers)
         {
             var found = answer.Headers.TryGetValues(name, out var values) || answer.ContentHeaders.TryGetValues(name, out values)
                 ? string.Join(", ", values)
                 : null;
             if (name != "content-length")
             {
-                Assert.Equal(Plain((string?)value), Plain(found));
+                Assert.Equal(Plain(value), Plain(found));
             }
         }
+    }
+
+    [Fact]
+    public async Task The_server_names_its_version_and_its_engine()
+    {
+        await using var server = await SingleServer.ReadyAsync("--server.authentication", "false");
+        var version = (await server.GetAsync("/_api/version")).Body!;
+        Assert.Equal("arango", (string?)version["server"]);
+        Assert.StartsWith("3.12.", (string?)version["version"], StringComparison.Ordinal);
+        Assert.Equal(Text(version), Text((await server.GetAsync("/_db/_system/_admin/version")).Body));
+        Assert.Equal("rocksdb", (string?)(await server.GetAsync("/_api/engine")).Body!["name"]);
+    }
+
+    [Fact]
+    public async Task Browsers_are_told_not_to_cache_a_response_or_guess_its_type()
+    {
+        await using var server = await SingleServer.ReadyAsync("--server.authentication", "false");
+        var response = await server.GetAsync("/_api/version");
+        Assert.True(response.Headers.CacheControl is { NoCache: true, NoStore: true });
+        Assert.Equal("nosniff", response.Headers.GetValues("X-Content-Type-Options").Single());
+        Assert.Equal("application/json", response.ContentHeaders.ContentType?.MediaType);
     }
 
     [Fact]
@@ -43,12 +65,19 @@ public sealed class RecordedShapeTests
         Assert.Equal("ArangoDB", answer.Headers.GetValues("Server").Single());
     }
 
-    [Fact]
+    [ConformanceFact]
     public async Task The_status_has_names_and_types_of_the_recorded_one_as_far_as_a_single_server_has_them()
     {
         await using var server = await SingleServer.ReadyAsync("--server.authentication", "false");
         var status = (await server.GetAsync("/_admin/status")).Body!.AsObject();
-        AssertSubset(Recorded("status-coordinator")["body"]!.AsObject(), status);
+        AssertSubset(Recorded("RestAdminStatus_cluster").AsObject(), status);
+    }
+
+    [Fact]
+    public async Task The_status_names_the_process_and_its_role()
+    {
+        await using var server = await SingleServer.ReadyAsync("--server.authentication", "false");
+        var status = (await server.GetAsync("/_admin/status")).Body!;
         Assert.Equal(server.Process.Id, (int?)status["pid"]);
         Assert.Equal("SINGLE", (string?)status["serverInfo"]!["role"]);
     }
@@ -117,8 +146,7 @@ public sealed class RecordedShapeTests
 
     private static JsonValueKind Kind(JsonNode node) => node.GetValueKind() is JsonValueKind.False ? JsonValueKind.True : node.GetValueKind();
 
-    private static JsonNode Recorded(string name) =>
-        JsonNode.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "recorded", name + ".json")))!;
+    private static JsonNode Recorded(string name) => JsonNode.Parse(RecordedAnswers.GetResponse(name).Body)!;
 
     private static string? Text(JsonNode? node) => node?.ToJsonString();
 

@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Tests.Cluster;
-using Armadillo.ArangodEmulator.Tests.Conformance;
-using Armadillo.ArangodEmulator.Tests.Databases;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Sharding;
@@ -9,13 +7,15 @@ namespace Armadillo.ArangodEmulator.Tests.Sharding;
 public sealed class ClusterCollectionTests
 {
     [Fact]
-    public async Task A_collection_is_spread_over_the_dbservers_reported_described_as_recorded_and_dropped()
+    public async Task A_collection_is_spread_over_the_dbservers_reported_described_and_dropped()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAllAsync();
         var created = await PostAsync(cluster, """{"name":"testCollection","numberOfShards":3}""");
         Assert.Equal(200, created.Status);
-        RecordedAnswer.Check("collection-shards", await cluster.GetAsync("coordinator", "/_api/collection/testCollection/shards?details=true"), ["shards"]);
+        var details = await cluster.GetAsync("coordinator", "/_api/collection/testCollection/shards?details=true");
+        Assert.Equal((200, 3), (details.Status, details.Body!["shards"]!.AsObject().Count));
+        Assert.All(details.Body["shards"]!.AsObject(), static s => Assert.StartsWith("PRMR-", (string?)Assert.Single(s.Value!.AsArray())));
         var id = (string)created.Body!["id"]!;
         var planned = (JsonObject)(await cluster.ReadAgencyAsync("arango", "Plan", "Collections", "_system", id))!;
         Assert.False(planned.ContainsKey("isBuilding"));
@@ -82,10 +82,23 @@ public sealed class ClusterCollectionTests
         Assert.Equal("10001", users);
         Assert.All(planned.Where(c => c.Key != users), c => Assert.Equal(users, (string?)c.Value!["distributeShardsLike"]));
         Assert.True((bool?)await cluster.ReadAgencyAsync("arango", "SystemCollectionsCreated"));
-        var recorded = TestData.Json("agency_dump.3.10.json")["agency"]!["arango"]!["Plan"]!["Collections"]!["_system"]!;
-        Assert.Equal(Indexes(recorded), Indexes(planned));
+        Assert.All(planned, static c => Assert.Equal("primary", (string?)c.Value!["indexes"]![0]!["type"]));
+        Assert.Equal(
+            ["_apps", "_jobs", "_jobs", "_statistics", "_statistics15", "_statisticsRaw", "_users"],
+            planned.SelectMany(static c => c.Value!["indexes"]!.AsArray().Skip(1).Select(_ => (string?)c.Value["name"]))
+                .Order(StringComparer.Ordinal));
         var listed = (await cluster.GetAsync("coordinator", "/_api/collection?excludeSystem=true")).Body!["result"]!.AsArray();
         Assert.Empty(listed);
+    }
+
+    [ConformanceFact]
+    public async Task The_system_collections_have_the_indexes_of_a_real_cluster()
+    {
+        var dump = ConformanceData.ReadJson("agency-dumps/agency_dump.3.10.json");
+        await using var cluster = new TestCluster();
+        await cluster.StartAllAsync();
+        var planned = (await cluster.ReadAgencyAsync("arango", "Plan", "Collections", "_system"))!;
+        Assert.Equal(Indexes(dump["agency"]!["arango"]!["Plan"]!["Collections"]!["_system"]!), Indexes(planned));
     }
 
     /// <summary>The indexes of all collections, without what differs each time.</summary>

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Tests.Cluster;
-using Armadillo.ArangodEmulator.Tests.Databases;
 using Armadillo.ArangodEmulator.Tests.Processes;
 using static Armadillo.ArangodEmulator.Tests.Sharding.ClusterCollectionTests;
 
@@ -11,21 +10,29 @@ public sealed class ClusterDocumentTests
     private const string Path = "/_api/document/products";
 
     [Fact]
-    public async Task Documents_live_through_the_recorded_answers_on_any_coordinator()
+    public async Task Documents_are_created_read_and_deleted_on_any_coordinator()
     {
         await using var cluster = await StartAsync("""{"name":"products","numberOfShards":3,"replicationFactor":2}""");
-        RecordedAnswer.Check("document-create", await SendAsync(cluster, HttpMethod.Post, $"{Path}?waitForSync=true", """{"hello":"world"}"""));
-        RecordedAnswer.Check("document-new", await SendAsync(cluster, HttpMethod.Post, $"{Path}?returnNew=true", """{"Hello":"World"}"""));
+        var synced = await SendAsync(cluster, HttpMethod.Post, $"{Path}?waitForSync=true", """{"hello":"world"}""");
+        ResponseAssert.HasAttributes(synced, 201, "_id", "_key", "_rev");
+        var returned = await SendAsync(cluster, HttpMethod.Post, $"{Path}?returnNew=true", """{"Hello":"World"}""");
+        ResponseAssert.HasAttributes(returned, 202, "_id", "_key", "_rev", "new");
+        Assert.Equal("World", (string?)returned.Body!["new"]!["Hello"]);
         var made = await SendAsync(cluster, HttpMethod.Post, Path, """{"hello":"world"}""");
-        RecordedAnswer.Check("document-accept", made);
+        ResponseAssert.HasAttributes(made, 202, "_id", "_key", "_rev");
         var key = (string?)made.Body!["_key"];
-        RecordedAnswer.Check("document-read", await SendAsync(cluster, HttpMethod.Get, $"{Path}/{key}", null));
-        RecordedAnswer.Check("document-conflict", await SendAsync(cluster, HttpMethod.Patch, $"{Path}/{key}", "{}", ("If-Match", "\"_nonsense\"")));
-        RecordedAnswer.Check("document-delete", await SendAsync(cluster, HttpMethod.Delete, $"{Path}/{key}?waitForSync=true", null));
-        RecordedAnswer.Check("document-unknown", await SendAsync(cluster, HttpMethod.Get, $"{Path}/{key}", null));
+        ResponseAssert.HasAttributes(await SendAsync(cluster, HttpMethod.Get, $"{Path}/{key}", null), 200, "_key", "_id", "_rev", "hello");
+        var conflict = await SendAsync(cluster, HttpMethod.Patch, $"{Path}/{key}", "{}", ("If-Match", "\"_nonsense\""));
+        ResponseAssert.HasAttributes(conflict, 412, "error", "code", "errorNum", "errorMessage", "_id", "_key", "_rev");
+        Assert.Equal(1200, conflict.ErrorNum);
+        var deleted = await SendAsync(cluster, HttpMethod.Delete, $"{Path}/{key}?waitForSync=true", null);
+        ResponseAssert.HasAttributes(deleted, 200, "_id", "_key", "_rev");
+        Assert.Equal((404, 1202L), Error(await SendAsync(cluster, HttpMethod.Get, $"{Path}/{key}", null)));
         Assert.Equal((404, 1202L), Error(await SendAsync(cluster, HttpMethod.Patch, $"{Path}/{key}", "{}")));
 
-        RecordedAnswer.Check("document-multi", await SendAsync(cluster, HttpMethod.Post, Path, """[{"_key":"a"},{"_key":"b"},{"_key":"c"}]"""));
+        var inserted = await SendAsync(cluster, HttpMethod.Post, Path, """[{"_key":"a"},{"_key":"b"},{"_key":"c"}]""");
+        Assert.Equal(202, inserted.Status);
+        Assert.Equal(["products/a", "products/b", "products/c"], inserted.Body!.AsArray().Select(static d => (string?)d!["_id"]));
         var mixed = await SendAsync(cluster, HttpMethod.Post, Path, """[{"_key":"a"},{"_key":"d"},{"_key":"b"},{"_key":"no good"}]""");
         Assert.Equal("1210:2,1221:1", mixed.Headers.GetValues("x-arango-error-codes").Single());
         Assert.Equal("d", (string?)mixed.Body![1]!["_key"]);

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Server;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Storage;
@@ -93,9 +93,13 @@ public sealed class ExitCodeTableTests
     public static TheoryData<int> Reachable => [.. _causes.Keys];
 
     [Fact]
+    public void Every_code_of_the_emulator_has_a_cause() =>
+        Assert.Equal(typeof(ExitCodes).GetFields().Select(static code => (int)code.GetRawConstantValue()!).Order(), _causes.Keys.Order());
+
+    [ConformanceFact]
     public void Every_code_of_the_table_is_either_caused_or_explained()
     {
-        var table = JsonNode.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "data", "exitcodes-3.12.json")))!.AsObject();
+        var table = ConformanceData.ReadJson("exitcodes-3.12.json").AsObject();
         Assert.Equal(
             table.Select(static x => int.Parse(x.Key, System.Globalization.CultureInfo.InvariantCulture)).Order(),
             _causes.Keys.Concat(Unreachable.Keys).Order());

@@ -1,4 +1,3 @@
-using Armadillo.ArangodEmulator.Tests.Databases;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Users;
@@ -13,22 +12,26 @@ public sealed class UserTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _server = await SingleServer.ReadyAsync();
-        RecordedAnswer.Check("user-create", await SendAsync(HttpMethod.Post, "/_api/user", """{"user":"ann","passwd":"secret"}"""));
+        var created = await SendAsync(HttpMethod.Post, "/_api/user", """{"user":"ann","passwd":"secret"}""");
+        ResponseAssert.HasAttributes(created, 201, "user", "active", "extra", "code", "error");
         await SendAsync(HttpMethod.Post, "/_api/collection", """{"name":"c"}""");
     }
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
 
     [Fact]
-    public async Task Users_are_changed_granted_and_removed_with_the_recorded_answers()
+    public async Task Users_are_changed_granted_and_removed()
     {
-        RecordedAnswer.Check("user-update", await SendAsync(HttpMethod.Patch, "/_api/user/ann", """{"extra":{}}"""));
-        RecordedAnswer.Check("user-grant", await SendAsync(HttpMethod.Put, "/_api/user/ann/database/_system", """{"grant":"rw"}"""));
-        RecordedAnswer.Check("user-databases", await SendAsync(HttpMethod.Get, "/_api/user/ann/database"));
-        RecordedAnswer.Check("user-revoke", await SendAsync(HttpMethod.Delete, "/_api/user/ann/database/_system"));
+        var updated = await SendAsync(HttpMethod.Patch, "/_api/user/ann", """{"extra":{}}""");
+        ResponseAssert.HasAttributes(updated, 200, "user", "active", "extra", "code", "error");
+        var granted = await SendAsync(HttpMethod.Put, "/_api/user/ann/database/_system", """{"grant":"rw"}""");
+        Assert.Equal((200, "rw"), (granted.Status, (string?)granted.Body!["_system"]));
+        var databases = await SendAsync(HttpMethod.Get, "/_api/user/ann/database");
+        Assert.Equal((200, """{"_system":"rw"}"""), (databases.Status, databases.Body!["result"]!.ToJsonString()));
+        ResponseAssert.HasAttributes(await SendAsync(HttpMethod.Delete, "/_api/user/ann/database/_system"), 202, "error", "code");
         Assert.Equal(2, (await SendAsync(HttpMethod.Get, "/_api/user")).Body!["result"]!.AsArray().Count);
         Assert.Equal(409, (await SendAsync(HttpMethod.Post, "/_api/user", """{"user":"ann"}""")).Status);
-        RecordedAnswer.Check("user-delete", await SendAsync(HttpMethod.Delete, "/_api/user/ann"));
+        ResponseAssert.HasAttributes(await SendAsync(HttpMethod.Delete, "/_api/user/ann"), 202, "error", "code");
         Assert.Equal(1703, (await SendAsync(HttpMethod.Get, "/_api/user/ann")).ErrorNum);
     }
 

@@ -2,23 +2,21 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
-namespace Armadillo.ArangodEmulator.Tests.Databases;
+namespace Armadillo.ArangodEmulator.Tests.Conformance;
 
 /// <summary>An answer of a real 3.12 server: ours must have its status, its headers, and its keys in their order and types.</summary>
-internal static class RecordedAnswer
+internal static class RecordedShape
 {
-    /// <param name="name">Name of the record.</param>
+    /// <param name="name">Name of the transcript.</param>
     /// <param name="ours">The answer of the emulator.</param>
     /// <param name="free">Objects whose keys are made up by the server.</param>
     public static void Check(string name, Answer ours, params string[] free)
     {
-        var text = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "recorded", name + ".http"));
-        var parts = text.Split("\n\n", 2);
-        var lines = parts[0].Split('\n');
-        Assert.Equal(int.Parse(lines[0].Split(' ')[1], System.Globalization.CultureInfo.InvariantCulture), ours.Status);
-        Assert.All(lines.Skip(1).Select(static l => l[..l.IndexOf(':', StringComparison.Ordinal)]), header => Assert.True(
+        var recorded = RecordedAnswers.GetResponse(name);
+        Assert.Equal(recorded.Status, ours.Status);
+        Assert.All(recorded.Headers.Select(static h => h.Name), header => Assert.True(
             ours.Headers.TryGetValues(header, out _) || ours.ContentHeaders.TryGetValues(header, out _), $"no header '{header}'"));
-        CheckShape("", JsonNode.Parse(parts[1]), ours.Body, free);
+        CheckShape("", JsonNode.Parse(recorded.Body), ours.Body, free);
     }
 
     private static void CheckShape(string path, JsonNode? recorded, JsonNode? ours, string[] free)

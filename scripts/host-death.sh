@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes a test host with eight servers die repeatedly, in ten ways, and counts the processes left one second later.
+# Makes a test host with eight servers die repeatedly, in ten ways, and reports what is left and how soon the rest ended.
 # Usage: scripts/host-death.sh [rounds per way, default 10: 100 deaths]
 set -eu
 cd "$(dirname "$0")/.."

@@ -14,7 +14,7 @@ while (rest.TryDequeue(out var verb))
                 --sleep <s> | --wait | --exit <code> | --exit-after <ms> <code> | --crash <SIGNAL> | --crash-after <ms> <SIGNAL>
                 --ignore <SIGNAL> | --slow-stop <ms> | --print <line> | --error <line> | --print-after <ms> <line>
                 --spew <bytes/s> <s> | --print-env | --print-cwd | --print-args | --print-fds | --print-signals | --touch <file>
-                --listen <port> | --http <port> [--ready-after <ms>] [--status <code>] | --echo <port>
+                --listen <port> | --http <port> [--ready-after <requests>] [--status <code>] | --echo <port>
                 --ask <port> [--dual] | --child | --fork-session | --hang
                 """);
             break;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -10,14 +9,15 @@ internal static class Server
     /// <summary>Accepts connections and never answers.</summary>
     internal static void Listen(int port) => Accept(port, static _ => { });
 
-    /// <summary>Answers every request with the status; with 503 until it is ready.</summary>
-    internal static void Http(int port, int readyAfterMilliseconds, int status)
+    /// <summary>Answers every request with the status; the first ones, until it is ready, with 503.</summary>
+    internal static void Http(int port, int readyAfterRequests, int status)
     {
-        var clock = Stopwatch.StartNew();
+        var requests = 0;
         Accept(port, client =>
         {
-            var code = clock.ElapsedMilliseconds < readyAfterMilliseconds ? 503 : status;
-            _ = client.Receive(new byte[8192]);
+            // A connection without a request, such as that of a TCP probe, does not count.
+            requests += client.Receive(new byte[8192]) > 0 ? 1 : 0;
+            var code = requests <= readyAfterRequests ? 503 : status;
             _ = client.Send(Encoding.ASCII.GetBytes($"HTTP/1.1 {code} X\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{{}}"));
             client.Close();
         });

@@ -7,10 +7,11 @@ internal sealed class TestServiceContainer : IAsyncDisposable
 {
     private readonly ServiceProvider _provider;
 
-    public TestServiceContainer(Action<ArmadilloOptions>? configure = null)
+    public TestServiceContainer(Action<ArmadilloOptions>? configure = null, TimeProvider? time = null)
     {
         Root = Directory.CreateTempSubdirectory("armadillo-tests-").FullName;
         _provider = new ServiceCollection()
+            .AddSingleton(time ?? TimeProvider.System)
             .AddArmadillo(options =>
             {
                 options.RootDirectory = Root;

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Misbehaver;
 using Armadillo.Testing.Tests.Processes;
+using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.Tests.Diagnostics;
 
@@ -15,15 +16,16 @@ public sealed class MessageTests : IAsyncLifetime
     [Fact]
     public async Task A_start_that_timed_out()
     {
-        var spec = Spec(
-            Shell("good", "sleep 1000"),
-            Shell("late", "echo still thinking; exec sleep 1000") with
-            {
-                Readiness = Condition.All(Condition.LogLine("never printed"), Condition.Launched),
-                StartTimeout = TimeSpan.FromSeconds(5),
-            });
+        var late = Shell("late", "echo still thinking; exec sleep 1000") with
+        {
+            Readiness = Condition.All(Condition.LogLine("never printed"), Condition.Launched),
+        };
 
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => _container.Starter.StartAsync(spec));
+        var failure = await GrowingTimeout.ThrowsAsync<TopologyStartException>(
+            TimeSpan.FromSeconds(2),
+            timeout => _container.Starter.StartAsync(Spec(Shell("good", "sleep 1000"), late with { StartTimeout = timeout })),
+            "1 lines, none matches",
+            "good +Running");
 
         AssertGolden(
             """
@@ -171,6 +173,6 @@ public sealed class MessageTests : IAsyncLifetime
         Program = "/bin/sh",
         Arguments = _ => ["-c", script],
         Ports = [],
-        Stop = new StopSpec { IsSignalExitClean = true, GracePeriod = TimeSpan.FromSeconds(5) },
+        Stop = new StopSpec { IsSignalExitClean = true },
     };
 }

@@ -3,6 +3,7 @@ using System.Reflection.Emit;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Fixtures;
 using Armadillo.Testing.Tests.Isolation;
+using Armadillo.Testing.Tests.Processes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using static Armadillo.Testing.Tests.Shells;
@@ -45,8 +46,19 @@ public sealed class TopologyFixtureTests : IDisposable
         var first = Task.Run(() => fixture.Topology);
         await preparing.Task;
 
-        var second = Task.Run(() => fixture.Topology);
-        Assert.NotSame(second, await Task.WhenAny(second, Task.Delay(200)));
+        Thread? caller = null;
+        var second = Task.Factory.StartNew(
+            () =>
+            {
+                Volatile.Write(ref caller, Thread.CurrentThread);
+                var topology = fixture.Topology;
+                Assert.True(prepared.Task.IsCompleted, "the topology was returned before it was prepared");
+                return topology;
+            },
+            TaskCreationOptions.LongRunning);
+        await Workbench.WaitUntilAsync(
+            () => second.IsCompleted || Volatile.Read(ref caller)?.ThreadState.HasFlag(ThreadState.WaitSleepJoin) == true,
+            "the second caller neither waits nor returns");
         prepared.SetResult();
 
         Assert.Same(await first, await second);

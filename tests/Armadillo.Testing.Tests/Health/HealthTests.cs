@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Tests.Time;
 using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Health;
@@ -103,32 +104,30 @@ public sealed class HealthTests : IAsyncLifetime
     [Fact]
     public async Task The_start_times_out_when_a_dependency_never_becomes_healthy()
     {
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => _container.Starter.StartAsync(Topology(
+        var spec = Topology(
             Shell("base", "exec sleep 1000") with { Health = CreateHealthSpec(Condition.When("fever", (_, _) => ValueTask.FromResult((false, "39 degrees")))) },
-            Shell("dependent", "exec sleep 1000") with { DependsOn = [Dependency.OnInstance("base", DependencyCondition.Healthy)] }) with
-        {
-            // Long enough for a health check on a busy machine.
-            StartTimeout = TimeSpan.FromSeconds(5),
-        }));
+            Shell("dependent", "exec sleep 1000") with { DependsOn = [Dependency.OnInstance("base", DependencyCondition.Healthy)] });
+
+        var failure = await GrowingTimeout.ThrowsAsync<TopologyStartException>(
+            TimeSpan.FromSeconds(2), timeout => _container.Starter.StartAsync(spec with { StartTimeout = timeout }), "39 degrees");
 
         Assert.Contains("'dependent' was not started in time, because instance 'base' did not become healthy: ", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("39 degrees", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_suspended_instance_is_not_probed()
     {
-        var checks = 0;
-        await using var topology = await _container.Starter.StartAsync(Topology(Shell("one", "exec sleep 1000") with
-        {
-            Health = CreateHealthSpec(Condition.When("check", (_, _) => ValueTask.FromResult((Interlocked.Increment(ref checks) > 0, "checked")))),
-        }));
+        var (checks, otherChecks) = (0, 0);
+        await using var topology = await _container.Starter.StartAsync(Topology(
+            CreateProbed("one", () => Interlocked.Increment(ref checks)),
+            CreateProbed("other", () => Interlocked.Increment(ref otherChecks))));
         await WaitForHealthAsync(topology["one"], InstanceHealth.Healthy);
 
         await topology["one"].SuspendAsync();
-        await Task.Delay(100);
-        var before = Volatile.Read(ref checks);
-        await Task.Delay(300);
+        var (before, otherBefore) = (Volatile.Read(ref checks), Volatile.Read(ref otherChecks));
+        await WaitUntilAsync(() => Volatile.Read(ref otherChecks) >= otherBefore + 10);
+
+        // One check may have been under way.
         Assert.InRange(Volatile.Read(ref checks), before, before + 1);
         await topology["one"].ResumeAsync();
         await WaitUntilAsync(() => Volatile.Read(ref checks) > before + 2);
@@ -159,6 +158,11 @@ public sealed class HealthTests : IAsyncLifetime
     }
 
     private static HealthSpec CreateHealthSpec(Condition condition) => new() { Condition = condition, Interval = TimeSpan.FromMilliseconds(20), Retries = 3 };
+
+    private static InstanceSpec CreateProbed(string name, Func<int> countCheck) => Shell(name, "exec sleep 1000") with
+    {
+        Health = CreateHealthSpec(Condition.When("check", (_, _) => ValueTask.FromResult((countCheck() > 0, "checked")))),
+    };
 
     private static Task WaitForHealthAsync(Instance instance, InstanceHealth health) => WaitUntilAsync(() => instance.Health == health);
 

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Tests.Processes;
 using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Instances;
@@ -71,7 +72,10 @@ public sealed class RestartPolicyTests : IAsyncLifetime
     [Fact]
     public async Task A_program_that_may_end_by_itself_does_not_crash_when_it_succeeds()
     {
-        await using var topology = await _container.Starter.StartAsync(Topology(Shell("one", "exit 0") with { MayComplete = true, Readiness = Condition.Tcp() }, Shell("two", "sleep 0.1; exit 3") with { MayComplete = true }));
+        await using var topology = await _container.Starter.StartAsync(Topology(
+            Shell("one", "exit 0") with { MayComplete = true, Readiness = Condition.Tcp() },
+            Shell("two", "until [ -e fail ]; do sleep 0.02; done; exit 3") with { MayComplete = true }));
+        await File.WriteAllTextAsync(Path.Combine(topology["two"].Directories.Root, "fail"), "");
 
         await Assert.ThrowsAsync<InstanceCrashedException>(() => topology.WaitAsync(Condition.When("never", (_, _) => ValueTask.FromResult((false, "no"))), WaitTimeout));
 
@@ -126,15 +130,22 @@ public sealed class RestartPolicyTests : IAsyncLifetime
     [Fact]
     public async Task An_instance_stopped_after_a_crash_is_not_restarted()
     {
-        await using var topology = await _container.Starter.StartAsync(Topology(Shell("one", "exec sleep 1000") with { Restart = Quick }));
+        await using var topology = await _container.Starter.StartAsync(Topology(
+            Shell("one", "exec sleep 1000") with { Restart = Quick },
+            Shell("other", "exec sleep 1000") with { Restart = Quick with { FirstDelay = Quick.FirstDelay * 10 } }));
         var one = topology["one"];
 
         await one.SignalAsync(ProcessSignal.Kill);
         await one.StopAsync();
-        var launches = topology.Events.Events.OfType<InstanceLaunched>().Count();
-        await Task.Delay(200);
+        var launches = CountLaunches("one");
+
+        // The other instance crashes later and pauses longer, so a restart of the first one would come before its own.
+        await topology["other"].SignalAsync(ProcessSignal.Kill);
+        await Workbench.WaitUntilAsync(() => CountLaunches("other") == 2, "the other instance was not restarted");
 
         Assert.False(one.State is InstanceState.Starting or InstanceState.Running, one.ToString());
-        Assert.Equal(launches, topology.Events.Events.OfType<InstanceLaunched>().Count());
+        Assert.Equal(launches, CountLaunches("one"));
+
+        int CountLaunches(string name) => topology.Events.Events.OfType<InstanceLaunched>().Count(e => e.Instance == name);
     }
 }

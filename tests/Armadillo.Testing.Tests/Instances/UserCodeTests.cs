@@ -1,3 +1,4 @@
+using Armadillo.Testing.Tests.Time;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using static Armadillo.Testing.Tests.Shells;
@@ -155,15 +156,18 @@ public sealed class UserCodeTests : IAsyncLifetime
     [InlineData("Prepare of topology 'shells'")]
     public async Task A_planning_callback_that_throws_or_hangs_is_named_in_the_error(string name)
     {
-        foreach (var (fail, reason) in new (Action, string)[] { (() => throw new InvalidOperationException("boom"), "boom"), (() => Hang<int>(), "did not return") })
-        {
-            var failure = await Assert.ThrowsAsync<SpecException>(() => _container.Starter.StartAsync(CreateFailingSpec(name, fail)).WaitAsync(WaitTimeout));
+        var thrown = await Assert.ThrowsAsync<SpecException>(
+            () => PlanAsync(() => throw new InvalidOperationException("boom"), WaitTimeout));
+        var hung = await GrowingTimeout.ThrowsAsync<SpecException>(
+            TimeSpan.FromSeconds(1), timeout => PlanAsync(() => Hang<int>(), timeout), name);
 
-            Assert.Contains(name, failure.Message, StringComparison.Ordinal);
-            Assert.Contains(reason, failure.Message, StringComparison.Ordinal);
-        }
-
+        Assert.Contains(name, thrown.Message, StringComparison.Ordinal);
+        Assert.Contains("boom", thrown.Message, StringComparison.Ordinal);
+        Assert.Contains("did not return", hung.Message, StringComparison.Ordinal);
         Assert.Empty(Directory.EnumerateDirectories(_container.Root));
+
+        Task PlanAsync(Action fail, TimeSpan timeout) =>
+            _container.Starter.StartAsync(CreateFailingSpec(name, fail) with { StartTimeout = timeout }).WaitAsync(WaitTimeout);
     }
 
     [Fact]
@@ -172,18 +176,18 @@ public sealed class UserCodeTests : IAsyncLifetime
         var spec = Topology(Shell("one", "exec sleep 1000")) with
         {
             Seeds = [new SeedStep("schema", (_, _) => Task.Delay(Timeout.Infinite, CancellationToken.None))],
-            StartTimeout = TimeSpan.FromSeconds(2),
         };
 
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => _container.Starter.StartAsync(spec).WaitAsync(WaitTimeout));
-
-        Assert.Contains("seed step 'schema'", failure.Message, StringComparison.Ordinal);
+        await GrowingTimeout.ThrowsAsync<TopologyStartException>(
+            TimeSpan.FromSeconds(2),
+            timeout => _container.Starter.StartAsync(spec with { StartTimeout = timeout }).WaitAsync(WaitTimeout),
+            "seed step 'schema'");
     }
 
     private static TopologySpec CreateFailingSpec(string name, Action fail)
     {
         var one = Shell("one", "exec sleep 1000");
-        var spec = Topology(one) with { StartTimeout = TimeSpan.FromSeconds(1) };
+        var spec = Topology(one);
         return name switch
         {
             "Arguments of 'one'" => spec with { Instances = [one with { Arguments = _ => Fail<string>(fail) }] },

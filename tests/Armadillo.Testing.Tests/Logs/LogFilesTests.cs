@@ -12,13 +12,20 @@ public sealed class LogFilesTests
     {
         await using var container = new TestServiceContainer();
         await using var topology = await container.Starter.StartAsync(Shells.Topology(
-            Shells.Shell("many", "for n in $(seq 20); do echo line $n > $n.log; done; sleep 0.5; echo last > last.log; exec sleep 1000") with
+            Shells.Shell("many", "for n in $(seq 20); do echo line $n > $n.log; done; exec sleep 1000") with
             {
                 LogFiles = ["*.log"],
-                Readiness = Condition.LogLine("^last$"),
             }));
+        var many = topology["many"];
+        await Workbench.WaitUntilAsync(() => CountLines() >= 20, "lines are missing");
 
-        Assert.Equal(20, topology.Instances[0].Log.Tail(1000).Count(line => line.Text.StartsWith("line ", StringComparison.Ordinal)));
+        // Only a later look at all files can find this one.
+        await File.WriteAllTextAsync(Path.Combine(many.Directories.Root, "last.log"), "last\n");
+        await topology.WaitAsync(Condition.LogLine("^last$"), many, TimeSpan.FromMinutes(2));
+
+        Assert.Equal(20, CountLines());
+
+        int CountLines() => many.Log.Tail(1000).Count(line => line.Text.StartsWith("line ", StringComparison.Ordinal));
     }
 
     [Fact]

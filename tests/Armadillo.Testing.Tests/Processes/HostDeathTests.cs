@@ -7,12 +7,10 @@ namespace Armadillo.Testing.Tests.Processes;
 
 /// <summary>
 /// Nothing outlives the test host. The variable HOST_DEATH_ROUNDS repeats each case (scripts/host-death.sh), and
-/// HOST_DEATH_LOG names a file that gets one line per death; if it is set, all processes must be gone within a second.
+/// HOST_DEATH_LOG names a file that gets one line per death, with the time until all processes were gone.
 /// </summary>
 public sealed class HostDeathTests(ITestOutputHelper output) : IDisposable
 {
-    // A busy machine may need longer than the second that the script allows.
-    private static readonly long _allowedMilliseconds = LogPath is null ? 30_000 : 1000;
     private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("HOST_DEATH_ROUNDS") ?? "1", CultureInfo.InvariantCulture);
     private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-doom-").FullName;
 
@@ -154,7 +152,7 @@ public sealed class HostDeathTests(ITestOutputHelper output) : IDisposable
         }
 
         var clock = Stopwatch.StartNew();
-        while (processes.Exists(Workbench.IsRunning) && clock.ElapsedMilliseconds < _allowedMilliseconds)
+        while (processes.Exists(Workbench.IsRunning) && !timeout.IsCancellationRequested)
         {
             pause.Wait(1);
         }

@@ -113,7 +113,10 @@ public abstract class LocalProcessLauncherTests(ProcessLauncherKind kind) : Proc
         await cancelled.CancelAsync();
         var touched = Path.Combine(Bench.Directory, "touched");
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Bench.Launcher.LaunchAsync(Bench.CreateLaunch("touch", touched), cancelled.Token));
-        await Task.Delay(50);
+
+        // A process of the cancelled launch would have had a head start on this one.
+        var later = await Bench.StartAsync("touch", Path.Combine(Bench.Directory, "later"));
+        Assert.True((await later.Exited.WaitAsync(Workbench.TimeoutToken)).IsSuccess);
         Assert.False(File.Exists(touched));
     }
 

@@ -45,8 +45,9 @@ public abstract partial class ProcessLauncherTests
         var process = await _bench.StartMisbehaverAsync("--ignore", "SIGTERM", "--print", "deaf", "--wait");
         await Workbench.WaitForTextAsync(_bench.OutputPath, "deaf");
         Assert.True(await process.SignalAsync(ProcessSignal.Terminate, Workbench.TimeoutToken));
-        await Task.Delay(50);
         Assert.True(Workbench.IsRunning(process.Identity));
+
+        // The first fatal signal decides the exit status, so a SIGTERM that had an effect would show below.
         await process.KillTreeAsync(Workbench.TimeoutToken);
         Assert.Equal(ProcessSignal.Kill, (await process.Exited).Signal);
         Assert.False(Workbench.IsRunning(process.Identity));
@@ -74,15 +75,16 @@ public abstract partial class ProcessLauncherTests
         var patient = await _bench.StartAsync("sleep", "1000");
         await patient.SuspendAsync(Workbench.TimeoutToken);
         Assert.True(await patient.SignalAsync(ProcessSignal.Terminate, Workbench.TimeoutToken));
-        await Task.Delay(50);
-        Assert.False(patient.Exited.IsCompleted);
-        await patient.ResumeAsync(Workbench.TimeoutToken);
-        Assert.Equal(ProcessSignal.Terminate, (await patient.Exited.WaitAsync(Workbench.TimeoutToken)).Signal);
 
         var killed = await _bench.StartAsync("sleep", "1000");
         await killed.SuspendAsync(Workbench.TimeoutToken);
         Assert.True(await killed.SignalAsync(ProcessSignal.Kill, Workbench.TimeoutToken));
         Assert.Equal(ProcessSignal.Kill, (await killed.Exited.WaitAsync(Workbench.TimeoutToken)).Signal);
+
+        // The later signal has had its effect, while the earlier one still waits.
+        Assert.False(patient.Exited.IsCompleted);
+        await patient.ResumeAsync(Workbench.TimeoutToken);
+        Assert.Equal(ProcessSignal.Terminate, (await patient.Exited.WaitAsync(Workbench.TimeoutToken)).Signal);
     }
 
     [Fact]

@@ -61,15 +61,19 @@ public sealed class ConditionTests : IDisposable
     {
         using var wait = CreateWait(Condition.All(_a.Within(TimeSpan.FromSeconds(1)), _b));
         var run = wait.RunAsync(Deadline.After(TimeSpan.FromHours(1), _time), CancellationToken.None);
-        for (var i = 0; i < 20 && !run.IsCompleted; i++)
+
+        // The check after the eighth pause is the first one after a second.
+        int[] pauses = [25, 38, 57, 85, 127, 190, 285, 428];
+        foreach (var _ in pauses)
         {
-            await StepAsync(run: run, timeLimits: 2);
+            Assert.False(run.IsCompleted);
+            await StepAsync(run, timeLimits: 2);
         }
 
         var outcome = await run.WaitAsync(TimeSpan.FromMinutes(2));
         Assert.True(outcome.LastObservation.HasTimedOut);
         Assert.False(outcome.LastObservation.IsMet);
-        Assert.InRange(outcome.Duration, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(3));
+        Assert.Equal(TimeSpan.FromMilliseconds(pauses.Sum()), outcome.Duration);
     }
 
     [Fact]
@@ -107,7 +111,9 @@ public sealed class ConditionTests : IDisposable
         foreach (var pause in new[] { 25, 38, 37 })
         {
             Assert.False(run.IsCompleted);
-            await StepAsync(TimeSpan.FromMilliseconds(pause), run);
+            var before = _time.GetTimestamp();
+            await StepAsync(run);
+            Assert.Equal(TimeSpan.FromMilliseconds(pause), _time.GetElapsedTime(before));
         }
 
         var outcome = await run.WaitAsync(TimeSpan.FromMinutes(2));
@@ -210,11 +216,11 @@ public sealed class ConditionTests : IDisposable
     }
 
     /// <summary>Advances the time by one pause and waits for the next check. Returns when the next pause has begun or the run is over.</summary>
-    private async Task StepAsync(TimeSpan? by = null, Task? run = null, int timeLimits = 1)
+    private async Task StepAsync(Task? run = null, int timeLimits = 1)
     {
         // Each check creates a timer for its own time limit, and one for each Within; only the timer after them is for the pause.
         var (checks, timers) = (_a.CheckCount + _b.CheckCount, _time.CreatedTimerCount + timeLimits + 1);
-        _time.Advance(by ?? TimeSpan.FromMilliseconds(500));
+        _time.FireNextTimer();
         var timeout = Task.Delay(TimeSpan.FromMinutes(2));
         while (run is not { IsCompleted: true } && (_a.CheckCount + _b.CheckCount == checks || _time.CreatedTimerCount < timers || _time.ActiveTimerCount == 0))
         {

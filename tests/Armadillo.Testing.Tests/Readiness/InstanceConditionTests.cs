@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.Tests.Processes;
+using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.Tests.Readiness;
 
@@ -33,20 +34,37 @@ public sealed class InstanceConditionTests : IAsyncLifetime
     public async Task Log_lines_from_before_a_restart_are_ignored()
     {
         await using var topology = await StartAsync(
-            Condition.LogLine("^ready$").Within(TimeSpan.FromSeconds(6)), "[ -e data/ran ] || { touch data/ran; echo ready; }; exec sleep 1000");
+            Condition.LogLine("^ready$"),
+            "[ -e data/ran ] && until [ -e data/go ]; do sleep 0.02; done; touch data/ran; echo ready; exec sleep 1000");
+        var one = topology["one"];
+        var earlierEvents = topology.Events.Events.Count;
 
-        var failure = await Assert.ThrowsAsync<WaitTimeoutException>(() => topology["one"].RestartAsync());
+        var restart = one.RestartAsync();
+        await Workbench.WaitUntilAsync(() => restart.IsCompleted || GetObservations().Any(), "no check happened");
 
-        Assert.Contains("0 lines, none matches", failure.Message, StringComparison.Ordinal);
-        Assert.Equal("ready", (await File.ReadAllTextAsync(topology["one"].Log.StandardOutputPath)).Trim());
+        Assert.Contains("0 lines, none matches", GetObservations().FirstOrDefault(), StringComparison.Ordinal);
+        Assert.False(restart.IsCompleted);
+        Assert.Equal("ready", (await File.ReadAllTextAsync(one.Log.StandardOutputPath)).Trim());
+        await File.WriteAllTextAsync(Path.Combine(one.Directories.Data, "go"), "");
+        await restart;
+
+        IEnumerable<string> GetObservations() =>
+            topology.Events.Events.Skip(earlierEvents).OfType<ConditionObserved>().Select(e => e.Observation);
     }
 
     [Fact]
     public async Task FileHasContent_waits_until_the_file_is_not_empty()
     {
-        await using var topology = await StartAsync(Condition.FileHasContent("data/up"), ": > data/up; sleep 0.2; echo x > data/up; exec sleep 1000");
+        await using var topology = await StartAsync(Condition.Launched, "exec sleep 1000");
+        var (one, hasContent) = (topology["one"], Condition.FileHasContent("data/up"));
+        var path = Path.Combine(one.Directories.Data, "up");
 
-        Assert.Equal("x\n", await File.ReadAllTextAsync(Path.Combine(topology["one"].Directories.Data, "up")));
+        await File.WriteAllTextAsync(path, "");
+        await Assert.ThrowsAsync<WaitTimeoutException>(() => topology.WaitAsync(hasContent, one, TimeSpan.FromMilliseconds(1)));
+        var wait = topology.WaitAsync(hasContent, one, TimeSpan.FromMinutes(2));
+        await File.WriteAllTextAsync(path, "x");
+
+        await wait;
     }
 
     [Fact]
@@ -57,7 +75,7 @@ public sealed class InstanceConditionTests : IAsyncLifetime
             Name = "web",
             Role = "web",
             Program = Workbench.MisbehaverPath,
-            Arguments = plan => ["--http", $"{plan.Self.Port}", "--ready-after", "5000"],
+            Arguments = plan => ["--http", $"{plan.Self.Port}", "--ready-after", "3"],
             Readiness = Condition.Tcp().Then(Condition.Http("/health")),
             Stop = new StopSpec { IsSignalExitClean = true },
         };
@@ -66,9 +84,10 @@ public sealed class InstanceConditionTests : IAsyncLifetime
         var seen = topology.Events.Events.OfType<ConditionObserved>().Select(e => e.Observation).ToList();
         Assert.Contains(seen, s => s.Contains("status 503", StringComparison.Ordinal));
         await topology.WaitAsync(Condition.Http("/", new HttpConditionOptions { Body = body => body == "{}" }), topology["web"], TimeSpan.FromMinutes(1));
-        var failure = await Assert.ThrowsAsync<WaitTimeoutException>(() => topology.WaitAsync(
-            Condition.Http("/", new HttpConditionOptions { Header = "X-Wanted" }), topology["web"], TimeSpan.FromSeconds(5)));
-        Assert.Contains("status 200, no header X-Wanted", failure.Message, StringComparison.Ordinal);
+        await GrowingTimeout.ThrowsAsync<WaitTimeoutException>(
+            TimeSpan.FromSeconds(1),
+            timeout => topology.WaitAsync(Condition.Http("/", new HttpConditionOptions { Header = "X-Wanted" }), topology["web"], timeout),
+            "status 200, no header X-Wanted");
     }
 
     [Fact]

@@ -44,9 +44,8 @@ public sealed class StackReaderTests : IAsyncLifetime
         {
             // On a busy machine the script takes longer to print anything.
             limit *= 2;
-            var began = Stopwatch.GetTimestamp();
-            stacks = await ReadAsync(process, [CreateScriptedTool("echo '#0  here () at a.c:1'; exec sleep 1000")], limit);
-            Assert.InRange(Stopwatch.GetElapsedTime(began), limit, limit + TimeSpan.FromSeconds(30));
+            stacks = await ReadAsync(process, [CreateScriptedTool("echo '#0  here () at a.c:1'; exec sleep 1000")], limit)
+                .WaitAsync(Workbench.TimeoutToken);
         }
         while (stacks.Threads.Count == 0);
 

@@ -72,9 +72,13 @@ public sealed class StandbyTopologyTests : IAsyncLifetime
     [Fact]
     public async Task Servers_that_nobody_wants_end_after_their_time_with_their_files()
     {
-        await RunAsync("echo up; exec sleep 1000", TimeSpan.FromMilliseconds(300));
+        // The entry is read while it cannot end. The second run then leaves the same servers with a short time.
+        await RunAsync("echo up; exec sleep 1000", TimeSpan.FromHours(1));
+        var entry = Assert.Single(Entries);
 
-        await WaitUntilEndedAsync(Assert.Single(Entries));
+        Assert.True((await RunAsync("echo up; exec sleep 1000", TimeSpan.FromMilliseconds(300))).WasRunning);
+
+        await WaitUntilEndedAsync(entry).WaitAsync(TimeSpan.FromMinutes(2));
     }
 
     [Fact]

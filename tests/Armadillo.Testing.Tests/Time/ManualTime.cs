@@ -62,6 +62,10 @@ internal sealed class ManualTime : TimeProvider
         }
     }
 
+    /// <summary>Advances the clock to the next timer and no further, so that the code which it wakes sees exactly its due time.</summary>
+    public void FireNextTimer() =>
+        (AdvanceToNextTimer(DateTimeOffset.MaxValue) ?? throw new InvalidOperationException("No timer is active.")).Fire();
+
     private Timer? AdvanceToNextTimer(DateTimeOffset end)
     {
         lock (_lock)

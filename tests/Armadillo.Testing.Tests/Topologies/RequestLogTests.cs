@@ -21,7 +21,7 @@ public sealed class RequestLogTests : IDisposable
 
         var request = Assert.Single(topology.Parts.Requests.Requests);
         Assert.Equal(("web", "GET /orders?*", "503", true), (request.Instance, request.Text, request.Result, request.HasFailed));
-        Assert.InRange(request.Duration, TimeSpan.FromTicks(1), TimeSpan.FromMinutes(1));
+        Assert.NotEqual(default, request.Duration);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Tests.Processes;
 using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Topologies;
@@ -184,10 +185,12 @@ public sealed class TopologyLifecycleTests : IAsyncLifetime
     public async Task Cancelling_a_start_throws_with_the_callers_token()
     {
         using var cancelled = new CancellationTokenSource();
+        Armadillo.Testing.Topology? starting = null;
         var start = _services.Starter.StartAsync(
-            Topology(Shell("one", "exec sleep 1000") with { Readiness = Condition.LogLine("never") }), cancelled.Token);
+            Topology(Shell("one", "exec sleep 1000") with { Readiness = Condition.LogLine("never") }), t => starting = t, cancelled.Token);
+        await Workbench.WaitUntilAsync(() => starting?.Events.Events.OfType<ConditionObserved>().Any() == true, "no check happened");
 
-        cancelled.CancelAfter(TimeSpan.FromMilliseconds(200));
+        await cancelled.CancelAsync();
 
         var problem = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
         Assert.Equal(cancelled.Token, problem.CancellationToken);

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Tests.Time;
 using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Topologies;
@@ -103,19 +104,19 @@ public sealed class TopologyTests : IAsyncLifetime
     [Fact]
     public async Task A_start_timeout_is_explained_and_leaves_no_process_running()
     {
-        var spec = Topology(
-            Shell("good", "sleep 1000"),
-            Shell("late", "echo still thinking; sleep 1000") with
-            {
-                Readiness = Condition.All(Condition.LogLine("never printed"), Condition.Launched),
-                StartTimeout = TimeSpan.FromSeconds(5),
-            });
+        var late = Shell("late", "echo still thinking; sleep 1000") with
+        {
+            Readiness = Condition.All(Condition.LogLine("never printed"), Condition.Launched),
+        };
         Armadillo.Testing.Topology? seen = null;
 
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => _container.Starter.StartAsync(spec, t => seen = t));
+        var failure = await GrowingTimeout.ThrowsAsync<TopologyStartException>(
+            TimeSpan.FromSeconds(2),
+            timeout => _container.Starter.StartAsync(
+                Topology(Shell("good", "sleep 1000"), late with { StartTimeout = timeout }), t => seen = t),
+            @"\| still thinking");
 
         Assert.Contains("/never printed/", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("| still thinking", failure.Message, StringComparison.Ordinal);
         Assert.Contains(failure.Directory, failure.Message, StringComparison.Ordinal);
         Assert.True(Directory.Exists(failure.Directory));
         Assert.All(seen!.Instances, i => Assert.False(i.LastProcess is { } p && Directory.Exists($"/proc/{p.Pid}")));

@@ -1,5 +1,5 @@
-using System.Net.Sockets;
 using Armadillo.ArangodEmulator.Tests.Agency;
+using Armadillo.ArangodEmulator.Tests.Http.Garbage;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Misbehaviour;
@@ -10,14 +10,15 @@ public sealed class MisbehaviourTests
     public async Task A_hanging_server_takes_the_request_and_never_answers_and_still_stops_on_a_signal()
     {
         await using var server = await SingleServer.ReadyAsync("--emulator.hang-http");
-        using var client = new TcpClient();
-        await client.ConnectAsync("127.0.0.1", server.Port);
-        await client.GetStream().WriteAsync("GET /_api/version HTTP/1.1\r\nHost: x\r\n\r\n"u8.ToArray());
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(1));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            async () => await client.GetStream().ReadExactlyAsync(new byte[1], patience.Token));
+        using var hanging = await RawConnection.OpenAsync(server.Port);
+        await hanging.TrySendAsync("GET /_api/version HTTP/1.1\r\nHost: x\r\n\r\n");
+
+        // What is no request is refused before it can hang, which shows that the server has come to a later connection.
+        Assert.Equal(400, Assert.Single(await RawConnection.ExchangeAsync(server.Port, "no request\r\n\r\n")));
         server.Process.Signal(Signals.Terminate);
+
         Assert.Equal(0, await server.Process.WaitForExitAsync());
+        Assert.Empty(await hanging.ReadToEndAsync());
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class SignalTests
     [Fact]
     public async Task The_second_signal_ends_it_at_once_with_1()
     {
-        await using var server = await SingleServer.ReadyAsync("--emulator.shutdown-delay", "60000");
+        await using var server = await SingleServer.ReadyAsync("--emulator.shutdown-delay", "3600000");
         server.Process.Signal(Signals.Terminate);
         await server.Process.WaitForAsync("[b4133]");
         server.Process.Signal(Signals.Terminate);
@@ -34,12 +34,20 @@ public sealed class SignalTests
     [Fact]
     public async Task During_shutdown_every_request_is_refused()
     {
-        await using var server = await SingleServer.ReadyAsync("--emulator.shutdown-delay", "8000", "--server.authentication", "false");
+        await using var server = await SingleServer.ReadyAsync(
+            "--emulator.shutdown-delay", "3600000", "--server.authentication", "false");
         server.Process.Signal(Signals.Terminate);
         await server.Process.WaitForAsync("[b4133]");
-        var answer = await server.GetAsync("/_api/version");
+        var answer = await Requests.UntilAsync(() => server.GetAsync("/_api/version"), static a => a.Status != 200);
         Assert.Equal(503, answer.Status);
         Assert.Equal(30, answer.ErrorNum);
+    }
+
+    [Fact]
+    public async Task A_delayed_shutdown_is_a_clean_end()
+    {
+        await using var server = await SingleServer.ReadyAsync("--emulator.shutdown-delay", "100");
+        server.Process.Signal(Signals.Terminate);
         Assert.Equal(0, await server.Process.WaitForExitAsync());
     }
 

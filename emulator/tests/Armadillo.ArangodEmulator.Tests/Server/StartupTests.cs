@@ -5,11 +5,17 @@ namespace Armadillo.ArangodEmulator.Tests.Server;
 public sealed class StartupTests
 {
     [Fact]
-    public async Task The_port_opens_late()
+    public async Task The_port_is_closed_during_the_start_delay()
     {
-        await using var server = SingleServer.Start("--emulator.start-delay", "8000", "--server.authentication", "false");
+        await using var server = SingleServer.Start("--emulator.start-delay", "3600000", "--server.authentication", "false");
         await server.Process.WaitForAsync("[a1c60]");
         await Assert.ThrowsAsync<HttpRequestException>(() => server.GetAsync("/_api/version"));
+    }
+
+    [Fact]
+    public async Task The_port_opens_after_the_start_delay()
+    {
+        await using var server = SingleServer.Start("--emulator.start-delay", "100", "--server.authentication", "false");
         await server.Process.WaitUntilReadyAsync();
         Assert.Equal(200, (await server.GetAsync("/_api/version")).Status);
     }
@@ -31,7 +37,7 @@ public sealed class StartupTests
         using var scratch = new ScratchDirectory();
         var secret = scratch.Write("secret", "abc");
         await using var server = SingleServer.Start(
-            "--server.early-connections", "true", "--emulator.start-delay", "30000", "--server.jwt-secret-keyfile", secret);
+            "--server.early-connections", "true", "--emulator.start-delay", "3600000", "--server.jwt-secret-keyfile", secret);
         var token = Tokens.Superuser("abc");
         var version = await Requests.UntilAsync(() => server.GetAsync("/_api/version", token), static _ => true);
         Assert.Equal(200, version.Status);

@@ -15,9 +15,20 @@ public sealed class MaintenanceTests
         await HealthTests.StatusAsync(cluster, DbServer, "GOOD");
         await cluster.WriteAsync("""{"arango/Supervision/Maintenance":"on"}""");
         await Eventually.Async(async () => await cluster.AtAsync("Supervision/State/Mode") == "\"Maintenance\"");
+        var status = await cluster.AtAsync($"Supervision/Health/{DbServer}/Status");
         cluster.StopBeating(DbServer);
-        await Task.Delay(TimeSpan.FromSeconds(2.5), TimeProvider.System);
-        Assert.Equal("\"GOOD\"", await cluster.AtAsync($"Supervision/Health/{DbServer}/Status"));
+
+        // Without maintenance, a server that falls silent later is declared failed in the meantime.
+        await using (var control = await SupervisedCluster.StartedAsync())
+        {
+            await control.RegisterAsync(DbServer, "DBServer0001");
+            control.Beat(DbServer);
+            await HealthTests.StatusAsync(control, DbServer, "GOOD");
+            control.StopBeating(DbServer);
+            await HealthTests.StatusAsync(control, DbServer, "FAILED");
+        }
+
+        Assert.Equal(status, await cluster.AtAsync($"Supervision/Health/{DbServer}/Status"));
         await cluster.WriteAsync("""{"arango/Supervision/Maintenance":"2000-01-01T00:00:00Z"}""");
         await Eventually.Async(async () => await cluster.AtAsync("Supervision/State/Mode") == "\"Normal\"");
         Assert.Equal("\"2000-01-01T00:00:00Z\"", await cluster.AtAsync("Supervision/Maintenance"));

@@ -1,4 +1,5 @@
 using System.Text;
+using Armadillo.ArangodEmulator.Tests.Agency;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Http.Garbage;
@@ -147,8 +148,10 @@ public abstract class GarbageTests
         var before = await SettledAsync();
         await StormAsync(2);
         await StormAsync(3);
+
+        // What has been dropped is taken away a little later; a leak stays.
+        await Eventually.True(() => ProcessResources.Of(Process.Id).Descriptors <= before.Descriptors + 8);
         var after = await SettledAsync();
-        Assert.True(after.Descriptors <= before.Descriptors + 8, $"{before} became {after}");
         Assert.True(after.ResidentKilobytes <= before.ResidentKilobytes + (24 << 10), $"{before} became {after}");
         await AssertWellAsync();
     }

@@ -54,7 +54,7 @@ public abstract class PlainScenarioTests(SuiteRun run)
         Assert.Contains("crashed: killed by SIGKILL", result.Message, StringComparison.Ordinal);
         Assert.Contains("server: the arangod emulator", result.Message, StringComparison.Ordinal);
         Assert.Contains("last log lines:", result.Message, StringComparison.Ordinal);
-        Assert.True(result.Duration < TimeSpan.FromMinutes(4), $"{result.Duration}");
+        Assert.DoesNotContain("timed out after", result.Message, StringComparison.Ordinal);
         var kept = Assert.Single(run.GetLeftoverDirectories("CrashDuringTest"));
         Assert.True(File.Exists(Path.Combine(kept, "events.jsonl")));
     }

@@ -39,7 +39,7 @@ public abstract class SharedScenarioTests(SuiteRun run)
         Assert.Equal("Failed", crashed.Outcome);
         Assert.Contains("single-1 (pid ", crashed.Message, StringComparison.Ordinal);
         Assert.Contains("crashed: killed by SIGKILL", crashed.Message, StringComparison.Ordinal);
-        Assert.True(crashed.Duration < TimeSpan.FromMinutes(4), $"{crashed.Duration}");
+        Assert.DoesNotContain("timed out after", crashed.Message, StringComparison.Ordinal);
         Assert.True(
             crashed.Attachments.Any(a => a.EndsWith("crash-report.txt", StringComparison.Ordinal) || a.StartsWith("crash-report", StringComparison.Ordinal))
             || crashed.Output.Contains("attached: single-1-crash-report.txt", StringComparison.Ordinal),

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Xml.Linq;
 
 namespace Armadillo.Testing.SuiteRuns;
@@ -18,7 +17,6 @@ internal static class TrxFile
             result => GetName(classes[result.Attribute("testId")!.Value], result.Attribute("testName")!.Value),
             result => new SuiteResult(
                 result.Attribute("outcome")!.Value,
-                TimeSpan.Parse(result.Attribute("duration")?.Value ?? "0:0", CultureInfo.InvariantCulture),
                 // The Microsoft testing platform writes the reason of a skip to the trace.
                 (result.Descendants(Trx + "Message").FirstOrDefault() ?? result.Descendants(Trx + "DebugTrace").FirstOrDefault())?.Value ?? "",
                 result.Descendants(Trx + "StdOut").FirstOrDefault()?.Value ?? "",

@@ -11,6 +11,8 @@ public sealed class EndingServer : ScenarioServer
 /// <summary>Tests that wait for something else when their server crashes or their timeout expires.</summary>
 public sealed class Ending(EndingServer fixture)
 {
+    private static Task _lateBody = Task.CompletedTask;
+
     [Fact]
     public async Task A_crash_ends_a_test_whose_body_never_ends()
     {
@@ -19,18 +21,22 @@ public sealed class Ending(EndingServer fixture)
     }
 
     [Fact(Timeout = 1000)]
-    public async Task B_goes_on_after_its_timeout()
-    {
-        await fixture.Server.SuspendAsync();
-        await Task.Delay(2500);
-        await fixture.Server.KillAsync();
-    }
+    public Task B_goes_on_after_its_timeout() => _lateBody = KillAfterTimeoutAsync();
 
     [Fact]
     public async Task C_finds_the_server_running()
     {
         await fixture.Server.GetAsync("/_api/version");
-        await Task.Delay(2000);
+        await _lateBody.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await fixture.Server.GetAsync("/_api/version");
+    }
+
+    private async Task KillAfterTimeoutAsync()
+    {
+        await fixture.Server.SuspendAsync();
+
+        // xUnit v2 does not tell a test that its timeout has expired.
+        await Task.Delay(2500);
+        await fixture.Server.KillAsync();
     }
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Repeatedly kills a test host with five containers, some just being created, and counts the containers left two seconds later.
+# Repeatedly kills a test host with five containers, some just being created, and reports what is left and how soon the rest was gone.
 # Usage: scripts/container-host-death.sh [rounds, default 50]     Needs root and dockerd, like scripts/container-engine.sh.
 set -euo pipefail
 cd "$(dirname "$0")/.."

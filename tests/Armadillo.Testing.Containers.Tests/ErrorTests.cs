@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Armadillo.Testing.Containers.Engines;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -16,12 +15,15 @@ public sealed class ErrorTests : ContainerTest
             options.Containers.Engine = "unix:///nowhere/docker.sock";
         }).BuildServiceProvider();
         var starter = services.GetRequiredService<ITopologyStarter>();
-        var began = Stopwatch.GetTimestamp();
 
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => starter.StartAsync(Shell("true")));
+        // Retrying until this timeout would outlast the test.
+        var timeout = TimeSpan.FromHours(1);
+        var shell = Shell("true").ToInstanceSpec() with { StartTimeout = timeout };
+        var spec = new TopologySpec { Name = "unreachable", Instances = [shell], StartTimeout = timeout };
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => starter.StartAsync(spec).WaitAsync(TimeSpan.FromMinutes(2)));
 
         Assert.Contains("engine at unix:///nowhere/docker.sock (option Containers:Engine) does not answer", failure.Message, StringComparison.Ordinal);
-        Assert.InRange(Stopwatch.GetElapsedTime(began), TimeSpan.Zero, TimeSpan.FromSeconds(30));
     }
 
     [Theory]

@@ -31,7 +31,11 @@ public sealed class LifecycleTests : ContainerTest
 
         await redis.SuspendAsync();
         var answer = AskRedisAsync(redis.Address, "PING");
-        Assert.NotSame(answer, await Task.WhenAny(answer, Task.Delay(300)));
+
+        // A whole server starts and responds to a later request in the meantime.
+        await using var other = await Starter.StartAsync(new ServerSpec { Name = "other", Container = new(RedisImage, port: 6379) });
+        Assert.Equal("+PONG", await AskRedisAsync(other.Instances[0].Address, "PING"));
+        Assert.False(answer.IsCompleted);
         await redis.ResumeAsync();
 
         Assert.Equal("+PONG", await answer);

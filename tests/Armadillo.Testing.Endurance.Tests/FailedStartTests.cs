@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Tests.Time;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Endurance.Tests;
@@ -9,6 +10,11 @@ public sealed class FailedStartTests : IDisposable
     private const int ChainLength = 5;
     private readonly string _root = Directory.CreateTempSubdirectory("endurance-").FullName;
     private Topology? _topology;
+
+    /// <summary>A file that lets instances fail together, however far apart their launches were.</summary>
+    private string FailSignalPath => Path.Combine(_root, "fail");
+
+    private string WaitForFailSignal => $"until [ -e '{FailSignalPath}' ]; do sleep 0.01; done";
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
@@ -38,14 +44,15 @@ public sealed class FailedStartTests : IDisposable
         var late = Shells.Script($"instance-{k}", "echo thinking; sleep 1000 & wait") with
         {
             Readiness = Condition.All(Condition.LogLine("thinking"), Condition.LogLine("^up$")),
-            StartTimeout = TimeSpan.FromSeconds(3),
         };
 
-        var failure = await FailAsync(starter, Chain(k, late));
+        var failure = await GrowingTimeout.ThrowsAsync<TopologyStartException>(
+            TimeSpan.FromSeconds(2),
+            limit => starter.StartAsync(Chain(k, late with { StartTimeout = limit }), topology => _topology = topology),
+            @"\| thinking");
 
         var timeout = Assert.IsType<WaitTimeoutException>(Assert.Single(failure.Problems));
         Assert.Contains($"instance-{k}", timeout.Message, StringComparison.Ordinal);
-        Assert.Contains("| thinking", failure.Message, StringComparison.Ordinal);
         await AssertCleanedUpAsync(starter, failure, launched: k + 1);
     }
 
@@ -56,12 +63,19 @@ public sealed class FailedStartTests : IDisposable
         var starter = provider.GetRequiredService<ITopologyStarter>();
 
         // Failing delays the report of the first exit until the other instance has exited too.
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => starter.StartAsync(
+        var start = starter.StartAsync(
             Shells.Topology("pair", Failing("left", "exit 3"), Failing("right", "exit 4"), Shells.Sleeper("bystander")) with
             {
                 Readiness = Condition.When("never", static (_, _) => ValueTask.FromResult((false, "no"))),
             },
-            topology => _topology = topology));
+            topology => _topology = topology);
+        while (!start.IsCompleted && _topology?.Instances.All(instance => instance.State == InstanceState.Running) != true)
+        {
+            await Task.WhenAny(start, Task.Delay(5));
+        }
+
+        await File.WriteAllTextAsync(FailSignalPath, "");
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => start);
 
         Assert.Equal(["left", "right"], _topology!.CrashReports.All.Select(report => report.Instance).Order());
         Assert.Contains("left", failure.Message, StringComparison.Ordinal);
@@ -70,10 +84,11 @@ public sealed class FailedStartTests : IDisposable
         await AssertCleanedUpAsync(starter, failure, launched: 3);
     }
 
-    private InstanceSpec Failing(string name, string script) => Shells.Script(name, script) with
+    private InstanceSpec Failing(string name, string script) => Shells.Script(name, $"{WaitForFailSignal}; {script}") with
     {
         ExplainExit = _ =>
         {
+            // The library gives this callback two seconds.
             SpinWait.SpinUntil(() => _topology!.Instances.Take(2).All(instance => instance.LastExit is not null), TimeSpan.FromSeconds(1.5));
             return null;
         },

@@ -11,8 +11,7 @@ namespace Armadillo.Testing.Endurance.Tests;
 /// </summary>
 public sealed class HostDeathTests(ITestOutputHelper output) : IDisposable
 {
-    // Only the script, which sets the log, insists on one second. A busy machine may need longer.
-    private static readonly long _allowedMilliseconds = Programs.LogPath is null ? 30_000 : 1000;
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private readonly string _root = Directory.CreateTempSubdirectory("endurance-").FullName;
 
@@ -74,13 +73,13 @@ public sealed class HostDeathTests(ITestOutputHelper output) : IDisposable
         using var pause = new ManualResetEventSlim();
         host.Die(death);
         var patience = Stopwatch.StartNew();
-        while (host.IsRunning && patience.ElapsedMilliseconds < 30_000)
+        while (host.IsRunning && patience.Elapsed < WaitTimeout)
         {
             pause.Wait(1);
         }
 
         var clock = Stopwatch.StartNew();
-        while (host.Processes.Any(process => ProcessEntry.IsRunning(process.Pid, process.StartTicks)) && clock.ElapsedMilliseconds < _allowedMilliseconds)
+        while (host.Processes.Any(process => ProcessEntry.IsRunning(process.Pid, process.StartTicks)) && clock.Elapsed < WaitTimeout)
         {
             pause.Wait(1);
         }

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Text.RegularExpressions;
+using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.RealServers.Tests;
 
@@ -120,9 +120,10 @@ public sealed class OrdinaryServerTests : ServerTest
     private async Task AssertStartFailsAsync(ServerSpec spec, string pattern)
     {
         var topology = spec.ToTopologySpec();
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => Starter.StartAsync(
-            topology with { Instances = [.. topology.Instances.Select(instance => instance with { StartTimeout = TimeSpan.FromSeconds(3) })] }));
-
-        Assert.True(Regex.IsMatch(failure.Message, pattern), failure.Message);
+        await GrowingTimeout.ThrowsAsync<TopologyStartException>(
+            TimeSpan.FromSeconds(3),
+            timeout => Starter.StartAsync(
+                topology with { Instances = [.. topology.Instances.Select(instance => instance with { StartTimeout = timeout })] }),
+            pattern);
     }
 }

@@ -42,10 +42,11 @@ public sealed class LostLeaderTests : IAsyncLifetime
         await killed.RestartAsync();
         await WaitForProgressAsync(agency);
 
-        // Long enough for requests that the suspended leader has received to time out and be sent again.
+        // Until a write that the suspended leader has received times out and must be sent again.
         var suspended = await agency.WaitForLeaderAsync();
         await suspended.SuspendAsync();
-        await (agents > 1 ? WaitForProgressAsync(agency) : Task.Delay(TimeSpan.FromSeconds(6)));
+        var earlierFailures = CountFailedWrites(arango);
+        await (agents > 1 ? WaitForProgressAsync(agency) : WaitForFailedWriteAsync(arango, earlierFailures));
         await suspended.ResumeAsync();
         await WaitForProgressAsync(agency);
 
@@ -78,6 +79,13 @@ public sealed class LostLeaderTests : IAsyncLifetime
         int? begin = null;
         await agency.WaitForAsync(Items, items => items!.AsArray().Count >= (begin ??= items.AsArray().Count) + 10, WaitTimeout);
     }
+
+    private static Task WaitForFailedWriteAsync(ArangoTopology arango, int earlierFailures) => arango.Topology.WaitAsync(
+        Condition.When("a write has failed", (_, _) => ValueTask.FromResult((CountFailedWrites(arango) > earlierFailures, "none yet"))),
+        WaitTimeout);
+
+    private static int CountFailedWrites(ArangoTopology arango) => arango.Topology.Parts.Requests.Requests
+        .Count(request => request.HasFailed && request.Text.StartsWith("POST /_api/agency/write", StringComparison.Ordinal));
 
     /// <summary>Stops only between two writes, so that each write has a result.</summary>
     private async Task PushAsync(IAgency agency, int client, CancellationToken end)

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Agency;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Agency;
 
@@ -202,14 +203,19 @@ public sealed class OperationsTests : IAsyncLifetime
         await agent.SuspendAsync();
         _arango.Topology.TestDeadline = Deadline.After(TimeSpan.FromSeconds(1), TimeProvider.System);
         var read = await Assert.ThrowsAsync<AgencyException>(() => Agency.ReadAsync(Key));
-        _arango.Topology.TestDeadline = Deadline.After(TimeSpan.FromSeconds(1), TimeProvider.System);
-        var write = await Assert.ThrowsAsync<AgencyException>(() => Agency.SetAsync(Key, 1));
+        var write = await GrowingTimeout.ThrowsAsync<AgencyException>(
+            TimeSpan.FromSeconds(1),
+            timeout =>
+            {
+                _arango.Topology.TestDeadline = Deadline.After(timeout, TimeProvider.System);
+                return Agency.SetAsync(Key, 1);
+            },
+            "agent-1 at");
 
         _arango.Topology.TestDeadline = Deadline.Never;
         await agent.ResumeAsync();
 
         Assert.Null(read.UnconfirmedWriteId);
-        Assert.Contains("agent-1 at", write.Message, StringComparison.Ordinal);
         Assert.Contains("Suspended", write.Message, StringComparison.Ordinal);
         Assert.Equal(await Agency.InquireAsync(write.UnconfirmedWriteId!), await Agency.ReadAsync(Key) is not null);
     }

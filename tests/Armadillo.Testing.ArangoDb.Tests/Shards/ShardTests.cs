@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Shards;
 
@@ -131,10 +132,10 @@ public sealed class ShardTests(SharedCluster shared) : IClassFixture<SharedClust
 
         try
         {
-            // Long enough to check the shards once, even on a busy machine.
-            var failure = await Assert.ThrowsAsync<WaitTimeoutException>(() => Cluster.WaitUntilInSyncAsync("waiting", timeout: TimeSpan.FromSeconds(5)));
-
-            Assert.Contains($"_system/waiting/{shard.Name} led by {shard.Leader!.Name}", failure.Message, StringComparison.Ordinal);
+            await GrowingTimeout.ThrowsAsync<WaitTimeoutException>(
+                TimeSpan.FromSeconds(2),
+                timeout => Cluster.WaitUntilInSyncAsync("waiting", timeout: timeout),
+                $"_system/waiting/{shard.Name} led by {shard.Leader!.Name}");
         }
         finally
         {

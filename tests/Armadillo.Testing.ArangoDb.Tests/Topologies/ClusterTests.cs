@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 
@@ -129,13 +130,13 @@ public sealed class ClusterTests : IAsyncLifetime
     {
         await using var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Agents = 1 });
 
-        var failure = await Assert.ThrowsAsync<WaitTimeoutException>(
-            () => cluster.WaitForHealthAsync(cluster.DbServers[1], ServerHealth.Failed, TimeSpan.FromSeconds(5)));
+        // A heartbeat may be late on a busy machine.
+        var failure = await GrowingTimeout.ThrowsAsync<WaitTimeoutException>(
+            TimeSpan.FromSeconds(2),
+            timeout => cluster.WaitForHealthAsync(cluster.DbServers[1], ServerHealth.Failed, timeout),
+            "(GOOD|BAD), SERVING");
 
         Assert.Contains("cluster health shows dbserver-2 FAILED", failure.Message, StringComparison.Ordinal);
-
-        // Its heartbeat may be late on a busy machine.
-        Assert.Matches("(GOOD|BAD), SERVING", failure.Message);
         Assert.All(cluster.Servers, s => Assert.Contains(s.Name, failure.Message, StringComparison.Ordinal));
         Assert.Contains($"artifacts: {cluster.Topology.Workspace.Directory}", failure.Message, StringComparison.Ordinal);
     }

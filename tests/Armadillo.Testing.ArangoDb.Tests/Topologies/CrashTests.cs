@@ -5,8 +5,7 @@ namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 
 public sealed class CrashTests : IAsyncLifetime
 {
-    /// <summary>Well below the timeouts of a request (30 s) and a wait (60 s), but long enough for a busy machine.</summary>
-    private static readonly TimeSpan CrashTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private readonly Lab _lab = new();
 
@@ -21,15 +20,17 @@ public sealed class CrashTests : IAsyncLifetime
         await using var disposal = cluster;
         var victim = cluster.DbServers[0];
         await cluster.DbServers[1].SuspendAsync();
-        var wait = cluster.WaitForHealthAsync(cluster.DbServers[2], ServerHealth.Failed);
-        var request = cluster.DbServers[1].SendAsync(HttpMethod.Get, "/_api/version");
+
+        // Their own timeouts cannot end them during the test.
+        var wait = cluster.WaitForHealthAsync(cluster.DbServers[2], ServerHealth.Failed, TimeSpan.FromHours(1));
+        var request = cluster.DbServers[1].SendAsync(HttpMethod.Get, "/_api/version", body: null, TimeSpan.FromHours(1), default);
         var lastLine = victim.Instance.Log.Tail(1).Single().Text;
 
         RunningProcess.Signal(victim.Instance.LastProcess!.Value, RunningProcess.SigKill);
 
         foreach (var pending in new Task[] { wait, request })
         {
-            var crash = await Assert.ThrowsAsync<InstanceCrashedException>(() => pending.WaitAsync(CrashTimeout));
+            var crash = await Assert.ThrowsAsync<InstanceCrashedException>(() => pending.WaitAsync(WaitTimeout));
             Assert.Equal("dbserver-1", crash.Report.Instance);
             Assert.Equal(ProcessSignal.Kill, crash.Report.Exit.Signal);
             Assert.Contains("dbserver-1", crash.Message, StringComparison.Ordinal);
@@ -51,7 +52,7 @@ public sealed class CrashTests : IAsyncLifetime
         await using var disposal = single;
         RunningProcess.Signal(single.Server.Instance.LastProcess!.Value, RunningProcess.SigKill);
         await Assert.ThrowsAsync<InstanceCrashedException>(
-            () => single.Topology.CancelOnCrashAsync(token => Task.Delay(Timeout.Infinite, token)).WaitAsync(CrashTimeout));
+            () => single.Topology.CancelOnCrashAsync(token => Task.Delay(Timeout.Infinite, token)).WaitAsync(WaitTimeout));
 
         single.Topology.CrashReports.Accept();
         await single.Server.RestartAsync();

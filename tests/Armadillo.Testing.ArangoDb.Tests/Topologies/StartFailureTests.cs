@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 
@@ -75,14 +76,17 @@ public sealed class StartFailureTests : IAsyncLifetime
     [Fact]
     public async Task A_start_timeout_reports_the_condition_the_last_check_and_the_log()
     {
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => _lab.Starter.StartAsync(
-            Lab.SingleServer with { StartTimeout = TimeSpan.FromSeconds(15), Options = StartupOptions.None.With("emulator.ready-never", "true") }, Remember));
+        var spec = Lab.SingleServer with { Options = StartupOptions.None.With("emulator.ready-never", "true") };
+
+        var failure = await GrowingTimeout.ThrowsAsync<TopologyStartException>(
+            TimeSpan.FromSeconds(5),
+            timeout => _lab.Starter.StartAsync(spec with { StartTimeout = timeout }, Remember),
+            "/_api/version: status 503");
 
         var message = failure.Message;
         Assert.IsType<WaitTimeoutException>(failure.Problems[0]);
         Assert.Contains("waiting for: /_api/version answers 200 and the role is SINGLE", message, StringComparison.Ordinal);
         Assert.Matches(@"last check \(\d+\.\d\d s ago\):", message);
-        Assert.Contains("/_api/version: status 503", message, StringComparison.Ordinal);
         Assert.Matches(@"single-1 +Starting +127\.0\.0\.1:\d+ +pid \d+", message);
         Assert.Contains("last log lines of single-1:", message, StringComparison.Ordinal);
         Assert.Matches(@"\| \S+Z \[\d+", message);
@@ -95,6 +99,7 @@ public sealed class StartFailureTests : IAsyncLifetime
     public async Task A_cancelled_start_leaves_nothing_running()
     {
         using var cancellation = new CancellationTokenSource();
+        var launches = 0;
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _lab.Starter.StartAsync(
             Lab.Agency with { Options = StartupOptions.None.With("emulator.ready-never", "true") },
@@ -103,9 +108,9 @@ public sealed class StartFailureTests : IAsyncLifetime
                 Remember(topology);
                 topology.Events.Subscribe(e =>
                 {
-                    if (e is InstanceLaunched { Instance: "agent-3" })
+                    if (e is InstanceLaunched && Interlocked.Increment(ref launches) == Lab.Agency.Agents)
                     {
-                        cancellation.CancelAfter(TimeSpan.FromMilliseconds(50));
+                        _ = cancellation.CancelAsync();
                     }
                 });
             },

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Tests.Time;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests.Migrations;
@@ -84,13 +85,11 @@ public sealed class MigrationCacheTests : ServerTestBase
         {
         }
 
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(new PostgresSpec
-        {
-            Migrations = [Migration.FromSql("SELECT pg_sleep(60)")],
-            StartTimeout = TimeSpan.FromSeconds(8),
-        }));
+        var failure = await GrowingTimeout.ThrowsAsync<TopologyStartException>(
+            TimeSpan.FromSeconds(8),
+            timeout => StartAsync(new PostgresSpec { Migrations = [Migration.FromSql("SELECT pg_sleep(1000)")], StartTimeout = timeout }),
+            "'migrations' of topology 'postgres' was still running");
 
-        Assert.Contains("'migrations' of topology 'postgres' was still running", failure.Message, StringComparison.Ordinal);
         Assert.Contains("raise StartTimeout", failure.Message, StringComparison.Ordinal);
     }
 

@@ -37,7 +37,6 @@ public sealed class Ending(EndingServer fixture, ICrashReports crashes, ITestRun
         crashes.Accept();
         await fixture.Server.RestartAsync();
         await fixture.Server.GetAsync("/_api/version");
-        await Task.Delay(TimeSpan.FromSeconds(1.5), TestContext.Current.CancellationToken);
         Check.True(!run.CancellationToken.IsCancellationRequested);
     }
 

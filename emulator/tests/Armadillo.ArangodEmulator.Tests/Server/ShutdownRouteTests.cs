@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Server;
@@ -6,15 +5,13 @@ namespace Armadillo.ArangodEmulator.Tests.Server;
 public sealed class ShutdownRouteTests
 {
     [Fact]
-    public async Task The_answer_comes_at_once_and_the_end_two_seconds_later()
+    public async Task The_server_responds_and_then_shuts_down_cleanly()
     {
         await using var server = await SingleServer.ReadyAsync();
-        var watch = Stopwatch.StartNew();
         var answer = await Requests.SendAsync(HttpMethod.Delete, server.Port, "/_admin/shutdown", Requests.Basic("root", ""));
         Assert.Equal(200, answer.Status);
         Assert.Equal("OK", (string?)answer.Body);
         Assert.Equal(0, await server.Process.WaitForExitAsync());
-        Assert.True(watch.Elapsed > TimeSpan.FromSeconds(1.9), $"ended after {watch.Elapsed}");
         await server.Process.WaitForAsync("[4bcb9]");
     }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Tests.Cluster;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
@@ -37,7 +38,12 @@ public sealed class ConformanceServers : IAsyncLifetime
 
     internal async Task<(int Port, string Authorization)> SingleAsync()
     {
-        _single ??= await SingleServer.ReadyAsync();
+        if (_single is null)
+        {
+            _single = await SingleServer.ReadyAsync();
+            await UseUpShortIdsAsync(_single.Port, Requests.Basic("root", ""));
+        }
+
         return (_single.Port, Requests.Basic("root", ""));
     }
 
@@ -47,6 +53,7 @@ public sealed class ConformanceServers : IAsyncLifetime
         {
             _cluster = new TestCluster();
             await _cluster.StartAllAsync();
+            await UseUpShortIdsAsync(_cluster.Port("coordinator"), _cluster.Token);
         }
 
         return (_cluster.Port("coordinator"), _cluster.Token);
@@ -65,6 +72,24 @@ public sealed class ConformanceServers : IAsyncLifetime
         {
             await _cluster.DisposeAsync();
         }
+    }
+
+    /// <summary>
+    /// <see cref="AnswerComparison"/> recognizes an id by its three or more digits. A new server hands out shorter ones, so a result would
+    /// otherwise depend on how many tests ran before.
+    /// </summary>
+    private static async Task UseUpShortIdsAsync(int port, string authorization)
+    {
+        string id;
+        do
+        {
+            var collection = new JsonObject { ["name"] = "ids", ["numberOfShards"] = 20 };
+            var created = await Requests.SendAsync(HttpMethod.Post, port, "/_api/collection", authorization, collection.ToJsonString());
+            Assert.True(created.Status == 200, created.Text);
+            id = (string)created.Body!["id"]!;
+            Assert.Equal(200, (await Requests.SendAsync(HttpMethod.Delete, port, "/_api/collection/ids", authorization)).Status);
+        }
+        while (id.Length < 3);
     }
 
     private async Task<TranscriptResult> RunAsync(RecordedAnswers recorded)

@@ -43,7 +43,7 @@ public sealed partial class ArangoServer
     /// A client for the code under test: its base address is <see cref="Endpoint"/>, and it sends the superuser token. It lives as
     /// long as the topology; do not dispose it.
     /// </summary>
-    public HttpClient HttpClient => field ??= _connection.CreateClient(Endpoint);
+    public HttpClient HttpClient => field ??= _connection.CreateClient(Instance);
 
     /// <summary>State of its process.</summary>
     public InstanceState State => Instance.State;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Http;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Servers;
 
@@ -13,6 +14,7 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
 
     private readonly HttpClient _client = createClient();
     private readonly ConcurrentBag<HttpClient> _testClients = [];
+    private readonly ConcurrentBag<string?> _earlierTokens = [];
     private volatile string? _token = token;
 
     /// <summary>The superuser token; null without authentication. When it changes, clients already handed to tests send the new one.</summary>
@@ -21,6 +23,7 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
         get => _token;
         set
         {
+            _earlierTokens.Add(_token);
             _token = value;
             foreach (var client in _testClients)
             {
@@ -35,12 +38,19 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
 
     public double TimeoutMultiplier => topology.TimeoutMultiplier;
 
-    public HttpClient CreateClient(Uri endpoint)
+    public HttpClient CreateClient(Instance instance)
     {
         var client = createClient();
-        client.BaseAddress = endpoint;
+        client.BaseAddress = instance.Endpoint;
         client.DefaultRequestHeaders.Authorization = Authorization;
         _testClients.Add(client);
+        instance.AddTestClient(client, afterReset: () =>
+        {
+            if (_earlierTokens.Contains(client.DefaultRequestHeaders.Authorization?.Parameter))
+            {
+                client.DefaultRequestHeaders.Authorization = Authorization;
+            }
+        });
         return client;
     }
 

@@ -42,6 +42,12 @@ internal sealed class ContainerProcess : IServerProcess
     internal void Detach() => _attachments.Output.Dispose();
 
     /// <inheritdoc/>
+    public bool SuspendsDescendants => true;
+
+    /// <inheritdoc/>
+    public bool SharesDirectories => _launch.Container!.SharedDirectory is { } directory && _connection.Sees(directory);
+
+    /// <inheritdoc/>
     public async ValueTask<bool> SignalAsync(ProcessSignal signal, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(signal.Number, 1, nameof(signal));

@@ -135,8 +135,8 @@ public sealed class TestScope
     }
 
     /// <summary>
-    /// The lifetime of a test. A step begins when those above it have begun, and ends when those below it have ended: first the servers are restored, then what
-    /// the test owns is removed, then whatever is left counts as left over.
+    /// The lifetime of a test. A step begins when those above it have begun, and ends when those below it have ended: first faults are
+    /// healed, then what the test owns is removed, then the servers are reset, then whatever is left counts as left over.
     /// </summary>
     private IEnumerable<TestStep> GetSteps(IReadOnlyList<RequirementAttribute> requirements) =>
     [
@@ -150,6 +150,8 @@ public sealed class TestScope
         .. _turns.Select(turn => new Findings(turn)),
         .. _turns.Select(turn => new CrashFailure(turn)),
         .. _turns.Select(turn => new Leftovers(turn)),
+        .. _turns.Select(turn => new BaselineReset(turn)),
+        .. _turns.Select(turn => new ClientState(turn)),
         new TestResources(_turns, _run, _testClass, _services),
         .. _turns.Select(turn => new ServerState(turn)),
     ];

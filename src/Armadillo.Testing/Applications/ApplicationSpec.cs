@@ -20,6 +20,9 @@ public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
     /// <summary>When it is ready. Default: a web application accepts connections; any other is launched.</summary>
     public Condition? Readiness { get; init; }
 
+    /// <inheritdoc cref="InstanceSpec.RestartAfterEachTest"/>
+    public bool RestartAfterEachTest { get; init; }
+
     /// <summary>Changes the resulting instance: limits, health, stop signal. Default: unchanged.</summary>
     public Func<InstanceSpec, InstanceSpec> Adjust { get; init; } = static instance => instance;
 
@@ -40,6 +43,7 @@ public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
         return Adjust(application with
         {
             Name = Name,
+            RestartAfterEachTest = RestartAfterEachTest,
             Ports = [.. application.Ports.Union(ports)],
             References = Placeholders.FindReferences(texts),
             Arguments = plan => application.Arguments(plan).Concat(Arguments.Select(argument => Placeholders.Fill(argument, plan))),

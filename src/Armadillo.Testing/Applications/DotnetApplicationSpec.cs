@@ -19,6 +19,9 @@ public sealed record DotnetApplicationSpec : ITopologySpec
     /// <summary>When it is ready. Default: a web application accepts connections; any other is launched.</summary>
     public Condition? Readiness { get; init; }
 
+    /// <inheritdoc cref="InstanceSpec.RestartAfterEachTest"/>
+    public bool RestartAfterEachTest { get; init; }
+
     /// <summary>Changes the resulting instance: limits, health, stop signal. Default: unchanged.</summary>
     public Func<InstanceSpec, InstanceSpec> Adjust { get; init; } = static instance => instance;
 
@@ -41,6 +44,7 @@ public sealed record DotnetApplicationSpec : ITopologySpec
         {
             Name = project.Name.ToLowerInvariant(),
             Role = "application",
+            RestartAfterEachTest = RestartAfterEachTest,
             Program = ApplicationProject.Host,
             Arguments = _ => [project.AssemblyPath, .. Arguments],
             Environment = plan => GetVariables(project, plan).Concat(serverVariables).Where(variable => !Environment.ContainsKey(variable.Key)).Concat(Environment),

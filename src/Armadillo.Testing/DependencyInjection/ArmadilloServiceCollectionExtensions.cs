@@ -1,3 +1,4 @@
+using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Network;
@@ -61,6 +62,7 @@ public static class ArmadilloServiceCollectionExtensions
         services.AddOptions<TestOptions>();
         services.AddArmadilloSection<TestOptions>("Tests");
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TestOptions>, TestOptionsValidator>());
+        services.TryAddSingleton<BaselineStore>();
         services.TryAddSingleton<TopologyAccessor>();
         services.TryAddSingleton<ITopologyAccessor>(static provider => provider.GetRequiredService<TopologyAccessor>());
         services.TryAddTransient(static provider => provider.GetRequiredService<ITopologyAccessor>().Topology.Faults);

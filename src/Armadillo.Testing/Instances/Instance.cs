@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Instances;
@@ -42,15 +41,12 @@ public sealed class Instance : IInstanceInfo
     /// </summary>
     public IReadOnlyDictionary<string, string> Access => Plan.Access;
 
-    /// <summary>Sends requests to it; relative addresses such as <c>/orders</c> are enough.</summary>
+    /// <summary>
+    /// Sends requests to it; relative addresses such as <c>/orders</c> are enough. The cookies and default headers that a test adds are
+    /// removed after it.
+    /// </summary>
     /// <exception cref="InvalidOperationException">It has no port.</exception>
-    public HttpClient HttpClient => field ??= new HttpClient
-    {
-        BaseAddress = new UriBuilder(ReachableEndpoint) { Scheme = ReachableEndpoint.Scheme == "https" ? "https" : "http" }.Uri,
-
-        // While somebody debugs, an answer may take any time.
-        Timeout = Debugger.IsAttached ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(100),
-    };
+    public HttpClient HttpClient => _parts.Clients.GetOwn(ReachableEndpoint);
 
     /// <summary>Where other instances reach it; the same as <see cref="Endpoint"/> without link faults.</summary>
     public Uri? PeerEndpoint => Plan.PeerEndpoint;
@@ -158,7 +154,10 @@ public sealed class Instance : IInstanceInfo
     /// <exception cref="InstanceStateException">No process runs.</exception>
     public Task KillAsync(CancellationToken cancellationToken = default) => _parts.Faults.KillAsync(cancellationToken);
 
-    /// <summary>Suspends the process with SIGSTOP and waits until the process table shows it stopped. Does nothing when it is already suspended.</summary>
+    /// <summary>
+    /// Suspends the process with SIGSTOP, on Linux with all its descendants, and waits until the process table shows them stopped. Does
+    /// nothing when it is already suspended.
+    /// </summary>
     /// <exception cref="InstanceStateException">It is not running.</exception>
     public Task SuspendAsync(CancellationToken cancellationToken = default) => _parts.Faults.SuspendAsync(cancellationToken);
 

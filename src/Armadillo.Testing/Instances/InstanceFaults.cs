@@ -104,6 +104,24 @@ internal sealed class InstanceFaults(InstanceParts parts)
         parts.TransitionTo(InstanceState.Running);
     }
 
+    /// <summary>Suspends the server for work of the library. That is no fault of a test, and monitors leave it alone meanwhile.</summary>
+    public async Task WhileSuspendedAsync(Func<CancellationToken, Task> workAsync, CancellationToken cancellationToken)
+    {
+        using var operation = await parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
+        var run = parts.GetRunOrThrow("suspend", InstanceState.Running);
+        parts.TransitionTo(InstanceState.Suspended, "for a copy of its data");
+        try
+        {
+            await run.Process.SuspendAsync(cancellationToken).ConfigureAwait(false);
+            await workAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            await run.Process.ResumeAsync(CancellationToken.None).ConfigureAwait(false);
+            parts.TransitionTo(InstanceState.Running);
+        }
+    }
+
     public async Task SignalAsync(ProcessSignal signal, CancellationToken cancellationToken)
     {
         parts.ThrowIfExternal($"sending {signal}");

@@ -56,6 +56,8 @@ internal sealed class InstanceParts
 
     public InstanceFaults Faults { get; }
 
+    public TestClients Clients { get; } = new();
+
     /// <summary>The last launch; null before the first.</summary>
     public InstanceRun? Run
     {

@@ -22,7 +22,17 @@ public sealed class KitBuilder<TServer>
         return this;
     }
 
+    /// <summary>Resets each server of the kit after every test that has the topology to itself.</summary>
+    /// <param name="create">Creates the baseline of a running server. Called once for each server, and must not use it yet.</param>
+    public KitBuilder<TServer> WithBaseline(Func<TServer, ServerBaseline> create)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        _services.AddSingleton(provider => new KitBaselines(() => provider.GetRequiredService<KitServers<TServer>>().All.Select(create)));
+        return this;
+    }
+
     /// <summary>Brings the data of the server back to what it was before the first test, after each test that could change it.</summary>
+    /// <remarks>Prefer <see cref="WithBaseline"/>, which adds a slow path, restarts of applications, and verification.</remarks>
     /// <param name="getInstance">Returns the instance that must run for that.</param>
     /// <param name="rememberAsync">Remembers the data. Called once for each topology.</param>
     /// <param name="restoreAsync">Restores the data. Returns what the output of the test should say about it; usually nothing.</param>

@@ -29,6 +29,17 @@ public static class KitServerExtensions
         return (result.ExitCode, result.Output);
     }
 
+    /// <summary>Restores the default headers of a client that the kit hands out, after each test that has the topology to itself.</summary>
+    /// <param name="instance">The server that the client belongs to.</param>
+    /// <param name="client">The client.</param>
+    /// <param name="afterReset">Corrects headers that the kit maintains, for example a rotated token. Default: nothing.</param>
+    public static void AddTestClient(this Instance instance, HttpClient client, Action? afterReset = null)
+    {
+        ArgumentNullException.ThrowIfNull(instance);
+        ArgumentNullException.ThrowIfNull(client);
+        instance.Parts.Clients.Add(client, afterReset);
+    }
+
     /// <summary>Whether tests use the topology in parallel, each only with something of its own.</summary>
     public static bool IsShared(this Topology topology)
     {

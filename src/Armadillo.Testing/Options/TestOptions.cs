@@ -29,6 +29,12 @@ public sealed class TestOptions
     public LeftoverMode Leftovers { get; set; } = LeftoverMode.Fail;
 
     /// <summary>
+    /// Whether each server is compared with its baseline after every reset, by the server's own dump tool. A difference fails the test.
+    /// Costs one dump for each test. Default: no.
+    /// </summary>
+    public bool VerifyReset { get; set; }
+
+    /// <summary>
     /// Whether failure bundles also contain core files and recorded network traffic, up to 1 GB. Both hold secrets. Default: no.
     /// </summary>
     public bool FullBundles { get; set; }

@@ -15,6 +15,12 @@ internal interface IServerProcess
     /// <summary>Whether it still runs. Where the process table says so, an exit shows before <see cref="Exited"/> completes.</summary>
     bool IsRunning => !Exited.IsCompleted;
 
+    /// <summary>Whether <see cref="SuspendAsync"/> stops all processes of the server, and returns only when they have stopped.</summary>
+    bool SuspendsDescendants => false;
+
+    /// <summary>Whether it writes to the directories of its instance on this machine, and not to copies of them.</summary>
+    bool SharesDirectories => true;
+
     /// <summary>Sends a signal to the process itself. Returns <see langword="false"/> when it has already exited.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The signal's number is not 1 to 64.</exception>
     /// <exception cref="InvalidOperationException">The system refused, for example because the process changed its user.</exception>

@@ -14,6 +14,8 @@ internal sealed class LinuxServerProcess(
     Task<ProcessExit> exited,
     string marker) : IServerProcess
 {
+    private readonly ProcessTreeSuspension _descendants = new(identity.Pid, exited);
+
     /// <summary>Its number at the guardian.</summary>
     internal int Id => instanceId;
 
@@ -30,6 +32,9 @@ internal sealed class LinuxServerProcess(
     public bool IsRunning => !exited.IsCompleted && (ProcStat.TryRead(identity.Pid, out var stat)
         ? stat.StartTicks == identity.StartTicks && stat.IsAlive
         : Posix.Kill(identity.Pid, 0) == 0 || Marshal.GetLastPInvokeError() != LibC.Esrch);
+
+    /// <inheritdoc/>
+    public bool SuspendsDescendants => true;
 
     /// <inheritdoc/>
     public async ValueTask<bool> SignalAsync(ProcessSignal signal, CancellationToken cancellationToken)
@@ -76,12 +81,14 @@ internal sealed class LinuxServerProcess(
         if (await SignalAsync(ProcessSignal.Stop, cancellationToken).ConfigureAwait(false))
         {
             await ThreadStates.WaitAsync(identity.Pid, stopped: true, exited, cancellationToken).ConfigureAwait(false);
+            await _descendants.SuspendAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <inheritdoc/>
     public async ValueTask ResumeAsync(CancellationToken cancellationToken)
     {
+        _descendants.Resume();
         if (await SignalAsync(ProcessSignal.Continue, cancellationToken).ConfigureAwait(false))
         {
             await ThreadStates.WaitAsync(identity.Pid, stopped: false, exited, cancellationToken).ConfigureAwait(false);

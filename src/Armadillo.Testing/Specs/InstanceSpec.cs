@@ -99,6 +99,18 @@ public sealed record InstanceSpec
     /// <summary>Commands whose output is added to the failure bundle of a failed test. Default: none.</summary>
     public IReadOnlyList<DiagnosticCommand> Diagnostics { get; init; } = [];
 
+    /// <summary>
+    /// Whether it is restarted after each test that has the topology to itself, for an application that keeps state in memory.
+    /// Default: no.
+    /// </summary>
+    public bool RestartAfterEachTest { get; init; }
+
+    /// <summary>
+    /// Whether it is stopped after each test that has the topology to itself, and started with the data directory of the baseline. The
+    /// instances that depend on it are restarted, too. Servers that a kit resets do not need it. Default: no.
+    /// </summary>
+    public bool ResetDataDirectory { get; init; }
+
     /// <summary>How much slower it is than usual, because it runs under another program.</summary>
     internal double TimeoutMultiplier { get; init; } = 1;
 

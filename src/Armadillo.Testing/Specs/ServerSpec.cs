@@ -64,6 +64,12 @@ public sealed record ServerSpec : ITopologySpec
     /// <summary>Commands whose output is added to the failure bundle of a failed test, for example <c>new("redis-cli", "-p", "{port}", "info")</c>. Default: none.</summary>
     public IReadOnlyList<DiagnosticCommand> Diagnostics { get; init; } = [];
 
+    /// <inheritdoc cref="InstanceSpec.RestartAfterEachTest"/>
+    public bool RestartAfterEachTest { get; init; }
+
+    /// <inheritdoc cref="InstanceSpec.ResetDataDirectory"/>
+    public bool ResetDataDirectory { get; init; }
+
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec() => new() { Name = Name, ListenAddress = ListenAddress, Instances = [ToInstanceSpec()] };
 
@@ -92,6 +98,8 @@ public sealed record ServerSpec : ITopologySpec
             LogFiles = LogFiles,
             Diagnostics = Diagnostics,
             Stop = Stop,
+            RestartAfterEachTest = RestartAfterEachTest,
+            ResetDataDirectory = ResetDataDirectory,
             Prepare = Files.Count == 0 ? null : WriteFilesAsync,
             Readiness = Readiness ?? (ports.Count == 0 ? Condition.Launched : Condition.Tcp()),
         };

@@ -76,6 +76,7 @@ internal sealed class ServerState(Turn turn) : TestStep
         }
 
         var stoppedInstances = _runningInstances
+            .Except(turn.Baseline!.GetApplications())
             .Where(instance => instance.State != InstanceState.Running && !instance.Parts.HasCompleted && Topology.Instances.Contains(instance))
             .ToList();
         await Task.WhenAll(stoppedInstances.Select(async instance =>

@@ -1,4 +1,6 @@
+using Armadillo.Testing.Baselines;
 using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Adapters.Steps;
 
@@ -21,6 +23,9 @@ internal sealed class Turn(TestBed testBed, ITestRun run, bool isShared) : TestS
 
     /// <summary>The topology of this test; the fixture may get another one later.</summary>
     public Topology Topology { get; private set; } = null!;
+
+    /// <summary>What the servers return to after the test; null when other tests use them at the same time.</summary>
+    public TopologyBaseline? Baseline => isShared ? null : testBed.Services.GetRequiredService<BaselineStore>().Get(Topology);
 
     /// <summary>The crash that fails the test; null when there is none.</summary>
     public CrashReport? Crash => Topology.CrashReports.FirstUnaccepted ?? _crashDuringCleanup;

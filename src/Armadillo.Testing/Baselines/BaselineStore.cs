@@ -1,0 +1,42 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Native;
+using Armadillo.Testing.Workspaces;
+using Microsoft.Extensions.Options;
+
+namespace Armadillo.Testing.Baselines;
+
+/// <summary>Holds the baseline of the current topology of a fixture, and deletes its files even where the logs are kept.</summary>
+internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<TestOptions> options) : IDisposable
+{
+    private TopologyBaseline? _current;
+
+    /// <summary>Whether a kit or a spec asks for a reset.</summary>
+    public bool Resets(TopologySpec spec) =>
+        kits.Any() || spec.Instances.Any(instance => instance.ResetDataDirectory || instance.RestartAfterEachTest);
+
+    /// <summary>Returns the baseline of a topology, which may not be captured yet. The caller has the topology to itself.</summary>
+    public TopologyBaseline Get(Topology topology)
+    {
+        if (_current?.Topology != topology)
+        {
+            Dispose();
+            var servers = kits.SelectMany(kit => kit.Create()).ToList();
+            var directories = topology.Instances
+                .Where(instance => instance.Plan.Spec.ResetDataDirectory && !servers.Exists(server => server.Instance == instance))
+                .Select(instance => new DataDirectoryBaseline(topology, instance));
+            _current = new TopologyBaseline(topology, [.. servers, .. directories], options.Value.VerifyReset);
+        }
+
+        return _current;
+    }
+
+    public void Dispose()
+    {
+        if (_current is not null && ServerBaseline.GetStorageRoot(_current.Topology) is var directory && Directory.Exists(directory))
+        {
+            FileErrors.Ignore(() => WritableDirectory.Delete(directory));
+        }
+
+        _current = null;
+    }
+}

@@ -1,0 +1,193 @@
+using Armadillo.Testing.Kits;
+
+namespace Armadillo.Testing.Baselines;
+
+/// <summary>
+/// The baselines of all servers of one topology, and the reset to them: the fast path of each kit where it suffices, else its slow path
+/// with a restart of the dependent applications, else a fresh topology.
+/// </summary>
+/// <param name="topology">The topology.</param>
+/// <param name="servers">The servers that are reset.</param>
+/// <param name="keepsDumps">Whether the baseline is dumped, so that resets can be verified.</param>
+internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBaseline> servers, bool keepsDumps)
+{
+    private readonly Dictionary<ServerBaseline, IReadOnlyList<string>> _dumps = [];
+    private readonly HashSet<ServerBaseline> _captured = [];
+
+    /// <summary>The launch of each server that its applications are connected to.</summary>
+    private readonly Dictionary<ServerBaseline, object?> _runs = [];
+
+    public Topology Topology => topology;
+
+    public IReadOnlyList<ServerBaseline> Servers => servers;
+
+    /// <summary>The report of the reset after the last test; null before it.</summary>
+    public ResetReport? LastReport { get; private set; }
+
+    /// <summary>Whether there is anything to do after a test.</summary>
+    public bool IsEmpty => servers.Count == 0 && !topology.Instances.Any(instance => instance.Plan.Spec.RestartAfterEachTest);
+
+    private IEnumerable<ServerBaseline> Captured => servers.Where(_captured.Contains);
+
+    /// <summary>Returns the instances that the reset starts when a test has left them stopped, because they need the data first.</summary>
+    public IReadOnlyList<Instance> GetApplications()
+    {
+        List<Instance> instances = [.. Captured.Select(server => server.Instance)];
+        return [.. Dependents.Find(topology, instances).Except(instances)];
+    }
+
+    /// <summary>Captures the baselines that are missing or outdated. A server that the fixture has stopped has none.</summary>
+    public async Task CaptureAsync(CancellationToken cancellationToken)
+    {
+        LastReport = null;
+        var missing = servers
+            .Where(server => server.Instance.State == InstanceState.Running && (!_captured.Contains(server) || server.IsOutdated))
+            .ToList();
+        await CaptureDirectoriesAsync([.. missing.OfType<DataDirectoryBaseline>()], cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(missing.Where(server => server is not DataDirectoryBaseline)
+            .Select(server => server.CaptureAsync(cancellationToken))).ConfigureAwait(false);
+        foreach (var server in missing)
+        {
+            _dumps[server] = keepsDumps ? await server.DumpAsync(cancellationToken).ConfigureAwait(false) : [];
+            _captured.Add(server);
+        }
+
+        foreach (var server in servers)
+        {
+            _runs[server] = server.Instance.GetLastRun();
+        }
+    }
+
+    /// <summary>Returns to the baseline.</summary>
+    /// <param name="running">The instances that ran when the test began.</param>
+    /// <param name="fastPathTimeout">Limit for the fast path.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public async Task<ResetReport> ResetAsync(
+        IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
+    {
+        var report = LastReport = new ResetReport();
+        if (servers.Except(_captured).FirstOrDefault(WasRestarted) is { } started)
+        {
+            report.RequestFreshTopology($"{started.Instance.Name} was not running when the baseline was captured");
+            return report;
+        }
+
+        try
+        {
+            await ResetAsync(report, running, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested && topology.CrashReports.FirstUnaccepted is null)
+        {
+            report.RequestFreshTopology(GetFirstLine(e));
+        }
+
+        return report;
+    }
+
+    /// <summary>Returns how each server differs from the dump of its baseline; nothing when none does.</summary>
+    public async Task<IReadOnlyList<string>> FindDifferencesAsync(CancellationToken cancellationToken)
+    {
+        var lines = new List<string>();
+        foreach (var server in Captured)
+        {
+            var difference = DumpDifference.Find(_dumps[server], await server.DumpAsync(cancellationToken).ConfigureAwait(false));
+            lines.AddRange(difference.Select(line => $"{server.Instance.Name}: {line}"));
+        }
+
+        return lines;
+    }
+
+    private static string GetFirstLine(Exception exception) => exception.Message.ReplaceLineEndings("\n").Split('\n')[0];
+
+    private async Task ResetAsync(
+        ResetReport report, IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
+    {
+        var restarts = new InstanceRestarts(topology);
+        var left = running.Where(instance => instance.State != InstanceState.Running && !instance.Parts.HasCompleted).ToList();
+        var requested = running.Where(instance => instance.Plan.Spec.RestartAfterEachTest).ToList();
+
+        // The pools of their applications hold dead connections, on which the first requests of the next test would fail.
+        var restartedServers = Captured.Where(WasRestarted).Select(server => server.Instance).ToList();
+        var disconnected = FindRunningDependents(restartedServers);
+        await restarts.StopAsync([.. left, .. requested, .. FindRunningDependents(requested), .. disconnected], cancellationToken)
+            .ConfigureAwait(false);
+
+        var reasons = await TryResetAsync(Captured, report, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+        report.WasSlow = reasons.Count > 0;
+        report.Lines.AddRange(reasons.Select(reason => $"slow reset of {reason.Key.Instance.Name}: {reason.Value}"));
+        var dependents = FindRunningDependents([.. reasons.Keys.Select(server => server.Instance)]);
+        var directories = reasons.Keys.OfType<DataDirectoryBaseline>().Select(server => server.Instance);
+        await restarts.StopAsync([.. dependents, .. directories], cancellationToken).ConfigureAwait(false);
+        if (reasons.Count == 0 && restarts.Stopped.Count == 0)
+        {
+            return;
+        }
+
+        await restarts.StartAsync(reasons.Keys, cancellationToken).ConfigureAwait(false);
+        Describe("started", left, "");
+        Describe("restarted", dependents.Except(left), " after the slow reset");
+        Describe("restarted", disconnected.Except(left).Except(dependents), $", because the test restarted {List(restartedServers)}");
+
+        // Applications write when they stop and when they start: rows that they seed would add up.
+        var kits = Captured.Where(server => server is not DataDirectoryBaseline);
+        var remaining = await TryResetAsync(kits, report, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+        if (remaining.FirstOrDefault() is ({ } server, var why))
+        {
+            report.RequestFreshTopology($"{server.Instance.Name} differs from its baseline after the restart: {why}");
+        }
+
+        List<Instance> FindRunningDependents(List<Instance> instances) => [.. Dependents.Find(topology, instances).Intersect(running)];
+
+        void Describe(string action, IEnumerable<Instance> instances, string reason)
+        {
+            if (List(instances) is { Length: > 0 } names)
+            {
+                report.Lines.Add($"{names} {action}{reason}");
+            }
+        }
+
+        static string List(IEnumerable<Instance> instances) => string.Join(", ", instances.Select(instance => instance.Name));
+    }
+
+    /// <summary>Takes the fast path on all servers at once.</summary>
+    /// <returns>The servers that need the slow path, and why.</returns>
+    private async Task<Dictionary<ServerBaseline, string>> TryResetAsync(
+        IEnumerable<ServerBaseline> candidates, ResetReport report, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var limit = Deadline.After(timeout, topology.Parts.Services.Time).CreateTokenSource(cancellationToken);
+
+        // A server that is stopped because it depends on another one has its turn after the restart.
+        var results = await Task.WhenAll(candidates.Where(server => server is DataDirectoryBaseline || server.Instance.Parts.HasProcess)
+            .Select(async server => (Server: server, Reason: await TryAsync(server).ConfigureAwait(false)))).ConfigureAwait(false);
+        report.Lines.AddRange(results.SelectMany(result => result.Server.TakeNotes()));
+        return results.Where(result => result.Reason is not null).ToDictionary(result => result.Server, result => result.Reason!);
+
+        async Task<string?> TryAsync(ServerBaseline server)
+        {
+            try
+            {
+                return await server.TryResetAsync(limit.Token).ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
+            {
+                return limit.IsCancellationRequested ? "the fast reset took too long" : $"the fast reset failed: {GetFirstLine(e)}";
+            }
+        }
+    }
+
+    /// <summary>
+    /// Nothing is known about what such a server keeps in memory, so it is stopped for the copy. The first test then finds it and its
+    /// applications as all others do: after a restart.
+    /// </summary>
+    private async Task CaptureDirectoriesAsync(List<DataDirectoryBaseline> directories, CancellationToken cancellationToken)
+    {
+        List<Instance> instances = [.. directories.Select(server => server.Instance)];
+        var dependents = Dependents.Find(topology, instances).Where(instance => instance.State == InstanceState.Running);
+        var restarts = new InstanceRestarts(topology);
+        await restarts.StopAsync([.. instances, .. dependents], cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(directories.Select(server => server.CaptureAsync(cancellationToken))).ConfigureAwait(false);
+        await restarts.StartAsync([], cancellationToken).ConfigureAwait(false);
+    }
+
+    private bool WasRestarted(ServerBaseline server) => _runs[server] != server.Instance.GetLastRun();
+}

@@ -1,0 +1,143 @@
+using System.Diagnostics;
+using System.Net;
+
+namespace Armadillo.Testing.Instances;
+
+/// <summary>The HTTP clients that tests get for one instance. Their cookies and default headers belong to the running test.</summary>
+internal sealed class TestClients
+{
+    private readonly Lock _lock = new();
+    private readonly List<ClientState> _clients = [];
+    private ClientState? _own;
+
+    /// <summary>Returns the client of <see cref="Instance.HttpClient"/>.</summary>
+    public HttpClient GetOwn(Uri endpoint)
+    {
+        lock (_lock)
+        {
+            if (_own is null)
+            {
+                _own = CreateOwn(new UriBuilder(endpoint) { Scheme = endpoint.Scheme == "https" ? "https" : "http" }.Uri);
+                _clients.Add(_own);
+            }
+
+            return _own.Client;
+        }
+    }
+
+    /// <summary>Adds a client that a kit hands out.</summary>
+    public void Add(HttpClient client, Action? afterReset)
+    {
+        lock (_lock)
+        {
+            _clients.Add(new ClientState(client, cookies: null, afterReset));
+        }
+    }
+
+    /// <summary>Remembers the state before a test, which includes a login of the fixture.</summary>
+    public void Remember()
+    {
+        lock (_lock)
+        {
+            _clients.ForEach(client => client.Remember());
+        }
+    }
+
+    /// <summary>Returns to the remembered state. The objects stay the same, because fixtures keep them in fields.</summary>
+    public void Reset()
+    {
+        lock (_lock)
+        {
+            _clients.ForEach(client => client.Reset());
+            if (_own is { HasOtherSettings: true } changed)
+            {
+                // A client that has sent a request does not let its address and timeout be set again.
+                _own = changed.CopyTo(CreateOwn(changed.BaseAddress!));
+                _clients.Add(_own);
+            }
+        }
+    }
+
+    private static ClientState CreateOwn(Uri address)
+    {
+        var cookies = new CookieContainer();
+        var client = new LastingClient(new SocketsHttpHandler { CookieContainer = cookies, UseProxy = !address.IsLoopback })
+        {
+            BaseAddress = address,
+
+            // While somebody debugs, a response may take any time.
+            Timeout = Debugger.IsAttached ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(100),
+        };
+        return new ClientState(client, cookies, afterReset: null);
+    }
+
+    /// <summary>Survives the <c>using</c> of a test, because later tests get the same object.</summary>
+    private sealed class LastingClient(HttpMessageHandler handler) : HttpClient(handler)
+    {
+        protected override void Dispose(bool disposing) => base.Dispose(disposing: false);
+    }
+
+    private sealed class ClientState
+    {
+        private readonly CookieContainer? _container;
+        private readonly Action? _afterReset;
+        private List<KeyValuePair<string, string[]>> _headers = [];
+        private List<Cookie> _cookies = [];
+        private TimeSpan _timeout;
+
+        public ClientState(HttpClient client, CookieContainer? cookies, Action? afterReset)
+        {
+            Client = client;
+            _container = cookies;
+            _afterReset = afterReset;
+            Remember();
+        }
+
+        public HttpClient Client { get; }
+
+        public Uri? BaseAddress { get; private set; }
+
+        public bool HasOtherSettings => Client.BaseAddress != BaseAddress || Client.Timeout != _timeout;
+
+        public void Remember()
+        {
+            BaseAddress = Client.BaseAddress;
+            _timeout = Client.Timeout;
+            _headers = [.. Client.DefaultRequestHeaders.NonValidated.Select(pair => KeyValuePair.Create(pair.Key, pair.Value.ToArray()))];
+            _cookies = [.. _container?.GetAllCookies().Select(Copy) ?? []];
+        }
+
+        public void Reset()
+        {
+            Client.DefaultRequestHeaders.Clear();
+            _headers.ForEach(header => Client.DefaultRequestHeaders.TryAddWithoutValidation(header.Key, header.Value));
+            if (_container is not null)
+            {
+                // A container has no other way to remove a cookie.
+                foreach (var cookie in _container.GetAllCookies().AsEnumerable())
+                {
+                    cookie.Expired = true;
+                }
+
+                _cookies.ForEach(cookie => _container.Add(Copy(cookie)));
+            }
+
+            _afterReset?.Invoke();
+        }
+
+        public ClientState CopyTo(ClientState other)
+        {
+            other.Client.Timeout = _timeout;
+            (other._timeout, other._headers, other._cookies) = (_timeout, _headers, _cookies);
+            other.Reset();
+            return other;
+        }
+
+        private static Cookie Copy(Cookie cookie) => new(cookie.Name, cookie.Value, cookie.Path, cookie.Domain)
+        {
+            Expires = cookie.Expires,
+            HttpOnly = cookie.HttpOnly,
+            Secure = cookie.Secure,
+        };
+    }
+}

@@ -1,0 +1,13 @@
+namespace Armadillo.Testing;
+
+/// <summary>A server differs from its baseline after the reset. Thrown only with <see cref="TestOptions.VerifyReset"/>.</summary>
+public sealed class ResetVerificationException : Exception
+{
+    internal ResetVerificationException(string topology, IReadOnlyList<string> differences)
+        : base($"Topology '{topology}' differs from its baseline after the reset (- is missing, + is new). Either an application writes "
+            + $"in the background, or the kit has missed a change.{Environment.NewLine}{string.Join(Environment.NewLine, differences)}") =>
+        Differences = differences;
+
+    /// <summary>The first lines that differ between the dumps, each with the name of its server.</summary>
+    public IReadOnlyList<string> Differences { get; }
+}

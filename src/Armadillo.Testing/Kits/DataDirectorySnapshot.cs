@@ -1,0 +1,100 @@
+using Armadillo.Testing.Workspaces;
+
+namespace Armadillo.Testing.Kits;
+
+/// <summary>A copy of the data directory of a server.</summary>
+/// <param name="instance">The server.</param>
+/// <param name="directory">Where the copy is kept.</param>
+internal sealed class DataDirectorySnapshot(Instance instance, string directory)
+{
+    private string? _whyMissing = "it was not saved";
+
+    private string Data => instance.Directories.Data;
+
+    /// <summary>Makes the copy. A running server is suspended meanwhile. When that is impossible, only the restore fails.</summary>
+    public async Task SaveAsync(IReadOnlyList<string> excludedFiles, CancellationToken cancellationToken)
+    {
+        var run = instance.Parts.HasProcess ? instance.Parts.Run : null;
+        _whyMissing = instance.Parts.Run?.Process.SharesDirectories == false ? "it is on the machine of the container engine"
+            : run is { Process.SuspendsDescendants: false } or { Debugger: not null } ? "the server cannot be suspended for a copy"
+            : null;
+        if (_whyMissing is not null)
+        {
+            return;
+        }
+
+        _whyMissing = "the copy is incomplete";
+        try
+        {
+            await CopyAsync(run is not null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidOperationException)
+        {
+            // For example files that a container has written as another user, or an engine that cannot pause.
+            _whyMissing = $"it could not be copied: {e.Message}";
+            return;
+        }
+
+        foreach (var file in excludedFiles.Select(name => Path.Combine(directory, name)).Where(File.Exists))
+        {
+            File.Delete(file);
+        }
+
+        _whyMissing = null;
+    }
+
+    /// <summary>Kills the server if it runs, puts the copy back, and starts the server.</summary>
+    /// <exception cref="InvalidOperationException">There is no copy; the message says why.</exception>
+    public async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        if (_whyMissing is not null)
+        {
+            throw new InvalidOperationException($"the data directory of {instance.Name} cannot be restored, because {_whyMissing}");
+        }
+
+        if (instance.Parts.HasProcess)
+        {
+            using var operation = await instance.Parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
+            await instance.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        // The directory itself stays: it may be mounted, and PostgreSQL finds the shared memory of a killed server by its inode.
+        foreach (var entry in new DirectoryInfo(Data).GetFileSystemInfos())
+        {
+            Delete(entry);
+        }
+
+        await ServerDirectory.CopyAsync(directory, Data, cancellationToken).ConfigureAwait(false);
+        await instance.Parts.Start.RunAsync(onLaunched: null, crashEndsWaits: false, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static void Delete(FileSystemInfo entry)
+    {
+        if (entry is DirectoryInfo { LinkTarget: null })
+        {
+            WritableDirectory.Delete(entry.FullName);
+        }
+        else
+        {
+            entry.Delete();
+        }
+    }
+
+    private async Task CopyAsync(bool isRunning, CancellationToken cancellationToken)
+    {
+        if (Directory.Exists(directory))
+        {
+            WritableDirectory.Delete(directory);
+        }
+
+        Directory.CreateDirectory(directory);
+        if (!isRunning)
+        {
+            await ServerDirectory.CopyAsync(Data, directory, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        await instance.Parts.Faults.WhileSuspendedAsync(token => ServerDirectory.CopyAsync(Data, directory, token), cancellationToken)
+            .ConfigureAwait(false);
+    }
+}

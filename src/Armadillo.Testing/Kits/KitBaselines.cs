@@ -1,0 +1,5 @@
+namespace Armadillo.Testing.Kits;
+
+/// <summary>Gives the core the baselines of the servers of one kit.</summary>
+/// <param name="Create">Returns one for each such server of the current topology.</param>
+internal sealed record KitBaselines(Func<IEnumerable<ServerBaseline>> Create);

@@ -1,0 +1,136 @@
+using Armadillo.Testing.Network;
+using Armadillo.Testing.Workspaces;
+
+namespace Armadillo.Testing.Kits;
+
+/// <summary>
+/// The state that every test finds on one server, and the two ways back to it. A kit derives from this class and registers it with
+/// <see cref="KitBuilder{TServer}.WithBaseline"/>; the core decides when each method is called, and restarts dependent applications.
+/// </summary>
+/// <remarks>The server runs whenever a method is called, and no test uses it. Applications may.</remarks>
+public abstract class ServerBaseline
+{
+    private readonly DataDirectorySnapshot _snapshot;
+    private readonly List<string> _notes = [];
+
+    /// <summary>Creates the baseline of a server. Nothing is captured yet.</summary>
+    /// <param name="topology">The topology of the server.</param>
+    /// <param name="instance">The server.</param>
+    protected ServerBaseline(Topology topology, Instance instance)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        ArgumentNullException.ThrowIfNull(instance);
+        Topology = topology;
+        Instance = instance;
+        _snapshot = new DataDirectorySnapshot(instance, Path.Combine(StorageRoot, "data"));
+    }
+
+    /// <summary>The topology of the server.</summary>
+    public Topology Topology { get; }
+
+    /// <summary>The server.</summary>
+    public Instance Instance { get; }
+
+    /// <summary>
+    /// Whether the baseline must be captured again before the next test, because code outside of tests has added something through the
+    /// kit's API. Default: never.
+    /// </summary>
+    public virtual bool IsOutdated => false;
+
+    /// <summary>A private directory for the files of the baseline, outside of those that the server uses.</summary>
+    protected string StorageDirectory
+    {
+        get
+        {
+            ServerDirectory.CreatePrivate(GetStorageRoot(Topology));
+            return Directory.CreateDirectory(Path.Combine(StorageRoot, "files")).FullName;
+        }
+    }
+
+    private string StorageRoot => Path.Combine(GetStorageRoot(Topology), SafeName.From(Instance.Name));
+
+    /// <summary>
+    /// Records the current state where a test cannot reach it. Called before the first test that has the topology to itself.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels it; the test fails.</param>
+    public abstract Task CaptureAsync(CancellationToken cancellationToken);
+
+    /// <summary>
+    /// The fast path: returns to the baseline while applications keep running and stay connected. It handles only changes that it can
+    /// prove it understands. An exception counts as a reason to take the slow path.
+    /// </summary>
+    /// <param name="cancellationToken">Cancelled when half of the time for the cleanup has passed.</param>
+    /// <returns>
+    /// <see langword="null"/> when the server is at the baseline. Otherwise why <see cref="RestoreAsync"/> is needed, for the output of
+    /// the test, for example <c>the schema of database app changed</c>.
+    /// </returns>
+    public abstract Task<string?> TryResetAsync(CancellationToken cancellationToken);
+
+    /// <summary>
+    /// The slow path: returns to the baseline from any state. Dependent applications are stopped meanwhile, and
+    /// <see cref="TryResetAsync"/> follows when they run again. After an exception, the next test gets a fresh topology. Default: kills
+    /// the server, restores what <see cref="SaveDataDirectoryAsync"/> has saved, and starts the server.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public virtual Task RestoreAsync(CancellationToken cancellationToken) => _snapshot.RestoreAsync(cancellationToken);
+
+    /// <summary>
+    /// Returns the whole state as the server's own tools print it, for <see cref="TestOptions.VerifyReset"/> and the conformance suite.
+    /// It must not share its idea of the state with the reset. Leave out only what the kit documents as not reset.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <returns>Lines that are compared in any order, so each must say what it belongs to.</returns>
+    public abstract Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken);
+
+    /// <summary>Returns the directory with the baselines of all servers of a topology.</summary>
+    internal static string GetStorageRoot(Topology topology) => Path.Combine(topology.Workspace.Directory, ".baselines");
+
+    /// <summary>Returns the notes since the last call.</summary>
+    internal IReadOnlyList<string> TakeNotes()
+    {
+        lock (_notes)
+        {
+            List<string> notes = [.. _notes];
+            _notes.Clear();
+            return notes;
+        }
+    }
+
+    /// <summary>
+    /// Copies the data directory for the default <see cref="RestoreAsync"/>. The server is suspended meanwhile and keeps its
+    /// connections, so the copy is what a kill would leave. Where no such copy can be made, the slow path is a fresh topology.
+    /// </summary>
+    /// <param name="excludedFiles">Paths below the data directory that are left out, for example a lock file.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    protected Task SaveDataDirectoryAsync(IReadOnlyList<string> excludedFiles, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(excludedFiles);
+        ServerDirectory.CreatePrivate(GetStorageRoot(Topology));
+        return _snapshot.SaveAsync(excludedFiles, cancellationToken);
+    }
+
+    /// <summary>Adds something unusual that the reset did to the output of the test, for example <c>1 open transaction ended</c>.</summary>
+    protected void Note(string text)
+    {
+        lock (_notes)
+        {
+            _notes.Add(text);
+        }
+    }
+
+    /// <summary>Whether a connection to the server's main port comes from the tests, and not from an application of the topology.</summary>
+    /// <param name="clientPort">The port of the client, as the server reports it.</param>
+    /// <returns><see langword="null"/> when that cannot be found out, as in a container or on other systems than Linux.</returns>
+    protected bool? IsTestConnection(int clientPort)
+    {
+        if (Dependents.Find(Topology, [Instance]).Count == 0)
+        {
+            return true;
+        }
+
+        // A link or a published port hides the real client.
+        return Instance.Plan.Container is null && !Topology.Plan.Spec.AllowLinkFaults && Instance.Endpoint is { } endpoint
+            ? OwnConnections.Contains(endpoint, clientPort)
+            : null;
+    }
+}

@@ -1,0 +1,30 @@
+using Armadillo.Testing.Specs;
+
+namespace Armadillo.Testing;
+
+/// <summary>Finds the instances that use other ones, and so lose their connections when these are restarted.</summary>
+internal static class Dependents
+{
+    /// <summary>Returns the instances that depend on one of the servers, directly or not. Completed jobs are left out.</summary>
+    public static IReadOnlyList<Instance> Find(Topology topology, IReadOnlyCollection<Instance> servers) =>
+    [
+        .. topology.Instances.Where(instance => CanBeRestarted(instance) && GetDependencies(topology, instance).Any(servers.Contains)),
+    ];
+
+    /// <summary>Returns the instances that must run before an instance starts.</summary>
+    public static IReadOnlyList<Instance> GetDependencies(Topology topology, Instance instance)
+    {
+        var spec = topology.Plan.Spec;
+        if (spec.Instances.All(planned => planned.Name != instance.Name))
+        {
+            // An instance that was added later may have any address of the topology in its arguments.
+            return [.. topology.Instances.TakeWhile(other => other != instance)];
+        }
+
+        var names = DependencyGraph.GetDependencies(spec, spec.Instances.First(planned => planned.Name == instance.Name));
+        return [.. topology.Instances.Where(other => names.Contains(other.Name))];
+    }
+
+    private static bool CanBeRestarted(Instance instance) =>
+        instance.Plan.Spec is { RunsToCompletion: false, External: null, Role: not Topology.TrafficRole } && !instance.Parts.HasCompleted;
+}

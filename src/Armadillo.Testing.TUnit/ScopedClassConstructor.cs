@@ -74,7 +74,12 @@ internal sealed class ScopedClassConstructor
         }
 
         var requirements = details.MethodMetadata.GetReflectionInfo().GetCustomAttributes<RequirementAttribute>();
-        run.Scope = await assemblyRun.BeginAsync(run, type, details.TestClassArguments, requirements).ConfigureAwait(false);
+
+        // Data sources may also give fixtures to the method and to properties of the class.
+        object?[] supplied =
+            [.. details.TestClassArguments, .. details.TestMethodArguments, .. details.TestClassInjectedPropertyArguments.Values];
+        run.Scope = await assemblyRun.BeginAsync(run, type, supplied, requirements).ConfigureAwait(false);
+        run.Scope.Enter();
         try
         {
             var arguments = run.Scope.CompleteArguments(details.TestClassArguments);
@@ -132,8 +137,10 @@ internal sealed class ScopedTestExecutor(ITestExecutor? inner) : ITestExecutor
         {
             try
             {
+                var scope = TUnitRun.Find(context)!.Scope!;
+                scope.Enter();
                 var body = inner?.ExecuteTest(context, action) ?? action();
-                await TUnitRun.Find(context)!.Scope!.WaitForBodyAsync(body.AsTask(), cancellation.Cancel).ConfigureAwait(false);
+                await scope.WaitForBodyAsync(body.AsTask(), cancellation.Cancel).ConfigureAwait(false);
             }
             catch (TestSkippedException e)
             {

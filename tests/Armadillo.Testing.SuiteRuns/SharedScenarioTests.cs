@@ -95,6 +95,13 @@ public abstract class SharedScenarioTests(SuiteRun run)
     }
 
     [Fact]
+    public void A_fixture_is_reset_whether_a_test_asks_for_it_or_not()
+    {
+        Assert.Equal(["Passed", "Passed", "Passed"], run.GetOutcomes("Resetting."));
+        Assert.Contains("slow reset of sleep: its spec has ResetDataDirectory", run["Resetting.A_writes"].Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Each_test_has_its_own_database()
     {
         Assert.Equal(["Passed", "Passed"], run.GetOutcomes("Isolating."));

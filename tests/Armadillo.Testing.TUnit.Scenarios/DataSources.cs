@@ -1,3 +1,4 @@
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Scenarios;
 using TUnit.Core.Interfaces;
 
@@ -40,4 +41,25 @@ public sealed class WithoutServers
     [Test]
     [InstanceMethodDataSource(nameof(Numbers))]
     public void Passes(int number) => Check.True(number > 0);
+}
+
+public sealed class PropertyFileServer : FileServer;
+
+public sealed class ParameterFileServer : FileServer;
+
+/// <summary>Fixtures that TUnit gives to a property and to a parameter of the method.</summary>
+public sealed class OtherInjection
+{
+    [ClassDataSource<PropertyFileServer>(Shared = SharedType.PerClass)]
+    public required PropertyFileServer Property { get; init; }
+
+    [Test]
+    [Repeat(1)]
+    [ClassDataSource<ParameterFileServer>(Shared = SharedType.PerClass)]
+    public void Finds_the_baseline(ParameterFileServer parameter)
+    {
+        Check.True(((ITopologyFixture)parameter).IsRunning && ((ITopologyFixture)Property).IsRunning, "both are started");
+        Property.CheckAndWrite();
+        parameter.CheckAndWrite();
+    }
 }

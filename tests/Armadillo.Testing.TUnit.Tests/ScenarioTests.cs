@@ -55,6 +55,10 @@ public sealed class ScenarioTests(TUnitRun run) : SharedScenarioTests(run), ICla
     public void A_fixture_that_TUnit_creates_is_cleaned_up_between_tests() => Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("Declared."));
 
     [Fact]
+    public void Fixtures_in_properties_and_parameters_are_reset() =>
+        Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("OtherInjection."));
+
+    [Fact]
     public void A_class_with_a_constructor_of_its_own_is_left_to_it() => Assert.Equal(["Passed"], _run.GetOutcomes("OwnConstruction."));
 
     [Fact]

@@ -26,6 +26,7 @@ internal sealed class ScopedTestMethodAttribute(TestMethodAttribute inner) : Tes
             {
                 var requirements = testMethod.MethodInfo.GetCustomAttributes<RequirementAttribute>();
                 run.Scope = await assemblyRun.BeginAsync(run, testClass, [], requirements).ConfigureAwait(false);
+                run.Scope.Enter();
                 results = await ExecuteInScopeAsync(run.Scope, testMethod).ConfigureAwait(false);
             }
             catch (Exception e)

@@ -40,6 +40,7 @@ internal sealed class ScopedTest(IRepeatTest? repetition) : IRepeatTest
                     IEnumerable<object?> arguments = [.. testClass?.Arguments ?? fixture.Arguments, .. testClass?.Fixtures ?? [], .. TestTree.GetEnclosingFixtures(context.CurrentTest)];
                     var requirements = context.CurrentTest.Method!.MethodInfo.GetCustomAttributes<RequirementAttribute>();
                     run.Scope = Blocking.Wait(() => assemblyRun.BeginAsync(run, fixture.TypeInfo.Type, [.. arguments.Distinct()], requirements));
+                    run.Scope.Enter();
                     ExecuteAttempt(context);
                 }
                 catch (TestSkippedException e)

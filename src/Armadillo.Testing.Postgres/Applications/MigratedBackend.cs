@@ -1,6 +1,5 @@
 using System.Globalization;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.Postgres.Servers;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
@@ -13,12 +12,12 @@ internal sealed class MigratedBackend(IReadOnlyList<Migration> migrations) : IAp
 
     public ITopologySpec CreateSpec(IServiceProvider services) => services.GetConfiguredSpec<PostgresSpec>() with { Migrations = migrations };
 
-    public async Task<IReadOnlyDictionary<string, string>> PrepareAsync(
+    public Task<IReadOnlyDictionary<string, string>> PrepareAsync(
         IServiceProvider services, IApplicationInfo application, Func<CancellationToken, Task> restartApplicationAsync, CancellationToken cancellationToken)
     {
         var server = services.GetRequiredService<KitServers<PostgresServer>>().Only;
-        server.ApplicationDatabase = await RestoredDatabase.CreateAsync(server, restartApplicationAsync, cancellationToken).ConfigureAwait(false);
-        var database = server.ApplicationDatabase.Database;
+        server.ServesApplication = true;
+        var database = server.Queue.MainDatabase;
         var connectionString = server.PgBouncer is null ? database.ConnectionString : database.PooledConnectionString;
         var variables = new Dictionary<string, string>(StringComparer.Ordinal)
         {
@@ -35,7 +34,7 @@ internal sealed class MigratedBackend(IReadOnlyList<Migration> migrations) : IAp
             variables[$"ConnectionStrings__{name}"] = connectionString;
         }
 
-        return variables;
+        return Task.FromResult<IReadOnlyDictionary<string, string>>(variables);
     }
 
     private static bool IsPostgres(string connectionString)

@@ -34,16 +34,32 @@ internal sealed class DatabaseQueue(
     private long? _databaseSize;
     private int _runningCreationCount;
     private bool _isDropping;
-    private int _targetCount = 1;
+    private int _targetCount;
     private int _immediateTakeCount;
-    private int _lastNumber;
-    private bool _isFirstReserved;
+    private int _lastNumber = 1;
+    private int _pauseCount;
+
+    /// <summary>The database that the server's connection string names. It is part of the cached data, and is never dropped.</summary>
+    public TestDatabase MainDatabase
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return field ??= CreateMainDatabase();
+            }
+        }
+    }
+
+    /// <summary>The highest number that a database has got.</summary>
+    public int LastNumber => Volatile.Read(ref _lastNumber);
 
     /// <summary>Starts to create the first databases.</summary>
     public void Start()
     {
         lock (_lock)
         {
+            _targetCount = 1;
             StartPendingWork();
         }
     }
@@ -70,7 +86,8 @@ internal sealed class DatabaseQueue(
 
             waiter = new TaskCompletionSource<TestDatabase>(TaskCreationOptions.RunContinuationsAsynchronously);
             _waiters.AddLast(waiter);
-            (_targetCount, _immediateTakeCount) = (Math.Min(NpgsqlVersions.MustReuseDataSources ? MaxReadyReusedDatabases : MaxReadyDatabases, _targetCount * 2), 0);
+            var maxCount = NpgsqlVersions.MustReuseDataSources ? MaxReadyReusedDatabases : MaxReadyDatabases;
+            (_targetCount, _immediateTakeCount) = (Math.Clamp(_targetCount * 2, 1, maxCount), 0);
             StartPendingWork();
         }
 
@@ -78,15 +95,63 @@ internal sealed class DatabaseQueue(
         return await waiter.Task.ConfigureAwait(false);
     }
 
-    /// <summary>Keeps the first database, whose name is known before the server starts, for the other servers of the topology. Call it before anything else.</summary>
-    public void ReserveFirst() => (_lastNumber, _isFirstReserved) = (1, true);
+    /// <summary>Whether a database waits for its test.</summary>
+    public bool IsReady(string name)
+    {
+        lock (_lock)
+        {
+            return _readyDatabases.Any(database => database.Name == name);
+        }
+    }
 
-    /// <summary>Returns the reserved database; an unused one when none is reserved.</summary>
-    public Task<TestDatabase> TakeReservedAsync(CancellationToken cancellationToken) => _isFirstReserved ? OpenAsync(1, reusedDatabase: null) : TakeAsync(cancellationToken);
+    /// <summary>Waits until no database is being created or dropped. None is until the result is disposed.</summary>
+    public async Task<IDisposable> PauseAsync()
+    {
+        Task[] tasks;
+        lock (_lock)
+        {
+            _pauseCount++;
+            tasks = [.. _runningTasks];
+        }
+
+        await Task.WhenAll(tasks).ConfigureAwait(false);
+        return new Pause(this);
+    }
+
+    /// <summary>Drops all databases that no test has, and makes none in advance until one is asked for. The queue is paused.</summary>
+    public async Task DiscardAsync(CancellationToken cancellationToken)
+    {
+        List<TestDatabase> databases;
+        lock (_lock)
+        {
+            databases = [.. _readyDatabases, .. _usedDatabases];
+            _readyDatabases.Clear();
+            _usedDatabases.Clear();
+            _targetCount = 0;
+            if (NpgsqlVersions.MustReuseDataSources)
+            {
+                databases.ForEach(_usedDatabases.Enqueue);
+            }
+        }
+
+        foreach (var database in databases)
+        {
+            _dropListener.Remove(database);
+            await database.CloseConnectionsAsync(keepsDataSource: NpgsqlVersions.MustReuseDataSources).ConfigureAwait(false);
+            await superuserClient.ExecuteAsync([$"DROP DATABASE IF EXISTS {database.Name} WITH (FORCE)"], cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Accepts a database that a test has used. It is dropped later.</summary>
     private async Task ReturnAsync(TestDatabase database)
     {
+        if (database.IsInBaseline)
+        {
+            database.CloseIdleConnections();
+            return;
+        }
+
         _dropListener.Remove(database);
         await database.CloseConnectionsAsync(keepsDataSource: NpgsqlVersions.MustReuseDataSources).ConfigureAwait(false);
         lock (_lock)
@@ -117,6 +182,7 @@ internal sealed class DatabaseQueue(
         }
 
         await Task.WhenAll(tasks).ConfigureAwait(false);
+        await MainDatabase.CloseConnectionsAsync().ConfigureAwait(false);
         while (_readyDatabases.TryDequeue(out var database))
         {
             await database.CloseConnectionsAsync().ConfigureAwait(false);
@@ -128,7 +194,7 @@ internal sealed class DatabaseQueue(
     /// <summary>Starts creating or dropping databases as needed. The caller holds the lock.</summary>
     private void StartPendingWork()
     {
-        if (_shutdownTokenSource.IsCancellationRequested)
+        if (_shutdownTokenSource.IsCancellationRequested || _pauseCount > 0)
         {
             return;
         }
@@ -177,9 +243,9 @@ internal sealed class DatabaseQueue(
                 PostgresAccess.BuildCloneStatement(number, _strategy),
                 PostgresAccess.BuildCopySettingsStatement(PostgresAccess.Template, name),
             ];
-            await (number == 1 && reusedDatabase is null ? Task.CompletedTask : superuserClient.ExecuteAsync(statements, _shutdownTokenSource.Token)).ConfigureAwait(false);
+            await superuserClient.ExecuteAsync(statements, _shutdownTokenSource.Token).ConfigureAwait(false);
             var database = await OpenAsync(number, reusedDatabase).ConfigureAwait(false);
-            if (_lastNumber > 1)
+            if (number > 2)
             {
                 // Not for the first database, so that the first test does not wait for this query.
                 _databaseSize ??= (await superuserClient.QueryAsync($"SELECT pg_database_size('{PostgresAccess.Template}')", row => row.GetInt64(0), _shutdownTokenSource.Token).ConfigureAwait(false))[0];
@@ -215,6 +281,13 @@ internal sealed class DatabaseQueue(
                 _waiters.Clear();
             }
         }
+    }
+
+    private TestDatabase CreateMainDatabase()
+    {
+        var database = new TestDatabase(1, superuserClient.Access, pooledPort, createDataSource, ReturnAsync) { IsInBaseline = true };
+        _dropListener.Add(database);
+        return database;
     }
 
     private TestDatabase? TakeReusableDatabase()
@@ -284,6 +357,18 @@ internal sealed class DatabaseQueue(
             if (_waiters.Remove(waiter))
             {
                 waiter.SetCanceled(cancellationToken);
+            }
+        }
+    }
+
+    private sealed class Pause(DatabaseQueue queue) : IDisposable
+    {
+        public void Dispose()
+        {
+            lock (queue._lock)
+            {
+                queue._pauseCount--;
+                queue.StartPendingWork();
             }
         }
     }

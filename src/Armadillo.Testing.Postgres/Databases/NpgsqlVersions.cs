@@ -26,6 +26,23 @@ internal static class NpgsqlVersions
     /// <summary>Closes the idle connections of a data source. The method is public since Npgsql 9.</summary>
     public static void ClearPool(this NpgsqlDataSource dataSource) => _clear?.Invoke(dataSource, null);
 
+    /// <summary>Begins <c>COPY … TO STDOUT</c> in text format.</summary>
+    public static Task<StreamReader> BeginExportAsync(this NpgsqlConnection connection, string sql, CancellationToken cancellationToken) =>
+        BeginCopyAsync<StreamReader>(connection, nameof(NpgsqlConnection.BeginTextExportAsync), sql, cancellationToken);
+
+    /// <summary>Begins <c>COPY … FROM STDIN</c> in text format.</summary>
+    public static Task<StreamWriter> BeginImportAsync(this NpgsqlConnection connection, string sql, CancellationToken cancellationToken) =>
+        BeginCopyAsync<StreamWriter>(connection, nameof(NpgsqlConnection.BeginTextImportAsync), sql, cancellationToken);
+
+    /// <summary>These methods have other return types since Npgsql 10, so a compiled call fits only one side.</summary>
+    private static async Task<T> BeginCopyAsync<T>(NpgsqlConnection connection, string name, string sql, CancellationToken token)
+    {
+        var method = typeof(NpgsqlConnection).GetMethod(name, [typeof(string), typeof(CancellationToken)])!;
+        var task = (Task)method.Invoke(connection, BindingFlags.DoNotWrapExceptions, binder: null, [sql, token], culture: null)!;
+        await task.ConfigureAwait(false);
+        return (T)method.ReturnType.GetProperty(nameof(Task<>.Result))!.GetValue(task)!;
+    }
+
     private static void Check(Assembly assembly) =>
         MustReuseDataSources |= assembly.GetName() is { Name: "Npgsql.EntityFrameworkCore.PostgreSQL", Version.Major: < 10 };
 }

@@ -16,10 +16,21 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
 
     public const string Template = "template_tests";
 
+    /// <summary>Marks the connections of this library in <c>pg_stat_activity</c>.</summary>
+    public const string ApplicationName = "Armadillo.Testing";
+
+    /// <summary>Overrides what a spec, a database or a role may have set. The write-ahead log is readable only after a flush.</summary>
+    private const string SuperuserOptions = "-c synchronous_commit=local -c statement_timeout=0 -c idle_session_timeout=0 "
+        + "-c idle_in_transaction_session_timeout=0 -c default_transaction_read_only=off";
+
+    /// <summary>As in a replica, neither triggers nor foreign keys act. The formats let COPY read exactly what it has written.</summary>
+    private const string ResetOptions = "-c session_replication_role=replica -c role=none -c lock_timeout=10s -c extra_float_digits=3 "
+        + "-c datestyle=ISO -c intervalstyle=postgres -c xmloption=content -c array_nulls=on";
+
     /// <summary>Reads the password that the server was prepared with.</summary>
     public static PostgresAccess FromInstance(Instance server) => new(server.Endpoint!.Port, File.ReadAllText(GetPasswordFile(server.Directories)));
 
-    /// <summary>What other servers need to use the first test database, which is theirs.</summary>
+    /// <summary>What applications need to use the main database, which is the first copy of the template.</summary>
     /// <param name="server">The PostgreSQL server.</param>
     /// <param name="port">The port to connect to.</param>
     /// <param name="isPooled">Whether PgBouncer listens there.</param>
@@ -85,17 +96,18 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
     public static string GetClientAddresses(PlanContext plan) => plan.Self.ListenAddress == "127.0.0.1" ? "127.0.0.1/32" : "0.0.0.0/0";
 
     /// <summary>Creates a data source for the superuser. It supports only basic types, so that connections open faster.</summary>
-    /// <param name="database">Name of the database.</param>
-    /// <param name="isPooled">Whether connections stay open. Others cannot drop the database then.</param>
-    public NpgsqlDataSource CreateSuperuserDataSource(string database, bool isPooled = true)
-    {
-        var builder = CreateConnectionStringBuilder(Port, database, Superuser, SuperuserPassword);
+    public NpgsqlDataSource CreateSuperuserDataSource(string database) => NpgsqlDataSource.Create(CreateSuperuserBuilder(database));
 
-        // Copying a large template takes longer than Npgsql's 30 s.
-        builder.CommandTimeout = 600;
-        builder.Pooling = isPooled;
-        builder.ServerCompatibilityMode = ServerCompatibilityMode.NoTypeLoading;
-        return NpgsqlDataSource.Create(builder);
+    /// <summary>Opens a connection that reads and writes the baseline. It is not pooled, so that tests can drop the database.</summary>
+    public async Task<NpgsqlConnection> OpenForResetAsync(string database, CancellationToken cancellationToken)
+    {
+        var builder = CreateSuperuserBuilder(database);
+        builder.Pooling = false;
+        builder.Options += $" {ResetOptions}";
+        builder.Enlist = false;
+        var connection = new NpgsqlConnection(builder.ConnectionString);
+        await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        return connection;
     }
 
     /// <summary>Runs statements as the superuser. No session remains, which would keep the database from being copied.</summary>
@@ -110,5 +122,17 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
                 await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
             }
         }
+    }
+
+    private NpgsqlConnectionStringBuilder CreateSuperuserBuilder(string database)
+    {
+        var builder = CreateConnectionStringBuilder(Port, database, Superuser, SuperuserPassword);
+
+        // Copying a large template takes longer than Npgsql's 30 s.
+        builder.CommandTimeout = 600;
+        builder.ApplicationName = ApplicationName;
+        builder.Options = SuperuserOptions;
+        builder.ServerCompatibilityMode = ServerCompatibilityMode.NoTypeLoading;
+        return builder;
     }
 }

@@ -88,6 +88,9 @@ public class PostgresDatabase
     /// <summary>Identifies the current launch of the server, and of everything else that could end connections.</summary>
     internal Func<object?> GetServerRun { get; set; } = static () => null;
 
+    /// <summary>Whether every test finds it, even after one has deleted it.</summary>
+    internal bool IsInBaseline { get; set; }
+
     private int PooledPort => _pooledPort ?? throw new InvalidOperationException("PgBouncer is not running in front of this server. Set PgBouncer to true in the spec.");
 
     /// <summary>Runs a statement.</summary>
@@ -179,6 +182,8 @@ public sealed class TestDatabase : PostgresDatabase, IAsyncDisposable
     }
 
     internal int Number { get; }
+
+    internal bool IsReturned => _isReturned != 0;
 
     /// <summary>Drops the database.</summary>
     public async ValueTask DisposeAsync()

@@ -1,5 +1,5 @@
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.Postgres.Servers;
+using Armadillo.Testing.Postgres.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -18,7 +18,10 @@ public static class PostgresServiceCollectionExtensions
         services.TryAddSingleton<IPostgresStarter, PostgresStarter>();
         services
             .AddKit<PostgresSpec, PostgresServer>(static (topology, spec) => new PostgresServer(topology, spec), static server => new ValueTask(server.CloseConnectionsAsync()))
-            .WithState(static server => server.Instance, PostgresCleanup.RememberAsync, PostgresCleanup.RestoreAsync)
+            .WithBaseline(static server => new PostgresBaseline(server))
+            .WithBaseline(static server => server is { PgBouncer: { } instance, PgBouncerConsole: { } console }
+                ? new PgBouncerBaseline(server.Topology, instance, console)
+                : null)
             .WithTestResource(static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database));
         return services;
     }

@@ -26,12 +26,21 @@ public sealed class PgBouncerConsole
         _password = password;
     }
 
+    /// <summary>Whether a command has paused all databases. PgBouncer itself tells only from version 1.19 on.</summary>
+    internal bool IsPausedAsWhole { get; set; }
+
     /// <summary>Runs a command, for example <c>SHOW POOLS</c>.</summary>
     /// <returns>The rows, each by column name; empty for a command without a result.</returns>
     /// <exception cref="InvalidOperationException">PgBouncer refused it; the message contains its error.</exception>
     public async Task<IReadOnlyList<IReadOnlyDictionary<string, string?>>> ExecuteAsync(string command, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(command);
+        IsPausedAsWhole = command.Trim().TrimEnd(';').TrimEnd().ToUpperInvariant() switch
+        {
+            "PAUSE" or "SUSPEND" => true,
+            "RESUME" => false,
+            _ => IsPausedAsWhole,
+        };
         using var client = new TcpClient { NoDelay = true };
         await client.ConnectAsync(IPAddress.Loopback, _port, cancellationToken).ConfigureAwait(false);
         var stream = client.GetStream();

@@ -83,7 +83,7 @@ public sealed class PostgresInstance : PostgresDatabase
 
     internal async Task DropAsync(CancellationToken cancellationToken)
     {
-        await CloseConnectionsAsync().ConfigureAwait(false);
+        await CloseConnectionsAsync(keepsDataSource: IsInBaseline).ConfigureAwait(false);
         var databases = await _server.SuperuserClient.QueryAsync(
             $"SELECT datname::text FROM pg_database WHERE datname ~ '^{Name}(_[0-9]+)?$'", row => row.GetString(0), cancellationToken).ConfigureAwait(false);
         await _server.SuperuserClient.ExecuteAsync(

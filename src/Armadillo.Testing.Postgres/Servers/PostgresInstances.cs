@@ -91,6 +91,9 @@ public sealed class PostgresInstances
     /// <summary>Returns the statement that lets only the owner connect; a copied database does not inherit it.</summary>
     internal static string BuildRevokeStatement(string database) => $"REVOKE CONNECT ON DATABASE {PostgresAccess.Quote(database)} FROM PUBLIC";
 
+    /// <summary>Notes that the server has these instances again.</summary>
+    internal void Restore(IEnumerable<PostgresInstance> instances) => _all = [.. instances];
+
     internal async Task DeleteAsync(PostgresInstance instance, CancellationToken cancellationToken)
     {
         await instance.DropAsync(cancellationToken).ConfigureAwait(false);

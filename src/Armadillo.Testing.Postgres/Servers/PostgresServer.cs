@@ -2,7 +2,6 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Pooling;
 using Armadillo.Testing.Postgres.Programs;
-using Armadillo.Testing.Postgres.Servers;
 
 namespace Armadillo.Testing.Postgres;
 
@@ -10,6 +9,9 @@ namespace Armadillo.Testing.Postgres;
 [ExclusiveAccess]
 public sealed class PostgresServer : IAsyncDisposable
 {
+    /// <summary>The databases from <see cref="CreateDatabaseAsync"/> that the reset cares for, each with the test that asked for it.</summary>
+    private readonly List<(TestDatabase Database, string? Test)> _createdDatabases = [];
+
     internal PostgresServer(Topology topology, PostgresSpec spec)
     {
         Topology = topology;
@@ -21,10 +23,11 @@ public sealed class PostgresServer : IAsyncDisposable
         SuperuserClient = new SuperuserClient(Instance, Access);
         Instances = new PostgresInstances(this);
         Queue = new DatabaseQueue(SuperuserClient, PooledPort, Spec.Settings, Spec.CreateDataSource);
-        if (GetApplications().Count > 0)
-        {
-            Queue.ReserveFirst();
-        }
+
+        // Some applications replace the database whenever they start.
+        Queue.MainDatabase.GetServerRun = () => string.Join(' ', topology.Instances.Select(instance => instance.LastProcess));
+        ServesApplication = topology.Plan.Spec.Source is SystemSpec
+            || topology.GetUsersOf(Instance).Count > 0 || (PgBouncer is not null && topology.GetUsersOf(PgBouncer).Count > 0);
     }
 
     /// <summary>All instances, their events and crashes.</summary>
@@ -58,13 +61,29 @@ public sealed class PostgresServer : IAsyncDisposable
 
     internal DatabaseQueue Queue { get; }
 
-    /// <summary>The database of the fixture's application; <see langword="null"/> for other fixtures.</summary>
-    internal RestoredDatabase? ApplicationDatabase { get; set; }
+    /// <summary>Whether the main database is that of an application, in a process of its own or in that of the tests.</summary>
+    internal bool ServesApplication { get; set; }
 
     internal int? PooledPort => PgBouncer?.Endpoint?.Port;
 
-    /// <summary>Returns a fresh database with the result of the migrations. Dispose it when it is no longer needed; otherwise it ends with the server.</summary>
-    public Task<TestDatabase> CreateDatabaseAsync(CancellationToken cancellationToken = default) => Queue.TakeAsync(cancellationToken);
+    /// <summary>
+    /// Returns a fresh database with the result of the migrations. Dispose it when it is no longer needed. Otherwise it ends with the test
+    /// that has the server to itself, or else with the server.
+    /// </summary>
+    public async Task<TestDatabase> CreateDatabaseAsync(CancellationToken cancellationToken = default)
+    {
+        var database = await Queue.TakeAsync(cancellationToken).ConfigureAwait(false);
+        if (!Topology.IsShared())
+        {
+            lock (_createdDatabases)
+            {
+                _createdDatabases.RemoveAll(entry => entry.Database.IsReturned);
+                _createdDatabases.Add((database, Topology.Events.CurrentTest));
+            }
+        }
+
+        return database;
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -73,23 +92,25 @@ public sealed class PostgresServer : IAsyncDisposable
         await Topology.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>The other servers of the topology that use this one, directly or through PgBouncer.</summary>
-    internal IReadOnlyList<Instance> GetApplications() => [.. Topology.GetUsersOf(Instance).Union(PgBouncer is null ? [] : Topology.GetUsersOf(PgBouncer))];
+    /// <summary>Returns the databases that a test has created and not disposed; for null, those created outside of tests.</summary>
+    internal IReadOnlyList<TestDatabase> GetCreatedDatabases(string? test)
+    {
+        lock (_createdDatabases)
+        {
+            return [.. _createdDatabases.Where(entry => entry.Test == test && !entry.Database.IsReturned).Select(entry => entry.Database)];
+        }
+    }
 
     /// <summary>Returns a database for a test. One that has the application to itself looks at its database.</summary>
     internal Task<TestDatabase> TakeDatabaseAsync(CancellationToken cancellationToken) =>
-        ApplicationDatabase is { } restored && !Topology.IsShared() ? Task.FromResult(restored.Database) : Queue.TakeAsync(cancellationToken);
+        ServesApplication && !Topology.IsShared() ? Task.FromResult(Queue.MainDatabase) : Queue.TakeAsync(cancellationToken);
 
-    internal Task ReturnDatabaseAsync(TestDatabase database) => database == ApplicationDatabase?.Database ? Task.CompletedTask : database.DisposeAsync().AsTask();
+    internal Task ReturnDatabaseAsync(TestDatabase database) =>
+        database == Queue.MainDatabase ? Task.CompletedTask : database.DisposeAsync().AsTask();
 
     /// <summary>Closes the connections of this object.</summary>
     internal async Task CloseConnectionsAsync()
     {
-        if (ApplicationDatabase is { } applicationDatabase)
-        {
-            await applicationDatabase.DisposeAsync().ConfigureAwait(false);
-        }
-
         await Queue.DisposeAsync().ConfigureAwait(false);
         await SuperuserClient.DisposeAsync().ConfigureAwait(false);
     }

@@ -143,6 +143,7 @@ internal sealed class ScopedTestRunner(
             return Tuple.Create(0m, testRun.Output);
         }
 
+        scope.Enter();
         var result = await aggregator.RunAsync(() => InvokeInScopeAsync(scope, aggregator)).ConfigureAwait(false);
         var failure = aggregator.ToException();
         var outcome = failure is null ? TestOutcome.Passed : failure is TestSkippedException ? TestOutcome.Skipped : TestOutcome.Failed;

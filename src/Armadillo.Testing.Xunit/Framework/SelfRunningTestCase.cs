@@ -32,6 +32,7 @@ internal static class SelfRunningTestCase
         try
         {
             scope = await testCase.Run.BeginAsync(testRun, testClass, constructorArguments, requirements).ConfigureAwait(false);
+            scope.Enter();
             constructorArguments = scope.CompleteArguments(constructorArguments)!;
         }
         catch (Exception e)

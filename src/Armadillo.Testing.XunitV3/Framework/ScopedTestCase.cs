@@ -132,6 +132,7 @@ internal sealed class ScopedTestRunner(AssemblyRun run) : XunitTestRunnerBase<Sc
         var scope = await run.BeginAsync(
             testRun, ctxt.Test.TestCase.TestClass.Class, ctxt.ConstructorArguments, ctxt.Test.TestCase.TestMethod.Method.GetCustomAttributes<RequirementAttribute>()).ConfigureAwait(true);
         ctxt.Scope = scope;
+        scope.Enter();
         var duration = await ctxt.Aggregator.RunAsync(() => RunInScopeAsync(ctxt, scope), TimeSpan.Zero).ConfigureAwait(true);
         var failure = ctxt.Aggregator.ToException();
         var outcome = failure is null ? TestOutcome.Passed : ctxt.GetSkipReason(failure) is null ? TestOutcome.Failed : TestOutcome.Skipped;

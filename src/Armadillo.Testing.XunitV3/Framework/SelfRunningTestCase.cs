@@ -37,6 +37,7 @@ internal static class SelfRunningTestCase
             return XunitRunnerHelper.FailTestCases(arguments.MessageBus, arguments.CancellationTokenSource, [testCase], e);
         }
 
+        scope.Enter();
         var scopedArguments = new ScopedArguments(testCase.TestClass, arguments.ConstructorArguments);
         arguments.Aggregator.Run(() => scopedArguments.Complete(scope));
         var summary = await arguments.CopyWith(deferringBus, scopedArguments.Values).RunAsync(testCase).ConfigureAwait(true);

@@ -23,6 +23,7 @@ public sealed class AssemblyRun : IAsyncDisposable
     private static readonly AsyncLocal<AssemblyRun?> _current = new();
 
     private readonly ServiceProvider _services;
+    private readonly HeldFixtures _heldFixtures = new();
 
     /// <summary>All fixtures that were created during the run and have not been stopped.</summary>
     private ImmutableList<ITopologyFixture> _fixtures = [];
@@ -127,8 +128,9 @@ public sealed class AssemblyRun : IAsyncDisposable
             throw;
         }
 
+        var held = _heldFixtures.Find(testClass, arguments);
         return await TestScope.BeginAsync(
-            this, run, testClass, fixtures, [.. requirements, .. TestClasses.GetRequirements(testClass)]).ConfigureAwait(false);
+            this, run, testClass, fixtures, held, [.. requirements, .. TestClasses.GetRequirements(testClass)]).ConfigureAwait(false);
     }
 
     /// <summary>Stops everything that is still running.</summary>
@@ -151,7 +153,7 @@ public sealed class AssemblyRun : IAsyncDisposable
     /// <summary>Starts the fixtures of the test class: those that the framework has created, and those that it does not know.</summary>
     private async Task<IReadOnlyList<ITopologyFixture>> StartFixturesAsync(Type testClass, IReadOnlyList<object?> arguments)
     {
-        var fixtures = arguments.OfType<ITopologyFixture>().ToList();
+        var fixtures = arguments.OfType<ITopologyFixture>().Distinct().ToList();
         foreach (var type in TestClasses.GetUndeclaredFixtures(testClass).Where(type => !fixtures.Any(type.IsInstanceOfType)))
         {
             fixtures.Add(await SharedFixtures.StartAsync(type).ConfigureAwait(false));

@@ -12,6 +12,9 @@ public interface ITopologyFixture
 
     internal TestBed? TestBed { get; }
 
+    /// <summary>Whether a test that uses the running fixture without having asked for it must have it to itself, for the reset.</summary>
+    internal bool NeedsTurn { get; }
+
     /// <summary>Starts the topology. A second call returns the task of the first.</summary>
     Task StartAsync();
 

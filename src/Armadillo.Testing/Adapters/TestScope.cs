@@ -15,9 +15,11 @@ public sealed class TestScope
     private readonly TestServices _services;
     private readonly IReadOnlyList<Turn> _turns;
     private readonly Stack<TestStep> _begunSteps = [];
+    private readonly LateTurns _lateTurns;
     private TestBody? _body;
 
-    private TestScope(AssemblyRun assemblyRun, ITestRun run, Type testClass, IReadOnlyList<ITopologyFixture> fixtures)
+    private TestScope(
+        AssemblyRun assemblyRun, ITestRun run, Type testClass, IReadOnlyList<ITopologyFixture> fixtures, IEnumerable<ITopologyFixture> held)
     {
         _assemblyRun = assemblyRun;
         _run = run;
@@ -27,10 +29,17 @@ public sealed class TestScope
         // In the same order for all tests, so that two of them never wait for each other.
         _turns =
         [
-            .. fixtures.Select(fixture => fixture.TestBed!).Distinct().OrderBy(testBed => testBed.Order)
+            .. fixtures.Concat(held).Select(fixture => fixture.TestBed!).Distinct().OrderBy(testBed => testBed.Order)
                 .Select(testBed => new Turn(testBed, run, TestResources.CanShare(testClass, testBed, fixtures))),
         ];
+        _lateTurns = new LateTurns(assemblyRun, run, [.. _turns.Select(turn => turn.TestBed)]);
     }
+
+    /// <summary>
+    /// Makes this the test of everything that the calling method runs from here on: its class and its body. Fixtures that this code uses
+    /// without having asked for them are then reset, too.
+    /// </summary>
+    public void Enter() => _lateTurns.Enter();
 
     /// <summary>Adds to the framework's constructor arguments what the framework cannot supply: services and fixtures.</summary>
     /// <param name="supplied">The framework's arguments, one for each parameter; <see langword="null"/> or <see cref="Missing"/> where it has none. Empty when it has none at all.</param>
@@ -86,6 +95,7 @@ public sealed class TestScope
         }
 
         var end = new TestEnd(outcome, failure);
+        await _lateTurns.EndAsync(end).ConfigureAwait(false);
         foreach (var step in _begunSteps)
         {
             await end.Problems.TryAsync(() => step.ExamineAsync(end)).ConfigureAwait(false);
@@ -106,9 +116,10 @@ public sealed class TestScope
         ITestRun run,
         Type testClass,
         IReadOnlyList<ITopologyFixture> fixtures,
+        IEnumerable<ITopologyFixture> heldFixtures,
         IReadOnlyList<RequirementAttribute> requirements)
     {
-        var scope = new TestScope(assemblyRun, run, testClass, fixtures);
+        var scope = new TestScope(assemblyRun, run, testClass, fixtures, heldFixtures);
         try
         {
             foreach (var step in scope.GetSteps(requirements))

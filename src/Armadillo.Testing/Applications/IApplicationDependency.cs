@@ -24,7 +24,7 @@ public interface IApplicationBackend
     ITopologySpec CreateSpec(IServiceProvider services);
 
     /// <summary>
-    /// Creates what belongs to the application on the running servers. After each test, the kit restores it by an <see cref="ITestCleanup"/>.
+    /// Creates what belongs to the application on the running servers. The kit's baseline resets it after each test.
     /// </summary>
     /// <param name="services">The service container of the topology.</param>
     /// <param name="application">The application.</param>

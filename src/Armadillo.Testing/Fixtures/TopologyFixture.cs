@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Fixtures;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Logs;
@@ -27,6 +28,9 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     private Task? _start;
     private bool _stopped;
 
+    /// <summary>Whether code has asked for the servers themselves, and not only for isolated resources on them.</summary>
+    private volatile bool _areServersUsed;
+
     /// <summary>Creates the fixture; the test framework does that. The first test that needs it starts its topology.</summary>
     protected TopologyFixture()
     {
@@ -36,13 +40,25 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     /// <summary>The running topology: instances, events, crashes, directory. After a crash another one may take its place.</summary>
     /// <exception cref="TopologyStartException">The start failed; nothing runs, the logs are kept.</exception>
-    public Topology Topology => TestBed.Topology;
+    public Topology Topology
+    {
+        get
+        {
+            _areServersUsed = true;
+            return TestBed.Topology;
+        }
+    }
 
     /// <summary>The service container of the topology.</summary>
     /// <exception cref="TopologyStartException">The start failed; nothing runs, the logs are kept.</exception>
     public IServiceProvider Services => TestBed.Services;
 
     TestBed? ITopologyFixture.TestBed => _testBed;
+
+    bool ITopologyFixture.NeedsTurn => NeedsTurn;
+
+    private bool NeedsTurn => (_areServersUsed || !TSpec.SharesEqualServers) && _start is { IsCompletedSuccessfully: true }
+        && _testBed is { } testBed && testBed.Services.GetRequiredService<BaselineStore>().Resets(testBed.Topology.Plan.Spec);
 
     private TestBed TestBed
     {
@@ -60,6 +76,11 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
                 Task.Run(StartAsync).GetAwaiter().GetResult();
             }
 
+            if (LateTurns.Find(_assemblyRun) is { } turns && _startingFixture.Value != this && NeedsTurn && _testBed is { } testBed)
+            {
+                turns.Take(testBed);
+            }
+
             return _testBed ?? throw new ObjectDisposedException(GetType().Name, $"{GetType().Name} was disposed; its topology is stopped.");
         }
     }
@@ -72,6 +93,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     public TServer GetServer<TServer>(string? name = null)
         where TServer : class
     {
+        _areServersUsed = true;
         var servers = Services.GetService<KitServers<TServer>>() ?? throw new InvalidOperationException($"No server of {GetType().Name} is a {typeof(TServer).Name}.");
         return name is null ? servers.Only : servers[name];
     }
@@ -278,6 +300,13 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         if (Interlocked.Exchange(ref _testBed, null) is not { } testBed)
         {
             return;
+        }
+
+        if (LateTurns.Find(_assemblyRun) is { } turns)
+        {
+            // The test disposes the fixture. Only a shared topology has a next test that needs the reset.
+            testBed.DiffersFromSpec |= _sharedTestBeds is null;
+            await turns.ReturnAsync(testBed).ConfigureAwait(false);
         }
 
         testBed.Release(this);

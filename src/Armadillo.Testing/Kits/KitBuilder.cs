@@ -23,11 +23,12 @@ public sealed class KitBuilder<TServer>
     }
 
     /// <summary>Resets each server of the kit after every test that has the topology to itself.</summary>
-    /// <param name="create">Creates the baseline of a running server. Called once for each server, and must not use it yet.</param>
-    public KitBuilder<TServer> WithBaseline(Func<TServer, ServerBaseline> create)
+    /// <param name="create">Creates the baseline of a running server, without using it yet; <see langword="null"/> for none.</param>
+    public KitBuilder<TServer> WithBaseline(Func<TServer, ServerBaseline?> create)
     {
         ArgumentNullException.ThrowIfNull(create);
-        _services.AddSingleton(provider => new KitBaselines(() => provider.GetRequiredService<KitServers<TServer>>().All.Select(create)));
+        _services.AddSingleton(provider =>
+            new KitBaselines(() => provider.GetRequiredService<KitServers<TServer>>().All.Select(create).OfType<ServerBaseline>()));
         return this;
     }
 

@@ -21,6 +21,9 @@ internal sealed class Turn(TestBed testBed, ITestRun run, bool isShared) : TestS
 
     public bool IsShared => isShared;
 
+    /// <summary>Limit for the wait, when the test holds other turns out of order and so could wait forever. Default: none.</summary>
+    public TimeSpan? WaitTimeout { get; init; }
+
     /// <summary>The topology of this test; the fixture may get another one later.</summary>
     public Topology Topology { get; private set; } = null!;
 
@@ -36,7 +39,20 @@ internal sealed class Turn(TestBed testBed, ITestRun run, bool isShared) : TestS
 
     public override async Task BeginAsync()
     {
-        await testBed.EnterAsync(isShared, run.CancellationToken).ConfigureAwait(false);
+        var deadline = WaitTimeout is { } timeout ? Deadline.After(timeout, testBed.Topology.Parts.Services.Time) : Deadline.Never;
+        using var limit = deadline.CreateTokenSource(run.CancellationToken);
+        try
+        {
+            await testBed.EnterAsync(isShared, limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException e) when (limit.IsCancellationRequested && !run.CancellationToken.IsCancellationRequested)
+        {
+            throw new TimeoutException(
+                $"Another test has topology '{testBed.Topology.Name}', and may be waiting for a topology of this test. "
+                + "Ask for all fixtures in the constructor of the test class; then tests take their turns in the same order.",
+                e);
+        }
+
         Topology = testBed.Topology;
         _hasBegun = true;
     }

@@ -1,0 +1,177 @@
+using System.Globalization;
+using Armadillo.Testing.Postgres.Databases;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Baselines;
+
+/// <summary>The baseline of one database, and its fast path: rows and sequences are put back if no catalog has changed.</summary>
+internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess access, SystemCatalogs catalogs, string directory)
+{
+    /// <summary>How often the log is read again for what applications have committed while the locks were taken.</summary>
+    private const int MaxLockRounds = 3;
+
+    private const string OtherStorageQuery = """
+        SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'm') AND relam <> (SELECT oid FROM pg_am WHERE amname = 'heap')
+        """;
+
+    private readonly StoredRows _rows = new(Path.Combine(directory, id.ToString(CultureInfo.InvariantCulture)));
+    private readonly StoredSequences _sequences = new();
+    private Dictionary<string, string> _checksums = [];
+    private List<Relation> _capturedRelations = [];
+
+    /// <summary>The relations with the files that they have now.</summary>
+    private List<Relation> _relations = [];
+
+    /// <summary>A table whose changes cannot be followed.</summary>
+    private string? _foreignStorage;
+
+    public uint Id => id;
+
+    private IEnumerable<Relation> BlockSequences => _relations.Where(relation => relation.Kind == RelationKind.BlockSequence);
+
+    public async Task CaptureAsync(CancellationToken cancellationToken)
+    {
+        var connection = await access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
+        await using var closesConnection = connection.ConfigureAwait(false);
+        await connection.ExecuteAsync(["BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"], cancellationToken).ConfigureAwait(false);
+        _relations = _capturedRelations = await Relation.ListAsync(connection, cancellationToken).ConfigureAwait(false);
+        _foreignStorage = (await connection.QueryAsync(OtherStorageQuery, row => row.GetString(0), cancellationToken).ConfigureAwait(false))
+            .FirstOrDefault();
+        _checksums = await catalogs.HashAsync(connection, static _ => true, cancellationToken).ConfigureAwait(false);
+        await _rows.SaveAsync(connection, _relations.Where(relation => relation.Kind == RelationKind.Table), cancellationToken)
+            .ConfigureAwait(false);
+        var sequences = _relations.Where(IsSequence).Concat(BlockSequences);
+        await _sequences.SaveAsync(connection, sequences, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Notes that the data directory is that of the baseline again.</summary>
+    public void OnRestored() => _relations = _capturedRelations;
+
+    /// <summary>Notes that the server has started again. After a crash, sequences are ahead of the values that were handed out.</summary>
+    public void OnRestarted(WalReader wal) => wal.Add(id, _relations.Where(IsSequence).Select(sequence => sequence.File));
+
+    /// <summary>Remembers how far the block sequences have advanced, before the slow path discards the database.</summary>
+    public async Task RememberBlockSequencesAsync(CancellationToken cancellationToken)
+    {
+        if (BlockSequences.Any())
+        {
+            var connection = await access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
+            await using var closesConnection = connection.ConfigureAwait(false);
+            await _sequences.KeepAheadAsync(connection, BlockSequences, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Undoes the changes that the reader has found in this database.</summary>
+    /// <param name="wal">The reader; it has read the log after the test.</param>
+    /// <param name="note">Gets what the output of the test should say.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <returns>Why the slow path is needed; null when it is not.</returns>
+    public async Task<string?> TryResetAsync(WalReader wal, Action<string> note, CancellationToken cancellationToken)
+    {
+        if (_foreignStorage is not null)
+        {
+            return $"table {_foreignStorage} of database {name} does not use the heap access method";
+        }
+
+        var files = wal.IsAvailable ? wal.Take(id) : [WalReader.AnyFile];
+        files.UnionWith(_relations.Where(relation => !relation.IsLogged).Select(relation => relation.File));
+        if (files.Count == 0 && !BlockSequences.Any())
+        {
+            return null;
+        }
+
+        // Closing the connection rolls back an unfinished transaction.
+        var connection = await access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
+        await using var closesConnection = connection.ConfigureAwait(false);
+        var transaction = new ResetTransaction(connection, wal);
+        var locked = new List<Relation>();
+        for (var round = 1; files.Count > 0; round++)
+        {
+            var changed = await FindChangedAsync(connection, files, cancellationToken).ConfigureAwait(false);
+            if (await FindObstacleAsync(connection, changed, cancellationToken).ConfigureAwait(false) is { } obstacle)
+            {
+                return obstacle;
+            }
+
+            var added = changed.FindAll(relation =>
+                relation.Kind is RelationKind.Table or RelationKind.Sequence && !locked.Exists(other => other.Id == relation.Id));
+            if (added.Count == 0 || round > MaxLockRounds)
+            {
+                // An application that never stops writing: the next reset undoes the rest.
+                wal.Add(id, added.Select(relation => relation.File));
+                break;
+            }
+
+            await transaction.LockAsync(added, cancellationToken).ConfigureAwait(false);
+            locked.AddRange(added);
+            await wal.ReadAsync(cancellationToken).ConfigureAwait(false);
+            files = wal.Take(id);
+        }
+
+        if (locked.Count > 0)
+        {
+            await RewriteAsync(connection, transaction, locked, cancellationToken).ConfigureAwait(false);
+        }
+
+        foreach (var sequence in locked.Where(relation => IsSequence(relation) && transaction.IsBusy(relation)))
+        {
+            wal.Add(id, [sequence.File]);
+            note($"sequence {sequence.Name} of database {name} was not set back, because an open transaction has drawn from it");
+        }
+
+        await _sequences.KeepAheadAsync(connection, BlockSequences, cancellationToken).ConfigureAwait(false);
+        return null;
+    }
+
+    private static bool IsSequence(Relation relation) => relation.Kind == RelationKind.Sequence;
+
+    /// <summary>Returns the relations that the files belong to, and those that have got another file.</summary>
+    private async Task<List<Relation>> FindChangedAsync(
+        NpgsqlConnection connection, HashSet<uint> files, CancellationToken cancellationToken)
+    {
+        var changed = _relations.FindAll(relation => files.Contains(WalReader.AnyFile) || relation.HasFileIn(files));
+        var knownFiles = changed.SelectMany(relation => new[] { relation.File, relation.ToastFile ?? relation.File });
+        if (files.IsSubsetOf(knownFiles) && !changed.Exists(relation => relation is { Kind: RelationKind.Catalog, Name: "pg_class" }))
+        {
+            return changed;
+        }
+
+        var before = _relations.ToDictionary(relation => relation.Id, relation => relation.File);
+        var changedIds = changed.Select(relation => relation.Id).ToHashSet();
+        _relations = await Relation.ListAsync(connection, cancellationToken).ConfigureAwait(false);
+        return _relations.FindAll(relation =>
+            changedIds.Contains(relation.Id) || relation.HasFileIn(files) || before.GetValueOrDefault(relation.Id) != relation.File);
+    }
+
+    private async Task<string?> FindObstacleAsync(NpgsqlConnection connection, List<Relation> changed, CancellationToken cancellationToken)
+    {
+        var names = changed.Where(relation => relation.Kind == RelationKind.Catalog).Select(relation => relation.Name).ToHashSet();
+        var checksums = await catalogs.HashAsync(connection, names.Contains, cancellationToken).ConfigureAwait(false);
+        return SystemCatalogs.FindChanged(_checksums, checksums) is { } changedCatalogs
+            ? $"the test changed the schema of database {name} ({changedCatalogs})"
+            : changed.Find(relation => relation.Kind == RelationKind.MaterializedView) is { } view
+            ? $"materialized view {view.Name} of database {name} may have been refreshed"
+            : changed.Find(relation => relation is { RunsCodeOnReset: true, Kind: not RelationKind.BlockSequence }) is { } other
+            ? $"{other.Name} of database {name} changed, and a trigger or rule that is enabled ALWAYS or REPLICA would act on its reset"
+            : null;
+    }
+
+    private async Task RewriteAsync(
+        NpgsqlConnection connection, ResetTransaction transaction, List<Relation> relations, CancellationToken cancellationToken)
+    {
+        var sequences = relations.FindAll(relation => IsSequence(relation) && !transaction.IsBusy(relation));
+        await transaction.PrepareWritingAsync(cancellationToken).ConfigureAwait(false);
+        await _rows.RestoreAsync(connection, relations.FindAll(relation => !IsSequence(relation)), cancellationToken).ConfigureAwait(false);
+        await _sequences.RestoreAsync(connection, sequences, cancellationToken).ConfigureAwait(false);
+        await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+        if (sequences.Count > 0)
+        {
+            // RESTART has given them new files.
+            var files = (await connection.QueryAsync(
+                $"SELECT id, pg_relation_filenode(id) FROM unnest(ARRAY[{string.Join(", ", sequences.Select(one => one.Id))}]::oid[]) id",
+                row => KeyValuePair.Create(row.GetFieldValue<uint>(0), row.GetFieldValue<uint>(1)),
+                cancellationToken).ConfigureAwait(false)).ToDictionary();
+            _relations = _relations.ConvertAll(relation => relation with { File = files.GetValueOrDefault(relation.Id, relation.File) });
+        }
+    }
+}

@@ -1,0 +1,74 @@
+using System.Globalization;
+using Armadillo.Testing.Postgres.Databases;
+
+namespace Armadillo.Testing.Postgres.Baselines;
+
+/// <summary>Deals with the transactions that began during a test and are still open after it.</summary>
+/// <param name="client">The server.</param>
+/// <param name="isTestConnection">Whether a client port belongs to the tests; null when that is not known.</param>
+internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> isTestConnection)
+{
+    private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>The server's time in microseconds. A connection that is older stands for an application, wherever it comes from.</summary>
+    private long _capturedAt;
+
+    /// <summary>The same for the end of the test before.</summary>
+    private long _checkedAt;
+
+    public async Task CaptureAsync(CancellationToken cancellationToken) =>
+        _capturedAt = _checkedAt = await ReadClockAsync(cancellationToken).ConfigureAwait(false);
+
+    /// <summary>
+    /// Gives them a second to end, so that the reset also undoes what a test has set off in the background. Then ends those of the test.
+    /// </summary>
+    /// <param name="databases">The OIDs of the databases that are reset.</param>
+    /// <param name="note">Gets what the output of the test should say.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <returns>Why the slow path is needed; null when it is not.</returns>
+    public async Task<string?> SettleAsync(IEnumerable<uint> databases, Action<string> note, CancellationToken cancellationToken)
+    {
+        var begin = _checkedAt;
+        _checkedAt = await ReadClockAsync(cancellationToken).ConfigureAwait(false);
+        var query = string.Create(
+            CultureInfo.InvariantCulture,
+            $"""
+            SELECT pid, coalesce(client_port, -1), backend_xid IS NOT NULL, {ToMicroseconds("backend_start")} > {_capturedAt},
+                xact_start < clock_timestamp() - interval '1 second'
+            FROM pg_stat_activity
+            WHERE backend_type = 'client backend' AND application_name <> '{PostgresAccess.ApplicationName}'
+                AND datid IN ({string.Join(", ", databases)}) AND {ToMicroseconds("xact_start")} BETWEEN {begin} AND {_checkedAt}
+            """);
+        var sessions = await ListAsync(query, cancellationToken).ConfigureAwait(false);
+        var ofTest = sessions.ToDictionary(session => session.Pid, session => session.IsNew ? isTestConnection(session.Port) : false);
+        while (sessions.Exists(session => !session.IsOld && (session.HasWritten || ofTest.GetValueOrDefault(session.Pid) == true)))
+        {
+            await Task.Delay(_pollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            sessions = await ListAsync(query, cancellationToken).ConfigureAwait(false);
+        }
+
+        foreach (var session in sessions.Where(session => ofTest.GetValueOrDefault(session.Pid) == true))
+        {
+            var statement = string.Create(CultureInfo.InvariantCulture, $"SELECT pg_terminate_backend({session.Pid}, 5000)");
+            await client.ExecuteAsync([statement], cancellationToken).ConfigureAwait(false);
+            note("a transaction that the test left open was rolled back");
+        }
+
+        return sessions.Exists(session => session.HasWritten && ofTest.GetValueOrDefault(session.Pid) is null)
+            ? "a transaction is still open, and it may belong to the test"
+            : null;
+    }
+
+    private static string ToMicroseconds(string time) => $"(extract(epoch FROM {time}) * 1000000)::bigint";
+
+    private Task<List<Session>> ListAsync(string query, CancellationToken cancellationToken) => client.QueryAsync(
+        query,
+        row => new Session(row.GetInt32(0), row.GetInt32(1), row.GetBoolean(2), row.GetBoolean(3), row.GetBoolean(4)),
+        cancellationToken);
+
+    private async Task<long> ReadClockAsync(CancellationToken cancellationToken) =>
+        (await client.QueryAsync($"SELECT {ToMicroseconds("clock_timestamp()")}", row => row.GetInt64(0), cancellationToken)
+            .ConfigureAwait(false))[0];
+
+    private sealed record Session(int Pid, int Port, bool HasWritten, bool IsNew, bool IsOld);
+}

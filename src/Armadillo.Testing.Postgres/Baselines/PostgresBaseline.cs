@@ -1,0 +1,257 @@
+using System.Globalization;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Databases;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Baselines;
+
+/// <summary>
+/// The baseline of a whole server. The fast path puts back rows and sequences in all databases, once the write-ahead log and the
+/// catalogs have shown that nothing else changed. The slow path restores the data directory.
+/// </summary>
+internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(server.Topology, server.Instance)
+{
+    private readonly List<DatabaseBaseline> _databases = [];
+
+    /// <summary>Templates and snapshots by their OIDs. Tests have no reason to write there, so they have no fast path.</summary>
+    private readonly Dictionary<uint, string> _closedDatabases = [];
+
+    private IReadOnlyList<PostgresInstance> _instances = [];
+    private IReadOnlyList<TestDatabase> _keptDatabases = [];
+    private Dictionary<string, string> _sharedChecksums = [];
+    private List<(string Kind, string Item)> _unloggedState = [];
+    private object? _run;
+
+    // Set by CaptureAsync, which is called first.
+    private SystemCatalogs _catalogs = null!;
+    private OpenTransactions _transactions = null!;
+    private WalReader _wal = null!;
+    private WalReader _walOfSnapshot = null!;
+
+    public override bool IsOutdated =>
+        !server.Instances.All.SequenceEqual(_instances) || server.GetCreatedDatabases(test: null).Except(_keptDatabases).Any();
+
+    private SuperuserClient Client => server.SuperuserClient;
+
+    public override async Task CaptureAsync(CancellationToken cancellationToken)
+    {
+        using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
+        await server.Queue.DiscardAsync(cancellationToken).ConfigureAwait(false);
+        _instances = server.Instances.All;
+        _keptDatabases = [.. _keptDatabases.Union(server.GetCreatedDatabases(test: null))];
+        foreach (var database in _instances.Concat<PostgresDatabase>(_keptDatabases))
+        {
+            database.IsInBaseline = true;
+        }
+
+        // The connections that remain are held on purpose, and stand for applications.
+        CloseIdleConnections();
+        _transactions = new OpenTransactions(Client, IsTestConnection);
+        await _transactions.CaptureAsync(cancellationToken).ConfigureAwait(false);
+        _run = Instance.GetLastRun();
+        _wal = await WalReader.StartAsync(Client, cancellationToken).ConfigureAwait(false);
+
+        // After a checkpoint, the next step of each sequence is logged; otherwise only every 32nd is.
+        await Client.ExecuteAsync(["CHECKPOINT"], cancellationToken).ConfigureAwait(false);
+        _catalogs = await SystemCatalogs.ListAsync(Client, cancellationToken).ConfigureAwait(false);
+        _sharedChecksums = await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false);
+        _unloggedState = await UnloggedState.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
+        await CaptureDatabasesAsync(cancellationToken).ConfigureAwait(false);
+
+        // This also flushes the log, so that the snapshot has everything that was just read.
+        await _wal.ReadAsync(cancellationToken).ConfigureAwait(false);
+        _walOfSnapshot = _wal.Copy();
+        await SaveDataDirectoryAsync(["postmaster.pid"], cancellationToken).ConfigureAwait(false);
+    }
+
+    public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
+    {
+        if (_run != Instance.GetLastRun())
+        {
+            _run = Instance.GetLastRun();
+            CloseIdleConnections();
+            _databases.ForEach(database => database.OnRestarted(_wal));
+        }
+
+        await DeleteDatabasesOfTestAsync(cancellationToken).ConfigureAwait(false);
+        var ids = _databases.Select(database => database.Id);
+        var reason = await _transactions.SettleAsync(ids, Note, cancellationToken).ConfigureAwait(false)
+            ?? await ReadLogAsync(cancellationToken).ConfigureAwait(false)
+            ?? await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var database in _databases)
+        {
+            reason ??= await database.TryResetAsync(_wal, Note, cancellationToken).ConfigureAwait(false);
+        }
+
+        return reason;
+    }
+
+    public override async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        using (await server.Queue.PauseAsync().ConfigureAwait(false))
+        {
+            foreach (var database in _databases)
+            {
+                await RememberBlockSequencesAsync(database, cancellationToken).ConfigureAwait(false);
+            }
+
+            await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+            await server.Queue.DiscardAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        server.Instances.Restore(_instances);
+        _wal = _walOfSnapshot.Copy();
+        _databases.ForEach(database => database.OnRestored());
+
+        // The snapshot is what a crash leaves: unlogged tables are empty, and applications must not start like that.
+        if (await TryResetAsync(cancellationToken).ConfigureAwait(false) is { } reason)
+        {
+            throw new InvalidOperationException($"the data directory of {Instance.Name} was restored, but {reason}");
+        }
+    }
+
+    public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
+    {
+        using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
+        var excluded = await Client.QueryAsync(SelectTestDatabases("datname::text"), row => row.GetString(0), cancellationToken)
+            .ConfigureAwait(false);
+        return await PostgresDump.ReadAsync(server, excluded, Path.Combine(StorageDirectory, "dump.sql"), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private static async Task RememberBlockSequencesAsync(DatabaseBaseline database, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await database.RememberBlockSequencesAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (NpgsqlException)
+        {
+            // The test has dropped the database or the sequence. The position after the test before still holds.
+        }
+    }
+
+    private async Task CaptureDatabasesAsync(CancellationToken cancellationToken)
+    {
+        _databases.Clear();
+        _closedDatabases.Clear();
+        var databases = await Client.QueryAsync(
+            $"SELECT oid, datname::text, datallowconn, datistemplate FROM pg_database WHERE oid NOT IN ({SelectTestDatabases("oid")})",
+            row => (Id: row.GetFieldValue<uint>(0), Name: row.GetString(1), IsOpen: row.GetBoolean(2), IsTemplate: row.GetBoolean(3)),
+            cancellationToken).ConfigureAwait(false);
+        foreach (var (id, name, isOpen, isTemplate) in databases)
+        {
+            // Without the log, only a comparison shows that a template is unchanged.
+            if (isOpen && (!isTemplate || !_wal.IsAvailable))
+            {
+                _databases.Add(new DatabaseBaseline(id, name, server.Access, _catalogs, StorageDirectory));
+            }
+            else
+            {
+                _closedDatabases[id] = name;
+            }
+        }
+
+        await Parallel.ForEachAsync(_databases, cancellationToken, static (database, token) => new ValueTask(database.CaptureAsync(token)))
+            .ConfigureAwait(false);
+    }
+
+    private async Task DeleteDatabasesOfTestAsync(CancellationToken cancellationToken)
+    {
+        if (Topology.Events.CurrentTest is not { } test)
+        {
+            return;
+        }
+
+        foreach (var instance in server.Instances.All.Where(instance => instance.Test == test).Except(_instances))
+        {
+            await instance.DeleteAsync(cancellationToken).ConfigureAwait(false);
+            Note($"database instance {instance.InstanceName} deleted");
+        }
+
+        foreach (var database in server.GetCreatedDatabases(test))
+        {
+            await database.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task<string?> ReadLogAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _wal.ReadAsync(cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+        catch (PostgresException e)
+        {
+            return $"the write-ahead log since the last reset cannot be read ({e.MessageText}); after large writes, raise wal_keep_size";
+        }
+    }
+
+    /// <summary>Looks for changes outside of the databases that have a fast path.</summary>
+    private async Task<string?> FindServerChangeAsync(CancellationToken cancellationToken)
+    {
+        var unloggedState = await UnloggedState.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
+        if (unloggedState.Except(_unloggedState).Concat(_unloggedState.Except(unloggedState)).FirstOrDefault() is ({ } kind, _))
+        {
+            return $"the test changed {kind}";
+        }
+
+        if ((_wal.Take(WalReader.SharedCatalogs).Count > 0 || !_wal.IsAvailable) && SystemCatalogs.FindChanged(
+            _sharedChecksums, await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false)) is { } catalogs)
+        {
+            return $"the test changed roles, databases or other objects of the whole server ({catalogs})";
+        }
+
+        var others = _wal.ChangedDatabases.Except(_databases.Select(database => database.Id)).ToList();
+        if (others.Where(_closedDatabases.ContainsKey).Select(id => _closedDatabases[id]).FirstOrDefault() is { } template)
+        {
+            return $"the test wrote to database {template}";
+        }
+
+        if (others.Count == 0)
+        {
+            return null;
+        }
+
+        // The others belong to single tests, or are gone. One that waits for its test must be untouched.
+        others.ForEach(id => _wal.Take(id));
+        var names = await Client.QueryAsync(
+            $"SELECT datname::text FROM pg_database WHERE oid IN ({string.Join(", ", others)})", row => row.GetString(0), cancellationToken)
+            .ConfigureAwait(false);
+        return names.Find(server.Queue.IsReady) is { } ready ? $"the test wrote to database {ready} of another test" : null;
+    }
+
+    private async Task<Dictionary<string, string>> HashSharedCatalogsAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            // The queue may create another database meanwhile.
+            var lastNumber = server.Queue.LastNumber;
+            var checksums = await _catalogs.HashSharedAsync(Client, SelectTestDatabases("oid"), cancellationToken).ConfigureAwait(false);
+            if (server.Queue.LastNumber == lastNumber)
+            {
+                return checksums;
+            }
+        }
+    }
+
+    /// <summary>Returns a query for the databases that the queue makes for single tests, which are no part of the baseline.</summary>
+    private string SelectTestDatabases(string column) => string.Create(
+        CultureInfo.InvariantCulture,
+        $$"""
+        SELECT {{column}} FROM pg_database, CAST(substring(datname FROM '^test_([1-9][0-9]{0,8})$') AS integer) number
+        WHERE number BETWEEN 2 AND {{server.Queue.LastNumber}}
+            AND number <> ALL (ARRAY[{{string.Join(", ", _keptDatabases.Select(database => database.Number))}}]::integer[])
+        """);
+
+    /// <summary>Npgsql hands out pooled connections without checking them.</summary>
+    private void CloseIdleConnections()
+    {
+        NpgsqlConnection.ClearAllPools();
+        foreach (var database in _instances.Concat<PostgresDatabase>(_keptDatabases).Append(server.Queue.MainDatabase))
+        {
+            database.CloseIdleConnections();
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using Armadillo.Testing.Postgres.Databases;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Baselines;
+
+/// <summary>
+/// The transaction in which the fast path rewrites a database. Its locks let readers go on and make writers wait. It never waits long
+/// for a lock, but lets go of all and begins again, so that no application becomes the victim of a deadlock with it.
+/// </summary>
+internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wal)
+{
+    private const int MaxAttempts = 100;
+
+    /// <summary>An application that keeps a transaction open for so long may never end it.</summary>
+    private const string BusyQuery = """
+        SELECT relation FROM pg_locks JOIN pg_stat_activity USING (pid)
+        WHERE database = datid AND datname = current_database() AND relation IS NOT NULL AND granted AND mode <> 'AccessShareLock'
+            AND xact_start < clock_timestamp() - interval '1 second'
+        """;
+
+    private readonly List<Relation> _wanted = [];
+    private List<uint> _busy = [];
+    private bool _hasBegun;
+
+    /// <summary>Whether a long transaction uses the relation, so that it is not locked.</summary>
+    public bool IsBusy(Relation relation) => _busy.Contains(relation.Id);
+
+    /// <summary>Locks tables and sequences, besides those that it has locked before. Sequences are at their start afterwards.</summary>
+    /// <exception cref="PostgresException">Others held the locks at every attempt.</exception>
+    public async Task LockAsync(IReadOnlyList<Relation> relations, CancellationToken cancellationToken)
+    {
+        _wanted.AddRange(relations);
+        var missing = relations.ToArray();
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await BeginAsync(cancellationToken).ConfigureAwait(false);
+                await connection.ExecuteAsync(missing.Where(relation => !IsBusy(relation)).Select(BuildLockStatement), cancellationToken)
+                    .ConfigureAwait(false);
+                return;
+            }
+            catch (PostgresException e) when (attempt < MaxAttempts
+                && e.SqlState is PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.DeadlockDetected)
+            {
+                await connection.ExecuteAsync(["ROLLBACK"], cancellationToken).ConfigureAwait(false);
+                _hasBegun = false;
+                _busy = await connection.QueryAsync(BusyQuery, row => row.GetFieldValue<uint>(0), cancellationToken).ConfigureAwait(false);
+
+                // Sooner or later it begins with the table that the application locks first, and then waits while holding nothing.
+                missing = [.. _wanted];
+                new Random(attempt).Shuffle(missing);
+            }
+        }
+    }
+
+    /// <summary>Lets the statements that follow wait a little for rows that a long transaction has locked.</summary>
+    public Task PrepareWritingAsync(CancellationToken cancellationToken) =>
+        connection.ExecuteAsync(["SET LOCAL lock_timeout = '500ms'"], cancellationToken);
+
+    public Task CommitAsync(CancellationToken cancellationToken) => connection.ExecuteAsync(["COMMIT"], cancellationToken);
+
+    /// <summary>RESTART is the only way to lock a sequence, and it also makes sessions discard the values in their CACHE.</summary>
+    private static string BuildLockStatement(Relation relation) => relation.Kind == RelationKind.Sequence
+        ? $"ALTER SEQUENCE {relation.Name} RESTART"
+        : $"LOCK TABLE ONLY {relation.Name} IN EXCLUSIVE MODE";
+
+    private async Task BeginAsync(CancellationToken cancellationToken)
+    {
+        if (_hasBegun)
+        {
+            return;
+        }
+
+        const string Begin =
+            "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '50ms'; SELECT pg_current_xact_id()::xid::text::bigint";
+        wal.Ignore((await connection.QueryAsync(Begin, row => row.GetInt64(0), cancellationToken).ConfigureAwait(false))[0]);
+        _hasBegun = true;
+    }
+}

@@ -1,0 +1,174 @@
+using Armadillo.Testing.Conformance;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Tests.Baselines;
+
+/// <summary>A server with one object of most kinds, in two databases, and a change for each kind in PostgreSQL's manual.</summary>
+public sealed class Catalogue() : SystemFixture(new PostgresSpec
+{
+    Name = "db",
+    Migrations = [Migration.FromSql(Schema)],
+    Settings = new Dictionary<string, string>
+    {
+        ["synchronous_commit"] = "off",
+        ["max_prepared_transactions"] = "2",
+        ["wal_level"] = "logical",
+    },
+})
+{
+    private const string Schema = """
+        CREATE EXTENSION isn;
+        CREATE EXTENSION file_fdw;
+        CREATE ROLE reader;
+        CREATE TYPE mood AS ENUM ('sad', 'happy');
+        CREATE DOMAIN positive AS integer CHECK (VALUE > 0);
+        CREATE TABLE authors (
+            id integer GENERATED ALWAYS AS IDENTITY PRIMARY KEY, name text, shout text GENERATED ALWAYS AS (upper(name)) STORED);
+        CREATE TABLE books (id serial PRIMARY KEY, author integer REFERENCES authors ON DELETE CASCADE, text text);
+        CREATE TABLE "odd ""name"";" (value text, isbn isbn13, number float8, span interval, at timestamptz, moods mood[], bytes bytea);
+        CREATE TABLE no_columns ();
+        CREATE TABLE parent (n integer);
+        CREATE TABLE child () INHERITS (parent);
+        CREATE UNLOGGED TABLE sessions (id serial);
+        CREATE TABLE events (at date) PARTITION BY RANGE (at);
+        CREATE TABLE events_new PARTITION OF events FOR VALUES FROM ('2020-01-01') TO (MAXVALUE);
+        CREATE TABLE audited (n integer);
+        CREATE TABLE audit (what text);
+        CREATE SEQUENCE tickets CACHE 20;
+        CREATE SEQUENCE blocks INCREMENT 10;
+        CREATE VIEW names AS SELECT name FROM authors;
+        CREATE FUNCTION record() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO public.audit VALUES (TG_OP); RETURN NULL; END $$;
+        CREATE FUNCTION ignore() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN END $$;
+        CREATE FUNCTION same(mood, mood) RETURNS boolean LANGUAGE sql AS 'SELECT $1::text = $2::text';
+        CREATE TRIGGER recorded AFTER INSERT OR DELETE ON books FOR EACH ROW EXECUTE FUNCTION record();
+        CREATE TRIGGER always_recorded AFTER INSERT OR DELETE ON audited FOR EACH ROW EXECUTE FUNCTION record();
+        ALTER TABLE audited ENABLE ALWAYS TRIGGER always_recorded;
+        CREATE SERVER files FOREIGN DATA WRAPPER file_fdw;
+        GRANT SELECT ON authors TO reader;
+        INSERT INTO authors (name) VALUES ('Austen'), ('Orwell');
+        INSERT INTO books (author, text) SELECT 1, string_agg(md5(n::text), '') FROM generate_series(1, 500) n;
+        INSERT INTO "odd ""name"";" VALUES
+            (E'\uFEFFŁódź\t\\.\n', '978-0-393-04002-9', 0.1::float8 + 0.2, '-1 month 3 days', '2024-02-29 12:00+01', '{sad}', '\x00ff');
+        INSERT INTO no_columns DEFAULT VALUES;
+        INSERT INTO parent VALUES (1);
+        INSERT INTO child VALUES (2);
+        INSERT INTO sessions DEFAULT VALUES;
+        INSERT INTO audited VALUES (1);
+        CREATE MATERIALIZED VIEW totals AS SELECT count(*) AS total FROM authors;
+        CREATE UNIQUE INDEX ON totals (total);
+        SELECT lo_from_bytea(4711, 'large');
+        """;
+
+    /// <summary>In each statement, <c>#</c> stands for a random number.</summary>
+    public static IReadOnlyList<StateChange<PostgresServer>> Changes { get; } =
+    [
+        Fast("INSERT INTO authors (name) VALUES ('Woolf #')"),
+        Fast("UPDATE books SET text = text || '#'"),
+        Fast("DELETE FROM authors WHERE id = 1"),
+        Fast("INSERT INTO authors OVERRIDING SYSTEM VALUE VALUES (2, 'Blair') ON CONFLICT (id) DO UPDATE SET name = 'Blair #'"),
+        Fast("MERGE INTO parent USING (VALUES (#)) new (n) ON false WHEN NOT MATCHED THEN INSERT VALUES (new.n)"),
+        Fast("""UPDATE "odd ""name"";" SET number = #"""),
+        Fast("INSERT INTO no_columns DEFAULT VALUES; UPDATE child SET n = #"),
+        Fast("INSERT INTO events VALUES ('2024-02-29')"),
+        Fast("INSERT INTO sessions DEFAULT VALUES"),
+        Fast("TRUNCATE authors, books, sessions RESTART IDENTITY"),
+        Fast("BEGIN; TRUNCATE parent; COPY parent FROM PROGRAM 'echo #'; COMMIT"),
+        Fast("BEGIN; SAVEPOINT a; INSERT INTO parent VALUES (#); RELEASE a; COMMIT"),
+        Fast("BEGIN; INSERT INTO authors (name) VALUES ('rolled back'); ROLLBACK"),
+        Fast("SELECT nextval('tickets')"),
+        Fast("SELECT setval('books_id_seq', #)"),
+        Fast("ALTER SEQUENCE tickets RESTART WITH #"),
+        Fast("SELECT nextval('blocks')") with { MayLeaveNoTrace = true },
+        Fast("CREATE TEMPORARY TABLE scratch (id serial PRIMARY KEY, text text); INSERT INTO parent VALUES (#)"),
+        Fast("CREATE TABLE passing (id serial PRIMARY KEY); DROP TABLE passing; ANALYZE") with { MayLeaveNoTrace = true },
+        Fast("VACUUM FULL parent") with { MayLeaveNoTrace = true },
+        Fast("INSERT INTO public.notes VALUES ('#')", "postgres"),
+        Fast("DELETE FROM authors", "second_db"),
+        new("a test database", static (server, _, token) => server.CreateDatabaseAsync(token)) { IsFast = true, MayLeaveNoTrace = true },
+        new("an instance", static (server, random, token) => server.Instances.CreateAsync($"i{random.Next()}", token)) { IsFast = true },
+        new("a deleted instance", static (server, _, token) => server.Instances.All[0].DeleteAsync(token)),
+        Slow("INSERT INTO audited VALUES (#)"),
+        Slow("DELETE FROM authors; REFRESH MATERIALIZED VIEW totals"),
+        Slow("DELETE FROM authors; REFRESH MATERIALIZED VIEW CONCURRENTLY totals"),
+        Slow("CREATE ACCESS METHOD a# TYPE TABLE HANDLER heap_tableam_handler"),
+        Slow("CREATE AGGREGATE a# (integer) (sfunc = int4pl, stype = integer)"),
+        Slow("CREATE CAST (mood AS date) WITH INOUT"),
+        Slow("""CREATE COLLATION c# FROM "C" """),
+        Slow("CREATE CONVERSION c# FOR 'LATIN1' TO 'UTF8' FROM iso8859_1_to_utf8"),
+        Slow("CREATE DATABASE d#"),
+        Slow("DROP DATABASE test_1 WITH (FORCE)", "postgres"),
+        Slow("ALTER DATABASE test_1 SET work_mem = '7MB'"),
+        Slow("ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader"),
+        Slow("ALTER DOMAIN positive SET NOT NULL"),
+        Slow("CREATE EVENT TRIGGER e# ON ddl_command_end EXECUTE FUNCTION ignore()"),
+        Slow("CREATE EXTENSION citext"),
+        Slow("CREATE FOREIGN DATA WRAPPER w#"),
+        Slow("CREATE FOREIGN TABLE f# (line text) SERVER files OPTIONS (filename '/dev/null')"),
+        Slow("CREATE OR REPLACE FUNCTION same(mood, mood) RETURNS boolean LANGUAGE sql AS 'SELECT # > 0'"),
+        Slow("CREATE INDEX ON books (author)"),
+        Slow("CREATE LANGUAGE l# HANDLER plpgsql_call_handler"),
+        Slow("SELECT lo_put(4711, 0, '#')"),
+        Slow("CREATE OPERATOR === (leftarg = mood, rightarg = mood, function = same)"),
+        Slow("CREATE OPERATOR CLASS o# FOR TYPE integer USING hash AS OPERATOR 1 =, FUNCTION 1 hashint4(integer)"),
+        Slow("CREATE OPERATOR FAMILY o# USING btree"),
+        Slow("CREATE POLICY p# ON authors USING (id > 1)"),
+        Slow("CREATE PROCEDURE p#() LANGUAGE sql AS 'SELECT 1'"),
+        Slow("CREATE PUBLICATION p# FOR TABLE authors"),
+        Slow("CREATE ROLE r#"),
+        Slow("ALTER ROLE reader PASSWORD 'p#'"),
+        Slow("GRANT pg_monitor TO reader"),
+        Slow("REVOKE SELECT ON authors FROM reader"),
+        Slow("GRANT UPDATE (name) ON authors TO reader"),
+        Slow("GRANT SET ON PARAMETER log_statement TO reader"),
+        Slow("REVOKE EXECUTE ON FUNCTION pg_catalog.pi() FROM PUBLIC"),
+        Slow("CREATE RULE r# AS ON DELETE TO parent DO INSTEAD NOTHING"),
+        Slow("CREATE SCHEMA s#"),
+        Slow("ALTER SEQUENCE tickets INCREMENT 2"),
+        Slow("ALTER SERVER files VERSION '#'"),
+        Slow("CREATE STATISTICS s# ON id, author FROM books"),
+        Slow("CREATE SUBSCRIPTION s# CONNECTION 'host=127.0.0.1' PUBLICATION p WITH (connect = false)"),
+        Slow("ALTER TABLE authors DROP COLUMN name CASCADE"),
+        Slow("ALTER TABLE books DISABLE TRIGGER recorded"),
+        Slow("ALTER TABLE events DETACH PARTITION events_new"),
+        Slow("COMMENT ON TABLE books IS '#'"),
+        Slow("SET allow_in_place_tablespaces = on\n\nCREATE TABLESPACE t# LOCATION ''"),
+        Slow("CREATE TEXT SEARCH CONFIGURATION t# (COPY = english)"),
+        Slow("CREATE TEXT SEARCH DICTIONARY t# (TEMPLATE = simple)"),
+        Slow("CREATE TEXT SEARCH PARSER t# (START = prsd_start, GETTOKEN = prsd_nexttoken, END = prsd_end, LEXTYPES = prsd_lextype)"),
+        Slow("CREATE TEXT SEARCH TEMPLATE t# (LEXIZE = dsimple_lexize)"),
+        Slow("CREATE TRANSFORM FOR mood LANGUAGE sql (FROM SQL WITH FUNCTION prsd_lextype(internal))"),
+        Slow("ALTER TYPE mood ADD VALUE 'm#'"),
+        Slow("CREATE USER MAPPING FOR reader SERVER files"),
+        Slow("CREATE OR REPLACE VIEW names AS SELECT name || '#' AS name FROM authors"),
+        Slow("ALTER SYSTEM SET work_mem = '9MB'"),
+        Slow("SELECT pg_create_physical_replication_slot('s#')"),
+        Slow("BEGIN; INSERT INTO events VALUES ('2025-01-01'); PREPARE TRANSACTION 't#'"),
+        Slow("CREATE TABLE t# (n integer)", "template1"),
+    ];
+
+    protected override async Task OnStartedAsync(CancellationToken cancellationToken)
+    {
+        var server = GetServer<PostgresServer>();
+        await server.Instances.CreateAsync("second", cancellationToken);
+        await RunAsync(server, "CREATE TABLE notes (text text); INSERT INTO notes VALUES ('seed')", "postgres", cancellationToken);
+    }
+
+    private static StateChange<PostgresServer> Fast(string sql, string database = "test_1") => Slow(sql, database) with { IsFast = true };
+
+    private static StateChange<PostgresServer> Slow(string sql, string database = "test_1") =>
+        new(sql, (server, random, token) => RunAsync(server, sql.Replace("#", $"{random.Next(100, 1_000_000)}"), database, token));
+
+    /// <summary>An empty line separates statements that cannot be in one transaction.</summary>
+    private static async Task RunAsync(PostgresServer server, string sql, string database, CancellationToken cancellationToken)
+    {
+        // A prepared transaction of the same round may hold a lock for good.
+        await using var connection = new NpgsqlConnection(
+            $"{server.SuperuserConnectionString};Database={database};Pooling=false;Options=-c lock_timeout=2s");
+        await connection.OpenAsync(cancellationToken);
+        foreach (var statement in sql.Split("\n\n"))
+        {
+            await using var command = new NpgsqlCommand(statement, connection);
+            await command.ExecuteNonQueryAsync(cancellationToken);
+        }
+    }
+}

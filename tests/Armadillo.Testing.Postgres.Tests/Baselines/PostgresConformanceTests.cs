@@ -1,0 +1,26 @@
+using System.Globalization;
+using Armadillo.Testing.Conformance;
+using Xunit.Abstractions;
+
+namespace Armadillo.Testing.Postgres.Tests.Baselines;
+
+/// <summary>Compares the server with <c>pg_dumpall</c> after changes of every kind. TEST_RESET_ROUNDS asks for a longer run.</summary>
+public sealed class PostgresConformanceTests(ITestOutputHelper output)
+{
+    [Fact]
+    public async Task Every_kind_of_change_is_undone()
+    {
+        var suite = new ResetConformance<PostgresServer>
+        {
+            Changes = Catalogue.Changes,
+            Rounds = int.Parse(Environment.GetEnvironmentVariable("TEST_RESET_ROUNDS") ?? "12", CultureInfo.InvariantCulture),
+            FaultShare = 0.3,
+            Log = output.WriteLine,
+        };
+
+        var result = await suite.RunAsync<Catalogue>();
+
+        output.WriteLine(result.ToString());
+        Assert.Equal(0, result.FreshTopologies);
+    }
+}

@@ -1,0 +1,238 @@
+using Armadillo.Testing.Tests.Baselines;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Tests.Baselines;
+
+/// <summary>What applications notice of a reset: as processes of the topology, and as connections of the fixture.</summary>
+public sealed class RunningApplicationTests
+{
+    private const string Schema = """
+        CREATE TABLE users (id serial PRIMARY KEY, name text);
+        CREATE TABLE a (n integer);
+        CREATE TABLE b (n integer);
+        INSERT INTO a VALUES (0);
+        INSERT INTO b VALUES (0);
+        CREATE SEQUENCE blocks INCREMENT 10;
+        CREATE SEQUENCE tickets CACHE 20;
+        """;
+
+    private const string Users = "SELECT string_agg(id || ' ' || name, ', ' ORDER BY id) FROM users";
+
+    [Fact]
+    public async Task What_an_application_creates_at_its_start_is_there_once_for_every_test()
+    {
+        const string Start = "CREATE TABLE IF NOT EXISTS jobs (id integer); INSERT INTO users (name) VALUES ('admin')";
+        await using var tests = new TestSeries<Shop>(() => new Shop(StartWith(Start)));
+        var shop = tests.Fixture;
+        (Func<Task> Change, string Output)[] cases =
+        [
+            (() => shop.RunAsync("INSERT INTO jobs VALUES (1); DELETE FROM users"), "^$"),
+            (() => shop.RunAsync("DROP TABLE jobs"), @"slow reset of db: the test changed the schema of database test_1 \(.*pg_class"),
+            (() => shop["db"].RestartAsync(), "app restarted, because the test restarted db"),
+            (() => shop["db"].KillAsync(), "db started"),
+            (() => shop["app"].RestartAsync(), "^$"),
+        ];
+
+        foreach (var (change, output) in cases)
+        {
+            Assert.Matches(output, await tests.RunAsync(change));
+            Assert.Equal("1 admin, 0 jobs", await shop.RunAsync($"SELECT concat(({Users}), ', ', count(*), ' jobs') FROM jobs"));
+        }
+    }
+
+    [Fact]
+    public async Task An_application_that_replaces_its_tables_at_each_start_gets_a_fresh_topology_instead_of_a_restart()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop(StartWith("DROP TABLE a; CREATE TABLE a AS SELECT 7 AS n")));
+
+        var output = await tests.RunAsync(() => tests.Fixture.RunAsync("ALTER TABLE a ADD COLUMN m integer"));
+
+        Assert.Contains("the next test gets a fresh topology", output, StringComparison.Ordinal);
+        await tests.RunAsync(async () => Assert.Equal("(7)", await tests.Fixture.RunAsync("SELECT a::text FROM a")));
+    }
+
+    [Fact]
+    public async Task A_background_job_is_never_the_victim_of_a_deadlock_and_never_misses_its_rows()
+    {
+        const string Job = """
+            BEGIN; WITH hit AS (UPDATE b SET n = n + 1 RETURNING n) SELECT 1 / count(*) FROM hit; SELECT pg_sleep(0.01);
+            WITH hit AS (UPDATE a SET n = n + 1 RETURNING n) SELECT 1 / count(*) FROM hit; COMMIT;
+            """;
+        var job = new ServerSpec("sh", "-c", "while echo \"$0\"; do sleep 0.02; done | psql -Xq -v ON_ERROR_STOP=1 \"$DB\"", Job)
+        {
+            Name = "app",
+            Readiness = Condition.LogLine("pg_sleep"),
+            Environment = new Dictionary<string, string> { ["DB"] = "{db:url}" },
+        };
+        await using var tests = new TestSeries<Shop>(() => new Shop(job));
+        var application = tests.Fixture["app"];
+
+        for (var test = 0; test < 15; test++)
+        {
+            Assert.Equal("", await tests.RunAsync(() =>
+                tests.Fixture.Topology.WaitAsync(application.NewLogLine("pg_sleep"), application, TimeSpan.FromMinutes(1))));
+        }
+    }
+
+    [Fact]
+    public async Task Ids_that_an_application_has_reserved_are_never_handed_out_again()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop());
+        var blocks = new List<string>();
+
+        foreach (var change in new[] { "SELECT 1", "ALTER SEQUENCE blocks RESTART", "CREATE TABLE slow ()", "SELECT 1" })
+        {
+            await tests.RunAsync(async () => blocks.Add(await tests.Fixture.RunAsync("SELECT nextval('blocks')")));
+            await tests.RunAsync(() => tests.Fixture.RunAsync(change));
+        }
+
+        Assert.Equal(["1", "11", "21", "31"], blocks);
+    }
+
+    [Fact]
+    public async Task A_connection_of_the_fixture_keeps_its_temporary_table_and_forgets_its_cached_ids()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop());
+
+        for (var test = 1; test <= 3; test++)
+        {
+            Assert.Equal("", await tests.RunAsync(async () =>
+            {
+                await tests.Fixture.RunHeldAsync("CREATE TEMPORARY TABLE IF NOT EXISTS seen (id serial PRIMARY KEY, text text)");
+                Assert.Equal($"{test}", await tests.Fixture.RunHeldAsync("INSERT INTO seen DEFAULT VALUES RETURNING id"));
+                Assert.Equal("1", await tests.Fixture.RunHeldAsync("SELECT nextval('tickets')"));
+            }));
+        }
+    }
+
+    [Fact]
+    public async Task An_open_transaction_of_an_application_survives_and_is_undone_when_it_has_committed()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop());
+        var shop = tests.Fixture;
+
+        var output = await tests.RunAsync(async () =>
+        {
+            await shop.RunHeldAsync("BEGIN; INSERT INTO users (name) VALUES ('late'); INSERT INTO a VALUES (1)");
+            await shop.RunAsync("INSERT INTO users (name) VALUES ('of the test')");
+        });
+
+        Assert.DoesNotContain("slow", output, StringComparison.Ordinal);
+        Assert.Equal("", await shop.RunAsync(Users));
+        Assert.Equal("", await tests.RunAsync(() => shop.RunHeldAsync("COMMIT")));
+        const string State = "SELECT concat_ws(' ', count(*), (SELECT count(*) FROM a), nextval('users_id_seq')) FROM users";
+        Assert.Equal("0 1 1", await shop.RunAsync(State));
+    }
+
+    [Fact]
+    public async Task A_transaction_that_a_test_leaves_open_is_rolled_back()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop(StartWith("SELECT 1")));
+        await using var connection = new NpgsqlConnection($"{tests.Fixture["db"].Access["connectionString"]};Pooling=false");
+
+        var output = await tests.RunAsync(async () =>
+        {
+            await connection.OpenAsync();
+            await using var command = new NpgsqlCommand("BEGIN; INSERT INTO users (name) VALUES ('forgotten'); LOCK TABLE a", connection);
+            await command.ExecuteNonQueryAsync();
+        });
+
+        Assert.Equal("[system] cleaned up after the test: a transaction that the test left open was rolled back", output);
+        Assert.Equal("1", await tests.Fixture.RunAsync("INSERT INTO users (name) SELECT 'next' FROM a RETURNING id"));
+    }
+
+    [Fact]
+    public async Task After_more_writes_than_the_log_keeps_the_slow_path_is_taken()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop());
+
+        var output = await tests.RunAsync(async () =>
+        {
+            await tests.Fixture.RunAsync("INSERT INTO users (name) VALUES ('first')");
+            await tests.Fixture.RunAsync("SELECT pg_logical_emit_message(true, 'test', repeat('x', 100000)) FROM generate_series(1, 900)");
+            await tests.Fixture.GetServer<PostgresServer>().SuperuserClient.ExecuteAsync(["CHECKPOINT"], CancellationToken.None);
+        });
+
+        Assert.Contains("slow reset of db: the write-ahead log since the last reset cannot be read", output, StringComparison.Ordinal);
+        Assert.Equal("", await tests.Fixture.RunAsync(Users));
+    }
+
+    [Fact]
+    public async Task A_database_that_is_created_between_tests_joins_the_baseline()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop());
+        await tests.RunAsync(() => { });
+        var database = await tests.Fixture.GetServer<PostgresServer>().CreateDatabaseAsync();
+        await database.ExecuteAsync("INSERT INTO users (name) VALUES ('of the class')");
+
+        foreach (var change in new[] { "DELETE FROM users", "DROP TABLE users" })
+        {
+            await tests.RunAsync(() => database.ExecuteAsync(change));
+            Assert.Equal("1 of the class", await database.ExecuteScalarAsync<string>(Users));
+        }
+    }
+
+    [Fact]
+    public async Task What_a_test_leaves_on_the_console_of_PgBouncer_is_undone()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop { HasPgBouncer = true });
+        var server = tests.Fixture.GetServer<PostgresServer>();
+        var pooled = $"{tests.Fixture["db-pgbouncer"].Access["connectionString"]};Pooling=false";
+
+        foreach (var command in new[] { "PAUSE test_1", "DISABLE test_1", "SET max_client_conn = 0", "PAUSE" })
+        {
+            var output = await tests.RunAsync(async () =>
+            {
+                await using (var connection = new NpgsqlConnection(pooled))
+                {
+                    await connection.OpenAsync();
+                }
+
+                await server.PgBouncerConsole!.ExecuteAsync(command);
+            });
+            Assert.Contains("slow reset of db-pgbouncer", output, StringComparison.Ordinal);
+            Assert.DoesNotContain("fresh", output, StringComparison.Ordinal);
+        }
+    }
+
+    private static ServerSpec StartWith(string sql) => new("sh", "-c", "psql -Xq -c \"$0\" \"$DB\" && echo up && exec sleep 1000", sql)
+    {
+        Name = "app",
+        Readiness = Condition.LogLine("^up$"),
+        Environment = new Dictionary<string, string> { ["DB"] = "{db:url}" },
+    };
+
+    private sealed class Shop(params ITopologySpec[] applications) : SystemFixture(
+        [new PostgresSpec { Name = "db", Migrations = [Migration.FromSql(Schema)] }, .. applications])
+    {
+        private NpgsqlConnection? _held;
+
+        public bool HasPgBouncer { get; init; }
+
+        /// <summary>Runs SQL on a connection from Npgsql's pool, as a test does.</summary>
+        public async Task<string> RunAsync(string sql)
+        {
+            await using var connection = new NpgsqlConnection(this["db"].Access["connectionString"]);
+            await connection.OpenAsync();
+            return await RunAsync(connection, sql);
+        }
+
+        /// <summary>Runs SQL on the connection that stands for an application in the test process.</summary>
+        public Task<string> RunHeldAsync(string sql) => RunAsync(_held!, sql);
+
+        protected override SystemSpec Configure(SystemSpec spec) =>
+            spec with { Servers = [(PostgresSpec)spec.Servers[0] with { PgBouncer = HasPgBouncer }, .. spec.Servers.Skip(1)] };
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken)
+        {
+            _held = new NpgsqlConnection($"{this["db"].Access["connectionString"]};Pooling=false");
+            return _held.OpenAsync(cancellationToken);
+        }
+
+        private static async Task<string> RunAsync(NpgsqlConnection connection, string sql)
+        {
+            await using var command = new NpgsqlCommand(sql, connection);
+            return $"{await command.ExecuteScalarAsync()}";
+        }
+    }
+}

@@ -1,0 +1,167 @@
+namespace Armadillo.Testing.Tests.Baselines;
+
+/// <summary>What the core does with the baseline of any kit.</summary>
+public sealed class ResetContractTests : IAsyncLifetime
+{
+    private TestSeries<FileSystem> _tests = new(() => new FileSystem());
+
+    private FileSystem System => _tests.Fixture;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _tests.DisposeAsync();
+
+    [Fact]
+    public async Task The_fast_path_restarts_nothing_and_says_nothing()
+    {
+        var (names, processes) = (System.Files.Names, GetProcesses());
+
+        Assert.Equal("", await _tests.RunAsync(() => System.Files.Write("row-1")));
+
+        Assert.Contains("seed", names);
+        Assert.Equal(names, System.Files.Names);
+        Assert.Equal(processes, GetProcesses());
+    }
+
+    [Theory]
+    [InlineData("schema", "slow reset of files: schema is new")]
+    [InlineData("failing", "slow reset of files: the fast reset failed: the disk is gone")]
+    public async Task The_slow_path_says_why_and_restarts_only_the_dependents(string name, string expected)
+    {
+        var (names, topology) = (System.Files.Names, System.Topology);
+        var (application, other) = (System["app"].ProcessId, System["other"].ProcessId);
+
+        var output = await _tests.RunAsync(() => System.Files.Write(name));
+
+        Assert.Contains(expected, output, StringComparison.Ordinal);
+        Assert.Contains("app restarted after the slow reset", output, StringComparison.Ordinal);
+        await _tests.RunAsync(() => Assert.Equal(names, System.Files.Names));
+        Assert.Same(topology, System.Topology);
+        Assert.NotEqual(application, System["app"].ProcessId);
+        Assert.Equal(other, System["other"].ProcessId);
+    }
+
+    [Fact]
+    public Task When_the_slow_path_fails_the_next_test_gets_a_fresh_topology() => ExpectFreshTopologyAsync("fatal", "the snapshot is gone");
+
+    [Theory]
+    [InlineData("touch schema-$$", "files differs from its baseline after the restart: schema-")]
+    [InlineData("test ! -e once && touch once", "app crashed")]
+    public async Task So_it_does_when_the_application_cannot_start_twice_with_the_same_result(string startScript, string reason)
+    {
+        await ReplaceFixtureAsync(() => new FileSystem(startScript));
+
+        await ExpectFreshTopologyAsync("schema", reason);
+    }
+
+    [Fact]
+    public async Task Applications_are_restarted_after_their_server_was()
+    {
+        var (names, application) = (System.Files.Names, System["app"].ProcessId);
+
+        var output = await _tests.RunAsync(async () =>
+        {
+            System.Files.Write("row-1");
+            await System["files"].KillAsync();
+        });
+
+        Assert.Contains("app restarted, because the test restarted files", output, StringComparison.Ordinal);
+        Assert.NotEqual(application, System["app"].ProcessId);
+        Assert.Equal(names, System.Files.Names);
+    }
+
+    [Fact]
+    public async Task An_application_that_a_test_has_stopped_starts_only_when_its_data_is_back()
+    {
+        await ReplaceFixtureAsync(() => new FileSystem("test ! -e row-poison"));
+
+        var output = await _tests.RunAsync(async () =>
+        {
+            await System["app"].KillAsync();
+            System.Files.Write("row-poison");
+        });
+
+        Assert.Equal("[system] cleaned up after the test: app started", output);
+        Assert.Equal(InstanceState.Running, System["app"].State);
+    }
+
+    [Fact]
+    public async Task Verification_fails_the_test_whose_change_the_kit_has_missed_and_no_other()
+    {
+        await ReplaceFixtureAsync(() => new FileSystem { VerifyReset = true });
+
+        var (_, problems) = await _tests.TryRunAsync(
+            () =>
+            {
+                System.Files.Write("missed");
+                File.Delete(System.Files.GetPath("seed"));
+                return Task.CompletedTask;
+            },
+            [System]);
+
+        Assert.Equal(["files: - seed", "files: + missed"], Assert.IsType<ResetVerificationException>(Assert.Single(problems)).Differences);
+        await _tests.RunAsync(() => Assert.DoesNotContain("missed", System.Files.Names));
+    }
+
+    [Fact]
+    public async Task A_fixture_in_a_field_of_another_fixture_is_reset_although_the_test_never_touches_it()
+    {
+        var files = System.Files;
+
+        var (_, problems) = await _tests.TryRunAsync(() => Task.Run(() => files.Write("row-1")), [new Holder(System)]);
+
+        Assert.Empty(problems);
+        Assert.DoesNotContain("row-1", files.Names);
+    }
+
+    [Fact]
+    public async Task Tests_that_use_a_fixture_without_asking_for_it_take_turns_and_find_the_baseline()
+    {
+        var names = System.Files.Names;
+
+        var results = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => _tests.TryRunAsync(
+            () => Task.Run(() =>
+            {
+                Assert.Equal(names, System.Files.Names);
+                System.Files.Write("row-1");
+            }),
+            [])));
+
+        Assert.All(results, result => Assert.Empty(result.Problems));
+    }
+
+    [Fact]
+    public async Task The_files_of_the_baseline_are_outside_of_the_directories_of_the_server()
+    {
+        await _tests.RunAsync(() => { });
+
+        var copies = Directory.GetFiles(System.Topology.Workspace.Directory, "seed", SearchOption.AllDirectories);
+
+        Assert.Single(copies, path => !path.StartsWith(System["files"].Directories.Root, StringComparison.Ordinal));
+    }
+
+    private List<int?> GetProcesses() => [.. System.Topology.Instances.Select(instance => instance.ProcessId)];
+
+    private async Task ReplaceFixtureAsync(Func<FileSystem> create)
+    {
+        await _tests.DisposeAsync();
+        _tests = new TestSeries<FileSystem>(create);
+    }
+
+    private async Task ExpectFreshTopologyAsync(string name, string reason)
+    {
+        var topology = System.Topology;
+
+        var output = await _tests.RunAsync(() => System.Files.Write(name));
+
+        Assert.Matches($"the next test gets a fresh topology: .*{reason}", output);
+        await _tests.RunAsync(() =>
+        {
+            Assert.NotSame(topology, System.Topology);
+            Assert.Contains("seed", System.Files.Names);
+            Assert.DoesNotContain(name, System.Files.Names);
+        });
+    }
+
+    private sealed record Holder(FileSystem Servers);
+}

@@ -1,0 +1,71 @@
+using Armadillo.Testing.Adapters;
+
+namespace Armadillo.Testing.Tests.Baselines;
+
+/// <summary>Runs tests on a fixture one after another, as an adapter does.</summary>
+internal sealed class TestSeries<TFixture> : IAsyncDisposable
+    where TFixture : ITopologyFixture
+{
+    private readonly AssemblyRun _run = new(static _ => { });
+    private int _count;
+
+    public TestSeries(Func<TFixture> create)
+    {
+        using var entered = _run.Enter();
+        Fixture = create();
+    }
+
+    public TFixture Fixture { get; }
+
+    /// <summary>Runs a test that asks for the fixture, and whose cleanup must succeed.</summary>
+    /// <returns>Its output.</returns>
+    public async Task<string> RunAsync(Func<Task> bodyAsync)
+    {
+        var (output, problems) = await TryRunAsync(bodyAsync, [Fixture]);
+        Assert.Empty(problems);
+        return output;
+    }
+
+    /// <inheritdoc cref="RunAsync(Func{Task})"/>
+    public Task<string> RunAsync(Action body) => RunAsync(() =>
+    {
+        body();
+        return Task.CompletedTask;
+    });
+
+    /// <summary>Runs a test whose constructor gets the arguments.</summary>
+    public async Task<(string Output, IReadOnlyList<Exception> Problems)> TryRunAsync(Func<Task> bodyAsync, IReadOnlyList<object> arguments)
+    {
+        var test = new Test($"test {Interlocked.Increment(ref _count)}");
+        var scope = await _run.BeginAsync(test, typeof(object), arguments, []);
+        scope.Enter();
+        var failure = await Record.ExceptionAsync(bodyAsync);
+        var problems = await scope.EndAsync(failure is null ? TestOutcome.Passed : TestOutcome.Failed, failure);
+        return failure is null ? (test.Output, problems) : throw new InvalidOperationException($"{test.Identity} failed.", failure);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Fixture.StopAsync();
+        await _run.DisposeAsync();
+    }
+
+    private sealed class Test(string name) : ITestRun
+    {
+        private readonly List<string> _lines = [];
+
+        public TestIdentity Identity { get; } = new(name, name);
+
+        public string Output => string.Join('\n', _lines);
+
+        public CancellationToken CancellationToken => CancellationToken.None;
+
+        TestIdentity ITestRun.Test => Identity;
+
+        public void WriteOutput(string text) => _lines.Add(text);
+
+        public void Attach(string name, string path)
+        {
+        }
+    }
+}

@@ -38,6 +38,9 @@ internal sealed class InstanceRestarts(Topology topology)
                 await (server?.RestoreAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
             })).ConfigureAwait(false);
         }
+
+        var applications = _stopped.Where(instance => Dependents.GetDependencies(topology, instance).Count > 0);
+        await StartupWait.WaitAsync(applications, topology, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>An instance has more dependencies than each of them. Equals start together, as the members of a quorum must.</summary>

@@ -43,6 +43,8 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         var missing = servers
             .Where(server => server.Instance.State == InstanceState.Running && (!_captured.Contains(server) || server.IsOutdated))
             .ToList();
+        var applications = Dependents.Find(topology, [.. missing.Select(server => server.Instance)]);
+        await StartupWait.WaitAsync(applications, topology, cancellationToken).ConfigureAwait(false);
         await CaptureDirectoriesAsync([.. missing.OfType<DataDirectoryBaseline>()], cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(missing.Where(server => server is not DataDirectoryBaseline)
             .Select(server => server.CaptureAsync(cancellationToken))).ConfigureAwait(false);

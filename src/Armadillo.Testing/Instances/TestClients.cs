@@ -7,8 +7,8 @@ namespace Armadillo.Testing.Instances;
 internal sealed class TestClients
 {
     private readonly Lock _lock = new();
-    private readonly List<ClientState> _clients = [];
-    private ClientState? _own;
+    private readonly List<RememberedClient> _clients = [];
+    private RememberedClient? _own;
 
     /// <summary>Returns the client of <see cref="Instance.HttpClient"/>.</summary>
     public HttpClient GetOwn(Uri endpoint)
@@ -30,7 +30,7 @@ internal sealed class TestClients
     {
         lock (_lock)
         {
-            _clients.Add(new ClientState(client, cookies: null, afterReset));
+            _clients.Add(new RememberedClient(client, cookies: null, afterReset));
         }
     }
 
@@ -58,7 +58,7 @@ internal sealed class TestClients
         }
     }
 
-    private static ClientState CreateOwn(Uri address)
+    private static RememberedClient CreateOwn(Uri address)
     {
         var cookies = new CookieContainer();
         var client = new LastingClient(new SocketsHttpHandler { CookieContainer = cookies, UseProxy = !address.IsLoopback })
@@ -68,7 +68,7 @@ internal sealed class TestClients
             // While somebody debugs, a response may take any time.
             Timeout = Debugger.IsAttached ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(100),
         };
-        return new ClientState(client, cookies, afterReset: null);
+        return new RememberedClient(client, cookies, afterReset: null);
     }
 
     /// <summary>Survives the <c>using</c> of a test, because later tests get the same object.</summary>
@@ -77,7 +77,7 @@ internal sealed class TestClients
         protected override void Dispose(bool disposing) => base.Dispose(disposing: false);
     }
 
-    private sealed class ClientState
+    private sealed class RememberedClient
     {
         private readonly CookieContainer? _container;
         private readonly Action? _afterReset;
@@ -85,7 +85,7 @@ internal sealed class TestClients
         private List<Cookie> _cookies = [];
         private TimeSpan _timeout;
 
-        public ClientState(HttpClient client, CookieContainer? cookies, Action? afterReset)
+        public RememberedClient(HttpClient client, CookieContainer? cookies, Action? afterReset)
         {
             Client = client;
             _container = cookies;
@@ -125,7 +125,7 @@ internal sealed class TestClients
             _afterReset?.Invoke();
         }
 
-        public ClientState CopyTo(ClientState other)
+        public RememberedClient CopyTo(RememberedClient other)
         {
             other.Client.Timeout = _timeout;
             (other._timeout, other._headers, other._cookies) = (_timeout, _headers, _cookies);

@@ -1,10 +1,10 @@
-using System.Globalization;
 using Armadillo.Testing.Conformance;
+using Armadillo.Testing.Tests.Baselines;
 using Xunit.Abstractions;
 
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
-/// <summary>Compares the server with <c>pg_dumpall</c> after changes of every kind. TEST_RESET_ROUNDS asks for a longer run.</summary>
+/// <summary>Compares the server with <c>pg_dumpall</c> after changes of every kind.</summary>
 public sealed class PostgresConformanceTests(ITestOutputHelper output)
 {
     [Fact]
@@ -13,7 +13,7 @@ public sealed class PostgresConformanceTests(ITestOutputHelper output)
         var suite = new ResetConformance<PostgresServer>
         {
             Changes = Catalogue.Changes,
-            Rounds = int.Parse(Environment.GetEnvironmentVariable("TEST_RESET_ROUNDS") ?? "12", CultureInfo.InvariantCulture),
+            Rounds = ResetRounds.Or(12),
             FaultShare = 0.3,
             Log = output.WriteLine,
         };

@@ -4,7 +4,7 @@ namespace Armadillo.Testing.Tests.Baselines;
 public sealed class ClientStateTests
 {
     /// <summary>Sets the cookie that the path names, and responds with the cookies and the user of the request.</summary>
-    private const string Server = """
+    private const string Script = """
         import http.server, sys
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
@@ -55,7 +55,7 @@ public sealed class ClientStateTests
         }
     }
 
-    private class Unused() : ServerFixture("python3", "-c", Server, "{port}");
+    private class Unused() : ServerFixture("python3", "-c", Script, "{port}");
 
     private sealed class Site : Unused
     {

@@ -64,7 +64,7 @@ internal sealed class FileBaseline(FileServer server) : ServerBaseline(server.To
 }
 
 /// <summary>The file server with a seeded file, an application that writes a file at each start, and an unrelated server.</summary>
-internal class FileSystem(string startScript) : SystemFixture(
+internal sealed class FileSystem(string startScript) : SystemFixture(
     new FileSpec(),
     new ServerSpec("sh", "-c", $"cd \"$0\" && {startScript} && echo up && exec sleep 1000", "{files:directory}")
     {

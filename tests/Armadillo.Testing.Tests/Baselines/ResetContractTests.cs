@@ -46,7 +46,7 @@ public sealed class ResetContractTests : IAsyncLifetime
 
     [Theory]
     [InlineData("touch schema-$$", "files differs from its baseline after the restart: schema-")]
-    [InlineData("test ! -e once && touch once", "app crashed")]
+    [InlineData("test ! -e once && touch once", "app .* crashed: exit code 1")]
     public async Task So_it_does_when_the_application_cannot_start_twice_with_the_same_result(string startScript, string reason)
     {
         await ReplaceFixtureAsync(() => new FileSystem(startScript));
@@ -83,6 +83,17 @@ public sealed class ResetContractTests : IAsyncLifetime
 
         Assert.Equal("[system] cleaned up after the test: app started", output);
         Assert.Equal(InstanceState.Running, System["app"].State);
+    }
+
+    [Fact]
+    public async Task The_baseline_has_what_a_worker_without_a_readiness_condition_creates_while_it_starts()
+    {
+        const string Start = "import sys, time\nwhile time.process_time() < 0.5: pass\nopen(sys.argv[1] + '/row-0', 'w')\ntime.sleep(1000)";
+        await using var tests = new TestSeries<Worker>(() => new Worker(new ServerSpec("python3", "-c", Start, "{files:directory}")));
+
+        await tests.RunAsync(() => Assert.Equal(["row-0"], tests.Fixture.GetServer<FileServer>().Names));
+
+        Assert.Equal(["row-0"], tests.Fixture.GetServer<FileServer>().Names);
     }
 
     [Fact]
@@ -162,6 +173,8 @@ public sealed class ResetContractTests : IAsyncLifetime
             Assert.DoesNotContain(name, System.Files.Names);
         });
     }
+
+    private sealed class Worker(ServerSpec worker) : SystemFixture(new FileSpec(), worker);
 
     private sealed record Holder(FileSystem Servers);
 }

@@ -1,6 +1,9 @@
 namespace Armadillo.Testing.RabbitMq;
 
-/// <summary>A virtual host that belongs to one test: exchanges, queues and messages of its own. Tests that ask for one run in parallel on the same server.</summary>
+/// <summary>
+/// A virtual host that belongs to one test: exchanges, queues and messages of its own. Tests that ask for one run in parallel on the same
+/// server.
+/// </summary>
 public sealed class TestVirtualHost
 {
     private readonly RabbitMqServer _server;
@@ -14,5 +17,6 @@ public sealed class TestVirtualHost
     public string ConnectionString => new Uri(new Uri(_server.ConnectionString), Name).AbsoluteUri;
 
     /// <summary>Returns the number of messages in each queue, by the name of the queue.</summary>
-    public Task<IReadOnlyDictionary<string, int>> GetQueueLengthsAsync(CancellationToken cancellationToken = default) => _server.GetQueueLengthsAsync(Name, cancellationToken);
+    public Task<IReadOnlyDictionary<string, int>> GetQueueLengthsAsync(CancellationToken cancellationToken = default) =>
+        _server.GetQueueLengthsAsync(Name, cancellationToken);
 }

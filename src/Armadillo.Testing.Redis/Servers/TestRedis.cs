@@ -1,7 +1,8 @@
 namespace Armadillo.Testing.Redis;
 
 /// <summary>
-/// A Redis database that belongs to one test. Tests that ask for one run in parallel on the same server. Channels of publish and subscribe are not separated by Redis: use a prefix of your own.
+/// A Redis database that belongs to one test. Tests that ask for one run in parallel on the same server. Redis does not separate the
+/// channels of publish and subscribe: use a prefix of your own.
 /// </summary>
 public sealed class TestRedis
 {
@@ -11,7 +12,7 @@ public sealed class TestRedis
     {
         _server = server;
         Number = number;
-        Access = RedisSpec.Describe(server.Instance.Address, number, server.Password).ToDictionary();
+        Access = RedisAccess.Describe(server.Instance.Address, number, server.Password).ToDictionary();
     }
 
     /// <summary>Number of the database.</summary>

@@ -1,0 +1,186 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.RabbitMq.Protocol;
+
+namespace Armadillo.Testing.RabbitMq.Baselines;
+
+/// <summary>
+/// The baseline of a server. The fast path restores its definitions and messages while clients stay connected. The slow path does the
+/// same with the applications stopped, and restores the data directory if that is not enough.
+/// </summary>
+internal sealed partial class RabbitMqBaseline(Topology topology, Instance instance, ManagementApi api) : ServerBaseline(topology, instance)
+{
+    /// <summary>For a consumer to acknowledge what it is processing, or to subscribe again.</summary>
+    private static readonly TimeSpan _clientTimeout = TimeSpan.FromSeconds(1);
+
+    private readonly StoredMessages _messages = new(instance, api);
+    private Dictionary<Address, QueueStatus> _queues = [];
+    private List<string> _connections = [];
+
+    /// <summary>Whether the fixture itself is connected, for example for an application in the test process.</summary>
+    private bool _hasFixtureConnections;
+
+    private object? _run;
+
+    // Set by CaptureAsync, which is called first.
+    private StoredDefinitions _definitions = null!;
+    private StreamFiles _streams = null!;
+
+    private TimeSpan ClientTimeout => _clientTimeout * Topology.TimeoutMultiplier;
+
+    /// <summary>Only <c>OnStartedAsync</c> of a fresh topology gives the fixture its consumers and exclusive queues back.</summary>
+    private bool HasLostFixture => _hasFixtureConnections && _run != Instance.GetLastRun();
+
+    public override async Task CaptureAsync(CancellationToken cancellationToken)
+    {
+        _run = Instance.GetLastRun();
+        _connections = await ListConnectionsAsync(cancellationToken).ConfigureAwait(false);
+        var queues = await QueueStatus.ListAsync(Instance, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+        _queues = queues.ToDictionary(queue => queue.Address);
+        _hasFixtureConnections = queues.Exists(IsInUse) && _connections.Exists(IsOfTests);
+        _definitions = new StoredDefinitions(api, await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false));
+        await _messages.CaptureAsync(queues, _definitions, cancellationToken).ConfigureAwait(false);
+        _streams = new StreamFiles(Instance, queues.Count(queue => queue.IsStream));
+        await SaveDataDirectoryAsync([], cancellationToken).ConfigureAwait(false);
+    }
+
+    public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
+    {
+        if (await TryRestoreContentAsync(cancellationToken).ConfigureAwait(false) is { } reason)
+        {
+            return reason;
+        }
+
+        if (Topology.GetUsersOf(Instance).Any(user => user.State != InstanceState.Running && !user.Plan.Spec.RunsToCompletion)
+            || !_queues.Values.Any(queue => queue.Consumers > 0))
+        {
+            return null;
+        }
+
+        var queues = await WaitAsync(current => FindAbandoned(current) is null, cancellationToken).ConfigureAwait(false);
+        return FindAbandoned(queues) is { } abandoned ? $"queue {abandoned.Address} has lost its consumers" : null;
+    }
+
+    public override async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        if (await IsContentRestoredAsync(cancellationToken).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        if (_hasFixtureConnections)
+        {
+            throw new InvalidOperationException($"the connections of the fixture to {Instance.Name} do not survive a restart");
+        }
+
+        // The directory has neither transient queues nor transient messages.
+        await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        if (await TryRestoreContentAsync(cancellationToken).ConfigureAwait(false) is { } reason)
+        {
+            throw new InvalidOperationException($"the data directory of {Instance.Name} was restored, but {reason}");
+        }
+    }
+
+    public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
+    {
+        var definitions = await Definitions.ExportAsync(api, cancellationToken).ConfigureAwait(false);
+        var queues = await QueueStatus.ListAsync(Instance, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+        return
+        [
+            .. definitions.Select(definition => definition.Text),
+            .. queues.Where(queue => queue is { Length: > 0, IsStream: false })
+                .Select(queue => string.Create(CultureInfo.InvariantCulture, $"{queue.Length} messages in queue {queue.Address}")),
+        ];
+    }
+
+    private static bool IsInUse(QueueStatus queue) => queue.IsExclusive || queue.Consumers > 0;
+
+    /// <summary>The name of a connection is <c>client:port -> server:port</c>.</summary>
+    [GeneratedRegex(":(?<port>[0-9]{1,5}) -> ")]
+    private static partial Regex ClientPort();
+
+    private async Task<bool> IsContentRestoredAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TryRestoreContentAsync(cancellationToken).ConfigureAwait(false) is null;
+        }
+        catch (Exception e) when (e is InvalidOperationException or IOException or HttpRequestException)
+        {
+            // For example when the test has changed the password.
+            return false;
+        }
+    }
+
+    /// <returns>Why that was not possible; null when it was.</returns>
+    private async Task<string?> TryRestoreContentAsync(CancellationToken cancellationToken)
+    {
+        if (HasLostFixture)
+        {
+            return "the fixture has lost its connections";
+        }
+
+        if (_streams.MayHaveChanged)
+        {
+            return "a stream has changed, and streams cannot be purged";
+        }
+
+        var queues = await QueueStatus.ListAsync(Instance, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+        if (queues.Exists(HasNewClient))
+        {
+            await CloseConnectionsOfTestAsync(cancellationToken).ConfigureAwait(false);
+            queues = await QueueStatus.ListAsync(Instance, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+        }
+
+        var kept = queues.Where(queue => IsInUse(queue) && !_queues.ContainsKey(queue.Address)).Select(queue => queue.Address).ToList();
+        if (await _definitions.RestoreAsync(queues, kept, cancellationToken).ConfigureAwait(false) is { } different)
+        {
+            return $"the definition of {different} could not be restored";
+        }
+
+        var reason = await _messages.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        if (reason is not null || !queues.Exists(queue => (queue.Length > 0 && IsInUse(queue)) || queue.Unacknowledged > 0))
+        {
+            return reason;
+        }
+
+        // What consumers hold cannot be purged. They may reject it, or publish more while they process it.
+        queues = await WaitAsync(current => !current.Exists(queue => queue.Unacknowledged > 0), cancellationToken).ConfigureAwait(false);
+        return queues.Find(queue => queue.Unacknowledged > 0) is { } busy
+            ? $"a consumer of queue {busy.Address} holds messages that it has not acknowledged"
+            : await _messages.RestoreAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private bool HasNewClient(QueueStatus queue) => queue.Unacknowledged > 0
+        || (_queues.TryGetValue(queue.Address, out var before) ? queue.Consumers > before.Consumers : IsInUse(queue));
+
+    private QueueStatus? FindAbandoned(List<QueueStatus> queues) => queues.Find(queue =>
+        queue.Consumers == 0 && _queues.TryGetValue(queue.Address, out var before) && before.Consumers > 0);
+
+    /// <summary>Their consumers would take the messages of the next test. The server does not say in time who owns a consumer.</summary>
+    private async Task CloseConnectionsOfTestAsync(CancellationToken cancellationToken)
+    {
+        var connections = await ListConnectionsAsync(cancellationToken).ConfigureAwait(false);
+        var hasClosed = false;
+        foreach (var name in connections.Except(_connections).Where(IsOfTests))
+        {
+            hasClosed |= await api.DeleteAsync(["connections", name], cancellationToken).ConfigureAwait(false);
+        }
+
+        if (hasClosed)
+        {
+            Note("connections that the test left open were closed");
+            await WaitAsync(queues => !queues.Exists(HasNewClient), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private bool IsOfTests(string connection) => ClientPort().Match(connection) is { Success: true } match
+        && IsTestConnection(int.Parse(match.Groups["port"].ValueSpan, CultureInfo.InvariantCulture)) == true;
+
+    private async Task<List<string>> ListConnectionsAsync(CancellationToken cancellationToken) =>
+        (await api.ListAsync(["connections"], cancellationToken).ConfigureAwait(false)).ConvertAll(item => (string)item["name"]!);
+
+    private Task<List<QueueStatus>> WaitAsync(Func<List<QueueStatus>, bool> isMet, CancellationToken cancellationToken) =>
+        QueuePolling.WaitAsync(Instance, api, isMet, ClientTimeout, cancellationToken);
+}

@@ -1,0 +1,89 @@
+using Armadillo.Testing.RabbitMq.Protocol;
+
+namespace Armadillo.Testing.RabbitMq.Baselines;
+
+/// <summary>The definitions of the baseline, and the way back to them.</summary>
+/// <param name="api">The server.</param>
+/// <param name="baseline">The definitions.</param>
+internal sealed class StoredDefinitions(ManagementApi api, IReadOnlyList<Definition> baseline)
+{
+    /// <summary>Deletes what is new or different, imports what is missing then, and compares again.</summary>
+    /// <param name="queues">The queues that exist now.</param>
+    /// <param name="keptQueues">New queues that applications use. They stay, with the bindings and new exchanges that feed them.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <returns>An object that still differs; null when none does.</returns>
+    public async Task<Definition?> RestoreAsync(
+        IReadOnlyList<QueueStatus> queues, IReadOnlyList<Address> keptQueues, CancellationToken cancellationToken)
+    {
+        var wanted = GetRestorable(queues);
+        var current = await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false);
+        var unwanted = FindUnwanted(current, wanted, keptQueues);
+        if (unwanted.Count == 0 && wanted.Without(current).Count == 0)
+        {
+            return null;
+        }
+
+        // An import overwrites the properties of other objects. Deleting a user or a virtual host would close their connections.
+        var wantedNames = wanted.Select(definition => definition.ToString()).ToHashSet();
+        var deleted = unwanted.Where(definition =>
+            definition.Section is "queues" or "exchanges" || !wantedNames.Contains(definition.ToString()));
+        foreach (var path in deleted.OrderBy(GetDeletionRank).Select(definition => definition.Path).OfType<IReadOnlyList<string>>())
+        {
+            await api.DeleteAsync(path, cancellationToken).ConfigureAwait(false);
+        }
+
+        current = await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false);
+        if (wanted.Without(current) is [_, ..] missing)
+        {
+            await Definitions.ImportAsync(api, missing, cancellationToken).ConfigureAwait(false);
+            current = await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false);
+        }
+
+        return FindUnwanted(current, wanted, keptQueues).Concat(wanted.Without(current)).FirstOrDefault();
+    }
+
+    /// <summary>Whether a message reaches this queue and no other when it is published as it was.</summary>
+    public bool IsRoutedOnlyTo(Address queue, AmqpMessage message)
+    {
+        var exchange = queue with { Name = message.Exchange };
+        var type = baseline.FirstOrDefault(definition => definition.Section == "exchanges" && definition.Exchange == exchange)?["type"];
+        var bindings = baseline.Where(binding => binding.Source == exchange
+            && (type != "direct" || binding["routing_key"] == message.RoutingKey)).ToList();
+        return bindings.Count > 0 && bindings.TrueForAll(binding => binding.Queue == queue);
+    }
+
+    /// <summary>Containers first, because their content goes with them; permissions last, because the other deletions need them.</summary>
+    private static int GetDeletionRank(Definition definition) => definition.Section switch
+    {
+        "vhosts" => 0,
+        "queues" or "exchanges" => 1,
+        "permissions" or "users" => 3,
+        _ => 2,
+    };
+
+    private static List<Definition> FindUnwanted(List<Definition> current, List<Definition> wanted, IReadOnlyList<Address> keptQueues)
+    {
+        var added = current.Without(wanted);
+        var kept = added.FindAll(definition => definition.Queue is { } queue && keptQueues.Contains(queue));
+        var wantedExchanges = wanted.Where(definition => definition.Section == "exchanges").Select(exchange => exchange.Exchange).ToList();
+        for (var index = 0; index < kept.Count; index++)
+        {
+            if (kept[index].Source is { } source && !wantedExchanges.Contains(source))
+            {
+                kept.AddRange(added.Where(definition => definition.Exchange == source).Without(kept));
+            }
+        }
+
+        return added.Without(kept);
+    }
+
+    /// <summary>Exclusive queues, and those that the server has named, end with their client. Nobody else can declare them.</summary>
+    private List<Definition> GetRestorable(IReadOnlyList<QueueStatus> queues)
+    {
+        var restorable = baseline.Where(definition => definition.Section == "queues").Select(definition => definition.Queue!)
+            .Where(queue => !queue.Name.StartsWith("amq.", StringComparison.Ordinal))
+            .Concat(queues.Select(queue => queue.Address))
+            .ToHashSet();
+        return [.. baseline.Where(definition => definition.Queue is not { } queue || restorable.Contains(queue))];
+    }
+}

@@ -1,0 +1,56 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Armadillo.Testing.RabbitMq.Protocol;
+
+/// <summary>The HTTP API of the management plugin. Paths are given as segments, which are escaped here.</summary>
+internal sealed class ManagementApi : IDisposable
+{
+    /// <summary>Statistics are collected every five seconds. Without them, the server reports the state of this moment.</summary>
+    private const string WithoutStatistics = "?disable_stats=true&enable_queue_totals=true";
+
+    private readonly HttpClient _http = LoopbackHttp.CreateClient();
+
+    public ManagementApi(Instance server)
+    {
+        var credentials = Encoding.UTF8.GetBytes($"{server.Access["user"]}:{server.Access["password"]}");
+        _http.BaseAddress = new Uri(server.Access["managementUrl"]);
+        _http.Timeout = TimeSpan.FromSeconds(100);
+        _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(credentials));
+    }
+
+    public async Task<JsonNode> GetAsync(IReadOnlyList<string> path, CancellationToken cancellationToken) =>
+        JsonNode.Parse((await SendAsync(HttpMethod.Get, path, content: null, cancellationToken).ConfigureAwait(false))!)!;
+
+    public async Task<List<JsonNode>> ListAsync(IReadOnlyList<string> path, CancellationToken cancellationToken) =>
+        [.. (await GetAsync(path, cancellationToken).ConfigureAwait(false)).AsArray().OfType<JsonNode>()];
+
+    public Task PutAsync(IReadOnlyList<string> path, JsonObject content, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Put, path, content, cancellationToken);
+
+    public Task PostAsync(IReadOnlyList<string> path, JsonObject content, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Post, path, content, cancellationToken);
+
+    /// <returns>Whether it existed. What belongs to a client or to another object may be gone already.</returns>
+    public async Task<bool> DeleteAsync(IReadOnlyList<string> path, CancellationToken cancellationToken) =>
+        await SendAsync(HttpMethod.Delete, path, content: null, cancellationToken).ConfigureAwait(false) is not null;
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<string?> SendAsync(HttpMethod method, IReadOnlyList<string> path, JsonObject? content, CancellationToken token)
+    {
+        var address = $"/api/{string.Join('/', path.Select(Uri.EscapeDataString))}";
+
+        // Not for the definitions, from which version 3.10 then leaves out all queues.
+        using var request = new HttpRequestMessage(method, path[0] is "queues" or "connections" ? address + WithoutStatistics : address);
+        request.Content = content is null ? null : JsonContent.Create(content);
+        using var response = await _http.SendAsync(request, token).ConfigureAwait(false);
+        var body = await response.Content.ReadAsStringAsync(token).ConfigureAwait(false);
+        return response.IsSuccessStatusCode ? body
+            : method == HttpMethod.Delete && response.StatusCode == HttpStatusCode.NotFound ? null
+            : throw new InvalidOperationException($"RabbitMQ refused {method} {address} with status {(int)response.StatusCode}: {body}");
+    }
+}

@@ -1,0 +1,57 @@
+using System.Text.Json.Nodes;
+
+namespace Armadillo.Testing.RabbitMq.Protocol;
+
+/// <summary>Names a queue or an exchange.</summary>
+internal sealed record Address(string VirtualHost, string Name)
+{
+    public override string ToString() => $"'{Name}' in virtual host '{VirtualHost}'";
+}
+
+/// <summary>A queue as it is at this moment.</summary>
+/// <param name="Address">Where it is.</param>
+/// <param name="Type"><c>classic</c>, <c>quorum</c> or <c>stream</c>.</param>
+/// <param name="IsExclusive">Whether only the connection that declared it can use it.</param>
+/// <param name="Ready">Messages that wait for a consumer. For a stream, the number is some seconds old.</param>
+/// <param name="Unacknowledged">Messages that consumers hold; known only for classic queues.</param>
+/// <param name="Consumers">Its consumers; known neither for exclusive queues nor for streams.</param>
+internal sealed record QueueStatus(Address Address, string Type, bool IsExclusive, int Ready, int Unacknowledged, int Consumers)
+{
+    public bool IsStream => Type == "stream";
+
+    public int Length => Ready + Unacknowledged;
+
+    /// <summary>Lists the queues of one virtual host, or of all.</summary>
+    public static async Task<List<QueueStatus>> ListAsync(
+        Instance server, ManagementApi api, string? virtualHost, CancellationToken cancellationToken)
+    {
+        string[] path = virtualHost is null ? ["queues"] : ["queues", virtualHost];
+        var listed = await api.ListAsync(path, cancellationToken).ConfigureAwait(false);
+        var byAccess = listed.Select(FromJson).ToLookup(queue => queue.IsExclusive || queue.IsStream);
+        List<QueueStatus> queues = [.. byAccess[true]];
+        foreach (var group in byAccess[false].GroupBy(queue => queue.Address.VirtualHost))
+        {
+            var connection = await AmqpConnection.OpenAsync(server, group.Key, cancellationToken).ConfigureAwait(false);
+            await using var closesConnection = connection.ConfigureAwait(false);
+            foreach (var queue in group)
+            {
+                var (messages, consumers) = await connection.CountAsync(queue.Address.Name, cancellationToken).ConfigureAwait(false);
+                queues.Add(queue.Type == "classic"
+                    ? queue with { Consumers = consumers }
+                    : queue with { Ready = messages, Unacknowledged = 0, Consumers = consumers });
+            }
+        }
+
+        return queues;
+    }
+
+    private static QueueStatus FromJson(JsonNode queue) => new(
+        new Address((string)queue["vhost"]!, (string)queue["name"]!),
+        (string?)queue["type"] ?? "classic",
+        (bool?)queue["exclusive"] ?? false,
+        GetCount(queue["messages_ready"]),
+        GetCount(queue["messages_unacknowledged"]),
+        Consumers: 0);
+
+    private static int GetCount(JsonNode? node) => node is JsonValue value && value.TryGetValue(out int count) ? count : 0;
+}

@@ -1,0 +1,115 @@
+using System.Globalization;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Redis.Protocol;
+
+namespace Armadillo.Testing.Redis.Baselines;
+
+/// <summary>
+/// The baseline of a server. The fast path puts back keys, settings, users and functions with the server's commands, and reads them
+/// again. The slow path restores the data directory, which also has what modules keep outside of keys.
+/// </summary>
+internal sealed class RedisBaseline(Topology topology, Instance instance) : ServerBaseline(topology, instance)
+{
+    // Set by CaptureAsync, which is called first.
+    private ServerState _state = null!;
+    private StoredKeys _keys = null!;
+
+    /// <summary>The statistics after the last reset.</summary>
+    private ServerInfo _info = null!;
+
+    public override async Task CaptureAsync(CancellationToken cancellationToken)
+    {
+        using var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);
+        _info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+        _state = await ServerState.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+        _keys = await StoredKeys.ReadAsync(connection, _info, cancellationToken).ConfigureAwait(false);
+        await SaveDataDirectoryAsync([], cancellationToken).ConfigureAwait(false);
+    }
+
+    public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
+    {
+        using var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);
+
+        // Versions before 6.2 refuse it, and their pause ends before this is answered.
+        await connection.SendAsync([new Command("CLIENT", "UNPAUSE")], cancellationToken).ConfigureAwait(false);
+        var before = _info;
+        _info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (await FindModuleCommandAsync(connection, before, cancellationToken).ConfigureAwait(false) is { } command)
+        {
+            return $"the test called {command.ToUpperInvariant()}, which changes something that is not a key";
+        }
+
+        var current = await ServerState.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (_state.FindDifference(current) is not null)
+        {
+            // Whatever is refused shows as a difference.
+            await connection.SendAsync([.. _state.GetCommandsFrom(current)], cancellationToken).ConfigureAwait(false);
+            current = await ServerState.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+            if (_state.FindDifference(current) is { } difference)
+            {
+                return $"no command undoes the change of {difference}";
+            }
+        }
+
+        await _keys.RestoreAsync(connection, _info, _state.HasIndexes, cancellationToken).ConfigureAwait(false);
+        return null;
+    }
+
+    public override async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        using (var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false))
+        {
+            _info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+        }
+
+        // Settings and users are not in the data directory, and applications need them when they start.
+        if (await TryResetAsync(cancellationToken).ConfigureAwait(false) is { } reason)
+        {
+            throw new InvalidOperationException($"the data directory of {Instance.Name} was restored, but {reason}");
+        }
+    }
+
+    public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
+    {
+        using var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);
+        var digest = await connection.ExecuteAsync(new Command("DEBUG", "DIGEST"), cancellationToken).ConfigureAwait(false);
+        List<string> lines = [$"digest of all databases: {digest.Text}"];
+
+        // The digests of the keys say where a difference is.
+        foreach (var (number, _) in (await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Databases)
+        {
+            await connection.ExecuteAsync(new Command("SELECT", number), cancellationToken).ConfigureAwait(false);
+            var keys = (await connection.ExecuteAsync(new Command("KEYS", "*"), cancellationToken).ConfigureAwait(false)).Items!;
+            var digests = await connection.SendAsync(
+                [.. keys.Select(key => new Command("DEBUG", "DIGEST-VALUE", key.Bytes!))], cancellationToken).ConfigureAwait(false);
+
+            // A digest leaves out the consumer groups of a stream. Other types refuse the command.
+            var groups = await connection.SendAsync(
+                [.. keys.Select(key => new Command("XINFO", "GROUPS", key.Bytes!))], cancellationToken).ConfigureAwait(false);
+            lines.AddRange(keys.Zip(digests, groups).Select(key => string.Create(
+                CultureInfo.InvariantCulture,
+                $"database {number}, key {key.First.Text}: {key.Second.Text} {key.Third.Text?.ReplaceLineEndings(" ")}").TrimEnd()));
+        }
+
+        return [.. lines, .. (await ServerState.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Lines];
+    }
+
+    /// <summary>Returns a command of a module that was called since the last reset, and that writes without naming a key.</summary>
+    private async Task<string?> FindModuleCommandAsync(RedisConnection connection, ServerInfo before, CancellationToken cancellationToken)
+    {
+        var isSameRun = before["run_id"] == _info["run_id"];
+        var called = _info.CalledCommands
+            .Where(name => name.Contains('.', StringComparison.Ordinal) && (!isSameRun || before.GetCalls(name) != _info.GetCalls(name)));
+        foreach (var name in called)
+        {
+            var reply = await connection.ExecuteAsync(new Command("COMMAND", "INFO", name), cancellationToken).ConfigureAwait(false);
+            if (reply.Items![0].Items is [_, _, { Items: { } flags }, { Number: 0 }, ..] && flags.Any(flag => flag.Text == "write"))
+            {
+                return name;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,85 @@
+using Armadillo.Testing.Redis.Protocol;
+
+namespace Armadillo.Testing.Redis.Baselines;
+
+/// <summary>The keys of all databases, in the memory of the test process, as DUMP serializes them.</summary>
+internal sealed class StoredKeys
+{
+    /// <summary>A script, because nothing else runs meanwhile.</summary>
+    private const string DumpScript = """
+        local keys = {}
+        for _, database in ipairs(ARGV) do
+            redis.call('SELECT', database)
+            for _, key in ipairs(redis.call('KEYS', '*')) do
+                keys[#keys + 1] = { database, key, redis.call('PTTL', key), redis.call('DUMP', key) }
+            end
+        end
+        return keys
+        """;
+
+    private const string DeleteScript = "for _, key in ipairs(redis.call('KEYS', '*')) do redis.call('DEL', key) end";
+
+    private readonly List<Key> _keys;
+
+    /// <summary>What the server's counters showed when it last had exactly these keys; null when that is not known.</summary>
+    private string? _counters;
+
+    private StoredKeys(List<Key> keys) => _keys = keys;
+
+    public static async Task<StoredKeys> ReadAsync(RedisConnection connection, ServerInfo info, CancellationToken cancellationToken)
+    {
+        var command = new Command(["EVAL", DumpScript, 0, .. info.Databases.Select(database => (object)database.Number)]);
+        var keys = (await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)).Items!.Select(key => key.Items!)
+            .Select(parts => new Key(parts[0].Number, parts[1].Bytes!, parts[2].Number, parts[3].Bytes!));
+        return new StoredKeys([.. keys]);
+    }
+
+    /// <summary>Replaces all keys in one transaction, so that no client sees a key missing, and blocked ones go on waiting.</summary>
+    /// <param name="connection">The server.</param>
+    /// <param name="info">Its current state.</param>
+    /// <param name="keepsIndexes">Whether there are search indexes, which FLUSHALL would drop.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public async Task RestoreAsync(RedisConnection connection, ServerInfo info, bool keepsIndexes, CancellationToken cancellationToken)
+    {
+        // Keys that expire get their whole time to live again.
+        if (GetCounters(info) == _counters && !_keys.Exists(key => key.TimeToLive >= 0))
+        {
+            return;
+        }
+
+        _counters = null;
+        List<Command> commands = [new("MULTI"), .. keepsIndexes ? DeleteKeys(info) : [new Command("FLUSHALL")]];
+        foreach (var database in _keys.GroupBy(key => key.Database))
+        {
+            commands.Add(new Command("SELECT", database.Key));
+            commands.AddRange(database.Select(key =>
+                new Command("RESTORE", key.Name, key.TimeToLive < 0 ? 0 : Math.Max(key.TimeToLive, 1), key.Value, "REPLACE")));
+        }
+
+        commands.AddRange([ServerInfo.Request, new Command("EXEC")]);
+        var replies = new Reply(Items: await connection.SendAsync(commands, cancellationToken).ConfigureAwait(false)).EnsureSuccess();
+        _counters = GetCounters(new ServerInfo(replies.Items![^1].Items![^1]));
+    }
+
+    private static IEnumerable<Command> DeleteKeys(ServerInfo info) =>
+        info.Databases.SelectMany(database => new Command[] { new("SELECT", database.Number), new("EVAL", DeleteScript, 0) });
+
+    /// <summary>Redis counts every change of a key. The other values show what that counter misses, and what sets it back.</summary>
+    private static string GetCounters(ServerInfo info) => string.Join(' ', [
+        info["rdb_changes_since_last_save"],
+        info["run_id"],
+        info["evicted_keys"],
+        info["rdb_last_save_time"],
+        info["rdb_bgsave_in_progress"],
+        info.GetCalls("save"),
+        info.GetCalls("bgsave"),
+        info.GetCalls("flushall"),
+        .. info.Databases.Select(database => $"{database.Number}:{database.Summary.Split(',')[0]}"),
+    ]);
+
+    /// <param name="Database">The number of its database.</param>
+    /// <param name="Name">Its name.</param>
+    /// <param name="TimeToLive">Milliseconds until it expires; negative for never.</param>
+    /// <param name="Value">What DUMP returns.</param>
+    private sealed record Key(long Database, byte[] Name, long TimeToLive, byte[] Value);
+}

@@ -1,0 +1,113 @@
+using System.Globalization;
+using System.Net.Sockets;
+using System.Text;
+
+namespace Armadillo.Testing.Redis.Protocol;
+
+/// <summary>A connection without a client library, so that the one of the tests, whatever its version, is the only one loaded.</summary>
+internal sealed class RedisConnection : IDisposable
+{
+    private readonly TcpClient _client = new() { NoDelay = true };
+    private readonly byte[] _byte = new byte[1];
+    private BufferedStream? _input;
+
+    private RedisConnection()
+    {
+    }
+
+    /// <summary>Connects and logs in.</summary>
+    public static async Task<RedisConnection> OpenAsync(Instance server, CancellationToken cancellationToken)
+    {
+        var connection = new RedisConnection();
+        try
+        {
+            await connection._client.ConnectAsync(server.Endpoint!.Host, server.Endpoint.Port, cancellationToken).ConfigureAwait(false);
+            connection._input = new BufferedStream(connection._client.GetStream());
+            if (server.Access.TryGetValue("password", out var password))
+            {
+                await connection.ExecuteAsync(new Command("AUTH", password), cancellationToken).ConfigureAwait(false);
+            }
+
+            return connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
+    /// <exception cref="InvalidOperationException">Redis refused the command.</exception>
+    public async Task<Reply> ExecuteAsync(Command command, CancellationToken cancellationToken) =>
+        (await SendAsync([command], cancellationToken).ConfigureAwait(false))[0].EnsureSuccess();
+
+    /// <summary>Sends commands in one round trip.</summary>
+    /// <returns>A reply for each, which may be an error.</returns>
+    public async Task<IReadOnlyList<Reply>> SendAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+    {
+        using var request = new MemoryStream();
+        foreach (var command in commands)
+        {
+            command.WriteTo(request);
+        }
+
+        request.Position = 0;
+        await request.CopyToAsync(_client.GetStream(), cancellationToken).ConfigureAwait(false);
+        return await ReadRepliesAsync(commands.Count, cancellationToken).ConfigureAwait(false);
+    }
+
+    public void Dispose()
+    {
+        _input?.Dispose();
+        _client.Dispose();
+    }
+
+    private async Task<List<Reply>> ReadRepliesAsync(int count, CancellationToken cancellationToken)
+    {
+        var replies = new List<Reply>(count);
+        while (replies.Count < count)
+        {
+            replies.Add(await ReadReplyAsync(cancellationToken).ConfigureAwait(false));
+        }
+
+        return replies;
+    }
+
+    private async Task<Reply> ReadReplyAsync(CancellationToken cancellationToken)
+    {
+        var line = await ReadLineAsync(cancellationToken).ConfigureAwait(false);
+        var (type, rest) = ((char)line[0], line[1..]);
+        if (type is not ('$' or '*'))
+        {
+            return type == '-' ? new Reply(Error: Encoding.UTF8.GetString(rest)) : new Reply(rest);
+        }
+
+        var length = int.Parse(rest, CultureInfo.InvariantCulture);
+        if (length < 0)
+        {
+            return new Reply();
+        }
+
+        if (type == '*')
+        {
+            return new Reply(Items: await ReadRepliesAsync(length, cancellationToken).ConfigureAwait(false));
+        }
+
+        var bytes = new byte[length];
+        await _input!.ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
+        await ReadLineAsync(cancellationToken).ConfigureAwait(false);
+        return new Reply(bytes);
+    }
+
+    private async Task<byte[]> ReadLineAsync(CancellationToken cancellationToken)
+    {
+        var line = new List<byte>();
+        while (line is not [.., (byte)'\r', (byte)'\n'])
+        {
+            await _input!.ReadExactlyAsync(_byte, cancellationToken).ConfigureAwait(false);
+            line.Add(_byte[0]);
+        }
+
+        return [.. line[..^2]];
+    }
+}

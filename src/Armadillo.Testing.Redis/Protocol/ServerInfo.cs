@@ -1,0 +1,33 @@
+using System.Globalization;
+
+namespace Armadillo.Testing.Redis.Protocol;
+
+/// <summary>The fields of a reply to INFO.</summary>
+internal sealed class ServerInfo(Reply reply)
+{
+    private const string CommandPrefix = "cmdstat_";
+
+    private readonly Dictionary<string, string> _fields = reply.EnsureSuccess().Text!.Split("\r\n").Select(line => line.Split(':', 2))
+        .Where(parts => parts.Length == 2).DistinctBy(parts => parts[0]).ToDictionary(parts => parts[0], parts => parts[1]);
+
+    public static Command Request { get; } = new("INFO", "all");
+
+    /// <summary>The databases that have keys, each with a text such as <c>keys=2,expires=0,avg_ttl=0</c>.</summary>
+    public IEnumerable<(int Number, string Summary)> Databases =>
+        from entry in _fields
+        where entry.Key is ['d', 'b', >= '0' and <= '9', ..]
+        select (int.Parse(entry.Key.AsSpan(2), CultureInfo.InvariantCulture), entry.Value);
+
+    /// <summary>The commands that were called since the start, in lower case.</summary>
+    public IEnumerable<string> CalledCommands =>
+        _fields.Keys.Where(name => name.StartsWith(CommandPrefix, StringComparison.Ordinal)).Select(name => name[CommandPrefix.Length..]);
+
+    /// <summary>A field; null when this version of the server does not have it.</summary>
+    public string? this[string name] => _fields.GetValueOrDefault(name);
+
+    public static async Task<ServerInfo> ReadAsync(RedisConnection connection, CancellationToken cancellationToken) =>
+        new(await connection.ExecuteAsync(Request, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Returns a text that changes with each call of a command.</summary>
+    public string? GetCalls(string command) => this[CommandPrefix + command]?.Split(',')[0];
+}

@@ -1,0 +1,47 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Redis.Baselines;
+using Armadillo.Testing.Redis.Specs;
+using Microsoft.Extensions.DependencyInjection;
+
+[assembly: UpCommand<Armadillo.Testing.Redis.RedisSpec>("redis")]
+
+namespace Armadillo.Testing.Redis;
+
+/// <summary>A Redis server for tests. Immutable; change it with <c>with</c>.</summary>
+public sealed record RedisSpec : ITopologySpec
+{
+    /// <summary>Name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>redis</c>.</summary>
+    public string Name { get; init; } = "redis";
+
+    /// <summary>Runs the server from an image, for example <c>redis:7</c> or <c>valkey/valkey:8</c>. Default: none.</summary>
+    public string? Image { get; init; }
+
+    /// <summary>The executable: a path, or a name on PATH, for example <c>valkey-server</c>. Default: <c>redis-server</c>.</summary>
+    public string? Executable { get; init; }
+
+    /// <summary>
+    /// More arguments of the server, for example <c>--requirepass secret</c> as two; connection strings then have the password.
+    /// Default: none.
+    /// </summary>
+    public IReadOnlyList<string> Arguments { get; init; } = [];
+
+    /// <inheritdoc/>
+    public TopologySpec ToTopologySpec() => new() { Name = Name, Source = this, Instances = [RedisInstanceBuilder.Build(this)] };
+
+    /// <summary>Whether both describe the same server, so that fixtures can share it.</summary>
+    public bool Equals(RedisSpec? other) => SpecEquality.AreEqual(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Name, Image, Arguments.Count);
+
+    static bool ITopologySpec.SharesEqualServers => true;
+
+    void ITopologySpec.AddServices(IServiceCollection services) => services
+        .AddKit<RedisSpec, RedisServer>(static (topology, spec) => new RedisServer(topology, topology[spec.Name]))
+        .WithTestResource(
+            static (server, _) => Task.FromResult(server.TakeDatabase()), static (server, database) => server.ReturnDatabaseAsync(database))
+        .WithBaseline(static server => new RedisBaseline(server.Topology, server.Instance))
+        .WithBundleSection("Redis keys", static server => server.Instance, static (server, token) => server.DescribeKeysAsync(token));
+
+    static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<RedisSpec>("Redis");
+}

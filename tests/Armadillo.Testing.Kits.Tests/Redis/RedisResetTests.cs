@@ -1,0 +1,136 @@
+using Armadillo.Testing.Conformance;
+using Armadillo.Testing.Redis;
+using Armadillo.Testing.Tests.Baselines;
+using StackExchange.Redis;
+using Xunit.Abstractions;
+
+namespace Armadillo.Testing.Kits.Tests;
+
+public sealed class RedisResetTests(ITestOutputHelper output)
+{
+    private const string Library = "#!lua name=shop\nredis.register_function('answer', function() return 42 end)";
+
+    /// <summary>Compares the server with <c>DEBUG DIGEST</c> after a change of each data type and of everything else.</summary>
+    [Fact]
+    public async Task Every_kind_of_change_is_undone()
+    {
+        var suite = new ResetConformance<RedisServer>
+        {
+            Changes =
+            [
+                Fast("SET text v#"),
+                Fast("SET k# v EX 1000"),
+                Fast("APPEND text #"),
+                Fast("INCRBY counter #"),
+                Fast("SETBIT bits # 1"),
+                Fast("BITFIELD field INCRBY u32 0 #"),
+                Fast("LPOP list"),
+                Fast("HSET hash f# v"),
+                Fast("SADD set #"),
+                Fast("ZINCRBY ranking # a"),
+                Fast("GEOADD places 13.4 52.5 p#"),
+                Fast("PFADD visitors # a# b#"),
+                Fast("XADD stream * n #"),
+                Fast("XGROUP CREATE stream g# 0"),
+                Fast("XREADGROUP GROUP workers c# STREAMS stream >"),
+                Fast("PERSIST session"),
+                Fast("EXPIRE text 1000"),
+                Fast("RENAME hash k#"),
+                Fast("MOVE text 999"),
+                Fast("SWAPDB 0 5"),
+                Fast("FLUSHDB"),
+                Fast("FLUSHALL"),
+                Fast("SET text v#; SAVE"),
+                Fast("DEBUG POPULATE 10"),
+                Fast("EVAL redis.call('DEL',KEYS[1]) 1 list"),
+                Fast("CONFIG SET maxmemory-policy allkeys-lru"),
+                Fast("CONFIG SET maxmemory 1"),
+                Fast("CONFIG RESETSTAT; SET text v#"),
+                Fast("ACL SETUSER u# on >secret ~* +@all"),
+                Fast("ACL SETUSER reader +@write"),
+                Fast("ACL DELUSER reader"),
+                Fast("FUNCTION DELETE shop"),
+                new("load a function", static (server, _, _) => server.ExecuteAsync("FUNCTION", "LOAD", "REPLACE", Library + " -- new"))
+                {
+                    IsFast = true,
+                },
+                new("become a replica", static (server, _, _) => RunAsync(server, $"REPLICAOF 127.0.0.1 {server.Instance.Access["port"]}")),
+            ],
+            Rounds = ResetRounds.Or(60),
+            Log = output.WriteLine,
+        };
+
+        var result = await suite.RunAsync<Filled>();
+
+        output.WriteLine(result.ToString());
+        Assert.Equal(0, result.FreshTopologies);
+    }
+
+    [Theory]
+    [InlineData("CONFIG SET requirepass other", "slow reset of redis: the fast reset failed: Redis: NOAUTH")]
+    [InlineData("ACL SETUSER default -@all", "slow reset of redis: the fast reset failed: Redis: NOPERM")]
+    [InlineData("SET text other; CLIENT PAUSE 1000000 WRITE", "^$")]
+    public async Task A_test_cannot_lock_the_reset_out(string commands, string expected)
+    {
+        await using var tests = new TestSeries<Filled>(() => new Filled());
+        var server = tests.Fixture.GetServer<RedisServer>();
+
+        Assert.Matches(expected, await tests.RunAsync(() => RunAsync(server, commands)));
+
+        Assert.Equal("hello", await server.ExecuteAsync("GETDEL", "text"));
+        Assert.Equal("42", await server.ExecuteAsync("FCALL", "answer", "0"));
+        Assert.Contains("reader", await server.ExecuteAsync("ACL", "USERS"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_blocked_consumer_goes_on_waiting_and_binary_keys_stay_as_they_are()
+    {
+        await using var tests = new TestSeries<Filled>(() => new Filled());
+        var server = tests.Fixture.GetServer<RedisServer>();
+        await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString);
+        byte[] bytes = [0xff, 0, 0xfe, (byte)'\r', (byte)'\n'];
+        await client.GetDatabase().StringSetAsync(bytes, bytes);
+        await RunAsync(server, "XGROUP CREATE jobs workers $ MKSTREAM");
+        var consumer = RunAsync(server, "XREADGROUP GROUP workers one BLOCK 0 STREAMS jobs >");
+        while (!consumer.IsCompleted && !(await server.ExecuteAsync("INFO"))!.Contains("\nblocked_clients:1", StringComparison.Ordinal))
+        {
+            await Task.Yield();
+        }
+
+        await tests.RunAsync(() => client.GetDatabase().KeyDeleteAsync(bytes));
+
+        Assert.Equal(bytes, (byte[]?)await client.GetDatabase().StringGetAsync(bytes));
+        await RunAsync(server, "XADD jobs * job first");
+        Assert.EndsWith("job\nfirst", await consumer, StringComparison.Ordinal);
+    }
+
+    /// <summary>In the commands, <c>#</c> stands for a random number.</summary>
+    private static StateChange<RedisServer> Fast(string commands) =>
+        new(commands, (server, random, _) => RunAsync(server, commands.Replace("#", $"{random.Next(100, 100_000)}"))) { IsFast = true };
+
+    private static async Task<string?> RunAsync(RedisServer server, string commands)
+    {
+        string? reply = null;
+        foreach (var command in commands.Split(';', StringSplitOptions.TrimEntries))
+        {
+            reply = await server.ExecuteAsync(command.Split(' '));
+        }
+
+        return reply;
+    }
+
+    private sealed class Filled() : SystemFixture(new RedisSpec())
+    {
+        private const string Commands = """
+            SET elsewhere 1; MOVE elsewhere 5; SET text hello; SET session 1 EX 100000; SET counter 1; RPUSH list a b; HSET hash f v;
+            SADD set a; ZADD ranking 1 a; PFADD visitors a; XADD stream 1-1 n 1; XGROUP CREATE stream workers 0;
+            ACL SETUSER reader on >secret ~shop:* +@read; CONFIG SET maxmemory-samples 7
+            """;
+
+        protected override async Task OnStartedAsync(CancellationToken cancellationToken)
+        {
+            await RunAsync(GetServer<RedisServer>(), Commands);
+            await GetServer<RedisServer>().ExecuteAsync("FUNCTION", "LOAD", Library);
+        }
+    }
+}

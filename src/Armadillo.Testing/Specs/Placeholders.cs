@@ -38,7 +38,7 @@ internal static partial class Placeholders
 
     /// <summary>Returns the other servers that the texts refer to, as in <c>{db:url}</c>.</summary>
     public static IReadOnlyList<ServerReference> FindReferences(IReadOnlyList<string> texts) =>
-        [.. FindAll(texts).Where(IsReference).Select(match => new ServerReference(match.Groups["kind"].Value, match.Groups["name"].Value)).Distinct()];
+        [.. FindAll(texts).Where(IsReference).Select(ToReference).Distinct()];
 
     /// <summary>Replaces the placeholders by an instance's ports and directories.</summary>
     public static string Fill(string text, InstanceAllocation instance) => Fill(text, instance, [instance]);
@@ -50,11 +50,40 @@ internal static partial class Placeholders
     public static string FillDirectories(string text, InstanceDirectories directories) =>
         PlaceholderText.Fill(text, DirectoryPlaceholders.ToDictionary(entry => entry.Key, entry => entry.Value(directories)));
 
-    private static string Fill(string text, InstanceAllocation instance, IReadOnlyList<InstanceAllocation> instances) => Pattern().Replace(text, match =>
-        IsEscaped(match) ? match.Value[1..^1]
-        : IsReference(match) ? new ServerReference(match.Groups["kind"].Value, match.Groups["name"].Value).Resolve(instances)
-        : match.Groups["kind"].Value == Port ? instance.GetPort(GetPortName(match)).ToString(CultureInfo.InvariantCulture)
-        : DirectoryPlaceholders[match.Groups["kind"].Value](instance.Directories));
+    /// <summary>Replaces the placeholders that name a server of the topology, and leaves everything else in braces as it is.</summary>
+    public static string FillReferences(string text, PlanContext context) => Pattern().Replace(
+        text, match => NamesServer(match, context.Instances) ? Fill(match, context.Self, context.Instances) : match.Value);
+
+    private static string Fill(string text, InstanceAllocation instance, IReadOnlyList<InstanceAllocation> instances) =>
+        Pattern().Replace(text, match => Fill(match, instance, instances));
+
+    private static string Fill(Match match, InstanceAllocation instance, IReadOnlyList<InstanceAllocation> instances)
+    {
+        if (match.Groups["other"].Success && !NamesServer(match, instances))
+        {
+            // Text such as the log format {Timestamp:HH}. It needs no escape, so double braces around it are text, too.
+            return match.Value;
+        }
+
+        if (IsEscaped(match))
+        {
+            return match.Value[1..^1];
+        }
+
+        if (IsReference(match))
+        {
+            return ToReference(match).Resolve(instances);
+        }
+
+        return match.Groups["kind"].Value == Port
+            ? instance.GetPort(GetPortName(match)).ToString(CultureInfo.InvariantCulture)
+            : DirectoryPlaceholders[match.Groups["kind"].Value](instance.Directories);
+    }
+
+    private static bool NamesServer(Match match, IReadOnlyList<InstanceAllocation> instances) =>
+        IsReference(match) && ToReference(match).FindServer(instances.Select(instance => instance.Name)) is not null;
+
+    private static ServerReference ToReference(Match match) => new(match.Groups["kind"].Value, match.Groups["name"].Value);
 
     private static IEnumerable<Match> FindAll(IReadOnlyList<string> texts) => texts.SelectMany(text => Pattern().Matches(text)).Where(match => !IsEscaped(match));
 
@@ -64,6 +93,14 @@ internal static partial class Placeholders
 
     private static string GetPortName(Match match) => match.Groups["name"] is { Success: true } name ? name.Value : PortSpec.Main.Name;
 
-    [GeneratedRegex(@"\{\{(?:[a-z]+|[a-z][\w-]*(?=:))(?::[\w-]+)?\}\}|\{(?<kind>[a-z]+|[a-z][\w-]*(?=:))(?::(?<name>[\w-]+))?\}", RegexOptions.CultureInvariant)]
+    /// <summary>The group <c>other</c> is a placeholder only when it names a server.</summary>
+    [GeneratedRegex(
+        """
+        \{(?<escape>\{)?
+        (?: (?<kind>[a-z]+|[a-z][\w-]*(?=:)) (?::(?<name>[\w-]+))?
+          | (?<other> (?<kind>[^{}:\r\n]+) : (?<name>[A-Za-z_][\w.-]*) ) )
+        \}(?(escape)\})
+        """,
+        RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Pattern();
 }

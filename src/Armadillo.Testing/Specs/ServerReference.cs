@@ -20,6 +20,7 @@ internal sealed partial record ServerReference(string Server, string Value)
         }
 
         var names = spec.Instances.Select(instance => instance.Name).ToHashSet(StringComparer.Ordinal);
+        spec = spec with { Instances = [.. spec.Instances.Select(instance => UseNamesOfServers(instance, names))] };
         var problems = spec.Instances.SelectMany(instance => instance.References.Where(reference => reference.IsCertain && !names.Contains(reference.Server))
             .Select(reference => $"Server '{instance.Name}' refers to {{{reference.Server}:{reference.Value}}}, but no server is named '{reference.Server}'. There are: {string.Join(", ", names)}. "
                 + $"For the text itself, write {{{{{reference.Server}:{reference.Value}}}}}.")).ToList();
@@ -28,16 +29,39 @@ internal sealed partial record ServerReference(string Server, string Value)
             : spec with { Instances = [.. spec.Instances.Select(instance => instance with { DependsOn = [.. instance.DependsOn, .. FindDependencies(spec, instance).Except(instance.DependsOn)] })] };
     }
 
+    /// <summary>Returns the name of the server that it means, whatever its letter case; null when there is none.</summary>
+    /// <exception cref="SpecException">It fits several servers equally well.</exception>
+    public string? FindServer(IEnumerable<string> names)
+    {
+        var candidates = names.Where(name => name.Equals(Server, StringComparison.OrdinalIgnoreCase)).ToList();
+        if (candidates.Count > 1 && !candidates.Contains(Server))
+        {
+            throw new SpecException(
+                $"{{{Server}:{Value}}}", [$"It may mean {string.Join(" or ", candidates)}. Use the letter case of one of these names."]);
+        }
+
+        return candidates.Count > 1 ? Server : candidates.FirstOrDefault();
+    }
+
     /// <summary>Returns the value; the text of the placeholder when it is none.</summary>
     /// <exception cref="SpecException">The other server does not offer such a value.</exception>
     public string Resolve(IReadOnlyList<InstanceAllocation> instances)
     {
-        var server = instances.FirstOrDefault(instance => instance.Name == Server);
+        var name = FindServer(instances.Select(instance => instance.Name));
+        var server = instances.FirstOrDefault(instance => instance.Name == name);
         return server is null && !IsCertain ? $"{{{Server}:{Value}}}"
             : server is null ? throw new SpecException($"{{{Server}:{Value}}}", [$"No server is named '{Server}'. There are: {string.Join(", ", instances.Select(instance => instance.Name))}."])
             : server.Access.TryGetValue(Value, out var value) ? value
             : throw new SpecException($"{{{Server}:{Value}}}", [$"'{Server}' offers no '{Value}'. It offers: {string.Join(", ", server.Access.Keys)}."]);
     }
+
+    private static InstanceSpec UseNamesOfServers(InstanceSpec instance, IReadOnlyCollection<string> names) => instance with
+    {
+        References =
+        [
+            .. instance.References.Select(reference => reference with { Server = reference.FindServer(names) ?? reference.Server }),
+        ],
+    };
 
     private static IEnumerable<Dependency> FindDependencies(TopologySpec spec, InstanceSpec instance)
     {

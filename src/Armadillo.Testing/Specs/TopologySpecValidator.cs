@@ -56,6 +56,11 @@ internal static class TopologySpecValidator
             yield return problem;
         }
 
+        foreach (var problem in spec.Instances.SelectMany(instance => FindMisplacedReferences(spec, instance)))
+        {
+            yield return problem;
+        }
+
         foreach (var instance in spec.Instances.Where(i => i.Health is null && IsRequired(spec, i, DependencyCondition.Healthy)))
         {
             yield return $"Something depends on the health of '{instance.Name}', which has no health check. Set its property Health.";
@@ -86,6 +91,19 @@ internal static class TopologySpecValidator
         spec.Instances.SelectMany(i => i.DependsOn).Concat(spec.Gates.SelectMany(g => g.DependsOn))
             .Where(d => d.Condition == condition && d.Kind != DependencyKind.Gate)
             .Any(d => DependencyGraph.GetInstances(spec, d).Contains(instance));
+
+    /// <summary>Finds placeholders that name a server in texts where nothing would replace them.</summary>
+    private static IEnumerable<string> FindMisplacedReferences(TopologySpec spec, InstanceSpec instance)
+    {
+        IReadOnlyList<string> texts =
+        [
+            .. instance.LogFiles, .. instance.Diagnostics.SelectMany(command => command.Arguments), instance.Readiness.Description,
+        ];
+        return Placeholders.FindReferences(texts)
+            .Where(reference => reference.FindServer(spec.Instances.Select(other => other.Name)) is not null)
+            .Select(reference => $"Instance '{instance.Name}': {{{reference.Server}:{reference.Value}}} cannot be used in LogFiles, "
+                + "Diagnostics or Readiness. Values of servers are available in arguments, variables and files.");
+    }
 
     private static IEnumerable<string> FindInstanceProblems(InstanceSpec instance)
     {

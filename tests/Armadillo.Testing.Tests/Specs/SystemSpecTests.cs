@@ -53,6 +53,45 @@ public sealed class SystemSpecTests : IAsyncLifetime
         Assert.Contains(expected, problem.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Cache", "{Cache:port}")]
+    [InlineData("db", "{DB:Port}")]
+    [InlineData("Db", "{db:port}")]
+    [InlineData("2nd.db_A", "{2ND.db_a:port}")]
+    [InlineData("_db", "{_db:port}")]
+    public async Task A_placeholder_finds_its_server_in_any_letter_case(string name, string placeholder)
+    {
+        var reader = Shell($"{placeholder} {{{placeholder}}} {{{{Level:u3}}}} {{\"a\":true}} ${{DB:-none}}");
+
+        using var plan = await _container.Starter.PlanAsync(new SystemSpec(reader, _files with { Name = name }).ToTopologySpec());
+
+        var expected = $"{plan.Instances[1].Allocation.Port} {placeholder} {{{{Level:u3}}}} {{\"a\":true}} ${{DB:-none}}";
+        Assert.Equal(expected, plan.Instances[0].Arguments[1]);
+        Assert.Equal([Dependency.OnInstance(name)], plan.Instances[0].Spec.DependsOn);
+    }
+
+    [Theory]
+    [InlineData("{DB:url}", "It may mean db or Db.")]
+    [InlineData("{Db:a.b}", "'Db' offers no 'a.b'.")]
+    public async Task A_placeholder_that_names_a_server_is_never_left_as_text(string placeholder, string expected)
+    {
+        var system = new SystemSpec(Shell(placeholder), _files with { Name = "db" }, _files with { Name = "Db" });
+
+        var problem = await Assert.ThrowsAsync<SpecException>(() => _container.Starter.PlanAsync(system.ToTopologySpec()));
+
+        Assert.Contains(expected, problem.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_placeholder_where_nothing_replaces_it_is_an_error()
+    {
+        var system = new SystemSpec(Shell("true") with { Diagnostics = [new("echo", "{Files:url}")] }, _files);
+
+        var problem = await Assert.ThrowsAsync<SpecException>(() => _container.Starter.PlanAsync(system.ToTopologySpec()));
+
+        Assert.Contains("{Files:url} cannot be used in", problem.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Two_servers_that_need_each_other_are_an_error()
     {

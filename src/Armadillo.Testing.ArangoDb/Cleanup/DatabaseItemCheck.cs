@@ -15,7 +15,7 @@ internal sealed class DatabaseItemCheck(
     /// <summary>All kinds, in the order in which leftovers must be removed: what refers to others comes first.</summary>
     public static IReadOnlyList<DatabaseItemCheck> All { get; } =
     [
-        new("transaction", "/_api/transaction", ParseTransactions),
+        new("transaction", "/_api/transaction", ParseTransactions) { IsListedEverywhere = true },
         new("task", "/_api/tasks", ParseTasks),
         new("graph", "/_api/gharial", ParseGraphs),
         new("view", "/_api/view", static (answer, _) => ParseNames(answer)),
@@ -25,16 +25,39 @@ internal sealed class DatabaseItemCheck(
 
     public string Kind => kind;
 
+    /// <summary>Whether the superuser gets the items of all databases in each one, without a word about where they belong.</summary>
+    private bool IsListedEverywhere { get; init; }
+
     public async Task<IReadOnlyCollection<string>> ListAsync(ArangoTopology topology, CancellationToken cancellationToken)
     {
         var names = await topology.DatabaseNames.GetAsync(cancellationToken).ConfigureAwait(false);
         var itemsByDatabase = await Task.WhenAll(names.Select(name => ListAsync(topology, name, cancellationToken))).ConfigureAwait(false);
-        return [.. itemsByDatabase.SelectMany(i => i)];
+        var items = itemsByDatabase.SelectMany(i => i);
+        return [.. IsListedEverywhere ? ListEachOnce(items) : items];
     }
 
-    public Task RemoveAsync(ArangoTopology topology, string item, CancellationToken cancellationToken) => item.Split('/', 2) is [var database, var name]
-        ? DataRequests.DeleteAsync(topology, $"{GetPath(database)}/{Uri.EscapeDataString(name)}{removeQueryString}", cancellationToken)
-        : throw new ArgumentException($"'{item}' is not of the form database/{kind}.", nameof(item));
+    public async Task RemoveAsync(ArangoTopology topology, string item, CancellationToken cancellationToken)
+    {
+        if (item.Split('/', 2) is not [var listedDatabase, var name])
+        {
+            throw new ArgumentException($"'{item}' is not of the form database/{kind}.", nameof(item));
+        }
+
+        // Only its own database removes it; the others respond with 404.
+        var databases = IsListedEverywhere
+            ? await topology.DatabaseNames.GetAsync(cancellationToken).ConfigureAwait(false)
+            : [listedDatabase];
+        foreach (var database in databases)
+        {
+            var itemPath = $"{GetPath(database)}/{Uri.EscapeDataString(name)}{removeQueryString}";
+            await DataRequests.DeleteAsync(topology, itemPath, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Keeps an item that several databases list under <c>_system</c>, which exists before and after every test.</summary>
+    internal static IEnumerable<string> ListEachOnce(IEnumerable<string> items) => items
+        .OrderBy(item => !item.StartsWith("_system/", StringComparison.Ordinal))
+        .DistinctBy(item => item.Split('/', 2)[1], StringComparer.Ordinal);
 
     /// <summary>The open stream transactions; they hold locks.</summary>
     internal static IEnumerable<string> ParseTransactions(JsonNode response, string database) =>
@@ -42,7 +65,9 @@ internal sealed class DatabaseItemCheck(
 
     /// <summary>The JavaScript tasks. Every database lists the tasks of all databases.</summary>
     internal static IEnumerable<string> ParseTasks(JsonNode response, string database) =>
-        (response as JsonArray ?? []).OfType<JsonObject>().Where(t => $"{t["database"] ?? database}" == database).Select(t => $"{t["id"]}");
+        (response as JsonArray ?? []).OfType<JsonObject>()
+            .Where(t => $"{t["database"] ?? database}" == database && !IsFoxxQueueManager(t))
+            .Select(t => $"{t["id"]}");
 
     /// <summary>The definitions of named graphs; their collections are found as collections.</summary>
     internal static IEnumerable<string> ParseGraphs(JsonNode response, string database) => DataRequests.GetItems(response, "graphs").Select(g => $"{g["name"] ?? g["_key"]}");
@@ -52,6 +77,10 @@ internal sealed class DatabaseItemCheck(
         ParseNames(response).Where(name => name.StartsWith($"{database}::", StringComparison.Ordinal)).Select(name => name[(database.Length + 2)..]);
 
     internal static IEnumerable<string> ParseNames(JsonNode response) => DataRequests.GetItems(response, "result").Select(item => $"{item["name"]}");
+
+    /// <summary>The server's own task. Older versions give it a new id at each start.</summary>
+    private static bool IsFoxxQueueManager(JsonObject task) =>
+        $"{task["id"]}" == "foxx-queue-manager" || $"{task["command"]}".Contains("foxx/queues/manager", StringComparison.Ordinal);
 
     private async Task<IEnumerable<string>> ListAsync(ArangoTopology topology, string database, CancellationToken cancellationToken) =>
         await DataRequests.GetAsync(topology, GetPath(database) + listQueryString, cancellationToken).ConfigureAwait(false) is { } response

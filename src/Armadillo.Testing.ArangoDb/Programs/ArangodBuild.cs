@@ -7,7 +7,7 @@ namespace Armadillo.Testing.ArangoDb.Programs;
 /// <param name="arangod">The program.</param>
 /// <param name="versionText">For example <c>3.12.5</c>.</param>
 /// <param name="details">What it says of its build.</param>
-/// <param name="listedOptions">The roles that have an option, by its name.</param>
+/// <param name="listedOptions">The roles that have an option, by its name; none when it does not say.</param>
 /// <param name="obsoleteOptions">Options that it accepts although they are not in its list.</param>
 internal sealed class ArangodBuild(
     Arangod arangod,
@@ -35,8 +35,20 @@ internal sealed class ArangodBuild(
     /// <summary>Returns options of this library without those that this version does not know, or that do nothing in this role.</summary>
     /// <param name="options">The options.</param>
     /// <param name="role">The role as the program names it, for example <c>dbserver</c>.</param>
-    public StartupOptions Adapt(StartupOptions options, string role) => options.Names.Aggregate(
-        StartupOptions.None, (adapted, name) => FindName(name) is { } known && (!listedOptions.TryGetValue(known, out var roles) || roles.Contains(role)) ? adapted.With(known, options[name]) : adapted);
+    /// <param name="userOptions">Options of the user among them, which stay whatever their roles are. Default: none.</param>
+    public StartupOptions Adapt(StartupOptions options, string role, StartupOptions? userOptions = null)
+    {
+        var adapted = StartupOptions.None;
+        foreach (var name in options.Names)
+        {
+            if (FindName(name) is { } known && (AppliesTo(known, role) || userOptions?[name].Count > 0))
+            {
+                adapted = adapted.With(known, options[name]);
+            }
+        }
+
+        return adapted;
+    }
 
     /// <summary>Returns the options that a property of the spec stands for.</summary>
     /// <exception cref="TestSkippedException">This build lacks the feature.</exception>
@@ -50,4 +62,8 @@ internal sealed class ArangodBuild(
     /// <summary>Returns the problem with an option of the user that it refuses.</summary>
     public string DescribeUnknownOption(string option) =>
         $"{Describe()} does not know the startup option '{option}'. The nearest that it knows is '{Spelling.FindNearest(option, listedOptions.Keys)}'.";
+
+    /// <summary>The list of 3.12 names no role for some options that all roles have, such as <c>server.descriptors-minimum</c>.</summary>
+    private bool AppliesTo(string option, string role) =>
+        !listedOptions.TryGetValue(option, out var roles) || roles.Count == 0 || roles.Contains(role);
 }

@@ -10,10 +10,14 @@ internal static class ArangodLogLines
         "{crash}", "\"topic\":\"crash\"",
     ];
 
-    /// <summary>Known noise: maintainer build banners, and lines that the legacy harness leaves out.</summary>
+    /// <summary>
+    /// Known noise: maintainer build banners, lines that the legacy harness leaves out, and the warning of agents about the path for
+    /// intermediate results that this library sets (97ac6).
+    /// </summary>
     private static readonly string[] HarmlessWarnings =
     [
-        .. new[] { "0458b", "bd666", "de8f3", "e8b68", "1afb1", "d72fb", "f3108" }.SelectMany(id => new[] { $"[{id}]", $"\"id\":\"{id}\"" }),
+        .. new[] { "0458b", "bd666", "de8f3", "e8b68", "1afb1", "d72fb", "f3108", "97ac6" }
+            .SelectMany(id => new[] { $"[{id}]", $"\"id\":\"{id}\"" }),
         "WARNING about to execute:",
     ];
 

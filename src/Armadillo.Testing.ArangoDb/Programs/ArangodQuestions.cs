@@ -20,7 +20,8 @@ internal sealed class ArangodQuestions(Arangod arangod)
     {
         return answers.Count switch
         {
-            0 => [Ask("--version"), Ask("--dump-options")],
+            // Except for --version, arangod first loads arangod.conf, and ends when there is none.
+            0 => [Ask("--version"), Ask("--dump-options", "--configuration=none")],
             2 => [.. GetUnlistedOptions(GetOptions(answers[1]), userOptions).Select(Check)],
             _ => [],
         };
@@ -57,7 +58,7 @@ internal sealed class ArangodQuestions(Arangod arangod)
     private static string[] SplitLines(string text) =>
         text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Returns the roles that have an option, by its name.</summary>
+    /// <summary>Returns the roles that have an option, by its name; none when it does not say.</summary>
     private Dictionary<string, HashSet<string>> GetOptions(ProgramAnswer answer)
     {
         lock (_lock)
@@ -87,9 +88,11 @@ internal sealed class ArangodQuestions(Arangod arangod)
             foreach (var option in document.RootElement.EnumerateObject())
             {
                 var roles = options[option.Name] = new HashSet<string>(StringComparer.Ordinal);
-                foreach (var role in option.Value.GetProperty("component").EnumerateArray())
+
+                // An executable whose name does not end with "arangod" lists no roles.
+                if (option.Value.TryGetProperty("component", out var component))
                 {
-                    roles.Add(role.GetString()!);
+                    roles.UnionWith(component.EnumerateArray().Select(role => role.GetString()!));
                 }
             }
 

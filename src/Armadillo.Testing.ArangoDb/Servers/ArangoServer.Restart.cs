@@ -49,7 +49,8 @@ public sealed partial class ArangoServer
         var spec = Instance.Plan.Spec;
         spec = spec with { Container = arangod.Image is { } image ? spec.Container! with { Image = image } : null };
         var build = await AskAsync(arangod, spec, userOptions, cancellationToken).ConfigureAwait(false);
-        string[] arguments = [.. arangod.LeadingArguments, .. build.Adapt(ArangodFiles.Find(arangod).ReplaceIn(StartupOptions.Parse(OptionArguments)), Role.ToRoleName()).ToArguments()];
+        var options = ArangodFiles.Find(arangod).ReplaceIn(StartupOptions.Parse(OptionArguments));
+        string[] arguments = [.. arangod.LeadingArguments, .. build.Adapt(options, Role.ToRoleName(), userOptions).ToArguments()];
         await Instance.RestartAsync(
             plan => plan with
             {

@@ -32,7 +32,8 @@ public sealed record AgencyTiming
 
     /// <summary>
     /// The timing for <see cref="ClusterSpec.FastFailover"/>. Each threshold is a multiple of the time between two heartbeats, so that a late one
-    /// on a busy machine does not fail a server.
+    /// on a busy machine does not fail a server. A real supervision keeps the time of the last one in whole seconds, which costs up to
+    /// one more.
     /// </summary>
     internal AgencyTiming ForFastFailover(bool isEmulator)
     {
@@ -40,8 +41,8 @@ public sealed record AgencyTiming
         return this with
         {
             SupervisionFrequency = isEmulator ? EmulatedHeartbeatInterval : HeartbeatInterval / 2,
-            SupervisionOkThreshold = heartbeat * (isEmulator ? 3 : 2),
-            SupervisionGracePeriod = heartbeat * (isEmulator ? 6 : 4),
+            SupervisionOkThreshold = heartbeat * 3,
+            SupervisionGracePeriod = heartbeat * (isEmulator ? 6 : 5),
         };
     }
 

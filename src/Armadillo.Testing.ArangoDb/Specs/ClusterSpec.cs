@@ -19,7 +19,7 @@ public sealed record ClusterSpec : ArangoSpec
 
     /// <summary>
     /// Whether a dead server is reported FAILED as soon as it is safe. Default: no, only after 10 s. With it, an emulated cluster takes 0.6 s; a real
-    /// arangod 4 s, because its heartbeats come once a second. Sets the supervision's times of <see cref="Timing"/>.
+    /// arangod 5 s, because its heartbeats come once a second. Sets the supervision's times of <see cref="Timing"/>.
     /// </summary>
     public bool FastFailover { get; init; }
 

@@ -41,5 +41,19 @@ public sealed class DatabaseItemCheckTests
         Assert.Empty(DatabaseItemCheck.ParseTasks(Parse("[]"), "shop"));
     }
 
+    [Fact]
+    public void The_task_of_the_Foxx_queues_is_no_leftover()
+    {
+        var response = Parse("""
+            [{"id":"foxx-queue-manager"},{"id":"71","command":"require('@arangodb/foxx/queues/manager').manage();"},{"id":"mine"}]
+            """);
+
+        Assert.Equal(["mine"], DatabaseItemCheck.ParseTasks(response, "_system"));
+    }
+
+    [Fact]
+    public void A_transaction_that_every_database_lists_counts_once() =>
+        Assert.Equal(["_system/1", "shop/2"], DatabaseItemCheck.ListEachOnce(["shop/1", "shop/2", "_system/1"]));
+
     private static JsonNode Parse(string json) => JsonNode.Parse(json)!;
 }

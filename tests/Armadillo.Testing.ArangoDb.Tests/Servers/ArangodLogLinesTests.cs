@@ -11,6 +11,7 @@ public sealed class ArangodLogLinesTests
     [InlineData("2026-01-02T03:04:05Z [7] INFO [a962b] {crash} details", true)]
     [InlineData("2026-01-02T03:04:05Z [7] WARNING [0458b] {general} maintainer mode", false)]
     [InlineData("2026-01-02T03:04:05Z [7] WARNING [bd666] {general} maintainer mode", false)]
+    [InlineData("2026-01-02T03:04:05Z [7] WARNING [97ac6] {startup} temp.intermediate-results-path", false)]
     [InlineData("2026-01-02T03:04:05Z [7] INFO [cf3f4] {general} ready, no ERROR here", false)]
     [InlineData("2026-01-02T03:04:05Z [7] ERROR {general} broken", true)]
     [InlineData("{\"level\":\"ERROR\",\"id\":\"12345\",\"topic\":\"general\"}", true)]

@@ -55,8 +55,8 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
             --agency.my-address=tcp://<agent-2>
             --agency.size=3
             --agency.supervision-frequency=0.5
-            --agency.supervision-grace-period=4
-            --agency.supervision-ok-threshold=2
+            --agency.supervision-grace-period=5
+            --agency.supervision-ok-threshold=3
             --agency.supervision=true
             --agency.wait-for-sync=false
             --configuration=none

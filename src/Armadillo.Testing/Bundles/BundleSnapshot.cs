@@ -1,4 +1,5 @@
 using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Bundles;
 

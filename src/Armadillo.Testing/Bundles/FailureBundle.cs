@@ -74,7 +74,8 @@ internal static class FailureBundle
     /// <returns>The data on its page.</returns>
     public static BundleData Write(string path, Topology topology, string test, Exception? failure, IReadOnlyList<BundleSection> sections, bool isFull = false)
     {
-        var mask = new SecretMask(topology.Workspace.Directory);
+        var mask = topology.Parts.Secrets;
+        mask.AddFiles();
         var data = BundleSnapshot.Take(topology, mask, test, failure, sections);
         using var zip = new ZipArchive(File.Create(path), ZipArchiveMode.Create);
         Add("index.html", stream => stream.Write(Encoding.UTF8.GetBytes(ComposePage(data))));

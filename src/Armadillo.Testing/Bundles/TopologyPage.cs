@@ -18,7 +18,6 @@ public sealed class TopologyPage : IAsyncDisposable
     private readonly HttpListener _listener = new();
     private readonly PortLease _lease;
     private readonly string _token = RandomNumberGenerator.GetHexString(32, lowercase: true);
-    private readonly SecretMask _mask;
     private readonly TopologyPageEntry _entry;
     private readonly Task _serveTask;
     private readonly bool _belongsToTests;
@@ -32,7 +31,6 @@ public sealed class TopologyPage : IAsyncDisposable
         _belongsToTests = belongsToTests;
         _topology = topology;
         _lease = lease;
-        _mask = new SecretMask(topology.Workspace.Directory);
         _listener.Prefixes.Add($"http://127.0.0.1:{lease.Port}/");
         _listener.Start();
         try
@@ -152,11 +150,13 @@ public sealed class TopologyPage : IAsyncDisposable
             case ("GET", [""]):
                 return (HttpStatusCode.OK, "text/html", FailureBundle.ComposePage(data: null));
             case ("GET", ["data"]):
-                var data = BundleSnapshot.Take(_topology, _mask, test: null, failure: null, []);
+                var data = BundleSnapshot.Take(_topology, _topology.Parts.Secrets, test: null, failure: null, []);
                 return (HttpStatusCode.OK, "application/json", JsonSerializer.Serialize(data, BundleJson.Default.BundleData));
             case ("GET", ["health"]):
                 var results = await _topology.CheckHealthAsync().ConfigureAwait(false);
-                return (HttpStatusCode.OK, "application/json", JsonSerializer.Serialize([.. results.Select(result => new BundleHealth(result.Instance, result.Health == InstanceHealth.Healthy, _mask.Apply(result.Detail)))], BundleJson.Default.BundleHealthArray));
+                var health = results.Select(result => new BundleHealth(
+                    result.Instance, result.Health == InstanceHealth.Healthy, _topology.Parts.Secrets.Apply(result.Detail)));
+                return (HttpStatusCode.OK, "application/json", JsonSerializer.Serialize([.. health], BundleJson.Default.BundleHealthArray));
             case ("GET", ["instances", var name, "access", var valueName]):
                 return (HttpStatusCode.OK, "text/plain", _topology[Uri.UnescapeDataString(name)].Access[Uri.UnescapeDataString(valueName)]);
             case ("POST", ["stop"]) when _belongsToTests:

@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing;
 
@@ -36,7 +37,7 @@ public sealed record CrashReport
     /// <summary>Time from launch to exit.</summary>
     public required TimeSpan Uptime { get; init; }
 
-    /// <summary>Its command line, ready for a shell.</summary>
+    /// <summary>Its command line, quoted for a shell, with <c>***</c> in place of secrets.</summary>
     public required string CommandLine { get; init; }
 
     /// <summary>The last log lines, oldest first.</summary>
@@ -87,6 +88,9 @@ public sealed record CrashReport
     /// <summary>A command for a POSIX shell that starts the program again in the kept directory. Values that may be secrets are left out.</summary>
     public string? RestartCommand { get; init; }
 
+    /// <summary>Hides what the text and the JSON would show of secrets in stacks and in reports of sanitizers.</summary>
+    internal SecretMask? Secrets { get; init; }
+
     /// <summary>The crash in one line: instance, exit, uptime.</summary>
     public string Summary => string.Create(
         CultureInfo.InvariantCulture,
@@ -97,10 +101,12 @@ public sealed record CrashReport
     public string ToText(int maxLogLines = 30) => CrashReportText.Compose(this, maxLogLines, isWhole: true);
 
     /// <summary>Returns the whole report as JSON.</summary>
-    public string ToJson() => CrashReportJson.Write(this);
+    public string ToJson() => HideSecrets(CrashReportJson.Write(this));
 
     /// <inheritdoc/>
     public override string ToString() => Summary;
+
+    internal string HideSecrets(string text) => Secrets?.HideKnownValues(text) ?? text;
 }
 
 /// <summary>An instance crashed. Cancels every pending wait of its topology.</summary>

@@ -63,7 +63,7 @@ internal static class CrashReportText
         text.AppendLine(CultureInfo.InvariantCulture, $"  artifacts: {report.Directory}");
         text.AppendLine(CultureInfo.InvariantCulture, $"  server: {report.ServerDescription}{(report.Test is null ? "" : $", during {report.Test}")}");
         text.Append(isWhole && report.RestartCommand is { } restartCommand ? $"  start it again: {restartCommand}" : $"  command line: {report.CommandLine}");
-        return text.ToString();
+        return report.HideSecrets(text.ToString());
     }
 
     private static void AppendDetails(StringBuilder text, CrashReport report)

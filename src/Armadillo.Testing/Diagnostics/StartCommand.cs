@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Plans;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Diagnostics;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing;
 
@@ -10,8 +11,12 @@ public sealed class TopologyStartException : Exception
     /// <param name="directory">Its directory.</param>
     /// <param name="problems">The problems, the cause first.</param>
     /// <param name="survivors">Instances that could not be stopped.</param>
-    internal TopologyStartException(string topology, string directory, IReadOnlyList<Exception> problems, IReadOnlyList<string> survivors)
-        : base(Compose(topology, directory, problems, survivors), problems[0].InnerException)
+    /// <param name="secrets">Hides what the problems show of secrets.</param>
+    internal TopologyStartException(
+        string topology, string directory, IReadOnlyList<Exception> problems, IReadOnlyList<string> survivors, SecretMask secrets)
+        : base(
+            secrets.Apply(Compose(topology, directory, problems, survivors)),
+            MaskedException.Replace(problems[0].InnerException, secrets))
     {
         Problems = problems;
         Directory = directory;

@@ -4,6 +4,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Events;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing;
 
@@ -31,6 +33,9 @@ public sealed class EventLog
         _startTimestamp = time.GetTimestamp();
     }
 
+    /// <summary>Hides the secrets of the topology in new events; null for none.</summary>
+    internal SecretMask? Secrets { get; init; }
+
     /// <summary>All events so far, oldest first; a snapshot.</summary>
     public IReadOnlyList<LifecycleEvent> Events => _events;
 
@@ -42,9 +47,10 @@ public sealed class EventLog
     public LifecycleEvent Append(LifecycleEvent lifecycleEvent)
     {
         ArgumentNullException.ThrowIfNull(lifecycleEvent);
+        var masked = Secrets is null ? lifecycleEvent : EventSecrets.Hide(lifecycleEvent, Secrets);
         lock (_lock)
         {
-            var stamped = lifecycleEvent with
+            var stamped = masked with
             {
                 Sequence = _events.Count + 1,
                 Time = _time.GetUtcNow(),

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Armadillo.Testing.Logs;
+using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Stacks;
 using Armadillo.Testing.Time;
 
@@ -26,11 +27,11 @@ internal static class DebuggerWait
     }
 
     /// <summary>Says how to attach to a server that is held.</summary>
-    internal static void WriteAttachInstructions(string topology, InstancePlan plan, int pid)
+    internal static void WriteAttachInstructions(string topology, InstancePlan plan, int pid, SecretMask secrets)
     {
         var removeCommand = $"rm {InstancePlan.Quote(GetHoldFilePath(plan.Allocation.Directories.Root))}";
         ConsoleLine.Write(string.Create(CultureInfo.InvariantCulture, $"""
-            [{topology}] {plan.Spec.Name} (pid {pid}) waits before its first instruction: {plan.CommandLine}
+            [{topology}] {plan.Spec.Name} (pid {pid}) waits before its first instruction: {secrets.Apply(plan.CommandLine)}
               debug it:  gdb -p {pid} -ex 'catch exec' -ex {InstancePlan.Quote($"shell {removeCommand}")} -ex continue
               continue:  {removeCommand}
             """));
@@ -44,7 +45,8 @@ internal static class DebuggerWait
         var text = new StringBuilder().Append(CultureInfo.InvariantCulture, $"[{topology}] is ready and waits for a debugger.");
         foreach (var instance in instances.Where(instance => instance.ProcessId is not null))
         {
-            text.AppendLine().AppendLine(CultureInfo.InvariantCulture, $"  {instance.Name} (pid {instance.ProcessId}): {instance.Plan.CommandLine}");
+            var commandLine = instance.Parts.Host.Secrets.Apply(instance.Plan.CommandLine);
+            text.AppendLine().AppendLine(CultureInfo.InvariantCulture, $"  {instance.Name} (pid {instance.ProcessId}): {commandLine}");
             text.Append(CultureInfo.InvariantCulture, $"  debug it:  {DescribeAttach(instance.ProcessId!.Value)}");
         }
 

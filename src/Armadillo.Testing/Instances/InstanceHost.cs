@@ -1,6 +1,7 @@
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Readiness;
+using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Time;
 using Microsoft.Extensions.Options;
 
@@ -14,6 +15,8 @@ namespace Armadillo.Testing.Instances;
 /// <param name="StoppingToken">Cancelled when the topology begins to stop.</param>
 internal sealed record InstanceHost(string Topology, EventLog Events, Deadlines Deadlines, TestUse Use, CancellationToken StoppingToken)
 {
+    public required SecretMask Secrets { get; init; }
+
     public required IWaits Waits { get; init; }
 
     public required ICrashHandler Crashes { get; init; }

@@ -21,9 +21,13 @@ internal sealed class InstanceParts
         Plan = plan;
         Host = host;
         Services = services;
+        plan.AddSecretsTo(host.Secrets);
         Sanitizers = CreateSanitizerLog(plan, previous: null);
         Log = new InstanceLog(
-            plan.StandardOutputPath, plan.StandardErrorPath, services.Options.LogLinesInMemory, problem => Note($"log: {problem}"));
+            plan.StandardOutputPath, plan.StandardErrorPath, services.Options.LogLinesInMemory, problem => Note($"log: {problem}"))
+        {
+            HideSecrets = host.Secrets.Apply,
+        };
         Health = new HealthRecord(this);
         Start = new InstanceStart(this);
         Exit = new InstanceExit(this);
@@ -85,6 +89,7 @@ internal sealed class InstanceParts
     /// <returns>Restores the previous one.</returns>
     public Action Replace(InstancePlan plan)
     {
+        plan.AddSecretsTo(Host.Secrets);
         var (previousPlan, previousSanitizers) = (Plan, Sanitizers);
         Sanitizers = ReferenceEquals(plan.Environment, Plan.Environment) ? Sanitizers : CreateSanitizerLog(plan, Sanitizers);
         Plan = plan.Spec.Container is { } container ? plan with { Container = plan.Container! with { Spec = container } } : plan;

@@ -237,7 +237,7 @@ internal sealed class InstanceStart(InstanceParts parts)
         _ = parts.Exit.WatchAsync(run, crashEndsWaits, startCancellation);
         if (isHeld && !hasDebugger)
         {
-            DebuggerWait.WriteAttachInstructions(parts.Host.Topology, plan, process.Identity.Pid);
+            DebuggerWait.WriteAttachInstructions(parts.Host.Topology, plan, process.Identity.Pid, parts.Host.Secrets);
         }
 
         return run;

@@ -55,14 +55,20 @@ public sealed class InstanceLog
     /// <summary>Where the lines of this instance begin. An earlier one with the same name may have written to the same files.</summary>
     internal LogMark Beginning { get; }
 
-    /// <summary>The lines in memory since the last launch.</summary>
+    /// <summary>The lines in memory since the last launch, without secrets.</summary>
     internal IReadOnlyList<LogLine> TailSinceLaunch()
     {
+        List<LogLine> lines;
         lock (_lock)
         {
-            return [.. _ring.TakeLast(_lineCountSinceLaunch)];
+            lines = [.. _ring.TakeLast(_lineCountSinceLaunch)];
         }
+
+        return lines.ConvertAll(WithoutSecrets);
     }
+
+    /// <summary>Hides secrets in the lines that are read for reports. Tests and conditions get the lines as they are.</summary>
+    internal Func<string, string> HideSecrets { get; init; } = static text => text;
 
     /// <summary>Copies the program's own log files; null without such files.</summary>
     internal LogFileRelay? Relay { get; set; }
@@ -95,10 +101,17 @@ public sealed class InstanceLog
         return FindEnd();
     }
 
+    /// <summary>The same as <see cref="ReadOriginalSince"/>, without secrets.</summary>
+    internal LogSlice ReadSince(LogMark mark, long maxBytes)
+    {
+        var slice = ReadOriginalSince(mark, maxBytes);
+        return slice with { Lines = [.. slice.Lines.Select(WithoutSecrets)] };
+    }
+
     /// <summary>The lines from a mark on, read from the files: first standard output, then standard error.</summary>
     /// <param name="mark">Where the slice begins.</param>
     /// <param name="maxBytes">Maximum number of bytes of each file; only the end of a longer slice is returned.</param>
-    internal LogSlice ReadSince(LogMark mark, long maxBytes)
+    internal LogSlice ReadOriginalSince(LogMark mark, long maxBytes)
     {
         var end = Mark();
         var start = new LogMark(Math.Max(mark.Output, end.Output - maxBytes), Math.Max(mark.Error, end.Error - maxBytes));
@@ -106,17 +119,19 @@ public sealed class InstanceLog
     }
 
     /// <summary>Finds lines in both files, from a mark on.</summary>
-    /// <returns>The last of them: first those of standard output, then those of standard error.</returns>
+    /// <returns>The last of them, without secrets: first those of standard output, then those of standard error.</returns>
     internal IReadOnlyList<string> Find(LogScanner scanner, LogMark mark, int maxLines, CancellationToken cancellationToken = default)
     {
         Relay?.Copy();
-        return [.. Scan(StandardOutputPath, mark.Output), .. Scan(StandardErrorPath, mark.Error)];
+        return [.. Scan(StandardOutputPath, mark.Output).Concat(Scan(StandardErrorPath, mark.Error)).Select(HideSecrets)];
 
         IReadOnlyList<string> Scan(string path, long from) => GetFileLength(path) <= from ? [] : scanner.Scan(path, from, maxLines, cancellationToken);
     }
 
     /// <summary>The end of both files when the last launch began.</summary>
     internal LogMark LaunchMark { get; private set; }
+
+    private LogLine WithoutSecrets(LogLine line) => line with { Text = HideSecrets(line.Text) };
 
     private LogMark FindEnd() => new(GetFileLength(StandardOutputPath), GetFileLength(StandardErrorPath));
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Plans;
+using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
@@ -49,6 +50,9 @@ public sealed record InstancePlan
     public string CommandLine => Container is null
         ? string.Join(' ', new[] { Program }.Concat(Arguments).Where(_ => Spec.External is null).Select(Quote))
         : ContainerPlanner.BuildCommandLine(this, []);
+
+    /// <summary>Tells a mask the secrets in its arguments, its variables and what it offers.</summary>
+    internal void AddSecretsTo(SecretMask mask) => mask.AddInstance(Arguments, Environment.Concat(Access), [Spec.Name, Spec.Role]);
 
     private Uri? CreateEndpoint(Func<InstanceAllocation, int> getPort) =>
         Allocation.Ports.Count == 0 ? null : new UriBuilder(Spec.Scheme ?? (Spec.Readiness.UsesHttp ? "http" : "tcp"), Allocation.Address, getPort(Allocation)).Uri;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Armadillo.Testing.Network;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing;
 
@@ -32,7 +33,7 @@ public sealed class TopologyPlan : IDisposable
     /// <summary>Whether an earlier run has started the servers.</summary>
     internal bool IsContinued { get; init; }
 
-    /// <summary>Describes the plan as text: one block for each instance.</summary>
+    /// <summary>Describes the plan as text: one block for each instance, without secrets.</summary>
     public override string ToString()
     {
         var text = new StringBuilder();
@@ -49,7 +50,14 @@ public sealed class TopologyPlan : IDisposable
             text.AppendLine(CultureInfo.InvariantCulture, $"    {instance.CommandLine}");
         }
 
-        return text.ToString();
+        var mask = new SecretMask(Workspace.Directory);
+        mask.AddFiles();
+        foreach (var instance in Instances)
+        {
+            instance.AddSecretsTo(mask);
+        }
+
+        return mask.Apply(text.ToString());
     }
 
     /// <summary>Releases the ports and the directory.</summary>

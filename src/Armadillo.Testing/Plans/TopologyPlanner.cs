@@ -4,6 +4,7 @@ using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Processes;
+using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Specs;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -244,7 +245,7 @@ internal sealed class SpecCallbacks(string topology, Deadline deadline, Cancella
         }
         catch (Exception e) when (e is not (SpecException or TestSkippedException) && !cancellationToken.IsCancellationRequested)
         {
-            throw new SpecException($"Topology '{topology}'", [Describe(name, e)], e);
+            throw new SpecException($"Topology '{topology}'", [SecretText.Redact(Describe(name, e))], e);
         }
     }
 

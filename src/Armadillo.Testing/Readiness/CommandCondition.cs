@@ -18,7 +18,8 @@ internal sealed class CommandCondition(string program, IReadOnlyList<string> arg
         {
             var (exitCode, text) = await command.RunAsync(token).ConfigureAwait(false);
             var isMet = exitCode == 0 && outputPattern?.IsMatch(text) != false;
-            var output = SimpleProbe.Excerpt(text, MaxExcerptLength) is { Length: > 0 } excerpt ? excerpt : "none";
+            var shownText = context.Target.Log.HideSecrets(text);
+            var output = SimpleProbe.Excerpt(shownText, MaxExcerptLength) is { Length: > 0 } excerpt ? excerpt : "none";
             return (isMet, string.Create(CultureInfo.InvariantCulture, $"exit code {exitCode}, output {output}"));
         });
     }

@@ -54,16 +54,20 @@ internal sealed class HttpCondition(string path, HttpConditionOptions options) :
         request.Headers.Authorization = options.Authorization;
         using var response = await context.Http.SendAsync(request, cancellationToken).ConfigureAwait(false);
         var body = await response.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
-        var problem = FindProblem(response, body);
+        var problem = FindProblem(response, body, context.Target);
         var statusText = string.Create(CultureInfo.InvariantCulture, $"status {(int)response.StatusCode}");
         return (problem is null, statusText + problem);
     }
 
-    private string? FindProblem(HttpResponseMessage response, string body)
+    /// <summary>Hides secrets before the body is shortened, which could leave half of one.</summary>
+    private static string DescribeBody(string body, IInstanceInfo target) =>
+        $", body {SimpleProbe.Excerpt(target.Log.HideSecrets(body), MaxExcerptLength)}";
+
+    private string? FindProblem(HttpResponseMessage response, string body, IInstanceInfo target)
     {
         if (options.Status is { } status && response.StatusCode != status)
         {
-            return body.Length == 0 ? "" : $", body {SimpleProbe.Excerpt(body, MaxExcerptLength)}";
+            return body.Length == 0 ? "" : DescribeBody(body, target);
         }
 
         if (options.Header is { } header)
@@ -80,7 +84,7 @@ internal sealed class HttpCondition(string path, HttpConditionOptions options) :
             }
         }
 
-        return options.Body is { } test && !test(body) ? $", body {SimpleProbe.Excerpt(body, MaxExcerptLength)}" : null;
+        return options.Body is { } test && !test(body) ? DescribeBody(body, target) : null;
     }
 
     private static IEnumerable<string> GetSentValues(HttpHeaders headers, string name) => headers.NonValidated.TryGetValues(name, out var values) ? [.. values] : [];

@@ -45,7 +45,7 @@ internal sealed class ProgressWriter(Action<string> write) : IDisposable
                 {
                     if (instance.Parts.IsImportant(line))
                     {
-                        write($"[{topology.Name}] {instance.Name} | {line.Text}");
+                        write($"[{topology.Name}] {instance.Name} | {topology.Parts.Secrets.Apply(line.Text)}");
                     }
                 }));
             }

@@ -23,6 +23,8 @@ internal static class CrashAnalysis
 
     public static async Task<CrashReport> AnalyzeAsync(TopologyParts parts, Instance instance, ProcessExit exit, TimeSpan uptime, bool isExpected)
     {
+        var secrets = parts.Secrets;
+        secrets.AddFiles();
         var tail = instance.Log.TailSinceLaunch();
         var spec = instance.Plan.Spec;
         var deadline = Deadline.After(CallbackTimeout, TimeProvider.System);
@@ -45,6 +47,7 @@ internal static class CrashAnalysis
         var (core, stacks) = await ReadStacksAsync(parts, instance, exit, exit.Time - uptime - LaunchMargin, wantsStacks).ConfigureAwait(false);
         return new CrashReport
         {
+            Secrets = secrets,
             Instance = instance.Name,
             Role = instance.Role,
             Topology = parts.Name,
@@ -53,8 +56,8 @@ internal static class CrashAnalysis
             Exit = exit,
             Meaning = await meaning.ConfigureAwait(false) ?? await DescribeBackgroundProcessAsync(instance, exit).ConfigureAwait(false) ?? CrashHints.Explain(exit, causes),
             Uptime = uptime,
-            CommandLine = instance.Plan.CommandLine,
-            RestartCommand = spec.External is null ? StartCommand.Compose(instance.Plan) : null,
+            CommandLine = secrets.Apply(instance.Plan.CommandLine),
+            RestartCommand = spec.External is null ? secrets.Apply(StartCommand.Compose(instance.Plan)) : null,
             LastLines = [.. tail.TakeLast(LastLines)],
             ImportantLines = await important.ConfigureAwait(false) ?? [],
             Causes = causes,
@@ -65,9 +68,9 @@ internal static class CrashAnalysis
             IsPortConflict = await isPortConflict.ConfigureAwait(false),
             Directory = instance.Directories.Root,
             LinkFaults = parts.DescribeLinkFaults(),
-            Circumstances = await circumstances.ConfigureAwait(false) ?? [],
+            Circumstances = [.. (await circumstances.ConfigureAwait(false) ?? []).Select(secrets.Apply)],
             OtherInstances = [.. parts.Instances.Where(other => other != instance).Select(Describe)],
-            AnalysisErrors = problems,
+            AnalysisErrors = problems.ConvertAll(secrets.Apply),
             Test = parts.Events.CurrentTest,
             WasExpected = isExpected,
             CreatedAt = parts.Services.Time.GetUtcNow(),

@@ -54,6 +54,7 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
         var text = address is not null
             ? $"{activity.GetTagItem("http.request.method")} {address.PathAndQuery}"
             : (activity.GetTagItem("db.query.text") ?? activity.GetTagItem("db.statement")) as string ?? activity.DisplayName;
+        text = instance.Log.HideSecrets(text);
         _requests.Enqueue(new ServerRequest(
             activity.StartTimeUtc,
             activity.Duration,

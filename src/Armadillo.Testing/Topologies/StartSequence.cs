@@ -86,7 +86,8 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
         var reported = problems.OfType<InstanceCrashedException>().Select(problem => problem.Report.Instance);
         var crashes = parts.Crashes.Unexpected.Where(report => !reported.Contains(report.Instance))
             .GroupBy(report => report.Instance, (_, reports) => new InstanceCrashedException(reports.Last()));
-        return new TopologyStartException(parts.Name, parts.Workspace.Directory, [.. problems, .. crashes, .. stop.Problems], survivors);
+        return new TopologyStartException(
+            parts.Name, parts.Workspace.Directory, [.. problems, .. crashes, .. stop.Problems], survivors, parts.Secrets);
     }
 
     /// <returns>Why the start was aborted; null when it was not.</returns>

@@ -174,7 +174,7 @@ internal sealed class StopSequence(TopologyParts parts)
         parts.SetState(TopologyState.Stopped);
         var (kept, reason) = ReleaseWorkspace();
         parts.Plan.ReleasePorts();
-        return new TopologyStopResult(_stops, _problems.All, kept) { KeepReason = reason };
+        return new TopologyStopResult(_stops, _problems.All, kept) { KeepReason = reason, Secrets = parts.Secrets };
     }
 
     private (string? Directory, string? Reason) ReleaseWorkspace()

@@ -6,6 +6,7 @@ using Armadillo.Testing.Instances;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Processes;
+using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Time;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -22,7 +23,8 @@ internal sealed class TopologyParts : IDisposable
         Plan = plan;
         Services = services;
         Deadlines = services.CreateDeadlines();
-        Events = new EventLog(services.Time);
+        Secrets = new SecretMask(Workspace.Directory);
+        Events = new EventLog(services.Time) { Secrets = Secrets };
         _logSubscription = Events.Subscribe(new EventLogger(Name, services.LoggerFactory).Write);
         Use = new TestUse(Name);
         Containers = new TopologyContainers(Name, services.Provider, services.TakenOverContainers);
@@ -33,6 +35,7 @@ internal sealed class TopologyParts : IDisposable
         Monitors = new Monitors(this);
         Host = new InstanceHost(Name, Events, Deadlines, Use, Monitors.StoppingToken)
         {
+            Secrets = Secrets,
             Waits = Waits,
             Crashes = Crashes,
             Hangs = Hangs,
@@ -42,9 +45,10 @@ internal sealed class TopologyParts : IDisposable
         };
         foreach (var instance in plan.Instances)
         {
-            Add(instance);
+            AddInstance(instance);
         }
 
+        Secrets.AddFiles();
         Links = plan.Spec.AllowLinkFaults ? new TopologyLinks([.. Instances.Select(AsLinkEndpoint)], services.Time) : null;
         Faults = new TopologyFaults(Name, Instances, Links, Events, services.Time, Use.ThrowIfShared);
         Requests = new RequestLog(Instances);
@@ -59,6 +63,9 @@ internal sealed class TopologyParts : IDisposable
     public TopologyServices Services { get; }
 
     public Deadlines Deadlines { get; }
+
+    /// <summary>Hides passwords in any text that people get to see.</summary>
+    public SecretMask Secrets { get; }
 
     public EventLog Events { get; }
 
@@ -106,10 +113,8 @@ internal sealed class TopologyParts : IDisposable
     /// <summary>Adds an instance that has not been started.</summary>
     public Instance Add(InstancePlan plan)
     {
-        var instance = new Instance(plan, Host, Services.InstanceServices);
-        Instances.Add(instance);
-        Events.Append(new InstancePlanned(instance.Endpoint?.Authority ?? "", instance.Directories.Root) { Instance = instance.Name });
-        return instance;
+        Secrets.AddFiles();
+        return AddInstance(plan);
     }
 
     public void SetState(TopologyState state)
@@ -126,6 +131,14 @@ internal sealed class TopologyParts : IDisposable
         _logSubscription.Dispose();
         Requests.Dispose();
         Monitors.Dispose();
+    }
+
+    private Instance AddInstance(InstancePlan plan)
+    {
+        var instance = new Instance(plan, Host, Services.InstanceServices);
+        Instances.Add(instance);
+        Events.Append(new InstancePlanned(instance.Endpoint?.Authority ?? "", instance.Directories.Root) { Instance = instance.Name });
+        return instance;
     }
 
     private static string Describe(InstancePlan instance) =>

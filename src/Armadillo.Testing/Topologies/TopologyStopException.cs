@@ -11,6 +11,8 @@ public sealed class TopologyStopException(string topology, TopologyStopResult st
         ArgumentNullException.ThrowIfNull(stop);
         var unclean = stop.Instances.Where(i => !i.IsClean).Select(i => $"{Environment.NewLine}  - {i}");
         var problems = stop.Problems.Select(p => $"{Environment.NewLine}  - {p.Message}");
-        return $"Topology '{topology}' did not end cleanly:{string.Concat(unclean.Concat(problems))}{(stop.KeptDirectory is { } keptDirectory ? $"{Environment.NewLine}Kept: {keptDirectory} ({stop.KeepReason})" : "")}";
+        var kept = stop.KeptDirectory is { } keptDirectory ? $"{Environment.NewLine}Kept: {keptDirectory} ({stop.KeepReason})" : "";
+        var message = $"Topology '{topology}' did not end cleanly:{string.Concat(unclean.Concat(problems))}{kept}";
+        return stop.Secrets?.Apply(message) ?? message;
     }
 }

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Secrets;
+
 namespace Armadillo.Testing;
 
 /// <summary>Result of the stop of a topology, with every instance.</summary>
@@ -11,4 +13,7 @@ public sealed record TopologyStopResult(IReadOnlyList<InstanceStopResult> Instan
 
     /// <summary>Why the directory was kept, for example because a server crashed.</summary>
     public string? KeepReason { get; init; }
+
+    /// <summary>Hides the secrets of the topology in messages about the stop.</summary>
+    internal SecretMask? Secrets { get; init; }
 }

@@ -89,9 +89,11 @@ internal static class WaitExplanation
     {
         var lines = instance.Log.Tail(LogLines);
         text.AppendLine(CultureInfo.InvariantCulture, $"  {(lines.Count == 0 ? $"{instance.Name} wrote no log line" : $"last log lines of {instance.Name}:")}");
-        foreach (var line in lines)
+
+        // Before a line is shortened, which could leave half of a secret.
+        foreach (var line in lines.Select(line => instance.Log.HideSecrets(line.Text)))
         {
-            text.AppendLine(CultureInfo.InvariantCulture, $"    | {(line.Text.Length <= MaxLineLength ? line.Text : line.Text[..MaxLineLength] + "...")}");
+            text.AppendLine(CultureInfo.InvariantCulture, $"    | {(line.Length <= MaxLineLength ? line : line[..MaxLineLength] + "...")}");
         }
     }
 }

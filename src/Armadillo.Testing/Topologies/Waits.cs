@@ -48,6 +48,10 @@ internal sealed class Waits(TopologyParts parts) : IWaits
     public async Task<WaitTimeoutException> ExplainTimeoutAsync(Instance instance, string purpose, ConditionOutcome outcome) =>
         CreateException($"{purpose} of {instance.Name}", instance, outcome, await parts.Hangs.ReadStacksAsync(instance).ConfigureAwait(false));
 
-    private WaitTimeoutException CreateException(string purpose, Instance? target, ConditionOutcome outcome, InstanceStacks? stacks) => new(
-        WaitExplanation.Compose(purpose, outcome, target, parts.Instances, parts.DescribeLinkFaults(), stacks, parts.Workspace.Directory), outcome.LastObservation);
+    private WaitTimeoutException CreateException(string purpose, Instance? target, ConditionOutcome outcome, InstanceStacks? stacks)
+    {
+        var linkFaults = parts.DescribeLinkFaults();
+        var message = WaitExplanation.Compose(purpose, outcome, target, parts.Instances, linkFaults, stacks, parts.Workspace.Directory);
+        return new WaitTimeoutException(parts.Secrets.Apply(message), outcome.LastObservation);
+    }
 }

@@ -1,6 +1,6 @@
-using Armadillo.Testing.Diagnostics;
+using Armadillo.Testing.Secrets;
 
-namespace Armadillo.Testing.Tests.Diagnostics;
+namespace Armadillo.Testing.Tests.Secrets;
 
 public sealed class SecretTextTests
 {

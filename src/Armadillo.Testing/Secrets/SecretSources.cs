@@ -1,0 +1,78 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Native;
+
+namespace Armadillo.Testing.Secrets;
+
+/// <summary>Finds the values of secrets in what a server is given.</summary>
+internal static partial class SecretSources
+{
+    private const int MaxFileLength = 4096;
+
+    /// <summary>The shorter words of a private file are its keywords and names.</summary>
+    private const int MinWordLength = 16;
+
+    private static readonly char[] _wordSeparators = ['\n', '"', '\'', ' ', '=', ':'];
+
+    /// <summary>The values of switches such as <c>ALLOW_EMPTY_PASSWORD</c>.</summary>
+    private static readonly string[] _switchValues = ["true", "false", "none", "null"];
+
+    /// <summary>Finds <c>--password=VALUE</c>, <c>--password VALUE</c>, and passwords within URLs and connection strings.</summary>
+    public static IEnumerable<string> FindInArguments(IReadOnlyList<string> arguments)
+    {
+        var options = new List<KeyValuePair<string, string>>();
+        foreach (var (index, argument) in arguments.Index())
+        {
+            if (argument.Split('=', 2) is [var name, var value] && OptionName().IsMatch(name))
+            {
+                options.Add(new(name, value));
+            }
+            else if (argument.StartsWith('-') && OptionName().IsMatch(argument) && index + 1 < arguments.Count
+                && !arguments[index + 1].StartsWith('-'))
+            {
+                options.Add(new(argument, arguments[index + 1]));
+            }
+        }
+
+        return FindByName(options).Concat(arguments.SelectMany(SecretText.FindPasswords));
+    }
+
+    /// <summary>Finds the values with names such as <c>PGPASSWORD</c>, and passwords within URLs and connection strings.</summary>
+    public static IEnumerable<string> FindInNamedValues(IEnumerable<KeyValuePair<string, string>> namedValues)
+    {
+        var all = namedValues.ToList();
+        return FindByName(all).Concat(all.SelectMany(named => SecretText.FindPasswords(named.Value)));
+    }
+
+    /// <summary>Finds the long words of the small files that only one user may read.</summary>
+    /// <param name="directory">Directory of a topology. It may have been deleted.</param>
+    public static IReadOnlyList<string> FindInFiles(string directory) => FileErrors.ReadOr<IReadOnlyList<string>>([], () =>
+    {
+        // Some servers make all their data private, PostgreSQL even the file with its command line. A strict umask does that to logs.
+        var options = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2, IgnoreInaccessible = true };
+        return
+        [
+            .. Directory.EnumerateFiles(directory, "*", options)
+                .Where(path => Path.GetFileName(Path.GetDirectoryName(path)) is not ("data" or "log"))
+                .Select(ReadPrivateFile).OfType<string>()
+                .SelectMany(text => text.Split(_wordSeparators, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+                .Where(word => word.Length >= MinWordLength),
+        ];
+    });
+
+    private static IEnumerable<string> FindByName(IEnumerable<KeyValuePair<string, string>> namedValues) => namedValues
+        .Where(named => SecretName().IsMatch(named.Key) && !_switchValues.Contains(named.Value, StringComparer.OrdinalIgnoreCase))
+        .Select(named => named.Value);
+
+    /// <summary>One that cannot be read was deleted meanwhile, or written by another user, whose secrets this one does not know.</summary>
+    private static string? ReadPrivateFile(string path) => FileErrors.ReadOr(null, () =>
+        new FileInfo(path).Length is >= MinWordLength and <= MaxFileLength && PrivateFile.IsPrivate(path) ? File.ReadAllText(path) : null);
+
+    /// <summary>Leaves out switches such as <c>--no-password</c>, after which another argument follows.</summary>
+    [GeneratedRegex(@"^(?!--(no|skip|ask)-)[\w.:-]+$", RegexOptions.ExplicitCapture)]
+    private static partial Regex OptionName();
+
+    [GeneratedRegex(
+        "(password|passwd|passphrase|requirepass|secret|token|(secret|api|access)[_.-]?key|[_.:-](pass|pwd))$",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex SecretName();
+}

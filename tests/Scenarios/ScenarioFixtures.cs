@@ -7,6 +7,8 @@ namespace Armadillo.Testing.Scenarios;
 /// <summary>An emulated single server with failure points, below the directory that the outer suite inspects.</summary>
 public abstract class ScenarioServer : SingleServerFixture
 {
+    protected virtual string RootName => GetType().Name;
+
     protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with
     {
         Arangod = Arangod.Emulator(),
@@ -15,7 +17,7 @@ public abstract class ScenarioServer : SingleServerFixture
 
     protected override void ConfigureServices(IServiceCollection services)
     {
-        ScenarioRoot.Use(services, GetType().Name);
+        ScenarioRoot.Use(services, RootName);
         services.Configure<TestOptions>(Configure);
     }
 

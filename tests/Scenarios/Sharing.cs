@@ -22,6 +22,9 @@ public sealed partial class SharingNothing(FreshServer fixture, ITestRun run)
 
 public abstract class LeasingServer : ScenarioServer
 {
+    // Fixtures with different options do not share.
+    protected override string RootName => nameof(LeasingServer);
+
     protected override void Configure(TestOptions options) => options.Sharing = TopologySharing.EqualSpecs;
 }
 

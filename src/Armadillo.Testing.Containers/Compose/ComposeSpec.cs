@@ -1,5 +1,5 @@
 using Armadillo.Testing.Containers.Compose;
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
 
 namespace Armadillo.Testing.Containers;
 
@@ -76,7 +76,7 @@ public sealed record ComposeSpec : ITopologySpec
     }
 
     /// <summary>Whether both describe the same topology, so that fixtures can share it.</summary>
-    public bool Equals(ComposeSpec? other) => StructuralEquality.AreEqual(this, other);
+    public bool Equals(ComposeSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(File, Profiles.Count, KeepPorts);

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Postgres.Specs;
@@ -10,6 +12,9 @@ namespace Armadillo.Testing.Postgres;
 /// <summary>A PostgreSQL server for tests, optionally with PgBouncer in front of it. Immutable; change it with <c>with</c>.</summary>
 public sealed record PostgresSpec : ITopologySpec
 {
+    [FingerprintIgnore]
+    private ImmutableHashSet<string> _assignedProperties = [];
+
     /// <summary>Name of the server, in a <see cref="SystemSpec"/> also for the other servers. PgBouncer's is <c>NAME-pgbouncer</c>. Default: <c>postgres</c>, with PgBouncer as <c>pgbouncer</c>.</summary>
     public string Name { get; init; } = PostgresTopologyBuilder.Role;
 
@@ -20,22 +25,22 @@ public sealed record PostgresSpec : ITopologySpec
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
     /// <summary>Major version, 15 or later. Default: the newest that is installed.</summary>
-    public int? Version { get; init; }
+    public int? Version { get; init => field = Assign(value); }
 
     /// <summary>Directory of the programs <c>postgres</c> and <c>initdb</c>. Default: found on PATH and where distributions install them.</summary>
-    public string? ProgramDirectory { get; init; }
+    public string? ProgramDirectory { get; init => field = Assign(value); }
 
     /// <summary>
     /// Runs the server from an image, for example <c>postgres:17</c>, so that nothing needs to be installed. Needs the package
     /// Armadillo.Testing.Containers and Docker or Podman. Default: none.
     /// </summary>
-    public string? Image { get; init; }
+    public string? Image { get; init => field = Assign(value); }
 
     /// <summary>Runs PgBouncer from an image, for example <c>edoburu/pgbouncer</c>. Default: the installed one.</summary>
-    public string? PgBouncerImage { get; init; }
+    public string? PgBouncerImage { get; init => field = Assign(value); }
 
     /// <summary>Whether PgBouncer runs in front of the server, in transaction mode. Default: no.</summary>
-    public bool PgBouncer { get; init; }
+    public bool PgBouncer { get; init => field = Assign(value); }
 
     /// <summary>
     /// Settings of PgBouncer, for example <c>pool_mode=session</c>, <c>default_pool_size=5</c> or, from version 1.21 on, <c>max_prepared_statements=100</c>. They
@@ -50,21 +55,21 @@ public sealed record PostgresSpec : ITopologySpec
     /// Locale of all databases, for example <c>en_US.UTF-8</c>. It decides how text is sorted: with the default, upper-case letters come before lower-case ones, and
     /// accented letters last. Production often has another one. Default: <c>C.UTF-8</c>; <c>C</c> where the system does not have it.
     /// </summary>
-    public string Locale { get; init; } = OperatingSystem.IsLinux() ? "C.UTF-8" : "C";
+    public string Locale { get; init => field = Assign(value); } = OperatingSystem.IsLinux() ? "C.UTF-8" : "C";
 
     /// <summary>
     /// Where prepared data directories are kept for later runs, each about 50 MB; only the last ten remain. Default: <c>armadillo-testing/postgres</c>
     /// in the user's cache directory.
     /// </summary>
-    public string? CacheDirectory { get; init; }
+    public string? CacheDirectory { get; init => field = Assign(value); }
 
     /// <summary>
     /// Whether later runs may use the result of the migrations again. What depends on programs, variables or the time is never kept. Default: yes.
     /// </summary>
-    public bool CacheMigrations { get; init; } = true;
+    public bool CacheMigrations { get; init => field = Assign(value); } = true;
 
     /// <summary>Limit for the whole start, migrations included. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
-    public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
+    public TimeSpan StartTimeout { get; init => field = Assign(value); } = TimeSpan.FromSeconds(60);
 
     /// <summary>
     /// Configures <see cref="PostgresDatabase.DataSource"/> of each database, for example <c>builder => builder.MapEnum&lt;Mood&gt;()</c> or
@@ -90,6 +95,8 @@ public sealed record PostgresSpec : ITopologySpec
 
     static bool ITopologySpec.SharesEqualServers => true;
 
+    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
+
     IReadOnlyList<string> ITopologySpec.FindInputFiles() => SqlFiles.FindWithDependencies(Migrations.Select(migration => migration.FilePath).OfType<string>().Where(File.Exists));
 
     void ITopologySpec.AddServices(IServiceCollection services) => services.AddPostgres();
@@ -101,6 +108,12 @@ public sealed record PostgresSpec : ITopologySpec
         var builder = new NpgsqlDataSourceBuilder(connectionString);
         ConfigureDataSource(builder);
         return builder.Build();
+    }
+
+    private T Assign<T>(T value, [CallerMemberName] string property = "")
+    {
+        _assignedProperties = _assignedProperties.Add(property);
+        return value;
     }
 
     private IEnumerable<string> FindProblems()

@@ -1,5 +1,5 @@
 using Armadillo.Testing.Applications;
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
@@ -30,7 +30,7 @@ public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
     public TopologySpec ToTopologySpec() => new() { Name = Name, Source = this, Instances = [ToInstanceSpec()] };
 
     /// <summary>Whether both describe the same application.</summary>
-    public bool Equals(ApplicationSpec<TProgram>? other) => StructuralEquality.AreEqual(this, other);
+    public bool Equals(ApplicationSpec<TProgram>? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, Environment.Count);

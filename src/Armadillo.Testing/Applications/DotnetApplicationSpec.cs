@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Applications;
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
+using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
 
@@ -32,7 +33,7 @@ public sealed record DotnetApplicationSpec : ITopologySpec
         ?? new TopologySpec { Name = ToInstanceSpec(new Dictionary<string, string>()).Name, Instances = [ToInstanceSpec(new Dictionary<string, string>())] };
 
     /// <summary>Whether both describe the same application.</summary>
-    public bool Equals(DotnetApplicationSpec? other) => StructuralEquality.AreEqual(this, other);
+    public bool Equals(DotnetApplicationSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Project?.Name, Arguments.Count);
@@ -46,8 +47,10 @@ public sealed record DotnetApplicationSpec : ITopologySpec
             Role = "application",
             RestartAfterEachTest = RestartAfterEachTest,
             Program = ApplicationProject.Host,
-            Arguments = _ => [project.AssemblyPath, .. Arguments],
-            Environment = plan => GetVariables(project, plan).Concat(serverVariables).Where(variable => !Environment.ContainsKey(variable.Key)).Concat(Environment),
+            Arguments = plan => [project.AssemblyPath, .. Arguments.Select(argument => Placeholders.FillReferences(argument, plan))],
+            Environment = plan => GetVariables(project, plan).Concat(serverVariables)
+                .Where(variable => !Environment.ContainsKey(variable.Key))
+                .Concat(Environment.Select(pair => KeyValuePair.Create(pair.Key, Placeholders.FillReferences(pair.Value, plan)))),
             Ports = project.IsWebApplication ? [PortSpec.Main] : [],
             Scheme = project.IsWebApplication ? "http" : null,
             WorkingDirectory = project.ContentDirectory,

@@ -39,6 +39,9 @@ internal sealed class ArmadilloConfiguration
         _values = new ConfigurationBuilder().AddInMemoryCollection(values.Build()).Build();
     }
 
+    /// <summary>Returns whether <see cref="Bind"/> may change an object.</summary>
+    public bool HasSectionFor(object target) => _sections.Any(section => section.TargetType.IsInstanceOfType(target));
+
     /// <summary>Sets the configured properties of an object. A longer path wins: <c>ArangoDb:Cluster</c> over <c>ArangoDb</c>.</summary>
     public void Bind(object target)
     {

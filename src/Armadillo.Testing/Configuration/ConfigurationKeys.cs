@@ -20,6 +20,9 @@ internal sealed record ConfigurationKey(string Path, PropertyInfo Property)
     /// <summary>Whether the value is a dictionary, which the binder reads name by name.</summary>
     public bool IsDictionary => Type.IsAssignableTo(typeof(IReadOnlyDictionary<string, string>));
 
+    /// <summary>Whether the value is not a setting itself, but an object whose properties are.</summary>
+    public bool IsGroup => !AllowsChildKeys && !TypeDescriptor.GetConverter(Type).CanConvertFrom(typeof(string));
+
     /// <summary>Whether the value is the path of a directory, which need not exist.</summary>
     public bool IsDirectory => Property.Name.EndsWith("Directory", StringComparison.Ordinal);
 
@@ -107,7 +110,7 @@ internal sealed class ConfigurationKeys
         foreach (var property in type.GetProperties().Where(p => p.SetMethod is { IsPublic: true }))
         {
             var key = new ConfigurationKey(path.Length == 0 ? property.Name : ConfigurationPath.Combine(path, property.Name), property);
-            if (key.AllowsChildKeys || TypeDescriptor.GetConverter(key.Type).CanConvertFrom(typeof(string)))
+            if (!key.IsGroup)
             {
                 yield return key;
             }

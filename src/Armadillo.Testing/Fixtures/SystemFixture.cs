@@ -1,3 +1,4 @@
+using Armadillo.Testing.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing;
@@ -24,8 +25,13 @@ public abstract class SystemFixture(params IReadOnlyList<ITopologySpec> servers)
     public Instance this[string name] => Topology[name];
 
     /// <inheritdoc/>
-    protected sealed override SystemSpec CreateSpec(IServiceProvider services) => new(servers);
+    protected sealed override SystemSpec CreateSpec(IServiceProvider services) => SystemSettings.Apply(services, new SystemSpec(servers));
 
     /// <inheritdoc/>
-    protected sealed override void ConfigureKitServices(IServiceCollection services) => ((ITopologySpec)new SystemSpec(servers)).AddServices(services);
+    protected sealed override void ConfigureKitServices(IServiceCollection services)
+    {
+        var system = new SystemSpec(servers);
+        SystemSettings.AddSections(services, system);
+        ((ITopologySpec)system).AddServices(services);
+    }
 }

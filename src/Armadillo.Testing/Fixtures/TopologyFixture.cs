@@ -16,6 +16,7 @@ namespace Armadillo.Testing;
 /// topology is started before the first test that needs it, at the latest when it is first used, and stopped when the fixture is disposed.
 /// </summary>
 /// <typeparam name="TSpec">The spec.</typeparam>
+[FingerprintIgnore]
 public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposable, IDisposable
     where TSpec : ITopologySpec, new()
 {
@@ -59,6 +60,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     private bool NeedsTurn => (_areServersUsed || !TSpec.SharesEqualServers) && _start is { IsCompletedSuccessfully: true }
         && _testBed is { } testBed && testBed.Services.GetRequiredService<BaselineStore>().Resets(testBed.Topology.Plan.Spec);
+
+    private bool CreatesData => ((Func<CancellationToken, Task>)OnStartedAsync).Method.DeclaringType != typeof(TopologyFixture<TSpec>);
 
     private TestBed TestBed
     {
@@ -197,7 +200,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     {
         _startingFixture.Value = this;
         var writeProgress = _assemblyRun?.WriteProgress ?? (static _ => { });
-        var candidate = CreateCandidate(writeProgress);
+        var candidate = CreateCandidate(writeProgress, out var identity);
         if (_assemblyRun is null)
         {
             AssemblyAttributeCheck.ThrowIfAttributeRequired(AssemblyAttributeCheck.FindTestAssemblies(), candidate.Options);
@@ -207,16 +210,13 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
             }
         }
 
-        // Fixtures share a topology when the same code has configured it with the same values. What a class creates may depend on its constructor or on
-        // what it overrides, so each class creates its own.
-        var configuringType = ((Action<IServiceCollection>)ConfigureServices).Method.DeclaringType!;
-        var dataKey = ((Func<CancellationToken, Task>)OnStartedAsync).Method.DeclaringType!;
-        dataKey = dataKey == typeof(TopologyFixture<TSpec>) ? dataKey : GetType();
-        if (_assemblyRun is not null && candidate.Options.Sharing == TopologySharing.EqualSpecs)
+        // What a class creates may depend on its constructor or on what it overrides, so each class creates its own.
+        var dataKey = CreatesData ? GetType() : typeof(TopologyFixture<TSpec>);
+        if (_assemblyRun is not null && identity is not null)
         {
             // Only when the kind of server or an option asks for it.
             _sharedTestBeds = _assemblyRun.SharedTestBeds;
-            _testBed = await _sharedTestBeds.LeaseAsync(candidate, new ServicesKey(configuringType, this), writeProgress, CancellationToken.None).ConfigureAwait(false);
+            _testBed = await _sharedTestBeds.LeaseAsync(candidate, identity, writeProgress, CancellationToken.None).ConfigureAwait(false);
         }
         else
         {
@@ -245,7 +245,9 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         }
     }
 
-    private TestBed CreateCandidate(Action<string> writeProgress)
+    /// <param name="writeProgress">Shows the start.</param>
+    /// <param name="identity">Decides with whom the fixture shares a topology; null when it has one of its own.</param>
+    private TestBed CreateCandidate(Action<string> writeProgress, out FixtureIdentity? identity)
     {
         var collection = new ServiceCollection().AddArmadillo();
         TSpec.AddConfigurationSections(collection);
@@ -256,8 +258,10 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
             collection.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<TestOptions>>(new ConfigureOptions<TestOptions>(static options => options.Sharing = TopologySharing.EqualSpecs)));
         }
 
+        var defaultServices = collection.ToList();
         ConfigureKitServices(collection);
         ConfigureServices(collection);
+        var registrations = new ServiceRegistrations(defaultServices, [.. collection]);
         if (_assemblyRun is not null && collection.All(service => service.ServiceType != typeof(ILoggerProvider))
             && collection.Last(service => service.ServiceType == typeof(ILoggerFactory)).ImplementationType == typeof(LoggerFactory))
         {
@@ -269,7 +273,10 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         try
         {
             var reports = new TestBedReports(services.GetRequiredService<IOptions<TestOptions>>().Value, writeProgress, _assemblyRun?.CiReport);
-            return new TestBed(GetType(), services, Configure(CreateSpec(services)), _assemblyRun?.Admission, reports);
+            var candidate = new TestBed(GetType(), services, Configure(CreateSpec(services)), _assemblyRun?.Admission, reports);
+            var isShared = _assemblyRun is not null && candidate.Options.Sharing == TopologySharing.EqualSpecs;
+            identity = isShared ? new FixtureIdentity(this, candidate, registrations, CreatesData) : null;
+            return candidate;
         }
         catch
         {

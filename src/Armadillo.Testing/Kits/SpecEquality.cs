@@ -1,13 +1,36 @@
 using System.ComponentModel;
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
 
 namespace Armadillo.Testing.Kits;
 
-/// <summary>Compares the specs of a kit, so that fixtures with equal ones can share servers.</summary>
+/// <summary>Decides whether specs and their parts are the same, as the library does when it shares or reuses servers.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpecEquality
 {
-    /// <summary>Whether all public properties have the same content. Records compare collections by reference, so call this from their <c>Equals</c>.</summary>
+    /// <summary>
+    /// Returns whether all fields have the same content, including the items of collections and what delegates have captured. Records
+    /// compare collections by reference, so call this from their <c>Equals</c>.
+    /// </summary>
     public static bool AreEqual<TSpec>(TSpec spec, TSpec? other)
-        where TSpec : class => StructuralEquality.AreEqual(spec, other);
+        where TSpec : class => Fingerprint.AreEqual(spec, other);
+
+    /// <summary>
+    /// Returns a key for caching a result between runs. It covers the current content of a value, the code that it calls, what that code
+    /// has captured, and the files that its texts name.
+    /// </summary>
+    /// <returns><see langword="null"/> when the value cannot be described completely; the result must not be cached then.</returns>
+    public static string? FindCacheKey(object value)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        try
+        {
+            var stored = new StoredFingerprint();
+            stored.Add(Fingerprint.OfObject("value", value));
+            return stored.ComputeHash();
+        }
+        catch (Exception e) when (e is NotSupportedException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 }

@@ -1,4 +1,4 @@
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
 
 namespace Armadillo.Testing;
 
@@ -88,7 +88,7 @@ public sealed record ContainerSpec
     internal string ShortName => Image[(Image.LastIndexOf('/') + 1)..].Split(':', '@')[0];
 
     /// <summary>Whether both describe the same container.</summary>
-    public bool Equals(ContainerSpec? other) => StructuralEquality.AreEqual(this, other);
+    public bool Equals(ContainerSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Image, Network, Mounts.Count);
@@ -139,7 +139,7 @@ public sealed record ImageBuild(string Directory)
         _remotePrefixes.Any(prefix => context.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Whether both describe the same build.</summary>
-    public bool Equals(ImageBuild? other) => StructuralEquality.AreEqual(this, other);
+    public bool Equals(ImageBuild? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Directory, Dockerfile, Target);

@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
 using Armadillo.Testing.Readiness;
 
 namespace Armadillo.Testing;
@@ -103,7 +103,7 @@ public abstract class Condition
     }
 
     /// <summary>Returns whether both check the same, so that fixtures with equal specs can share a server.</summary>
-    public sealed override bool Equals(object? obj) => obj is Condition other && StructuralEquality.HaveSameFields(this, other);
+    public sealed override bool Equals(object? obj) => obj is Condition other && Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
     public sealed override int GetHashCode() => GetType().GetHashCode();

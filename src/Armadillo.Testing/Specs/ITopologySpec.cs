@@ -20,6 +20,13 @@ public interface ITopologySpec
     /// </summary>
     static virtual bool SharesEqualServers => false;
 
+    /// <summary>
+    /// Names of the properties that code has set. In a <see cref="SystemSpec"/> they win over configured settings even when they have their
+    /// default values, which otherwise look like properties that nobody has set. Default: none.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    IReadOnlyCollection<string> AssignedProperties => [];
+
     /// <summary>Returns the files that the servers or their data depend on, besides those that the properties name: what an SQL file includes. Default: none.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     IReadOnlyList<string> FindInputFiles() => [];

@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
@@ -206,7 +206,7 @@ public sealed record DiagnosticCommand(string Program, params IReadOnlyList<stri
     public string? Title { get; init; }
 
     /// <summary>Whether both are the same command.</summary>
-    public bool Equals(DiagnosticCommand? other) => StructuralEquality.AreEqual(this, other);
+    public bool Equals(DiagnosticCommand? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Program, Arguments.Count);

@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
 
 namespace Armadillo.Testing;
 
@@ -13,7 +13,7 @@ public sealed record ProgramQuestion(string Program, params IReadOnlyList<string
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Whether both are the same question.</summary>
-    public bool Equals(ProgramQuestion? other) => StructuralEquality.AreEqual(this, other);
+    public bool Equals(ProgramQuestion? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Program, Arguments.Count);

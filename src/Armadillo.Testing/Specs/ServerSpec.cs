@@ -1,4 +1,4 @@
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
@@ -106,7 +106,7 @@ public sealed record ServerSpec : ITopologySpec
     }
 
     /// <summary>Whether both describe the same server, so that fixtures can share it.</summary>
-    public bool Equals(ServerSpec? other) => StructuralEquality.AreEqual(this, other);
+    public bool Equals(ServerSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, Program, Arguments.Count);

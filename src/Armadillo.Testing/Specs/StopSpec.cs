@@ -1,4 +1,4 @@
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
 
 namespace Armadillo.Testing;
 
@@ -52,7 +52,7 @@ public sealed record StopSpec
     }
 
     /// <summary>Whether both describe the same stop, so that fixtures can share a server.</summary>
-    public bool Equals(StopSpec? other) => StructuralEquality.AreEqual(this, other);
+    public bool Equals(StopSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Signal, GracePeriod, IsSignalExitClean);

@@ -1,4 +1,4 @@
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
 using Armadillo.Testing.Specs;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -37,7 +37,7 @@ public sealed record SystemSpec : ITopologySpec
     }
 
     /// <summary>Whether both describe the same servers, so that fixtures can share them.</summary>
-    public bool Equals(SystemSpec? other) => StructuralEquality.AreEqual(this, other);
+    public bool Equals(SystemSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, Servers.Count);

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Armadillo.Testing.Identity;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Topologies;
@@ -34,7 +35,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
         IReadOnlyDictionary<string, string> fingerprint;
         try
         {
-            fingerprint = SpecFingerprint.Describe(source);
+            fingerprint = StandbyInputs.Describe(source);
         }
         catch (Exception e) when (e is NotSupportedException or IOException or UnauthorizedAccessException or SpecException)
         {
@@ -42,7 +43,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             return null;
         }
 
-        var differences = entries.ConvertAll(entry => SpecFingerprint.FindDifference(entry.Spec, fingerprint));
+        var differences = entries.ConvertAll(entry => StoredFingerprint.FindDifference(entry.Spec, fingerprint));
         if (entries.Where((_, i) => differences[i] is null).FirstOrDefault(entry => entry.TryTake()) is { } match)
         {
             return await ContinueAsync(match, spec, onCreated, cancellationToken).ConfigureAwait(false);
@@ -166,7 +167,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             }
 
             // Before the start, because files may be edited while the tests run.
-            var fingerprint = SpecFingerprint.Describe(source);
+            var fingerprint = StandbyInputs.Describe(source);
             var topology = await services.Starter.StartAsync(spec).ConfigureAwait(false);
             return new Started(topology, fingerprint, await DescribeAsync(topology.Plan).ConfigureAwait(false));
         }
@@ -196,7 +197,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
 
             workspace = services.Workspaces.TakeOver(entry.Directory);
             plan = await services.Planner.PlanAsync(spec, () => services.Topologies.CreateDeadlines().Within(spec.StartTimeout), cancellationToken, new EarlierServers(workspace, entry.Ports)).ConfigureAwait(false);
-            if (SpecFingerprint.FindDifference(entry.Plan, await DescribeAsync(plan).ConfigureAwait(false)) is { } difference)
+            if (StoredFingerprint.FindDifference(entry.Plan, await DescribeAsync(plan).ConfigureAwait(false)) is { } difference)
             {
                 throw new NotSupportedException($"{difference} has changed");
             }
@@ -234,7 +235,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
     /// <summary>Describes a plan with its images, because a name can mean another one now.</summary>
     private async Task<IReadOnlyDictionary<string, string>> DescribeAsync(TopologyPlan plan)
     {
-        var parts = new Dictionary<string, string>(SpecFingerprint.Describe(plan));
+        var parts = new Dictionary<string, string>(StandbyInputs.Describe(plan));
         foreach (var instance in plan.Instances.Where(instance => instance.Container is not null))
         {
             var image = instance.Container!.Spec.Image;

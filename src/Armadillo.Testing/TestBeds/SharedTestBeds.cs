@@ -1,4 +1,3 @@
-using System.Reflection;
 using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.TestBeds;
@@ -17,18 +16,21 @@ internal sealed class SharedTestBeds
 
     /// <summary>Returns a usable topology with an equal spec, or starts the candidate. Two fixtures that ask at once get the same one.</summary>
     /// <param name="candidate">Started when there is no equal one, otherwise disposed.</param>
-    /// <param name="servicesKey">The same for fixtures that configure the same services.</param>
+    /// <param name="identity">Decides which topologies fit the fixture.</param>
     /// <param name="writeProgress">Shows which topology is shared.</param>
     /// <param name="cancellationToken">Cancels the wait, and the start when it is the caller's own.</param>
-    public async Task<TestBed> LeaseAsync(TestBed candidate, ServicesKey servicesKey, Action<string> writeProgress, CancellationToken cancellationToken)
+    public async Task<TestBed> LeaseAsync(
+        TestBed candidate, FixtureIdentity identity, Action<string> writeProgress, CancellationToken cancellationToken)
     {
         Entry entry;
         bool isNew;
         lock (_lock)
         {
-            var existing = _entries.FirstOrDefault(e => e.ServicesKey.Equals(servicesKey) && e.TestBed.Spec.Equals(candidate.Spec) && !e.IsUnusable);
+            var existing = _entries.FirstOrDefault(
+                e => !e.IsUnusable && e.Fixtures.TrueForAll(other => identity.CanShareWith(other, () => candidate.IsReset)));
             isNew = existing is null;
-            entry = existing ?? new Entry(candidate, servicesKey);
+            entry = existing ?? new Entry(candidate);
+            entry.Fixtures.Add(identity);
             entry.HolderCount++;
             if (isNew)
             {
@@ -56,6 +58,10 @@ internal sealed class SharedTestBeds
         {
             await ((IAsyncDisposable)candidate.Services).DisposeAsync().ConfigureAwait(false);
             writeProgress($"[{entry.TestBed.Topology.Name}] shared, runs in {entry.TestBed.Topology.Workspace.Directory}");
+        }
+        else if (identity.Obstacle is { } obstacle)
+        {
+            writeProgress($"[{entry.TestBed.Topology.Name}] may not be shared: {obstacle}");
         }
 
         return entry.TestBed;
@@ -114,11 +120,12 @@ internal sealed class SharedTestBeds
         _problems.ThrowIfAny();
     }
 
-    private sealed class Entry(TestBed testBed, ServicesKey servicesKey)
+    private sealed class Entry(TestBed testBed)
     {
         public TestBed TestBed { get; } = testBed;
 
-        public ServicesKey ServicesKey { get; } = servicesKey;
+        /// <summary>All that have used it, because their data stays.</summary>
+        public List<FixtureIdentity> Fixtures { get; } = [];
 
         public int HolderCount { get; set; }
 
@@ -126,19 +133,4 @@ internal sealed class SharedTestBeds
 
         public bool IsUnusable => StartTask.IsCompletedSuccessfully ? TestBed.UnusableReason is not null : StartTask.IsFaulted || StartTask.IsCanceled;
     }
-}
-
-/// <summary>Equal for fixtures that configure the same services: the same class does it, and the texts, numbers and other values in its fields were the same before the start.</summary>
-internal sealed class ServicesKey(Type configuringType, object fixture) : IEquatable<ServicesKey>
-{
-    private readonly Type _configuringType = configuringType;
-    private readonly IReadOnlyList<object?> _values = configuringType.Assembly == typeof(ServicesKey).Assembly ? []
-        : [.. configuringType.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
-            .Where(field => field.FieldType == typeof(string) || field.FieldType.IsValueType).Select(field => field.GetValue(fixture))];
-
-    public bool Equals(ServicesKey? other) => other is not null && _configuringType == other._configuringType && _values.SequenceEqual(other._values);
-
-    public override bool Equals(object? obj) => Equals(obj as ServicesKey);
-
-    public override int GetHashCode() => _configuringType.GetHashCode();
 }

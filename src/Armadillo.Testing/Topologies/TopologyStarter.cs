@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Topologies;
@@ -43,7 +44,8 @@ internal sealed partial class TopologyStarter(TopologyServices services) : ITopo
     public Task<Topology> StartAsync(ITopologySpec spec, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(spec);
-        return StartAsync(spec.ToTopologySpec(), cancellationToken);
+        var configuredSpec = spec is SystemSpec system ? SystemSettings.Apply(services.Provider, system) : spec;
+        return StartAsync(configuredSpec.ToTopologySpec(), cancellationToken);
     }
 
     public async Task<Topology> StartAsync(TopologySpec spec, Action<Topology> onCreated, CancellationToken cancellationToken = default)

@@ -1,4 +1,4 @@
-using Armadillo.Testing.Processes;
+using Armadillo.Testing.Identity;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Adapters.Steps;
@@ -135,5 +135,5 @@ internal sealed class ServerState(Turn turn) : TestStep
     /// <summary>A test may have restored what it changed, with a new list of the same arguments.</summary>
     private static bool HasSameCommand(InstancePlan plan, InstancePlan other) =>
         plan == other || (plan with { Arguments = other.Arguments, Environment = other.Environment } == other
-            && StructuralEquality.AreSame(plan.Arguments, other.Arguments) && StructuralEquality.AreSame(plan.Environment, other.Environment));
+            && Fingerprint.AreEqual(plan.Arguments, other.Arguments) && Fingerprint.AreEqual(plan.Environment, other.Environment));
 }

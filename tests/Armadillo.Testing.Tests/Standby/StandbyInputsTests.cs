@@ -1,8 +1,9 @@
+using Armadillo.Testing.Identity;
 using Armadillo.Testing.Standby;
 
 namespace Armadillo.Testing.Tests.Standby;
 
-public sealed class SpecFingerprintTests : IDisposable
+public sealed class StandbyInputsTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-fingerprint-").FullName;
 
@@ -24,13 +25,15 @@ public sealed class SpecFingerprintTests : IDisposable
     {
         var file = Path.Combine(_directory, "schema.sql");
         File.WriteAllText(file, "SELECT 1");
-        var before = SpecFingerprint.Describe(CreateSpec() with { File = file });
-        var directoryBefore = SpecFingerprint.Describe(CreateSpec() with { File = _directory });
+        var before = StandbyInputs.Describe(CreateSpec() with { File = file });
+        var directoryBefore = StandbyInputs.Describe(CreateSpec() with { File = _directory });
 
         File.WriteAllText(file, "SELECT 22");
 
-        Assert.Equal($"the file {file}", SpecFingerprint.FindDifference(before, SpecFingerprint.Describe(CreateSpec() with { File = file })));
-        Assert.Equal($"the directory {_directory}", SpecFingerprint.FindDifference(directoryBefore, SpecFingerprint.Describe(CreateSpec() with { File = _directory })));
+        var after = StandbyInputs.Describe(CreateSpec() with { File = file });
+        var directoryAfter = StandbyInputs.Describe(CreateSpec() with { File = _directory });
+        Assert.Equal($"the file {file}", StoredFingerprint.FindDifference(before, after));
+        Assert.Equal($"the directory {_directory}", StoredFingerprint.FindDifference(directoryBefore, directoryAfter));
     }
 
     [Fact]
@@ -39,7 +42,7 @@ public sealed class SpecFingerprintTests : IDisposable
         var file = Path.Combine(_directory, "server.conf");
         File.WriteAllText(file, "a");
 
-        var parts = SpecFingerprint.Describe(CreateSpec() with { File = $"--config={file}" });
+        var parts = StandbyInputs.Describe(CreateSpec() with { File = $"--config={file}" });
 
         Assert.Contains($"the file {file}", parts.Keys);
         Assert.Contains($"the file {Path.Combine(AppContext.BaseDirectory, "Polly.Core.dll")}", parts.Keys);
@@ -50,12 +53,13 @@ public sealed class SpecFingerprintTests : IDisposable
     {
         using var stream = new MemoryStream();
 
-        var error = Assert.Throws<NotSupportedException>(() => SpecFingerprint.Describe(CreateSpec() with { Other = stream }));
+        var error = Assert.Throws<NotSupportedException>(() => StandbyInputs.Describe(CreateSpec() with { Other = stream }));
 
         Assert.Equal("Spec.Other is a MemoryStream, whose content cannot be compared with that of a later run", error.Message);
     }
 
-    private static string? FindDifference(Spec one, Spec other) => SpecFingerprint.FindDifference(SpecFingerprint.Describe(one), SpecFingerprint.Describe(other));
+    private static string? FindDifference(Spec one, Spec other) =>
+        StoredFingerprint.FindDifference(StandbyInputs.Describe(one), StandbyInputs.Describe(other));
 
     private static Spec CreateSpec(int captured = 1)
     {

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 
-namespace Armadillo.Testing.Standby;
+namespace Armadillo.Testing.Identity;
 
 /// <summary>Finds what an assembly can call. A change there does not always change the assembly itself.</summary>
 internal static class ReferencedAssemblies

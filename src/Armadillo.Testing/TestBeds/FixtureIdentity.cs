@@ -1,0 +1,94 @@
+using System.Reflection;
+using Armadillo.Testing.Identity;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Armadillo.Testing.TestBeds;
+
+/// <summary>What decides whether a fixture may use the topology of another one. Taken before the fixture starts.</summary>
+internal sealed class FixtureIdentity
+{
+    private readonly Type _fixtureType;
+    private readonly Fingerprint _spec;
+    private readonly Fingerprint _services;
+
+    /// <summary>What the data that the fixture creates may depend on: its class and its fields. Null when it creates none.</summary>
+    private readonly Fingerprint? _data;
+
+    /// <param name="fixture">The fixture.</param>
+    /// <param name="candidate">Its topology, not yet started.</param>
+    /// <param name="registrations">Its services.</param>
+    /// <param name="createsData">Whether it creates data after the start.</param>
+    public FixtureIdentity(object fixture, TestBed candidate, ServiceRegistrations registrations, bool createsData)
+    {
+        _fixtureType = fixture.GetType();
+        _spec = Fingerprint.OfSpec(candidate.Spec.GetType().Name, candidate.Spec);
+        _data = createsData ? Fingerprint.OfObject(_fixtureType.Name, fixture) : null;
+
+        // The result of the registration counts, because it shows everything that had an influence: overrides, arguments, static state.
+        _services = Fingerprint.OfObject("Services", new
+        {
+            Options = candidate.Services.GetRequiredService<IOptions<ArmadilloOptions>>().Value,
+            TestOptions = candidate.Options,
+            Registrations = registrations.All.Where(service => !ConfiguresLibraryOptions(service)).Select(Describe).ToList(),
+        });
+
+        object Describe(ServiceDescriptor service) => registrations.Defaults.IndexOf(service) is >= 0 and var index
+            ? index
+            : (service, FindHeldInstance(service, fixture));
+    }
+
+    /// <summary>Says what keeps it from sharing with fixtures that look equal; null when it is described completely.</summary>
+    public string? Obstacle => (_spec.FirstOpaquePart ?? _services.FirstOpaquePart ?? _data?.FirstOpaquePart) is { } part
+        ? $"{part.Path} is {part.Text}, whose content cannot be compared"
+        : null;
+
+    /// <summary>Returns whether both fixtures can use one topology.</summary>
+    /// <param name="other">A fixture that uses or has used the topology.</param>
+    /// <param name="isReset">Returns whether the topology is reset to a baseline, which then must be that of both.</param>
+    public bool CanShareWith(FixtureIdentity other, Func<bool> isReset)
+    {
+        if (!_spec.Matches(other._spec) || !_services.Matches(other._services))
+        {
+            return false;
+        }
+
+        var hasSameData = _data is null || other._data is null ? _data == other._data : _data.Matches(other._data);
+
+        // Without a reset, each class adds its data to that of the others, once.
+        return hasSameData || (_fixtureType != other._fixtureType && !isReset());
+    }
+
+    /// <summary>Their results are compared instead, since the code that sets them often captures the whole fixture.</summary>
+    private static bool ConfiguresLibraryOptions(ServiceDescriptor service) =>
+        service.ServiceType == typeof(IConfigureOptions<ArmadilloOptions>) || service.ServiceType == typeof(IConfigureOptions<TestOptions>);
+
+    /// <summary>Tests expect an object in the container to be the one that their fixture holds, such as a fake clock.</summary>
+    private static ByReference? FindHeldInstance(ServiceDescriptor service, object fixture)
+    {
+        var instance = service.IsKeyedService ? service.KeyedImplementationInstance : service.ImplementationInstance;
+        return instance is not null && Holds(fixture, instance) && !HasValueEquality(instance) ? new ByReference(instance) : null;
+    }
+
+    private static bool HasValueEquality(object instance) =>
+        instance.GetType().GetMethod(nameof(Equals), [typeof(object)])?.DeclaringType != typeof(object);
+
+    private static bool Holds(object fixture, object instance)
+    {
+        for (var type = fixture.GetType(); type is not null; type = type.BaseType)
+        {
+            var fields = type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly);
+            if (Array.Exists(fields, field => ReferenceEquals(field.GetValue(fixture), instance)))
+            {
+                return true;
+            }
+        }
+
+        return ReferenceEquals(fixture, instance);
+    }
+}
+
+/// <summary>The services of a fixture.</summary>
+/// <param name="Defaults">Those that every fixture with this type of spec begins with.</param>
+/// <param name="All">Those that it has after its own changes.</param>
+internal sealed record ServiceRegistrations(List<ServiceDescriptor> Defaults, IReadOnlyList<ServiceDescriptor> All);

@@ -1,5 +1,6 @@
+using System.Text;
 using System.Text.RegularExpressions;
-using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Migrations;
 using Armadillo.Testing.Postgres.Programs;
 using Npgsql;
 
@@ -49,7 +50,9 @@ internal static partial class TemplateDatabase
         {
             // A new one for each, so that its data source knows the types of earlier migrations.
             var database = new PostgresDatabase(PostgresAccess.Template, PostgresAccess.TestUser, access.TestPassword, access.Port, pooledPort: null, createDataSource) { CommandTimeout = 0 };
-            await (migration.Code is { } code ? RunAsync(migration, code, database, cancellationToken) : RunAsync(migration, programs, database, server, cancellationToken)).ConfigureAwait(false);
+            await (migration.Code is null
+                ? RunAsync(migration, programs, database, server, cancellationToken)
+                : RunCodeAsync(migration, database, cancellationToken)).ConfigureAwait(false);
             await database.CloseConnectionsAsync().ConfigureAwait(false);
         }
 
@@ -92,11 +95,11 @@ internal static partial class TemplateDatabase
         }
     }
 
-    private static async Task RunAsync(Migration migration, Func<PostgresDatabase, CancellationToken, Task> code, PostgresDatabase database, CancellationToken cancellationToken)
+    private static async Task RunCodeAsync(Migration migration, PostgresDatabase database, CancellationToken cancellationToken)
     {
         try
         {
-            await code(database, cancellationToken).ConfigureAwait(false);
+            await migration.RunCodeAsync(database, cancellationToken).ConfigureAwait(false);
         }
         catch (PostgresException e)
         {
@@ -111,13 +114,15 @@ internal static partial class TemplateDatabase
     /// <summary>Uses psql, because SQL files such as dumps may contain its own commands.</summary>
     private static async Task RunAsync(Migration migration, ClientPrograms programs, PostgresDatabase database, Instance server, CancellationToken cancellationToken)
     {
-        var originalText = migration.FilePath is null ? migration.Content : await File.ReadAllTextAsync(migration.FilePath, cancellationToken).ConfigureAwait(false);
-        var text = MigrationFiles.RemoveDownPart(originalText);
-        var isTemporary = migration.FilePath is null || text != originalText;
+        var original = migration.FilePath is null
+            ? Encoding.UTF8.GetBytes(migration.Content + "\n")
+            : await File.ReadAllBytesAsync(migration.FilePath, cancellationToken).ConfigureAwait(false);
+        var upPart = SqlScript.FindUpPart(original);
+        var isTemporary = migration.FilePath is null || upPart is not null;
         var file = isTemporary ? Path.Combine(server.Directories.Temporary, "migration.sql") : migration.FilePath!;
         if (isTemporary)
         {
-            await File.WriteAllTextAsync(file, text + "\n", cancellationToken).ConfigureAwait(false);
+            await File.WriteAllBytesAsync(file, upPart ?? original, cancellationToken).ConfigureAwait(false);
         }
 
         var (exitCode, output) = await programs.RunAsync(

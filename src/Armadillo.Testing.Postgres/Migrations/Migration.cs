@@ -1,6 +1,4 @@
-using System.Collections;
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Armadillo.Testing.Kits;
@@ -25,6 +23,10 @@ public sealed partial class Migration : IEquatable<Migration>
 
     private readonly string? _path;
 
+    /// <summary>The cache keys of the code before and after its last run. What it changes itself, such as a counter, is no input.</summary>
+    [FingerprintIgnore]
+    private volatile Tuple<string?, string?>? _lastRun;
+
     private Migration(string name, string? path, string? content, Func<PostgresDatabase, CancellationToken, Task>? code)
     {
         Name = name;
@@ -42,7 +44,7 @@ public sealed partial class Migration : IEquatable<Migration>
     /// <summary>The file that <c>psql</c> runs; <see langword="null"/> for SQL from code.</summary>
     internal string? FilePath => _path;
 
-    /// <summary>The SQL text; the name of a file; for code, what its result depends on.</summary>
+    /// <summary>The SQL text; the name of a file; for code, the build and the day.</summary>
     internal string Content { get; }
 
     /// <summary>Runs an SQL file with <c>psql</c>; its own commands such as <c>\i</c> and <c>\copy</c> work, with paths that start at the directory of the file.</summary>
@@ -76,16 +78,19 @@ public sealed partial class Migration : IEquatable<Migration>
 
     /// <summary>Runs code, for example the migrations of Entity Framework Core: <c>new ShopContext(database.ConnectionString).Database.MigrateAsync()</c>.</summary>
     /// <param name="name">Name for messages. Change it when the result changes for a reason that is not in the test project's output directory.</param>
-    /// <param name="migrateAsync">The code. Runs again each day, and after each build that changed something.</param>
+    /// <param name="migrateAsync">
+    /// The code. Runs again each day, after each build that changed something, and when what it has captured differs. When that cannot be
+    /// compared, such as a stream or an <c>HttpClient</c>, it runs at each start.
+    /// </param>
     public static Migration FromCode(string name, Func<PostgresDatabase, CancellationToken, Task> migrateAsync)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(migrateAsync);
-        return new Migration(name, path: null, $"{name}\n{Describe(migrateAsync, new HashSet<object>(ReferenceEqualityComparer.Instance))}\n{_buildFingerprint.Value}\n{CacheRules.Today}", migrateAsync);
+        return new Migration(name, path: null, $"{name}\n{_buildFingerprint.Value}\n{CacheRules.Today}", migrateAsync);
     }
 
     /// <inheritdoc/>
-    public bool Equals(Migration? other) => other is not null && (Name, _path, Code) == (other.Name, other._path, other.Code) && (_path is not null || Code is not null || Content == other.Content);
+    public bool Equals(Migration? other) => SpecEquality.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as Migration);
@@ -100,10 +105,30 @@ public sealed partial class Migration : IEquatable<Migration>
     /// <returns><see langword="null"/> when it also depends on what cannot be followed.</returns>
     internal static IReadOnlyList<string>? FindInputs(IReadOnlyList<Migration> migrations)
     {
-        var texts = SqlFiles.FindWithDependencies(migrations.Select(migration => migration._path).OfType<string>()).Select(File.ReadAllText)
-            .Concat(migrations.Where(migration => migration._path is null && migration.Code is null).Select(migration => migration.Content)).ToList();
-        return texts.Exists(CacheRules.IsUnpredictable) ? null
-            : [.. migrations.Select(migration => migration.Content), .. texts, texts.Exists(CacheRules.HasTimeAsDefault) ? CacheRules.Today : ""];
+        var paths = migrations.Select(migration => migration._path).OfType<string>().ToList();
+        var files = SqlFiles.FindWithDependencies(paths).Select(path => new InputFile(path, isMigration: paths.Contains(path))).ToList();
+        var statements = migrations.Where(migration => migration._path is null && migration.Code is null)
+            .Select(migration => migration.Content).ToList();
+        var texts = files.Select(file => file.Text).Concat(statements).ToList();
+        var steps = migrations.Select(migration => migration.FindStepKey()).ToList();
+        if (steps.Contains(null) || texts.Exists(CacheRules.IsUnpredictable))
+        {
+            return null;
+        }
+
+        return
+        [
+            .. steps.OfType<string>(), .. files.Select(file => file.Key), .. statements,
+            texts.Exists(CacheRules.HasTimeAsDefault) ? CacheRules.Today : "", .. DescribeRepetitions(paths),
+        ];
+    }
+
+    /// <summary>Runs the code.</summary>
+    internal async Task RunCodeAsync(PostgresDatabase database, CancellationToken cancellationToken)
+    {
+        var keyBefore = FindCodeKey();
+        await Code!(database, cancellationToken).ConfigureAwait(false);
+        _lastRun = Tuple.Create(keyBefore, SpecEquality.FindCacheKey(Code));
     }
 
     internal IEnumerable<string> FindProblems()
@@ -112,21 +137,39 @@ public sealed partial class Migration : IEquatable<Migration>
         {
             yield return $"Migration '{Name}' does not exist: there is no file {_path}. Let the build copy it: <Content Include=\"{Name}\" CopyToOutputDirectory=\"PreserveNewest\" />.";
         }
+        else if (Code is null && FindScriptProblem() is { } problem)
+        {
+            yield return $"Migration '{Name}', {problem}";
+        }
     }
 
-    /// <summary>Describes code with what it has captured, because the same method can do different things.</summary>
-    /// <param name="value">The code, or something that it has captured.</param>
-    /// <param name="describedObjects">What is described already: code may have captured itself.</param>
-    private static string Describe(object? value, HashSet<object> describedObjects) => value switch
+    /// <summary>Says which file runs when, where their names do not: one runs twice, and another one has the same name.</summary>
+    private static IEnumerable<string> DescribeRepetitions(List<string> paths)
     {
-        null or string or ValueType or Type => $"{value}",
-        _ when !describedObjects.Add(value) => "",
-        Delegate code => $"{code.Method.DeclaringType}.{code.Method.Name}({Describe(code.Target, describedObjects)})",
-        ICollection items => string.Join(", ", items.Cast<object?>().Select(item => Describe(item, describedObjects))),
-        _ when value.GetType().IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) => string.Join(", ", value.GetType().GetFields().Where(field => !field.IsStatic && !field.Name.StartsWith("<>9", StringComparison.Ordinal))
-            .Select(field => $"{field.Name}={Describe(field.GetValue(value), describedObjects)}")),
-        _ => value.GetType().ToString(),
-    };
+        var isAmbiguous = paths.GroupBy(Path.GetFileName)
+            .Any(group => group.Distinct().Count() is > 1 and var count && count < group.Count());
+        return isAmbiguous ? [string.Join(',', paths.Select(path => paths.IndexOf(path)))] : [];
+    }
+
+    private string? FindScriptProblem() => _path is null ? SqlScript.FindProblem(Content) : SqlScript.FindProblem(File.ReadAllBytes(_path));
+
+    /// <summary>Returns what stands for this step in a cache key; null when its result must not be cached.</summary>
+    private string? FindStepKey()
+    {
+        if (Code is null)
+        {
+            return Content;
+        }
+
+        return FindCodeKey() is { } key ? $"{Content}\n{key}" : null;
+    }
+
+    /// <summary>Looks at what the code has captured now, because variables may have changed since the migration was created.</summary>
+    private string? FindCodeKey()
+    {
+        var key = SpecEquality.FindCacheKey(Code!);
+        return key is not null && _lastRun is var (before, after) && key == after ? before : key;
+    }
 
     /// <summary>Returns a short hash of the parts, to identify what was made from them.</summary>
     internal static string Hash(IEnumerable<string> parts) =>

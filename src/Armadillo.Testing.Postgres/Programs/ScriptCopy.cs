@@ -1,7 +1,10 @@
+using System.Text;
+using System.Text.RegularExpressions;
+
 namespace Armadillo.Testing.Postgres.Programs;
 
 /// <summary>SQL files with all that they read, in another directory: for a container, which sees nothing else. They stay where they are relative to each other.</summary>
-internal sealed class ScriptCopy
+internal sealed partial class ScriptCopy
 {
     private readonly IReadOnlyList<string> _files;
     private readonly string _startDirectory;
@@ -46,21 +49,28 @@ internal sealed class ScriptCopy
         }
     }
 
-    /// <summary>A script may name files by their full paths.</summary>
+    /// <summary>The commands of psql may name files by their full paths. All other bytes stay as they are, in any encoding.</summary>
     private async Task RewritePathsAsync(string copy, CancellationToken cancellationToken)
     {
-        if (Path.GetExtension(copy) != ".sql")
+        if (!Path.GetExtension(copy).Equals(".sql", StringComparison.OrdinalIgnoreCase))
         {
             return;
         }
 
-        var text = await File.ReadAllTextAsync(copy, cancellationToken).ConfigureAwait(false);
-        var rewrittenText = _files.OrderByDescending(file => file.Length).Aggregate(text, (result, file) => result.Replace(file, GetPath(file), StringComparison.Ordinal));
+        var copies = _files.ToDictionary(AsLatin1, file => AsLatin1(GetPath(file)), StringComparer.Ordinal);
+        var anyPath = string.Join('|', copies.Keys.OrderByDescending(path => path.Length).Select(Regex.Escape));
+        var text = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(copy, cancellationToken).ConfigureAwait(false));
+        var rewrittenText = FileCommand().Replace(text, command => Regex.Replace(command.Value, anyPath, path => copies[path.Value]));
         if (rewrittenText != text)
         {
-            await File.WriteAllTextAsync(copy, rewrittenText, cancellationToken).ConfigureAwait(false);
+            await File.WriteAllBytesAsync(copy, Encoding.Latin1.GetBytes(rewrittenText), cancellationToken).ConfigureAwait(false);
         }
+
+        static string AsLatin1(string path) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(path));
     }
+
+    [GeneratedRegex(@"\\(?:ir?|include|include_relative|copy|set|lo_import)[ \t].*", RegexOptions.IgnoreCase)]
+    private static partial Regex FileCommand();
 
     private void CreateDirectory(string directory)
     {

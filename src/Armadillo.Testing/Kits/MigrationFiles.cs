@@ -8,6 +8,9 @@ namespace Armadillo.Testing.Kits;
 /// </summary>
 public static partial class MigrationFiles
 {
+    /// <summary>The first line may have a byte order mark, also as the three bytes of UTF-8 read as Latin-1.</summary>
+    private const string LineStart = @"(^|(?<=\r))(\uFEFF|\xEF\xBB\xBF)?";
+
     private static readonly EnumerationOptions _anyCase = new() { MatchCasing = MatchCasing.CaseInsensitive };
 
     /// <summary>Returns the full paths, in the order in which the files must run.</summary>
@@ -32,24 +35,58 @@ public static partial class MigrationFiles
     }
 
     /// <summary>Returns the SQL without the part that undoes the migration; its lines stay, as empty ones, so that errors name the right line.</summary>
+    /// <param name="sql">The text. To keep the bytes of a file in an unknown encoding, decode and encode them as Latin-1.</param>
     public static string RemoveDownPart(string sql)
     {
         ArgumentNullException.ThrowIfNull(sql);
         var isDown = false;
-        return !DownMarker().IsMatch(sql) ? sql : string.Join('\n', sql.Split('\n').Select(line =>
+
+        // Without its counterpart, "-- Down migration is not possible" is a comment.
+        var hasUpMarker = UpMarker().IsMatch(sql);
+        return !DownMarker().IsMatch(sql) ? sql : Line().Replace(sql, match =>
         {
-            isDown = DownMarker().IsMatch(line) || (isDown && !UpMarker().IsMatch(line));
+            var line = match.Value;
+            var isMarker = DownMarker().Match(line) is { Success: true } marker && (hasUpMarker || !marker.Groups["remark"].Success);
+            isDown = isMarker || (isDown && !UpMarker().IsMatch(line));
             return isDown ? "" : line;
-        }));
+        });
     }
 
     private static List<string> FindIn(string directory)
     {
-        var files = Directory.GetFiles(directory, "*.sql", _anyCase).Where(file => !UndoFile().IsMatch(Path.GetFileName(file))).OrderBy(GetSortKey, StringComparer.Ordinal).ToList();
+        var allFiles = Directory.GetFiles(directory, "*.sql", _anyCase);
+        var names = allFiles.Select(file => Path.GetFileName(file)).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var files = allFiles.Where(file => !IsUndoFile(Path.GetFileName(file), names)).OrderBy(GetSortKey, StringComparer.Ordinal).ToList();
 
         // For a new database, Flyway begins with its newest baseline.
         var baseline = files.FindLast(file => Baseline().IsMatch(Path.GetFileName(file)));
         return baseline is null ? files : [.. files.Where(file => file == baseline || (!Baseline().IsMatch(Path.GetFileName(file)) && string.CompareOrdinal(GetSortKey(file).Split(' ')[0], GetSortKey(baseline).Split(' ')[0]) > 0))];
+    }
+
+    /// <param name="name">Name of a file.</param>
+    /// <param name="names">Those of all files in its directory.</param>
+    private static bool IsUndoFile(string name, HashSet<string> names)
+    {
+        if (name.StartsWith("R__", StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        // What follows the version of Flyway is a free description.
+        if (!FlywayVersion().IsMatch(name) && UndoFile().IsMatch(name))
+        {
+            return true;
+        }
+
+        // Any other name may just end with the word, as in add_drill_down.sql, unless the file that it undoes is there, too.
+        if (UndoSuffix().Match(name) is not { Success: true } suffix)
+        {
+            return false;
+        }
+
+        var stem = name[..suffix.Index];
+        var separator = suffix.Value[0];
+        return names.Contains($"{stem}{separator}up.sql") || names.Contains($"{stem}{separator}do.sql") || names.Contains($"{stem}.sql");
     }
 
     private static string GetSortKey(string path)
@@ -73,16 +110,31 @@ public static partial class MigrationFiles
     [GeneratedRegex("^B[0-9]+([._][0-9]+)*__", RegexOptions.ExplicitCapture)]
     private static partial Regex Baseline();
 
+    /// <summary>A line up to its line feed, or up to a carriage return that stands alone.</summary>
+    [GeneratedRegex(@"[^\r\n]*\r(?=\n)|[^\r\n]+")]
+    private static partial Regex Line();
+
     [GeneratedRegex("[0-9]+")]
     private static partial Regex Number();
 
-    /// <summary>Files that only undo: <c>U1__name.sql</c>, <c>1_name.down.sql</c>, <c>down.sql</c>.</summary>
-    [GeneratedRegex(@"^U[0-9]+([._][0-9]+)*__|(^|[._-])(down|undo)\.sql$", RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase)]
+    /// <summary>
+    /// Files that only undo: <c>U1__name.sql</c>, <c>1_name.down.sql</c>, <c>down.sql</c>, <c>1_down.sql</c>, <c>1.undo.name.sql</c>.
+    /// </summary>
+    [GeneratedRegex(
+        @"^U[0-9]+([._][0-9]+)*__|(^|\.|^[0-9]+[_-])(down|undo)\.sql$|^[0-9]+\.undo\.",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase)]
     private static partial Regex UndoFile();
 
-    [GeneratedRegex(@"^--\s*(migrate:down|\+goose\s+down|\+migrate\s+down|down\s+migration)\b", RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.Multiline)]
+    [GeneratedRegex(@"[._-](down|undo)\.sql$", RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase)]
+    private static partial Regex UndoSuffix();
+
+    [GeneratedRegex(
+        LineStart + @"--\s*((migrate:down|\+goose\s+down|\+migrate\s+down)\b|down\s+migration\b(?<remark>[ \t]+\w)?)",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex DownMarker();
 
-    [GeneratedRegex(@"^--\s*(migrate:up|\+goose\s+up|\+migrate\s+up|up\s+migration)\b", RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.Multiline)]
+    [GeneratedRegex(
+        LineStart + @"--\s*(migrate:up|\+goose\s+up|\+migrate\s+up|up\s+migration)\b",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.Multiline)]
     private static partial Regex UpMarker();
 }

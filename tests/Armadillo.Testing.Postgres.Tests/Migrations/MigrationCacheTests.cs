@@ -25,6 +25,49 @@ public sealed class MigrationCacheTests : ServerTestBase
     }
 
     [Fact]
+    public async Task Code_is_cached_by_what_it_has_captured_at_the_start()
+    {
+        var seed = new Seed(10);
+        var migration = Migration.FromCode(
+            "seed", (database, token) => database.ExecuteAsync($"CREATE TABLE t AS SELECT {seed.Rows} n", cancellationToken: token));
+
+        foreach (var rows in new[] { 10, 1000 })
+        {
+            seed = new Seed(rows);
+            await using var server = await StartAsync(migration);
+            await using var database = await server.CreateDatabaseAsync();
+            Assert.Equal(rows, await database.ExecuteScalarAsync<int>("SELECT n FROM t"));
+        }
+    }
+
+    [Fact]
+    public void Code_that_cannot_be_described_is_not_cached()
+    {
+        using var stream = new MemoryStream();
+
+        Assert.Null(Migration.FindInputs([Migration.FromCode("seed", (_, token) => stream.FlushAsync(token))]));
+    }
+
+    [Fact]
+    public async Task The_inputs_of_SQL_are_those_of_release_28be4379()
+    {
+        var file = await WriteFileAsync("a.sql", "\uFEFFSELECT 'é';\r\n");
+
+        var inputs = Migration.FindInputs([Migration.FromFile(file), Migration.FromSql("SELECT 2")]);
+
+        Assert.Equal(["a.sql", "SELECT 2", "SELECT 'é';\r\n", "SELECT 2", ""], inputs);
+    }
+
+    [Fact]
+    public async Task Files_of_the_same_name_in_another_order_have_other_inputs()
+    {
+        var one = Migration.FromFile(await WriteFileAsync("1/up.sql", "SELECT 1"));
+        var two = Migration.FromFile(await WriteFileAsync("2/up.sql", "SELECT 2"));
+
+        Assert.NotEqual(Migration.FindInputs([one, two, one]), Migration.FindInputs([one, two, two]));
+    }
+
+    [Fact]
     public async Task The_cache_can_be_switched_off()
     {
         var runs = 0;
@@ -105,4 +148,6 @@ public sealed class MigrationCacheTests : ServerTestBase
 
         Assert.Equal([0], timeouts);
     }
+
+    private sealed record Seed(int Rows);
 }

@@ -15,6 +15,10 @@ public sealed class MigrationFilesTests : IDisposable
     [InlineData("Prisma", "20230101_init/migration.sql 20240101_users/migration.sql", "migration_lock.toml")]
     [InlineData("golang-migrate", "1_a.up.sql 2_b.up.sql 10_c.up.sql", "1_a.down.sql 2_b.down.sql 10_c.down.sql")]
     [InlineData("Diesel", "2023-01-01-1_a/up.sql 2023-01-01-2_b/up.sql", "2023-01-01-1_a/down.sql")]
+    [InlineData("Flyway, words", "V1__scale_up.sql V2__scale_down.sql V3__can-undo.sql R__drill_down.sql R__drill_up.sql", "U2__a.sql")]
+    [InlineData("Numbers, words", "1_scale_up.sql 2_scale_down.sql 3_count-down.sql", "readme.md")]
+    [InlineData("Pairs", "1-a-up.sql 2_b_up.sql 3_c.sql 4_d.sql", "1-a-down.sql 2_b_down.sql 3_c_undo.sql 4_down.sql")]
+    [InlineData("Postgrator", "001.do.a.sql 002.do.sql", "001.undo.a.sql 002.undo.sql")]
     [InlineData("Numbers", "01-tables.sql 2-data.SQL 10-views.sql", "readme.md")]
     public void Migrations_run_in_the_order_of_their_tool(string tool, string expected, string others)
     {
@@ -39,6 +43,10 @@ public sealed class MigrationFilesTests : IDisposable
     [Theory]
     [InlineData("-- migrate:up\r\nCREATE TABLE a ();\r\n-- migrate:down\r\nDROP TABLE a;\r\n", "-- migrate:up\r\nCREATE TABLE a ();\r\n\n\n")]
     [InlineData("-- +goose Up\nUP1;\n-- +goose Down\nDROP;\n-- +goose Up\nUP2;", "-- +goose Up\nUP1;\n\n\n-- +goose Up\nUP2;")]
+    [InlineData("\uFEFF-- migrate:down\nDROP;\n-- migrate:up\nUP;", "\n\n-- migrate:up\nUP;")]
+    [InlineData("-- migrate:up\rUP;\r-- migrate:down\rDROP;\r", "-- migrate:up\rUP;\r\r\r")]
+    [InlineData("-- Up Migration\nUP;\n-- Down Migration\nDROP;", "-- Up Migration\nUP;\n\n")]
+    [InlineData("-- Down migration is not possible\nUP;", "-- Down migration is not possible\nUP;")]
     [InlineData("CREATE TABLE a (); -- goes down well", "CREATE TABLE a (); -- goes down well")]
     public void The_part_that_undoes_a_migration_is_left_out(string sql, string expected) => Assert.Equal(expected, MigrationFiles.RemoveDownPart(sql));
 

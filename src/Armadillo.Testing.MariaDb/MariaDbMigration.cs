@@ -1,4 +1,6 @@
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Clients;
+using Armadillo.Testing.MariaDb.Scripts;
 
 namespace Armadillo.Testing.MariaDb;
 
@@ -14,10 +16,10 @@ public sealed record MariaDbMigration
     /// <summary>Name for messages.</summary>
     public string Name { get; }
 
-    /// <summary>Runs SQL statements. <c>DELIMITER</c> works as in the client program.</summary>
+    /// <summary>Runs SQL statements with the <c>mariadb</c> client, so <c>DELIMITER</c> works.</summary>
     public static MariaDbMigration FromSql(string sql) => new("SQL", sql: sql);
 
-    /// <summary>Runs an SQL file.</summary>
+    /// <summary>Runs an SQL file with the <c>mariadb</c> client, in the directory of the file.</summary>
     /// <param name="path">The file. A relative path starts at the directory of the test assembly.</param>
     public static MariaDbMigration FromFile(string path) => new(path, path: Path.GetFullPath(path, AppContext.BaseDirectory));
 
@@ -30,7 +32,16 @@ public sealed record MariaDbMigration
     /// <param name="migrateAsync">The code; gets the connection string of the database.</param>
     public static MariaDbMigration FromCode(string name, Func<string, CancellationToken, Task> migrateAsync) => new(name, code: migrateAsync);
 
-    internal async Task RunAsync(string connectionString, CancellationToken cancellationToken) => await (_code is not null
-        ? _code(connectionString, cancellationToken)
-        : SqlScript.RunAsync(connectionString, _sql ?? MigrationFiles.RemoveDownPart(await File.ReadAllTextAsync(_path!, cancellationToken).ConfigureAwait(false)), cancellationToken)).ConfigureAwait(false);
+    internal Task RunAsync(Instance server, CancellationToken cancellationToken) => _code is not null
+        ? _code(server.Access["connectionString"], cancellationToken)
+        : ReadScript().RunAsync(new ClientPrograms(server), cancellationToken);
+
+    /// <summary>Returns the existing files that it reads.</summary>
+    internal IEnumerable<string> FindInputFiles()
+    {
+        string[] own = File.Exists(_path) ? [_path] : [];
+        return _sql is null && own.Length == 0 ? [] : own.Concat(ReadScript().FindIncludes().Select(file => file.Path));
+    }
+
+    private MigrationScript ReadScript() => _sql is null ? MigrationScript.FromFile(_path!) : MigrationScript.FromText(_sql);
 }

@@ -47,7 +47,9 @@ public sealed class KitImageTests : ContainerTest
     public async Task A_test_has_a_MariaDB_database_in_a_container()
     {
         const string Image = "armadillo-tests/mariadb:10";
-        await DebianImage.CreateAsync(Image, "/usr/sbin/mariadbd /usr/bin/mariadb-install-db /usr/bin/my_print_defaults /usr/bin/resolveip", "/usr/share/mysql /usr/lib/mysql/plugin");
+        const string Programs = "/usr/sbin/mariadbd /usr/bin/mariadb-install-db /usr/bin/my_print_defaults /usr/bin/resolveip "
+            + "/usr/bin/mariadb /usr/bin/mariadb-dump";
+        await DebianImage.CreateAsync(Image, Programs, "/usr/share/mysql /usr/lib/mysql/plugin");
 
         await UseAsync<TestMariaDb>(new MariaDbSpec { Image = Image, Migrations = [MariaDbMigration.FromSql("CREATE TABLE t (id int); INSERT INTO t VALUES (42)")] }, async database =>
         {

@@ -1,0 +1,113 @@
+using System.Diagnostics;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Launch;
+
+namespace Armadillo.Testing.MariaDb.Clients;
+
+/// <summary>Runs the client programs of a server: those of this machine, or those in the server's container.</summary>
+internal sealed class ClientPrograms(Instance server)
+{
+    /// <summary>Files carry input and output, because the streams of a command in a container are text.</summary>
+    private const string Redirection = "cd \"$1\" || exit; shift; exec \"$@\" <\"$0/input\" >\"$0/output\"";
+
+    private bool IsInContainer => server.Plan.Spec.Container is not null;
+
+    /// <summary>Runs <c>mariadb</c> or <c>mariadb-dump</c> as the user <c>root</c>.</summary>
+    public async Task<ClientResult> RunAsync(ClientCommand command, CancellationToken cancellationToken)
+    {
+        // A container can only access the topology's directory. Several programs may run at the same time.
+        var exchange = Directory.CreateDirectory(Path.Combine(server.Directories.Root, $"exchange-{Guid.NewGuid():N}")).FullName;
+        try
+        {
+            var output = Path.Combine(exchange, "output");
+            await File.WriteAllBytesAsync(Path.Combine(exchange, "input"), command.Input, cancellationToken).ConfigureAwait(false);
+            await File.WriteAllBytesAsync(output, [], cancellationToken).ConfigureAwait(false);
+            string[] arguments =
+            [
+                "-c", Redirection, exchange, PrepareWorkingDirectory(command, exchange),
+                IsInContainer ? command.Program : InstalledProgram.Find(command.Program, "mariadb-client"),
+                $"--defaults-file={ServerLaunch.GetClientOptionsPath(server.Directories)}", .. command.Arguments,
+            ];
+            var (exitCode, errors) = await (IsInContainer
+                ? server.RunInContainerAsync(["/bin/sh", .. arguments], exchange, cancellationToken)
+                : RunShellAsync(arguments, cancellationToken)).ConfigureAwait(false);
+            return new ClientResult(exitCode, await File.ReadAllBytesAsync(output, cancellationToken).ConfigureAwait(false), errors.Trim());
+        }
+        finally
+        {
+            Directory.Delete(exchange, recursive: true);
+        }
+    }
+
+    /// <summary>Runs a program that must succeed, and returns its output.</summary>
+    public async Task<byte[]> RunOrThrowAsync(ClientCommand command, CancellationToken cancellationToken)
+    {
+        var result = await RunAsync(command, cancellationToken).ConfigureAwait(false);
+        return result.ExitCode == 0 ? result.Output : throw new IOException($"{command.Program} failed for {server.Name}: {result.Error}");
+    }
+
+    /// <summary>Loads the named time zones if the image has them, as its entry point would. Debian's package does not load them.</summary>
+    public async Task LoadTimeZonesAsync(CancellationToken cancellationToken)
+    {
+        const string Script = "[ -d /usr/share/zoneinfo ] && command -v mariadb-tzinfo-to-sql >/dev/null || exit 0; "
+            + "mariadb-tzinfo-to-sql /usr/share/zoneinfo 2>/dev/null | mariadb --defaults-file=\"$0\" mysql";
+        string[] command = ["/bin/sh", "-c", Script, ServerLaunch.GetClientOptionsPath(server.Directories)];
+        var (exitCode, output) = await server.RunInContainerAsync(command, sharedDirectory: null, cancellationToken).ConfigureAwait(false);
+        if (exitCode != 0)
+        {
+            throw new IOException($"The time zones could not be loaded: {output}");
+        }
+    }
+
+    private static async Task<(int ExitCode, string Output)> RunShellAsync(string[] arguments, CancellationToken cancellationToken)
+    {
+        using var process = Process.Start(new ProcessStartInfo("/bin/sh", arguments) { RedirectStandardError = true })!;
+        try
+        {
+            var errors = await process.StandardError.ReadToEndAsync(cancellationToken).ConfigureAwait(false);
+            await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
+            return (process.ExitCode, errors);
+        }
+        finally
+        {
+            if (!process.HasExited)
+            {
+                process.Kill(entireProcessTree: true);
+            }
+        }
+    }
+
+    /// <summary>A container gets copies of the files, which stay where they are relative to each other.</summary>
+    private string PrepareWorkingDirectory(ClientCommand command, string exchange)
+    {
+        if (command.WorkingDirectory is null || !IsInContainer)
+        {
+            return command.WorkingDirectory ?? exchange;
+        }
+
+        foreach (var file in command.Files)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(GetCopyPath(file))!);
+            File.Copy(file, GetCopyPath(file));
+        }
+
+        return Directory.CreateDirectory(GetCopyPath(command.WorkingDirectory)).FullName;
+
+        string GetCopyPath(string path) => Path.Combine(exchange, "files", Path.GetRelativePath(Path.GetPathRoot(path)!, path));
+    }
+}
+
+/// <summary>One run of a client program.</summary>
+internal sealed record ClientCommand(string Program, IReadOnlyList<string> Arguments)
+{
+    public byte[] Input { get; init; } = [];
+
+    /// <summary>Where relative paths in the input start. Default: an empty directory.</summary>
+    public string? WorkingDirectory { get; init; }
+
+    /// <summary>The full paths of the files that the input names.</summary>
+    public IReadOnlyList<string> Files { get; init; } = [];
+}
+
+/// <summary>The exit code, standard output and standard error of a client program.</summary>
+internal sealed record ClientResult(int ExitCode, byte[] Output, string Error);

@@ -1,0 +1,50 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.MariaDb.Launch;
+using Armadillo.Testing.MariaDb.Sql;
+
+namespace Armadillo.Testing.MariaDb.Copies;
+
+/// <summary>The privileges on a database and its objects, which neither its dump nor <c>DROP DATABASE</c> covers.</summary>
+internal static partial class DatabaseGrants
+{
+    /// <summary>Returns the <c>GRANT</c> statements for the migrated database.</summary>
+    public static async Task<List<string>> ReadAsync(SqlSession session, CancellationToken cancellationToken) =>
+        [.. (await FindAsync(session, ServerLaunch.Database, cancellationToken).ConfigureAwait(false)).Select(grant => grant.Value)];
+
+    /// <summary>Revokes all privileges on a database and its objects.</summary>
+    public static async Task RevokeAsync(SqlSession session, string database, CancellationToken cancellationToken)
+    {
+        foreach (var grant in await FindAsync(session, database, cancellationToken).ConfigureAwait(false))
+        {
+            var target = $"ON {grant.Groups["object"]} FROM {grant.Groups["grantee"]}";
+            var privileges = grant.Groups["privileges"].Value;
+            var statements = (grant.Groups["option"].Success ? $"REVOKE GRANT OPTION {target};" : "")
+                + (privileges == "USAGE" ? "" : $"REVOKE {privileges} {target};");
+            await session.ExecuteAsync($"{statements}DO 0", cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<List<Match>> FindAsync(SqlSession session, string database, CancellationToken cancellationToken)
+    {
+        string[] tables = ["db", "tables_priv", "procs_priv"];
+        var grantees = await session.QueryAsync(
+            string.Join(" UNION ", tables.Select(table => $"SELECT user, host FROM mysql.{table} WHERE db = {SqlText.Literal(database)}")),
+            cancellationToken).ConfigureAwait(false);
+        var grants = new List<Match>();
+        foreach (var row in grantees)
+        {
+            // Roles have no host.
+            var grantee = row[1].Length == 0 ? SqlText.Quote(row[0]) : $"{SqlText.Quote(row[0])}@{SqlText.Quote(row[1])}";
+            var lines = await session.QueryAsync($"SHOW GRANTS FOR {grantee}", cancellationToken).ConfigureAwait(false);
+            grants.AddRange(lines.Select(line => Grant().Match(line[0])).Where(grant => grant.Groups["database"].Value == database));
+        }
+
+        // The grants of a role include those of the roles that it has.
+        return [.. grants.DistinctBy(grant => grant.Value)];
+    }
+
+    [GeneratedRegex(
+        "^GRANT (?<privileges>.+?) ON (?<object>[A-Z ]*`(?<database>[^`]+)`\\..+?) TO (?<grantee>.+?)(?<option> WITH GRANT OPTION)?$",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex Grant();
+}

@@ -1,0 +1,106 @@
+using System.Text;
+using Armadillo.Testing.MariaDb.Clients;
+using Armadillo.Testing.MariaDb.Launch;
+using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MariaDb.Tables;
+
+namespace Armadillo.Testing.MariaDb.Copies;
+
+/// <summary>
+/// The dump of the migrated database, from which test databases are created. It is a file, so that no test can change it and a server
+/// that is kept warm still has it. Its text is handled as Latin-1, which keeps every byte.
+/// </summary>
+internal sealed class DatabaseTemplate(Instance server)
+{
+    /// <summary>Stands for the name of the copy.</summary>
+    private const string Placeholder = "armadillo_copy_5f0c9a7e41d3b862";
+
+    private readonly ClientPrograms _clients = new(server);
+
+    private string FilePath => Path.Combine(server.Directories.Root, "template.sql");
+
+    /// <summary>Dumps the migrated database.</summary>
+    public async Task SaveAsync(CancellationToken cancellationToken)
+    {
+        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        await using var disposesSession = session.ConfigureAwait(false);
+        var names = await session.QueryAsync(
+            $"""
+            SELECT table_name FROM information_schema.tables WHERE table_schema = '{ServerLaunch.Database}';
+            SELECT trigger_name FROM information_schema.triggers WHERE trigger_schema = '{ServerLaunch.Database}';
+            SELECT name FROM mysql.proc WHERE db = '{ServerLaunch.Database}';
+            SELECT name FROM mysql.event WHERE db = '{ServerLaunch.Database}'
+            """,
+            cancellationToken).ConfigureAwait(false);
+        var objects = names.Select(row => AsBytes(row[0])).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var database = await session.QueryAsync($"SHOW CREATE DATABASE {ServerLaunch.Database}", cancellationToken).ConfigureAwait(false);
+        var grants = await DatabaseGrants.ReadAsync(session, cancellationToken).ConfigureAwait(false);
+
+        // Rows are dumped apart from definitions, so that no name is replaced in them. Triggers come last, so that they do not fire.
+        var script = new StringBuilder(Redirect(AsBytes($"SET sql_mode = '';\n{database[0][1]};\nUSE {Placeholder};\n")));
+        if (objects.Count > 0)
+        {
+            var schema = await DumpAsync(["--no-data", "--skip-triggers", "--routines"], [], cancellationToken).ConfigureAwait(false);
+            var rows = await DumpRowsAsync(session, cancellationToken).ConfigureAwait(false);
+            var triggers = await DumpAsync(["--no-data", "--no-create-info", "--events"], [], cancellationToken).ConfigureAwait(false);
+            script.Append(Redirect(schema)).Append(rows).Append(Redirect(triggers));
+        }
+
+        script.AppendJoin("", grants.Select(grant => Redirect(AsBytes($"{grant};\n"))));
+        await File.WriteAllTextAsync(FilePath, script.ToString(), Encoding.Latin1, cancellationToken).ConfigureAwait(false);
+
+        string Redirect(string definitions) => DatabaseReferences.Redirect(definitions, objects, Placeholder);
+    }
+
+    /// <summary>Creates a copy.</summary>
+    /// <param name="name">Name of the new database, which needs no quotes.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public async Task CopyAsync(string name, CancellationToken cancellationToken)
+    {
+        var script = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(FilePath, cancellationToken).ConfigureAwait(false));
+        var command = new ClientCommand("mariadb", ["--batch", "--binary-mode", "--comments"])
+        {
+            Input = Encoding.Latin1.GetBytes(script.Replace(Placeholder, name, StringComparison.Ordinal)),
+        };
+        await _clients.RunOrThrowAsync(command, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static string AsBytes(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));
+
+    private async Task<string> DumpRowsAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var tables = (await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false))
+            .FindAll(table => table.Name.Database == ServerLaunch.Database && !table.IsSequence && table.Engine != "MRG_MyISAM");
+
+        // mariadb-dump rounds a FLOAT to six digits.
+        var rounded = tables.FindAll(table => !table.IsVersioned && table.Columns.Any(column => column.Type == "float"));
+        var script = new StringBuilder();
+        foreach (var group in tables.Except(rounded).GroupBy(table => table.HasTransactionHistory))
+        {
+            string[] history = !group.Key && group.Any(table => table.IsVersioned) ? ["--dump-history"] : [];
+            string[] options = ["--no-create-info", "--skip-triggers", "--hex-blob", "--complete-insert", .. history];
+            script.Append(await DumpAsync(options, group.Select(table => table.Name.Name), cancellationToken).ConfigureAwait(false));
+        }
+
+        script.Append("SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', foreign_key_checks = 0;\n");
+        foreach (var table in rounded)
+        {
+            var rows = await TableRows.ReadAsync(session, table, withValues: true, cancellationToken).ConfigureAwait(false);
+            var inserts = TableRows.GetInserts(table, SqlText.Quote(table.Name.Name), rows);
+            script.AppendJoin("", inserts.Select(insert => AsBytes($"{insert};\n")));
+        }
+
+        return script.Append("COMMIT;\n").ToString();
+    }
+
+    private async Task<string> DumpAsync(string[] options, IEnumerable<string> tables, CancellationToken cancellationToken)
+    {
+        string[] arguments =
+        [
+            "--skip-comments", "--skip-lock-tables", "--skip-add-locks", "--skip-disable-keys", .. options,
+            "--", ServerLaunch.Database, .. tables,
+        ];
+        var dump = await _clients.RunOrThrowAsync(new ClientCommand("mariadb-dump", arguments), cancellationToken).ConfigureAwait(false);
+        return Encoding.Latin1.GetString(dump);
+    }
+}

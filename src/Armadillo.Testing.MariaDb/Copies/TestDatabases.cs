@@ -1,0 +1,44 @@
+using System.Globalization;
+using Armadillo.Testing.MariaDb.Sql;
+using MySqlConnector;
+
+namespace Armadillo.Testing.MariaDb.Copies;
+
+/// <summary>Creates and drops the databases that belong to one test each.</summary>
+internal sealed class TestDatabases(Instance server)
+{
+    private readonly DatabaseTemplate _template = new(server);
+    private int _lastNumber;
+
+    public string GetConnectionString(string name) =>
+        new MySqlConnectionStringBuilder(server.Access["connectionString"]) { Database = name }.ConnectionString;
+
+    /// <returns>The name of the new database.</returns>
+    public async Task<string> CreateAsync(CancellationToken cancellationToken)
+    {
+        var name = string.Create(CultureInfo.InvariantCulture, $"test_{Interlocked.Increment(ref _lastNumber)}");
+        await _template.CopyAsync(name, cancellationToken).ConfigureAwait(false);
+        return name;
+    }
+
+    public async Task DropAsync(string name, CancellationToken cancellationToken)
+    {
+        using (var pooled = new MySqlConnection(GetConnectionString(name)))
+        {
+            await MySqlConnection.ClearPoolAsync(pooled, cancellationToken).ConfigureAwait(false);
+        }
+
+        // Each variation of the connection string has a pool of its own, and an open transaction would block the drop.
+        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        await using var disposesSession = session.ConfigureAwait(false);
+        var connections = await session.QueryAsync(
+            $"SELECT id FROM information_schema.processlist WHERE db = {SqlText.Literal(name)}", cancellationToken).ConfigureAwait(false);
+        foreach (var connection in connections)
+        {
+            await session.KillAsync(connection[0], cancellationToken).ConfigureAwait(false);
+        }
+
+        await DatabaseGrants.RevokeAsync(session, name, cancellationToken).ConfigureAwait(false);
+        await session.ExecuteAsync($"DROP DATABASE IF EXISTS {SqlText.Quote(name)}", cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,95 @@
+using System.Globalization;
+using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MariaDb.Tables;
+
+namespace Armadillo.Testing.MariaDb.Reset;
+
+/// <summary>
+/// The server's counters of statements and of written rows at one moment. Unlike with the binary log, no session can turn them off.
+/// </summary>
+internal sealed class Activity
+{
+    /// <summary>Statements that change at most rows, global variables, locks and XA transactions, which each reset checks.</summary>
+    private static readonly HashSet<string> _rowStatements =
+    [
+        "admin_commands", "begin", "call_procedure", "change_db", "checksum", "commit", "compound_sql", "create_temporary_table",
+        "dealloc_sql", "delete", "delete_multi", "do", "drop_temporary_table", "empty_query", "execute_immediate", "execute_sql",
+        "get_diagnostics", "ha_close", "ha_open", "ha_read", "help", "insert", "insert_select", "kill", "load", "lock_tables", "multi",
+        "prepare_sql", "release_savepoint", "replace", "replace_select", "resignal", "rollback", "rollback_to_savepoint", "savepoint",
+        "select", "set_option", "signal", "unlock_tables", "update", "update_multi",
+    ];
+
+    /// <summary>Statements whose effects show in the definitions or in the rows of some table, those of <c>mysql</c> included.</summary>
+    private static readonly HashSet<string> _schemaStatements =
+    [
+        "alter_db", "alter_event", "alter_function", "alter_procedure", "alter_sequence", "alter_table", "alter_user", "analyze", "check",
+        "create_db", "create_event", "create_function", "create_index", "create_package", "create_package_body", "create_procedure",
+        "create_role", "create_sequence", "create_table", "create_trigger", "create_user", "create_view", "drop_db", "drop_event",
+        "drop_function", "drop_index", "drop_package", "drop_package_body", "drop_procedure", "drop_role", "drop_sequence", "drop_table",
+        "drop_trigger", "drop_user", "drop_view", "grant", "grant_role", "optimize", "rename_table", "rename_user", "revoke", "revoke_all",
+        "revoke_role", "truncate",
+    ];
+
+    private readonly Dictionary<string, long> _statements = [];
+    private readonly Dictionary<TableName, long> _changedRows = [];
+    private long _attemptedWrites;
+
+    /// <summary>Writes that the counters attribute to no table: they failed, are in progress, or <c>userstat</c> was off.</summary>
+    private long UnattributedWrites => _attemptedWrites - _changedRows.Values.Sum();
+
+    /// <summary>Reads the counters. The statements of the session itself are left out.</summary>
+    public static async Task<Activity> ReadAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        const string Counters = "variable_value <> '0' AND (variable_name LIKE 'COM\\_%' "
+            + "OR variable_name IN ('HANDLER_WRITE', 'HANDLER_UPDATE', 'HANDLER_DELETE'))";
+        var rows = await session.QueryAsync(
+            $"""
+            SELECT 'global', lower(variable_name), '', variable_value FROM information_schema.global_status WHERE {Counters};
+            SELECT 'table', table_schema, table_name, rows_changed FROM information_schema.table_statistics WHERE rows_changed > 0;
+            SELECT 'own', lower(variable_name), '', variable_value FROM information_schema.session_status WHERE {Counters}
+            """,
+            cancellationToken).ConfigureAwait(false);
+        var activity = new Activity();
+        foreach (var row in rows)
+        {
+            activity.Add(source: row[0], name: row[1], table: row[2], long.Parse(row[3], CultureInfo.InvariantCulture));
+        }
+
+        return activity;
+    }
+
+    /// <summary>Returns a kind of statement that has run since, and whose effects no comparison would show.</summary>
+    public string? FindUnknownStatement(Activity earlier) =>
+        GetStatementsSince(earlier).FirstOrDefault(statement => !_schemaStatements.Contains(statement));
+
+    public bool HasSchemaStatementsSince(Activity earlier) => GetStatementsSince(earlier).Any();
+
+    public bool HasUnattributedWritesSince(Activity earlier) => UnattributedWrites != earlier.UnattributedWrites;
+
+    public IEnumerable<TableName> GetWrittenTablesSince(Activity earlier) => FindDifferent(_changedRows, earlier._changedRows);
+
+    private static IEnumerable<T> FindDifferent<T>(Dictionary<T, long> counters, Dictionary<T, long> others)
+        where T : notnull =>
+        counters.Keys.Union(others.Keys).Where(key => counters.GetValueOrDefault(key) != others.GetValueOrDefault(key));
+
+    private static bool ChangesOnlyRows(string statement) => _rowStatements.Contains(statement)
+        || statement.Split('_')[0] is "show" or "stmt" or "xa";
+
+    private IEnumerable<string> GetStatementsSince(Activity earlier) => FindDifferent(_statements, earlier._statements);
+
+    private void Add(string source, string name, string table, long count)
+    {
+        if (source == "table")
+        {
+            _changedRows[new TableName(name, table)] = count;
+        }
+        else if (!name.StartsWith("com_", StringComparison.Ordinal))
+        {
+            _attemptedWrites += source == "global" ? count : 0;
+        }
+        else if (name["com_".Length..] is var statement && !ChangesOnlyRows(statement))
+        {
+            _statements[statement] = _statements.GetValueOrDefault(statement) + (source == "global" ? count : -count);
+        }
+    }
+}

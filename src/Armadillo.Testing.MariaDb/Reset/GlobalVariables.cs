@@ -1,0 +1,62 @@
+using System.Globalization;
+using Armadillo.Testing.MariaDb.Sql;
+
+namespace Armadillo.Testing.MariaDb.Reset;
+
+/// <summary>The values of the global variables that a client can set.</summary>
+internal sealed class GlobalVariables
+{
+    /// <summary>A condition for <c>information_schema.system_variables</c>. The position in the binary log is no setting.</summary>
+    public const string IsSetting = "read_only = 'NO' AND variable_scope <> 'SESSION ONLY' AND variable_name <> 'GTID_BINLOG_STATE'";
+
+    private const string Query = """
+        SELECT variable_name, variable_value FROM information_schema.global_variables;
+        SELECT concat(key_cache_name, '.KEY_BUFFER_SIZE'), full_size FROM information_schema.key_caches
+            WHERE key_cache_name <> 'default' AND segment_number IS NULL
+        """;
+
+    private readonly HashSet<string> _settings;
+    private readonly HashSet<string> _nulls;
+    private Dictionary<string, string> _values = [];
+
+    private GlobalVariables(List<string[]> settings)
+    {
+        _settings = [.. settings.Select(row => row[0])];
+        _nulls = [.. settings.Where(row => row[1] == "1").Select(row => row[0])];
+    }
+
+    public static async Task<GlobalVariables> CaptureAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var variables = new GlobalVariables(await session.QueryAsync(
+            $"SELECT variable_name, global_value IS NULL FROM information_schema.system_variables WHERE {IsSetting}",
+            cancellationToken).ConfigureAwait(false));
+        variables._values = await variables.ReadAsync(session, cancellationToken).ConfigureAwait(false);
+        return variables;
+    }
+
+    /// <summary>Returns the names of the variables that have another value now.</summary>
+    public async Task<List<string>> FindChangedAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var current = await ReadAsync(session, cancellationToken).ConfigureAwait(false);
+        return [.. _values.Keys.Union(current.Keys).Where(name => _values.GetValueOrDefault(name) != current.GetValueOrDefault(name))];
+    }
+
+    /// <summary>Repeats each <c>SET GLOBAL</c> from before the baseline, which a restart has forgotten.</summary>
+    public async Task RestoreAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        foreach (var name in await FindChangedAsync(session, cancellationToken).ConfigureAwait(false))
+        {
+            var value = _values[name];
+            var literal = _nulls.Contains(name) ? "NULL"
+                : decimal.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out _) ? value
+                : SqlText.Literal(value);
+            var variable = string.Join('.', name.Split('.').Select(SqlText.Quote));
+            await session.ExecuteAsync($"SET GLOBAL {variable} = {literal}", cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<Dictionary<string, string>> ReadAsync(SqlSession session, CancellationToken cancellationToken) =>
+        (await session.QueryAsync(Query, cancellationToken).ConfigureAwait(false))
+            .Where(row => _settings.Contains(row[0]) || row[0].Contains('.', StringComparison.Ordinal))
+            .ToDictionary(row => row[0], row => row[1]);
+}

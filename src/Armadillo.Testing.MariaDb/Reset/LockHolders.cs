@@ -1,0 +1,69 @@
+using System.Globalization;
+using Armadillo.Testing.MariaDb.Sql;
+
+namespace Armadillo.Testing.MariaDb.Reset;
+
+/// <summary>Finds the connections on which a test has left an open transaction, <c>LOCK TABLES</c> or <c>GET_LOCK</c>.</summary>
+/// <param name="isTestConnection">Whether a client port belongs to the tests; <see langword="null"/> when that is unknown.</param>
+/// <param name="time">The clock.</param>
+internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvider time)
+{
+    /// <summary>Each holds a metadata lock. <c>innodb_trx</c> would not do: it is a cache that frequent reads never refresh.</summary>
+    private const string Query = """
+        SELECT p.id, p.host, l.lock_type = 'User lock', l.table_schema
+        FROM information_schema.metadata_lock_info l JOIN information_schema.processlist p ON p.id = l.thread_id
+        WHERE p.id <> connection_id() AND p.host LIKE '%:%'
+        """;
+
+    /// <summary>Background work in the test process, such as an application hosted there, gets this long to finish a transaction.</summary>
+    private static readonly TimeSpan _gracePeriod = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan _interval = TimeSpan.FromMilliseconds(5);
+
+    private HashSet<(string Connection, string? UserLock)> _baseline = [];
+
+    /// <summary>Accepts the locks that are held now, because no test has taken them.</summary>
+    public async Task CaptureAsync(SqlSession session, CancellationToken cancellationToken) => _baseline =
+        [.. (await session.QueryAsync(Query, cancellationToken).ConfigureAwait(false)).Select(GetKey)];
+
+    /// <summary>Ends the connections of tests that keep a lock.</summary>
+    /// <returns>How many were ended, and whether a connection of unknown origin keeps one.</returns>
+    public async Task<(int Ended, bool HasUnknown)> EndAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        var holders = await FindAsync(session, cancellationToken).ConfigureAwait(false);
+        while (holders.Count > 0 && time.GetElapsedTime(start) < _gracePeriod)
+        {
+            await Task.Delay(_interval, time, cancellationToken).ConfigureAwait(false);
+            holders.IntersectWith(await FindAsync(session, cancellationToken).ConfigureAwait(false));
+        }
+
+        var hasUnknown = holders.RemoveWhere(holder => holder.IsTest is null) > 0;
+        var ended = holders.Count;
+        foreach (var (connection, _) in holders)
+        {
+            await session.KillAsync(connection, cancellationToken).ConfigureAwait(false);
+        }
+
+        // The rollback happens after KILL has returned.
+        while (holders.Count > 0)
+        {
+            await Task.Delay(_interval, time, cancellationToken).ConfigureAwait(false);
+            var connections = await session.QueryAsync("SELECT id FROM information_schema.processlist", cancellationToken)
+                .ConfigureAwait(false);
+            holders.RemoveWhere(holder => !connections.Exists(row => row[0] == holder.Connection));
+        }
+
+        return (ended, hasUnknown);
+    }
+
+    private static (string Connection, string? UserLock) GetKey(string[] row) => (row[0], row[2] == "1" ? row[3] : null);
+
+    private async Task<HashSet<(string Connection, bool? IsTest)>> FindAsync(SqlSession session, CancellationToken cancellationToken) =>
+    [
+        .. (await session.QueryAsync(Query, cancellationToken).ConfigureAwait(false))
+            .Where(row => !_baseline.Contains(GetKey(row)))
+            .DistinctBy(row => row[0])
+            .Select(row => (row[0], IsTest: isTestConnection(int.Parse(row[1].Split(':')[^1], CultureInfo.InvariantCulture))))
+            .Where(holder => holder.IsTest != false),
+    ];
+}

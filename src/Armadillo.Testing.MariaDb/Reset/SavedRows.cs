@@ -1,0 +1,177 @@
+using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MariaDb.Tables;
+using MySqlConnector;
+
+namespace Armadillo.Testing.MariaDb.Reset;
+
+/// <summary>The rows of all tables at the baseline. Puts them back so that other connections see all of that or nothing.</summary>
+internal sealed class SavedRows(
+    Dictionary<TableName, SavedTable> tables, ILookup<TableName, TableName> cascades, ILookup<TableName, SavedTrigger> triggers)
+{
+    public IEnumerable<SavedTable> Tables => tables.Values;
+
+    public static async Task<SavedRows> CaptureAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var catalog = await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false);
+        var triggers = await SavedTrigger.ReadAsync(session, cancellationToken).ConfigureAwait(false);
+        var cascades = await session.QueryAsync(
+            """
+            SELECT unique_constraint_schema, referenced_table_name, constraint_schema, table_name
+            FROM information_schema.referential_constraints WHERE constraint_schema <> 'sys'
+                AND (update_rule NOT IN ('RESTRICT', 'NO ACTION') OR delete_rule NOT IN ('RESTRICT', 'NO ACTION'));
+            SET TRANSACTION ISOLATION LEVEL REPEATABLE READ;
+            START TRANSACTION WITH CONSISTENT SNAPSHOT
+            """,
+            cancellationToken).ConfigureAwait(false);
+        var tables = new Dictionary<TableName, SavedTable>();
+        foreach (var table in catalog)
+        {
+            tables[table.Name] = await SavedTable.CaptureAsync(session, table, cancellationToken).ConfigureAwait(false);
+        }
+
+        await session.ExecuteAsync("COMMIT", cancellationToken).ConfigureAwait(false);
+        return new SavedRows(
+            tables,
+            cascades.ToLookup(row => new TableName(row[0], row[1]), row => new TableName(row[2], row[3])),
+            triggers.ToLookup(trigger => trigger.Table));
+    }
+
+    /// <summary>Adds to the written tables those whose changes the server does not count.</summary>
+    public async Task<List<SavedTable>> FindCandidatesAsync(
+        SqlSession session, IEnumerable<TableName> written, CancellationToken cancellationToken)
+    {
+        // InnoDB applies the actions of foreign keys below the layer that counts.
+        var names = written.ToList();
+        for (var index = 0; index < names.Count; index++)
+        {
+            names.AddRange([.. cascades[names[index]].Except(names)]);
+        }
+
+        // Other engines empty a table without visiting its rows when a DELETE has no condition.
+        var filled = Tables.Where(saved => saved.Table is { IsTransactional: false, IsSequence: false } && saved.Rows.Count > 0).ToList();
+        var emptied = await session.QueryAsync(
+            string.Concat(filled.Select(saved => $"SELECT count(*) = 0 FROM {saved.Table.AllRows};")) + "DO 0",
+            cancellationToken).ConfigureAwait(false);
+        names.AddRange(filled.Where((_, index) => emptied[index][0] == "1").Select(saved => saved.Table.Name));
+
+        // A write to a MERGE table is counted for it, and not for the table that stores the row.
+        var candidates = names.Distinct().Where(tables.ContainsKey).Select(name => tables[name]).ToList();
+        return candidates.Exists(saved => saved.Table.Engine == "MRG_MyISAM") ? [.. Tables] : candidates;
+    }
+
+    /// <summary>Makes one attempt to put back the rows of the tables that differ. It throws when a lock is taken.</summary>
+    /// <returns>Why that is impossible; <see langword="null"/> when it is done.</returns>
+    public async Task<string?> RestoreAsync(SqlSession session, List<SavedTable> candidates, CancellationToken cancellationToken)
+    {
+        var changes = await CompareAsync(session, candidates, cancellationToken).ConfigureAwait(false);
+        if (FindObstacle(changes) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        // A later attempt need not compare the others again.
+        candidates.RemoveAll(saved => !changes.Exists(change => change.Saved == saved));
+        return changes.Count == 0 ? null
+            : candidates.TrueForAll(saved => saved.Table.IsTransactional && !triggers.Contains(saved.Table.Name))
+                ? await WriteAsync(session, changes, cancellationToken).ConfigureAwait(false)
+                : await WriteLockedAsync(session, candidates, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<List<TableChange>> CompareAsync(
+        SqlSession session, List<SavedTable> candidates, CancellationToken cancellationToken)
+    {
+        var changes = new List<TableChange>();
+        foreach (var saved in candidates)
+        {
+            if (await saved.CompareAsync(session, cancellationToken).ConfigureAwait(false) is { } change)
+            {
+                changes.Add(change);
+            }
+        }
+
+        return changes;
+    }
+
+    private static async Task<string?> WriteAsync(SqlSession session, List<TableChange> changes, CancellationToken cancellationToken)
+    {
+        // START TRANSACTION would release locked tables.
+        await session.ExecuteAsync("SET autocommit = 0", cancellationToken).ConfigureAwait(false);
+        var end = "ROLLBACK";
+        try
+        {
+            foreach (var statement in changes.SelectMany(change => change.Statements))
+            {
+                await session.ExecuteAsync(statement, cancellationToken).ConfigureAwait(false);
+            }
+
+            // Proves that each value has survived the way to the client and back, whatever its type is.
+            foreach (var change in changes.Where(change => change.Inserted.Count > 0))
+            {
+                var rows = await TableRows.ReadAsync(session, change.Saved.Table, withValues: false, cancellationToken)
+                    .ConfigureAwait(false);
+                if (change.Inserted.ExceptBy(rows.Select(row => row.Hash), row => row.Hash).Any())
+                {
+                    return $"the rows of table {change.Saved.Table.Name} could not be written back exactly";
+                }
+            }
+
+            end = "COMMIT";
+            return null;
+        }
+        finally
+        {
+            await session.ExecuteAsync($"{end}; SET autocommit = 1", cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private string? FindObstacle(List<TableChange> changes) => (
+        from change in changes
+        let name = change.Saved.Table.Name
+        let obstacle = change.Obstacle
+            ?? (triggers[name].Any(trigger => trigger.Create is null) ? "its triggers cannot be recreated" : null)
+        where obstacle is not null
+        select $"table {name} was changed, and {obstacle}").FirstOrDefault();
+
+    /// <summary>Other connections wait meanwhile, so they miss neither a trigger nor the rows of an engine without transactions.</summary>
+    private async Task<string?> WriteLockedAsync(SqlSession session, List<SavedTable> changed, CancellationToken cancellationToken)
+    {
+        // An INSERT needs the sequences that the defaults of its table name.
+        var locked = changed.Union(Tables.Where(saved => saved.Table.IsSequence)).Select(saved => $"{saved.Table.Name.Quoted} WRITE");
+        await session.ExecuteAsync($"LOCK TABLES {string.Join(", ", locked)}", cancellationToken).ConfigureAwait(false);
+        var dropped = new List<SavedTrigger>();
+        try
+        {
+            var changes = await CompareAsync(session, changed, cancellationToken).ConfigureAwait(false);
+            if (FindObstacle(changes) is { } obstacle)
+            {
+                return obstacle;
+            }
+
+            foreach (var trigger in changes.SelectMany(change => triggers[change.Saved.Table.Name]))
+            {
+                await session.ExecuteAsync(trigger.Drop, cancellationToken).ConfigureAwait(false);
+                dropped.Add(trigger);
+            }
+
+            return await WriteAsync(session, changes, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            await RecreateAsync(session, dropped, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A failure here must not be retried like a taken lock, which would leave the triggers dropped.</summary>
+    private static async Task RecreateAsync(SqlSession session, List<SavedTrigger> dropped, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var statements = dropped.Select(trigger => trigger.Create).Append("UNLOCK TABLES");
+            await session.ExecuteAsync(string.Join(';', statements), cancellationToken).ConfigureAwait(false);
+        }
+        catch (MySqlException e)
+        {
+            throw new InvalidOperationException($"a trigger could not be recreated ({e.Message})", e);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+using System.Text.RegularExpressions;
+
+namespace Armadillo.Testing.MariaDb.Sql;
+
+/// <summary>Writes names and values so that they mean the same in every SQL mode, and tells code from strings and comments.</summary>
+internal static partial class SqlText
+{
+    /// <summary>Matches a comment, but not one that the server executes.</summary>
+    public const string Comment = @"--(?=\s)[^\n]*|\#[^\n]*|/\*(?!M?!)[\s\S]*?\*/";
+
+    /// <summary>Matches a string in single quotes.</summary>
+    public const string StringLiteral = @"'(?>[^'\\]+|\\[\s\S])*'";
+
+    /// <summary>Matches text in backticks or double quotes.</summary>
+    public const string QuotedName = @"`[^`]*`|""(?>[^""\\]+|\\[\s\S])*""";
+
+    public static string Quote(string name) => $"`{name.Replace("`", "``", StringComparison.Ordinal)}`";
+
+    public static string Literal(byte[]? value) => value is null ? "NULL" : $"x'{Convert.ToHexString(value)}'";
+
+    public static string Literal(string value) => $"_utf8mb4 {Literal(System.Text.Encoding.UTF8.GetBytes(value))}";
+
+    /// <summary>Replaces comments with spaces and quoted text with underscores. All offsets stay the same.</summary>
+    public static string Mask(string script) =>
+        CommentOrQuotedText().Replace(script, match => new string(match.Groups["comment"].Success ? ' ' : '_', match.Length));
+
+    [GeneratedRegex($"(?<comment>{Comment})|{StringLiteral}|{QuotedName}")]
+    private static partial Regex CommentOrQuotedText();
+}

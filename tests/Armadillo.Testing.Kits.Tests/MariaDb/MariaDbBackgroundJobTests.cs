@@ -1,0 +1,60 @@
+using System.Collections.Concurrent;
+using Armadillo.Testing.MariaDb;
+using MySqlConnector;
+
+namespace Armadillo.Testing.Kits.Tests;
+
+/// <summary>A server with a job that runs transactions between tests, too.</summary>
+public sealed class MariaDbWithJob : TopologyFixture<MariaDbSpec>
+{
+    private const string Schema = """
+        CREATE TABLE jobs (id int PRIMARY KEY AUTO_INCREMENT); INSERT INTO jobs VALUES ();
+        CREATE TABLE results (id int PRIMARY KEY AUTO_INCREMENT, checked bool);
+        CREATE TRIGGER checks BEFORE INSERT ON results FOR EACH ROW SET NEW.checked = true;
+        CREATE SEQUENCE blocks INCREMENT BY 10;
+        """;
+
+    public ConcurrentDictionary<string, bool> ReservedIds { get; } = new();
+
+    /// <summary>The job that the last test has started.</summary>
+    public Task Job { get; set; } = Task.CompletedTask;
+
+    protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Migrations = [MariaDbMigration.FromSql(Schema)] };
+}
+
+public sealed class MariaDbBackgroundJobTests(MariaDbWithJob fixture, MariaDbServer server) : IClassFixture<MariaDbWithJob>
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task A_job_and_its_block_of_ids_survive_the_reset(int number)
+    {
+        await fixture.Job;
+        Assert.Equal("2", await MariaDbQuery.RunAsync(server.ConnectionString, "INSERT INTO jobs VALUES () RETURNING id"));
+        var block = await MariaDbQuery.RunAsync(server.ConnectionString, "SELECT nextval(blocks)");
+        Assert.True(fixture.ReservedIds.TryAdd(block!, true), $"Test {number} got the block {block} again.");
+
+        var connection = new MySqlConnection($"{server.ConnectionString};Pooling=false");
+        await connection.OpenAsync();
+        fixture.Job = RunUntilResetAsync(connection);
+    }
+
+    /// <summary>Locks the tables in the other order than the reset, until the row of the test is gone.</summary>
+    private static async Task RunUntilResetAsync(MySqlConnection connection)
+    {
+        await using var disposesConnection = connection;
+        string? jobs;
+        do
+        {
+            await MariaDbQuery.RunAsync(connection, "BEGIN");
+            Assert.Equal("True", await MariaDbQuery.RunAsync(connection, "INSERT INTO results () VALUES () RETURNING checked"));
+            jobs = await MariaDbQuery.RunAsync(connection, "SELECT count(*) FROM jobs FOR UPDATE");
+            await MariaDbQuery.RunAsync(connection, "COMMIT");
+            await MariaDbQuery.RunAsync(connection, "DO sleep(0.002)");
+        }
+        while (jobs == "2");
+
+        Assert.Equal("1", jobs);
+    }
+}

@@ -1,0 +1,83 @@
+using System.Text;
+using Armadillo.Testing.MariaDb;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.Kits.Tests;
+
+public sealed class MariaDbMigrationTests : IAsyncLifetime
+{
+    private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-mariadb-").FullName;
+    private readonly ServiceProvider _services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await _services.DisposeAsync();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    [Fact]
+    public async Task A_file_means_what_it_means_to_the_client()
+    {
+        Write("part.sql", "INSERT INTO t (name) VALUES ('part');", Encoding.Latin1);
+        await using var topology = await StartAsync(
+            Write("bom.sql", "CREATE TABLE t (name text, raw blob,\r\ndelimiter int);\r\nINSERT INTO t (name) VALUES ('Ł');",
+                Encoding.UTF8),
+            Write("wide.sql", "INSERT INTO t (name) VALUES ('ż');", Encoding.Unicode),
+            Write("blob.sql", "-- für\nINSERT INTO t (raw) VALUES ('\u0089PNG\u00ff');\n-- migrate:down\nDROP TABLE t;", Encoding.Latin1),
+            Write("latin.sql", "SET NAMES latin1;\nINSERT INTO t (name) VALUES ('ü');\nsource part.sql", Encoding.Latin1),
+            Write("function.sql", "DELIMITER $$\nCREATE FUNCTION two() RETURNS int BEGIN RETURN 2; END$$ -- two\nDELIMITER ;",
+                Encoding.UTF8));
+
+        const string Query = "SELECT concat(group_concat(ifnull(name, hex(raw))), two()) FROM t";
+        Assert.Equal("Ł,ż,89504E47FF,ü,part2", await MariaDbQuery.RunAsync(topology.Instances[0].Access["connectionString"], Query));
+    }
+
+    [Theory]
+    [InlineData("DO 0;\n\nSELECT nothing;", "main.sql, line 3: ERROR 1054")]
+    [InlineData("source part.sql\nDO 0;", "part.sql, line 2: ERROR 1054")]
+    [InlineData("DO 0;\nCREATE TABLE t (id int COMMENT 'für');", "main.sql, line 2: the text is not valid UTF-8")]
+    [InlineData("SET sql_mode = ''; CREATE TABLE t (c text);\nINSERT INTO t VALUES ('für');", "main.sql, line 2 is the first")]
+    public async Task A_failure_names_file_and_line(string script, string expected)
+    {
+        Write("part.sql", "DO 0;\nSELECT nothing;", Encoding.Latin1);
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(Write("main.sql", script, Encoding.Latin1)));
+
+        Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Included_files_are_inputs_of_the_spec()
+    {
+        Write("rows.csv", "1", Encoding.UTF8);
+        Write("part.sql", "LOAD DATA LOCAL INFILE 'rows.csv' INTO TABLE t;", Encoding.UTF8);
+        ITopologySpec spec = new MariaDbSpec { Migrations = [Write("main.sql", "SOURCE part.sql;\r\n", Encoding.UTF8)] };
+
+        Assert.Equal(["main.sql", "part.sql", "rows.csv"], spec.FindInputFiles().Select(Path.GetFileName));
+    }
+
+    [Fact]
+    public async Task Rows_and_accounts_survive_a_kill()
+    {
+        await using var topology = await StartAsync();
+        var server = topology.Instances[0];
+        var connectionString = server.Access["connectionString"];
+        await MariaDbQuery.RunAsync(connectionString, "CREATE USER root@'::1'; CREATE TABLE t (id int); INSERT INTO t VALUES (1)");
+
+        await server.KillAsync();
+        await server.RestartAsync();
+
+        Assert.Equal("1", await MariaDbQuery.RunAsync(connectionString, "SELECT count(*) FROM t, mysql.global_priv WHERE host = '::1'"));
+    }
+
+    private Task<Topology> StartAsync(params MariaDbMigration[] migrations) =>
+        _services.GetRequiredService<ITopologyStarter>().StartAsync(new MariaDbSpec { Migrations = migrations });
+
+    private MariaDbMigration Write(string name, string text, Encoding encoding)
+    {
+        File.WriteAllText(Path.Combine(_directory, name), text, encoding);
+        return MariaDbMigration.FromFile(Path.Combine(_directory, name));
+    }
+}

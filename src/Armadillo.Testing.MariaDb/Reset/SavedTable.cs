@@ -36,9 +36,22 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
         return new SavedTable(table, rows, hasValues: false, "it is a sequence with other options now") { KeepsPosition = true };
     }
 
-    /// <summary>Compares the table with the baseline. Uncommitted changes count, so that a later commit cannot slip through.</summary>
+    /// <summary>Compares the table with the baseline, with and without uncommitted changes: either may be what remains.</summary>
     /// <returns><see langword="null"/> when it is at the baseline.</returns>
     public async Task<TableChange?> CompareAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var change = await FindChangeAsync(session, cancellationToken).ConfigureAwait(false);
+        if (change is not null || !table.IsTransactional)
+        {
+            return change;
+        }
+
+        // Applies to the next statement only.
+        await session.ExecuteAsync("SET TRANSACTION ISOLATION LEVEL READ COMMITTED", cancellationToken).ConfigureAwait(false);
+        return await FindChangeAsync(session, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<TableChange?> FindChangeAsync(SqlSession session, CancellationToken cancellationToken)
     {
         var current = await TableRows.ReadAsync(session, table, withValues: false, cancellationToken).ConfigureAwait(false);
         var counts = current.CountBy(row => row.Hash).ToDictionary();

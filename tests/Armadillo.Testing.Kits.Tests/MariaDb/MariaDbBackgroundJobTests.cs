@@ -16,10 +16,20 @@ public sealed class MariaDbWithJob : TopologyFixture<MariaDbSpec>
 
     public ConcurrentDictionary<string, bool> ReservedIds { get; } = new();
 
+    /// <summary>The connection of the job. It is in a transaction when the baseline is captured, so no test is blamed for one.</summary>
+    public MySqlConnection Connection { get; } = new();
+
     /// <summary>The job that the last test has started.</summary>
     public Task Job { get; set; } = Task.CompletedTask;
 
     protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with { Migrations = [MariaDbMigration.FromSql(Schema)] };
+
+    protected override async Task OnStartedAsync(CancellationToken cancellationToken)
+    {
+        Connection.ConnectionString = $"{GetServer<MariaDbServer>().ConnectionString};Pooling=false";
+        await Connection.OpenAsync(cancellationToken);
+        await MariaDbQuery.RunAsync(Connection, "BEGIN; SELECT count(*) FROM results");
+    }
 }
 
 public sealed class MariaDbBackgroundJobTests(MariaDbWithJob fixture, MariaDbServer server) : IClassFixture<MariaDbWithJob>
@@ -35,15 +45,12 @@ public sealed class MariaDbBackgroundJobTests(MariaDbWithJob fixture, MariaDbSer
         var block = await MariaDbQuery.RunAsync(server.ConnectionString, "SELECT nextval(blocks)");
         Assert.True(fixture.ReservedIds.TryAdd(block!, true), $"Test {number} got the block {block} again.");
 
-        var connection = new MySqlConnection($"{server.ConnectionString};Pooling=false");
-        await connection.OpenAsync();
-        fixture.Job = RunUntilResetAsync(connection);
+        fixture.Job = RunUntilResetAsync(fixture.Connection);
     }
 
     /// <summary>Locks the tables in the other order than the reset, until the row of the test is gone.</summary>
     private static async Task RunUntilResetAsync(MySqlConnection connection)
     {
-        await using var disposesConnection = connection;
         string? jobs;
         do
         {

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Clients;
 using Armadillo.Testing.MariaDb.Copies;
@@ -13,6 +15,9 @@ namespace Armadillo.Testing.MariaDb;
 /// <summary>A MariaDB server for tests. Immutable; change it with <c>with</c>.</summary>
 public sealed record MariaDbSpec : ITopologySpec
 {
+    [FingerprintIgnore]
+    private ImmutableHashSet<string> _assignedProperties = [];
+
     /// <summary>Name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>mariadb</c>.</summary>
     public string Name { get; init; } = "mariadb";
 
@@ -20,10 +25,10 @@ public sealed record MariaDbSpec : ITopologySpec
     public IReadOnlyList<MariaDbMigration> Migrations { get; init; } = [];
 
     /// <summary>Runs the server from an image, for example <c>mariadb:11</c>. Default: the installed program.</summary>
-    public string? Image { get; init; }
+    public string? Image { get; init => field = Assign(value); }
 
     /// <summary>More options of the server, for example <c>--sql-mode=ANSI</c>. Default: none.</summary>
-    public IReadOnlyList<string> Arguments { get; init; } = [];
+    public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
 
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
@@ -55,13 +60,17 @@ public sealed record MariaDbSpec : ITopologySpec
 
     static bool ITopologySpec.SharesEqualServers => true;
 
+    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
+
     IReadOnlyList<string> ITopologySpec.FindInputFiles() => [.. Migrations.SelectMany(migration => migration.FindInputFiles()).Distinct()];
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<MariaDbSpec, MariaDbServer>(CreateServer, static server => server.Baseline.DisposeAsync())
-        .WithTestResource(static (server, token) => server.CreateDatabaseAsync(token), static (server, test) => server.DropDatabaseAsync(test))
+        .WithTestResource(
+            static (server, token) => server.CreateDatabaseAsync(token), static (server, test) => server.DropDatabaseAsync(test))
         .WithBaseline(static server => server.Baseline)
-        .WithBundleSection("MariaDB queries", static server => server.Instance, static (server, token) => server.DescribeQueriesAsync(token));
+        .WithBundleSection(
+            "MariaDB queries", static server => server.Instance, static (server, token) => server.DescribeQueriesAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<MariaDbSpec>("MariaDb");
 
@@ -76,5 +85,11 @@ public sealed record MariaDbSpec : ITopologySpec
         var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
         await using var disposesSession = session.ConfigureAwait(false);
         await session.ExecuteAsync($"CREATE DATABASE {ServerLaunch.Database}", cancellationToken).ConfigureAwait(false);
+    }
+
+    private T Assign<T>(T value, [CallerMemberName] string property = "")
+    {
+        _assignedProperties = _assignedProperties.Add(property);
+        return value;
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.MariaDb.Sql;
+using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Reset;
 
@@ -10,7 +11,7 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
 {
     /// <summary>Each holds a metadata lock. <c>innodb_trx</c> would not do: it is a cache that frequent reads never refresh.</summary>
     private const string Query = """
-        SELECT p.id, p.host, l.lock_type = 'User lock', l.table_schema
+        SELECT p.id, p.host
         FROM information_schema.metadata_lock_info l JOIN information_schema.processlist p ON p.id = l.thread_id
         WHERE p.id <> connection_id() AND p.host LIKE '%:%'
         """;
@@ -19,11 +20,14 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
     private static readonly TimeSpan _gracePeriod = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan _interval = TimeSpan.FromMilliseconds(5);
 
-    private HashSet<(string Connection, string? UserLock)> _baseline = [];
+    private HashSet<string> _baseline = [];
 
-    /// <summary>Accepts the locks that are held now, because no test has taken them.</summary>
-    public async Task CaptureAsync(SqlSession session, CancellationToken cancellationToken) => _baseline =
-        [.. (await session.QueryAsync(Query, cancellationToken).ConfigureAwait(false)).Select(GetKey)];
+    /// <summary>Accepts the connections that are open now and not idle in a pool. They stand for applications.</summary>
+    public async Task CaptureAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        await MySqlConnection.ClearAllPoolsAsync(cancellationToken).ConfigureAwait(false);
+        _baseline = await ListConnectionsAsync(session, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Ends the connections of tests that keep a lock.</summary>
     /// <returns>How many were ended, and whether a connection of unknown origin keeps one.</returns>
@@ -48,20 +52,23 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
         while (holders.Count > 0)
         {
             await Task.Delay(_interval, time, cancellationToken).ConfigureAwait(false);
-            var connections = await session.QueryAsync("SELECT id FROM information_schema.processlist", cancellationToken)
-                .ConfigureAwait(false);
-            holders.RemoveWhere(holder => !connections.Exists(row => row[0] == holder.Connection));
+            var connections = await ListConnectionsAsync(session, cancellationToken).ConfigureAwait(false);
+            holders.RemoveWhere(holder => !connections.Contains(holder.Connection));
         }
 
         return (ended, hasUnknown);
     }
 
-    private static (string Connection, string? UserLock) GetKey(string[] row) => (row[0], row[2] == "1" ? row[3] : null);
+    private static async Task<HashSet<string>> ListConnectionsAsync(SqlSession session, CancellationToken cancellationToken) =>
+    [
+        .. (await session.QueryAsync("SELECT id FROM information_schema.processlist", cancellationToken).ConfigureAwait(false))
+            .Select(row => row[0]),
+    ];
 
     private async Task<HashSet<(string Connection, bool? IsTest)>> FindAsync(SqlSession session, CancellationToken cancellationToken) =>
     [
         .. (await session.QueryAsync(Query, cancellationToken).ConfigureAwait(false))
-            .Where(row => !_baseline.Contains(GetKey(row)))
+            .Where(row => !_baseline.Contains(row[0]))
             .DistinctBy(row => row[0])
             .Select(row => (row[0], IsTest: isTestConnection(int.Parse(row[1].Split(':')[^1], CultureInfo.InvariantCulture))))
             .Where(holder => holder.IsTest != false),

@@ -58,6 +58,9 @@ internal static class Definitions
         .. from section in (await api.GetAsync(["definitions"], cancellationToken).ConfigureAwait(false)).AsObject()
            where section.Value is JsonArray
            from item in section.Value!.AsArray()
+
+           // It is made anew with the data directory, and cannot be imported.
+           where section.Key != "global_parameters" || (string?)item!["name"] != "internal_cluster_id"
            select new Definition(section.Key, item!),
     ];
 

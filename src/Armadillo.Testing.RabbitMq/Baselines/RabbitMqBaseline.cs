@@ -7,7 +7,7 @@ namespace Armadillo.Testing.RabbitMq.Baselines;
 
 /// <summary>
 /// The baseline of a server. The fast path restores its definitions and messages while clients stay connected. The slow path does the
-/// same with the applications stopped, and restores the data directory if that is not enough.
+/// same with the applications stopped, and if that is not enough, on a server that has started with an empty data directory.
 /// </summary>
 internal sealed partial class RabbitMqBaseline(Topology topology, Instance instance, ManagementApi api) : ServerBaseline(topology, instance)
 {
@@ -23,14 +23,15 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
 
     private object? _run;
 
+    /// <summary>The bytes in the streams of the baseline; null when that is not known.</summary>
+    private long? _streamBytes;
+
     // Set by CaptureAsync, which is called first.
     private StoredDefinitions _definitions = null!;
-    private StreamFiles _streams = null!;
+
+    private IEnumerable<Address> Streams => _queues.Values.Where(queue => queue.IsStream).Select(queue => queue.Address);
 
     private TimeSpan ClientTimeout => _clientTimeout * Topology.TimeoutMultiplier;
-
-    /// <summary>Only <c>OnStartedAsync</c> of a fresh topology gives the fixture its consumers and exclusive queues back.</summary>
-    private bool HasLostFixture => _hasFixtureConnections && _run != Instance.GetLastRun();
 
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
@@ -41,8 +42,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         _hasFixtureConnections = queues.Exists(IsInUse) && _connections.Exists(IsOfTests);
         _definitions = new StoredDefinitions(api, await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false));
         await _messages.CaptureAsync(queues, _definitions, cancellationToken).ConfigureAwait(false);
-        _streams = new StreamFiles(Instance, queues.Count(queue => queue.IsStream));
-        await SaveDataDirectoryAsync([], cancellationToken).ConfigureAwait(false);
+        _streamBytes = Streams.Any() ? StreamFiles.Measure(Instance) : 0;
     }
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
@@ -50,6 +50,11 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         if (await TryRestoreContentAsync(cancellationToken).ConfigureAwait(false) is { } reason)
         {
             return reason;
+        }
+
+        if (Streams.Any() && (_streamBytes is null || StreamFiles.Measure(Instance) != _streamBytes))
+        {
+            return "a stream may have changed, and streams cannot be purged";
         }
 
         if (Topology.GetUsersOf(Instance).Any(user => user.State != InstanceState.Running && !user.Plan.Spec.RunsToCompletion)
@@ -64,21 +69,28 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
 
     public override async Task RestoreAsync(CancellationToken cancellationToken)
     {
-        if (await IsContentRestoredAsync(cancellationToken).ConfigureAwait(false))
+        if (_streamBytes != 0)
+        {
+            throw new InvalidOperationException($"the messages in the streams of {Instance.Name} cannot be put back");
+        }
+
+        if (await TryRestoreWithNewStreamsAsync(cancellationToken).ConfigureAwait(false))
         {
             return;
         }
 
         if (_hasFixtureConnections)
         {
+            // Only OnStartedAsync of a fresh topology gives the fixture its consumers and exclusive queues back.
             throw new InvalidOperationException($"the connections of the fixture to {Instance.Name} do not survive a restart");
         }
 
-        // The directory has neither transient queues nor transient messages.
-        await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        // A copy of the directory would not do: a quorum queue may never elect a leader in one that was taken from a running server.
+        await RestartEmptyAsync(cancellationToken).ConfigureAwait(false);
+        _run = Instance.GetLastRun();
         if (await TryRestoreContentAsync(cancellationToken).ConfigureAwait(false) is { } reason)
         {
-            throw new InvalidOperationException($"the data directory of {Instance.Name} was restored, but {reason}");
+            throw new InvalidOperationException($"{Instance.Name} was started with an empty data directory, but {reason}");
         }
     }
 
@@ -100,10 +112,15 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
     [GeneratedRegex(":(?<port>[0-9]{1,5}) -> ")]
     private static partial Regex ClientPort();
 
-    private async Task<bool> IsContentRestoredAsync(CancellationToken cancellationToken)
+    private async Task<bool> TryRestoreWithNewStreamsAsync(CancellationToken cancellationToken)
     {
         try
         {
+            foreach (var stream in _run == Instance.GetLastRun() ? Streams : [])
+            {
+                await api.DeleteAsync(["queues", stream.VirtualHost, stream.Name], cancellationToken).ConfigureAwait(false);
+            }
+
             return await TryRestoreContentAsync(cancellationToken).ConfigureAwait(false) is null;
         }
         catch (Exception e) when (e is InvalidOperationException or IOException or HttpRequestException)
@@ -116,14 +133,14 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
     /// <returns>Why that was not possible; null when it was.</returns>
     private async Task<string?> TryRestoreContentAsync(CancellationToken cancellationToken)
     {
-        if (HasLostFixture)
+        if (_run != Instance.GetLastRun())
         {
-            return "the fixture has lost its connections";
-        }
+            if (await FindRestartDamageAsync(cancellationToken).ConfigureAwait(false) is { } damage)
+            {
+                return damage;
+            }
 
-        if (_streams.MayHaveChanged)
-        {
-            return "a stream has changed, and streams cannot be purged";
+            _run = Instance.GetLastRun();
         }
 
         var queues = await QueueStatus.ListAsync(Instance, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
@@ -150,6 +167,15 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         return queues.Find(queue => queue.Unacknowledged > 0) is { } busy
             ? $"a consumer of queue {busy.Address} holds messages that it has not acknowledged"
             : await _messages.RestoreAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<string?> FindRestartDamageAsync(CancellationToken cancellationToken)
+    {
+        var queues = (await Definitions.ExportAsync(api, cancellationToken).ConfigureAwait(false)).Where(item => item.Section == "queues");
+        return _hasFixtureConnections ? "the fixture has lost its connections"
+            : queues.Any(queue => (string?)queue.Json["arguments"]?["x-queue-type"] is not (null or "classic"))
+            ? "quorum queues and streams may have no leader after a restart"
+            : null;
     }
 
     private bool HasNewClient(QueueStatus queue) => queue.Unacknowledged > 0

@@ -1,25 +1,20 @@
 namespace Armadillo.Testing.RabbitMq.Baselines;
 
 /// <summary>
-/// The sizes of the files of the baseline's streams. A stream cannot be purged, and the server reports its length seconds late, but its
-/// files grow with each message before that is confirmed.
+/// Measures streams by their files. The server reports the length of a stream seconds late, but its files grow with each message before
+/// that is confirmed.
 /// </summary>
-internal sealed class StreamFiles
+internal static class StreamFiles
 {
-    private readonly Dictionary<string, long> _sizes;
-    private readonly int _streamCount;
+    private const int HeaderLength = 8;
 
-    public StreamFiles(Instance server, int streamCount)
+    /// <summary>Returns the number of bytes in all streams; null when the files are on the machine of a container engine.</summary>
+    public static long? Measure(Instance server)
     {
-        _streamCount = streamCount;
-        _sizes = streamCount == 0 ? [] : Directory.GetDirectories(server.Directories.Data)
-            .Select(node => Path.Combine(node, "stream")).Where(Directory.Exists).SelectMany(Directory.GetDirectories)
-            .ToDictionary(directory => directory, GetSize);
+        var nodes = new DirectoryInfo(server.Directories.Data).GetDirectories();
+        var options = new EnumerationOptions { RecurseSubdirectories = true };
+        return nodes.Length == 0 ? null : nodes.SelectMany(node => node.GetDirectories("stream"))
+            .SelectMany(streams => streams.GetFiles("*.segment", options))
+            .Sum(file => file.Exists ? Math.Max(0, file.Length - HeaderLength) : 0);
     }
-
-    /// <summary>Whether a stream may have changed. Always where the files are on the machine of a container engine.</summary>
-    public bool MayHaveChanged => _sizes.Count < _streamCount || _sizes.Any(stream => GetSize(stream.Key) != stream.Value);
-
-    private static long GetSize(string directory) =>
-        Directory.Exists(directory) ? new DirectoryInfo(directory).GetFiles("*.segment").Sum(file => file.Length) : -1;
 }

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Baselines;
 using Armadillo.Testing.Redis.Specs;
@@ -10,20 +12,23 @@ namespace Armadillo.Testing.Redis;
 /// <summary>A Redis server for tests. Immutable; change it with <c>with</c>.</summary>
 public sealed record RedisSpec : ITopologySpec
 {
+    [FingerprintIgnore]
+    private ImmutableHashSet<string> _assignedProperties = [];
+
     /// <summary>Name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>redis</c>.</summary>
     public string Name { get; init; } = "redis";
 
     /// <summary>Runs the server from an image, for example <c>redis:7</c> or <c>valkey/valkey:8</c>. Default: none.</summary>
-    public string? Image { get; init; }
+    public string? Image { get; init => field = Assign(value); }
 
     /// <summary>The executable: a path, or a name on PATH, for example <c>valkey-server</c>. Default: <c>redis-server</c>.</summary>
-    public string? Executable { get; init; }
+    public string? Executable { get; init => field = Assign(value); }
 
     /// <summary>
     /// More arguments of the server, for example <c>--requirepass secret</c> as two; connection strings then have the password.
     /// Default: none.
     /// </summary>
-    public IReadOnlyList<string> Arguments { get; init; } = [];
+    public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
 
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec() => new() { Name = Name, Source = this, Instances = [RedisInstanceBuilder.Build(this)] };
@@ -36,6 +41,8 @@ public sealed record RedisSpec : ITopologySpec
 
     static bool ITopologySpec.SharesEqualServers => true;
 
+    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
+
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<RedisSpec, RedisServer>(static (topology, spec) => new RedisServer(topology, topology[spec.Name]))
         .WithTestResource(
@@ -44,4 +51,10 @@ public sealed record RedisSpec : ITopologySpec
         .WithBundleSection("Redis keys", static server => server.Instance, static (server, token) => server.DescribeKeysAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<RedisSpec>("Redis");
+
+    private T Assign<T>(T value, [CallerMemberName] string property = "")
+    {
+        _assignedProperties = _assignedProperties.Add(property);
+        return value;
+    }
 }

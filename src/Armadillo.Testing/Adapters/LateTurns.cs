@@ -89,7 +89,8 @@ internal sealed class LateTurns(AssemblyRun assemblyRun, ITestRun run, IReadOnly
         // A fresh topology calls OnStartedAsync, which uses the fixture.
         _current.Value = null;
         var turn = new Turn(testBed, run, isShared: false) { WaitTimeout = mayDeadlock ? testBed.Options.CleanupTimeout : null };
-        TestStep[] steps = [turn, new TestMark(turn), new BaselineReset(turn), new ClientState(turn), new ServerState(turn)];
+        TestStep[] steps =
+            [turn, new TestMark(turn), new RememberedState(turn), new BaselineReset(turn), new ClientState(turn), new ServerState(turn)];
         foreach (var step in steps)
         {
             begunSteps.Push(step);

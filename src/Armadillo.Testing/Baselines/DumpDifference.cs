@@ -9,11 +9,14 @@ internal static class DumpDifference
     private const int MaxLineLength = 300;
 
     /// <summary>Returns the first lines that only one of them has, marked as by <c>diff</c>; none when they are equal.</summary>
-    public static IReadOnlyList<string> Find(IReadOnlyList<string> baseline, IReadOnlyList<string> current)
+    /// <param name="baseline">The earlier dump.</param>
+    /// <param name="current">The later one.</param>
+    /// <param name="mask">Hides passwords; applied before a line is shortened, which could cut one.</param>
+    public static IReadOnlyList<string> Find(IReadOnlyList<string> baseline, IReadOnlyList<string> current, Func<string, string> mask)
     {
         List<string> missing = [.. Subtract(baseline, current)];
         List<string> added = [.. Subtract(current, baseline)];
-        return [.. Format("-", missing), .. Format("+", added)];
+        return [.. Format("-", missing, mask), .. Format("+", added, mask)];
     }
 
     private static IEnumerable<string> Subtract(IReadOnlyList<string> lines, IReadOnlyList<string> others)
@@ -32,9 +35,9 @@ internal static class DumpDifference
         }
     }
 
-    private static IEnumerable<string> Format(string sign, List<string> lines)
+    private static IEnumerable<string> Format(string sign, List<string> lines, Func<string, string> mask)
     {
-        foreach (var line in lines.Take(MaxLines))
+        foreach (var line in lines.Take(MaxLines).Select(mask))
         {
             yield return $"{sign} {(line.Length > MaxLineLength ? line[..MaxLineLength] + "..." : line)}";
         }

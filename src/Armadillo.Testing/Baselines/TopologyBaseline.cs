@@ -92,7 +92,8 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         var lines = new List<string>();
         foreach (var server in Captured)
         {
-            var difference = DumpDifference.Find(_dumps[server], await server.DumpAsync(cancellationToken).ConfigureAwait(false));
+            var dump = await server.DumpAsync(cancellationToken).ConfigureAwait(false);
+            var difference = DumpDifference.Find(_dumps[server], dump, topology.Parts.Secrets.Apply);
             lines.AddRange(difference.Select(line => $"{server.Instance.Name}: {line}"));
         }
 

@@ -275,8 +275,10 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
             var reports = new TestBedReports(services.GetRequiredService<IOptions<TestOptions>>().Value, writeProgress, _assemblyRun?.CiReport);
             var candidate = new TestBed(GetType(), services, Configure(CreateSpec(services)), _assemblyRun?.Admission, reports);
             var isShared = _assemblyRun is not null && candidate.Options.Sharing == TopologySharing.EqualSpecs;
-            identity = isShared ? new FixtureIdentity(this, candidate, registrations, CreatesData) : null;
+            identity = isShared ? new FixtureIdentity(this, candidate, registrations, CreatesData, IsReset) : null;
             return candidate;
+
+            bool IsReset() => services.GetRequiredService<BaselineStore>().Resets(candidate.Spec.ToTopologySpec());
         }
         catch
         {

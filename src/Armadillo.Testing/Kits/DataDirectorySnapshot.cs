@@ -11,13 +11,15 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
 
     private string Data => instance.Directories.Data;
 
+    private string? WhyUnreachable =>
+        instance.Parts.Run?.Process.SharesDirectories == false ? "its container does not share it with this machine" : null;
+
     /// <summary>Makes the copy. A running server is suspended meanwhile. When that is impossible, only the restore fails.</summary>
     public async Task SaveAsync(IReadOnlyList<string> excludedFiles, CancellationToken cancellationToken)
     {
         var run = instance.Parts.HasProcess ? instance.Parts.Run : null;
-        _whyMissing = instance.Parts.Run?.Process.SharesDirectories == false ? "it is on the machine of the container engine"
-            : run is { Process.SuspendsDescendants: false } or { Debugger: not null } ? "the server cannot be suspended for a copy"
-            : null;
+        var canBeSuspended = run is null or { Process.SuspendsDescendants: true, Debugger: null };
+        _whyMissing = WhyUnreachable ?? (canBeSuspended ? null : "the server cannot be suspended for a copy");
         if (_whyMissing is not null)
         {
             return;
@@ -45,28 +47,10 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
 
     /// <summary>Kills the server if it runs, puts the copy back, and starts the server.</summary>
     /// <exception cref="InvalidOperationException">There is no copy; the message says why.</exception>
-    public async Task RestoreAsync(CancellationToken cancellationToken)
-    {
-        if (_whyMissing is not null)
-        {
-            throw new InvalidOperationException($"the data directory of {instance.Name} cannot be restored, because {_whyMissing}");
-        }
+    public Task RestoreAsync(CancellationToken cancellationToken) => RestartAsync(_whyMissing, directory, cancellationToken);
 
-        if (instance.Parts.HasProcess)
-        {
-            using var operation = await instance.Parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
-            await instance.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        // The directory itself stays: it may be mounted, and PostgreSQL finds the shared memory of a killed server by its inode.
-        foreach (var entry in new DirectoryInfo(Data).GetFileSystemInfos())
-        {
-            Delete(entry);
-        }
-
-        await ServerDirectory.CopyAsync(directory, Data, cancellationToken).ConfigureAwait(false);
-        await instance.Parts.Start.RunAsync(onLaunched: null, crashEndsWaits: false, cancellationToken).ConfigureAwait(false);
-    }
+    /// <summary>The same with an empty directory.</summary>
+    public Task RestartEmptyAsync(CancellationToken cancellationToken) => RestartAsync(WhyUnreachable, source: null, cancellationToken);
 
     private static void Delete(FileSystemInfo entry)
     {
@@ -78,6 +62,29 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
         {
             entry.Delete();
         }
+    }
+
+    private async Task RestartAsync(string? obstacle, string? source, CancellationToken cancellationToken)
+    {
+        if (obstacle is not null)
+        {
+            throw new InvalidOperationException($"the data directory of {instance.Name} cannot be restored, because {obstacle}");
+        }
+
+        if (instance.Parts.HasProcess)
+        {
+            using var operation = await instance.Parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
+            await instance.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        // The directory itself stays: it may be mounted, and some servers find the shared memory of a killed process by its inode.
+        foreach (var entry in new DirectoryInfo(Data).GetFileSystemInfos())
+        {
+            Delete(entry);
+        }
+
+        await (source is null ? Task.CompletedTask : ServerDirectory.CopyAsync(source, Data, cancellationToken)).ConfigureAwait(false);
+        await instance.Parts.Start.RunAsync(onLaunched: null, crashEndsWaits: false, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task CopyAsync(bool isRunning, CancellationToken cancellationToken)

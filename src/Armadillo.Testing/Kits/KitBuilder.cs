@@ -40,6 +40,9 @@ public sealed class KitBuilder<TServer>
     public KitBuilder<TServer> WithState(Func<TServer, Instance> getInstance, Func<TServer, CancellationToken, Task> rememberAsync, Func<TServer, CancellationToken, Task<IReadOnlyList<string>>> restoreAsync)
     {
         _services.AddSingleton<ITestCleanup>(provider => new KitState<TServer>(provider.GetRequiredService<KitServers<TServer>>(), getInstance, rememberAsync, restoreAsync));
+
+        // Tells the core that these servers have a baseline, although the cleanup maintains it.
+        _services.AddSingleton(static _ => new KitBaselines(static () => []));
         return this;
     }
 

@@ -109,6 +109,10 @@ public abstract class ServerBaseline
         return _snapshot.SaveAsync(excludedFiles, cancellationToken);
     }
 
+    /// <summary>Kills the server and starts it with an empty data directory, for a slow path that imports the baseline.</summary>
+    /// <param name="cancellationToken">Cancels it.</param>
+    protected Task RestartEmptyAsync(CancellationToken cancellationToken) => _snapshot.RestartEmptyAsync(cancellationToken);
+
     /// <summary>Adds something unusual that the reset did to the output of the test, for example <c>1 open transaction ended</c>.</summary>
     protected void Note(string text)
     {

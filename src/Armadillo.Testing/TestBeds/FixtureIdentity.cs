@@ -11,6 +11,7 @@ internal sealed class FixtureIdentity
     private readonly Type _fixtureType;
     private readonly Fingerprint _spec;
     private readonly Fingerprint _services;
+    private readonly Func<bool> _isReset;
 
     /// <summary>What the data that the fixture creates may depend on: its class and its fields. Null when it creates none.</summary>
     private readonly Fingerprint? _data;
@@ -19,8 +20,10 @@ internal sealed class FixtureIdentity
     /// <param name="candidate">Its topology, not yet started.</param>
     /// <param name="registrations">Its services.</param>
     /// <param name="createsData">Whether it creates data after the start.</param>
-    public FixtureIdentity(object fixture, TestBed candidate, ServiceRegistrations registrations, bool createsData)
+    /// <param name="isReset">Returns whether the topology is reset to a baseline, which then must be that of all its fixtures.</param>
+    public FixtureIdentity(object fixture, TestBed candidate, ServiceRegistrations registrations, bool createsData, Func<bool> isReset)
     {
+        _isReset = isReset;
         _fixtureType = fixture.GetType();
         _spec = Fingerprint.OfSpec(candidate.Spec.GetType().Name, candidate.Spec);
         _data = createsData ? Fingerprint.OfObject(_fixtureType.Name, fixture) : null;
@@ -45,8 +48,7 @@ internal sealed class FixtureIdentity
 
     /// <summary>Returns whether both fixtures can use one topology.</summary>
     /// <param name="other">A fixture that uses or has used the topology.</param>
-    /// <param name="isReset">Returns whether the topology is reset to a baseline, which then must be that of both.</param>
-    public bool CanShareWith(FixtureIdentity other, Func<bool> isReset)
+    public bool CanShareWith(FixtureIdentity other)
     {
         if (!_spec.Matches(other._spec) || !_services.Matches(other._services))
         {
@@ -56,7 +58,7 @@ internal sealed class FixtureIdentity
         var hasSameData = _data is null || other._data is null ? _data == other._data : _data.Matches(other._data);
 
         // Without a reset, each class adds its data to that of the others, once.
-        return hasSameData || (_fixtureType != other._fixtureType && !isReset());
+        return hasSameData || (_fixtureType != other._fixtureType && !_isReset());
     }
 
     /// <summary>Their results are compared instead, since the code that sets them often captures the whole fixture.</summary>

@@ -26,8 +26,7 @@ internal sealed class SharedTestBeds
         bool isNew;
         lock (_lock)
         {
-            var existing = _entries.FirstOrDefault(
-                e => !e.IsUnusable && e.Fixtures.TrueForAll(other => identity.CanShareWith(other, () => candidate.IsReset)));
+            var existing = _entries.FirstOrDefault(e => !e.IsUnusable && e.Fixtures.TrueForAll(identity.CanShareWith));
             isNew = existing is null;
             entry = existing ?? new Entry(candidate);
             entry.Fixtures.Add(identity);

@@ -44,9 +44,6 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>What can be created on the topology for each test.</summary>
     public IEnumerable<ITestResourceFactory> ResourceFactories => services.GetServices<ITestResourceFactory>();
 
-    /// <summary>Whether a kit resets the topology to a baseline after tests. Asked before the start.</summary>
-    public bool IsReset => services.GetServices<ITestCleanup>().Any(cleanup => cleanup.GetType().Name == "KitState`1");
-
     /// <summary>Whether a test has removed or changed a server, so that the next one needs a fresh topology.</summary>
     public bool DiffersFromSpec { get; set; }
 

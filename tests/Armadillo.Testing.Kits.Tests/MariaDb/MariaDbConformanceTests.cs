@@ -1,6 +1,6 @@
-using System.Globalization;
 using Armadillo.Testing.Conformance;
 using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.Tests.Baselines;
 using MySqlConnector;
 using Xunit.Abstractions;
 
@@ -58,7 +58,7 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
         var conformance = new ResetConformance<MariaDbServer>
         {
             Changes = [.. GetFastChanges(), .. GetSlowChanges()],
-            Rounds = int.Parse(Environment.GetEnvironmentVariable("TEST_RESET_ROUNDS") ?? "5", CultureInfo.InvariantCulture),
+            Rounds = ResetRounds.Or(5),
             Log = output.WriteLine,
         };
 

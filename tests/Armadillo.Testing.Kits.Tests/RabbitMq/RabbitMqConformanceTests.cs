@@ -55,7 +55,7 @@ public sealed class RabbitMqConformanceTests(ITestOutputHelper output)
             Rounds = ResetRounds.Or(10),
 
             // Each restart takes seconds.
-            FaultShare = 0.1,
+            FaultShare = 0.05,
             Log = output.WriteLine,
         };
 

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Threading.Channels;
 using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Tests.Baselines;
 using RabbitMQ.Client;
@@ -73,24 +72,33 @@ public sealed class RabbitMqResetTests
 
         var output = await tests.RunAsync(() => server.UseAsync(channel => channel.SendAsync("history", "of the test")));
 
-        Assert.EndsWith("slow reset of rabbitmq: a stream has changed, and streams cannot be purged", output, StringComparison.Ordinal);
+        Assert.Matches("slow reset of rabbitmq: a stream may have changed, and streams cannot be purged$", output);
         await server.UseAsync(async channel =>
         {
             await channel.SendAsync("history", "next");
-            Assert.Equal(["of the fixture", "next"], await ReadStreamAsync(channel, "history", count: 2));
+            Assert.Equal("next", await ReadFirstAsync(channel, "history"));
             Assert.Equal(1u, await channel.MessageCountAsync("orders"));
+        });
+
+        output = await tests.RunAsync(() => server.Instance.KillAsync());
+
+        Assert.Matches("slow reset of rabbitmq: quorum queues and streams may have no leader after a restart$", output);
+        await server.UseAsync(async channel =>
+        {
+            await channel.SendAsync("payments");
+            Assert.Equal((1u, 1u), (await channel.MessageCountAsync("orders"), await channel.MessageCountAsync("payments")));
         });
     }
 
-    private static async Task<List<string>> ReadStreamAsync(IChannel channel, string stream, int count)
+    private static async Task<string> ReadFirstAsync(IChannel channel, string stream)
     {
-        var received = Channel.CreateUnbounded<string>();
+        var first = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var consumer = new AsyncEventingBasicConsumer(channel);
-        consumer.ReceivedAsync += (_, message) => received.Writer.WriteAsync(Encoding.UTF8.GetString(message.Body.Span)).AsTask();
+        consumer.ReceivedAsync += (_, message) => Task.FromResult(first.TrySetResult(Encoding.UTF8.GetString(message.Body.Span)));
         await channel.BasicQosAsync(0, 10, global: false);
         var arguments = new Dictionary<string, object?> { ["x-stream-offset"] = "first" };
         await channel.BasicConsumeAsync(stream, autoAck: false, consumerTag: "", arguments, consumer);
-        return await received.Reader.ReadAllAsync().Take(count).ToListAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+        return await first.Task.WaitAsync(TimeSpan.FromMinutes(1));
     }
 
     /// <summary>Its connection stands for an application that keeps running.</summary>
@@ -120,7 +128,6 @@ public sealed class RabbitMqResetTests
             await channel.QueueBindAsync("orders", "shop", "order", cancellationToken: cancellationToken);
             var properties = new BasicProperties { Headers = new Dictionary<string, object?> { ["number"] = (short)7 } };
             await channel.BasicPublishAsync("shop", "order", mandatory: true, properties, _large, cancellationToken);
-            await channel.SendAsync("history", "of the fixture");
         });
     }
 }

@@ -1,5 +1,4 @@
 using Armadillo.Testing.Baselines;
-using Armadillo.Testing.Diagnostics;
 
 namespace Armadillo.Testing.Adapters.Steps;
 
@@ -33,7 +32,7 @@ internal sealed class BaselineReset(Turn turn) : TestStep
             .CancelOnCrashAsync(token => baseline.ResetAsync(_runningInstances, turn.CleanupTimeout / 2, token), cancellationToken)
             .ConfigureAwait(false);
         turn.TestBed.DiffersFromSpec = report.NeedsFreshTopology;
-        foreach (var line in report.Lines.Select(SecretText.Redact))
+        foreach (var line in report.Lines.Select(turn.Topology.Parts.Secrets.Apply))
         {
             turn.Topology.Events.Append(new Note($"cleaned up: {line}"));
             turn.Run.WriteOutput($"[{turn.Topology.Name}] cleaned up after the test: {line}");
@@ -44,7 +43,7 @@ internal sealed class BaselineReset(Turn turn) : TestStep
         {
             // Otherwise all later tests would fail with the same difference.
             turn.TestBed.DiffersFromSpec = true;
-            end.Problems.Add(new ResetVerificationException(turn.Topology.Name, [.. differences.Select(SecretText.Redact)]));
+            end.Problems.Add(new ResetVerificationException(turn.Topology.Name, differences));
         }
     }
 }

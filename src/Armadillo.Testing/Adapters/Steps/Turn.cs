@@ -94,14 +94,15 @@ internal sealed class Turn(TestBed testBed, ITestRun run, bool isShared) : TestS
             var cause = e is OperationCanceledException && timeoutSource.IsCancellationRequested
                 ? new TimeoutException($"it took longer than {timeout.TotalSeconds:0.#} s.", e)
                 : e;
+            var message = Topology.Parts.Secrets.Apply(cause.Message);
             if (testBed.DiffersFromSpec)
             {
-                run.WriteOutput($"[{Topology.Name}] the cleanup was not completed; the next test gets a fresh topology: {cause.Message}");
+                run.WriteOutput($"[{Topology.Name}] the cleanup was not completed; the next test gets a fresh topology: {message}");
                 return;
             }
 
-            testBed.MarkUnusable($"the cleanup after {run.Test.DisplayName} failed: {cause.Message}");
-            end.Problems.Add(new TestCleanupException(Topology.Name, cause));
+            testBed.MarkUnusable($"the cleanup after {run.Test.DisplayName} failed: {message}");
+            end.Problems.Add(new TestCleanupException(Topology.Name, message, cause));
         }
     }
 }

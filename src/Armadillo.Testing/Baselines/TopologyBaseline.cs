@@ -43,6 +43,9 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         var missing = servers
             .Where(server => server.Instance.State == InstanceState.Running && (!_captured.Contains(server) || server.IsOutdated))
             .ToList();
+
+        // A capture that is cancelled or fails leaves half a baseline, so the next test must repeat it.
+        _captured.ExceptWith(missing);
         var applications = Dependents.Find(topology, [.. missing.Select(server => server.Instance)]);
         await StartupWait.WaitAsync(applications, topology, cancellationToken).ConfigureAwait(false);
         await CaptureDirectoriesAsync([.. missing.OfType<DataDirectoryBaseline>()], cancellationToken).ConfigureAwait(false);

@@ -36,9 +36,16 @@ internal sealed class FileBaseline(FileServer server) : ServerBaseline(server.To
 {
     private IReadOnlyList<string> _names = [];
 
+    public override bool IsOutdated => server.Names.Except(_names).Contains("uncapturable");
+
     public override Task CaptureAsync(CancellationToken cancellationToken)
     {
         _names = server.Names;
+        if (_names.Contains("uncapturable"))
+        {
+            throw new IOException("the disk is full");
+        }
+
         return SaveDataDirectoryAsync([], cancellationToken);
     }
 

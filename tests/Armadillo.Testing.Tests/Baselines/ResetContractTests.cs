@@ -151,6 +151,19 @@ public sealed class ResetContractTests : IAsyncLifetime
         Assert.Single(copies, path => !path.StartsWith(System["files"].Directories.Root, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_second_capture_that_fails_is_repeated_before_the_next_test()
+    {
+        await _tests.RunAsync(() => { });
+        System.Files.Write("uncapturable");
+        await Assert.ThrowsAsync<IOException>(() => _tests.RunAsync(() => { }));
+        File.Move(System.Files.GetPath("uncapturable"), System.Files.GetPath("added"));
+
+        await _tests.RunAsync(() => System.Files.Write("schema-1"));
+
+        Assert.Contains("added", System.Files.Names);
+    }
+
     private List<int?> GetProcesses() => [.. System.Topology.Instances.Select(instance => instance.ProcessId)];
 
     private async Task ReplaceFixtureAsync(Func<FileSystem> create)

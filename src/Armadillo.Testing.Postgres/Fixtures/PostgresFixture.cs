@@ -29,10 +29,12 @@ public class PostgresFixture : TopologyFixture<PostgresSpec>
     protected PostgresFixture(params IReadOnlyList<Migration> migrations) => _migrations = migrations;
 
     /// <summary>The running server.</summary>
-    public PostgresServer Server => Services.GetRequiredService<KitServers<PostgresServer>>().Only;
+    public PostgresServer Server => GetServer<PostgresServer>();
 
     /// <inheritdoc cref="PostgresServer.CreateDatabaseAsync"/>
-    public Task<TestDatabase> CreateDatabaseAsync(CancellationToken cancellationToken = default) => Server.CreateDatabaseAsync(cancellationToken);
+    public Task<TestDatabase> CreateDatabaseAsync(CancellationToken cancellationToken = default) =>
+        // Not through Server, which would make the tests of a fixture in a static field take turns.
+        Services.GetRequiredService<KitServers<PostgresServer>>().Only.CreateDatabaseAsync(cancellationToken);
 
     /// <inheritdoc/>
     protected sealed override PostgresSpec CreateSpec(IServiceProvider services) => base.CreateSpec(services) with { Migrations = _migrations };

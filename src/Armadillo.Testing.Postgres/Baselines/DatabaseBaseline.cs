@@ -16,6 +16,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
 
     private readonly StoredRows _rows = new(Path.Combine(directory, id.ToString(CultureInfo.InvariantCulture)));
     private readonly StoredSequences _sequences = new();
+    private readonly TableGrowth _growth = new();
     private Dictionary<string, string> _checksums = [];
     private List<Relation> _capturedRelations = [];
 
@@ -27,7 +28,8 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
 
     public uint Id => id;
 
-    private IEnumerable<Relation> BlockSequences => _relations.Where(relation => relation.Kind == RelationKind.BlockSequence);
+    /// <summary>Those of the baseline: a sequence that a test has created or altered is undone with the schema.</summary>
+    private IEnumerable<Relation> BlockSequences => _capturedRelations.Where(relation => relation.Kind == RelationKind.BlockSequence);
 
     public async Task CaptureAsync(CancellationToken cancellationToken)
     {
@@ -40,6 +42,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
         _checksums = await catalogs.HashAsync(connection, static _ => true, cancellationToken).ConfigureAwait(false);
         await _rows.SaveAsync(connection, _relations.Where(relation => relation.Kind == RelationKind.Table), cancellationToken)
             .ConfigureAwait(false);
+        await _growth.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
         var sequences = _relations.Where(IsSequence).Concat(BlockSequences);
         await _sequences.SaveAsync(connection, sequences, cancellationToken).ConfigureAwait(false);
     }
@@ -160,18 +163,24 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
         NpgsqlConnection connection, ResetTransaction transaction, List<Relation> relations, CancellationToken cancellationToken)
     {
         var sequences = relations.FindAll(relation => IsSequence(relation) && !transaction.IsBusy(relation));
+        var tables = relations.FindAll(relation => !IsSequence(relation));
         await transaction.PrepareWritingAsync(cancellationToken).ConfigureAwait(false);
-        await _rows.RestoreAsync(connection, relations.FindAll(relation => !IsSequence(relation)), cancellationToken).ConfigureAwait(false);
+        await _rows.RestoreAsync(connection, tables, cancellationToken).ConfigureAwait(false);
         await _sequences.RestoreAsync(connection, sequences, cancellationToken).ConfigureAwait(false);
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
-        if (sequences.Count > 0)
+        var compacted = await _growth.CompactAsync(connection, tables, cancellationToken).ConfigureAwait(false);
+        if (sequences.Count + compacted.Count > 0)
         {
-            // RESTART has given them new files.
+            // RESTART and VACUUM FULL have given them new files.
             var files = (await connection.QueryAsync(
-                $"SELECT id, pg_relation_filenode(id) FROM unnest(ARRAY[{string.Join(", ", sequences.Select(one => one.Id))}]::oid[]) id",
-                row => KeyValuePair.Create(row.GetFieldValue<uint>(0), row.GetFieldValue<uint>(1)),
+                $"""
+                SELECT oid, pg_relation_filenode(oid), pg_relation_filenode(reltoastrelid) FROM pg_class
+                WHERE oid IN ({string.Join(", ", sequences.Concat(compacted).Select(relation => relation.Id))})
+                """,
+                row => (row.GetFieldValue<uint>(0), (Rows: row.GetFieldValue<uint>(1), Toast: row.GetFieldValue<uint?>(2))),
                 cancellationToken).ConfigureAwait(false)).ToDictionary();
-            _relations = _relations.ConvertAll(relation => relation with { File = files.GetValueOrDefault(relation.Id, relation.File) });
+            _relations = _relations.ConvertAll(relation =>
+                files.TryGetValue(relation.Id, out var file) ? relation with { File = file.Rows, ToastFile = file.Toast } : relation);
         }
     }
 }

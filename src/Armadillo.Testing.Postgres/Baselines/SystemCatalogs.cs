@@ -19,7 +19,8 @@ internal sealed class SystemCatalogs
             AND c.relname NOT IN ('pg_statistic', 'pg_statistic_ext_data', 'pg_shdepend')
             AND a.attname NOT IN (
                 'relfilenode', 'relpages', 'reltuples', 'relallvisible', 'relallfrozen', 'relfrozenxid', 'relminmxid', 'relhasindex',
-                'relhasrules', 'relhastriggers', 'relhassubclass', 'indcheckxmin', 'datfrozenxid', 'datminmxid', 'dathasloginevt')
+                'relhasrules', 'relhastriggers', 'relhassubclass', 'indcheckxmin', 'datfrozenxid', 'datminmxid', 'dathasloginevt',
+                'atthasmissing', 'attmissingval')
         GROUP BY c.relname, c.relisshared
         """;
 

@@ -6,7 +6,8 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// <summary>Deals with the transactions that began during a test and are still open after it.</summary>
 /// <param name="client">The server.</param>
 /// <param name="isTestConnection">Whether a client port belongs to the tests; null when that is not known.</param>
-internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> isTestConnection)
+/// <param name="pgBouncer">Knows the clients behind its own connections; null when there is no PgBouncer.</param>
+internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> isTestConnection, PgBouncerBaseline? pgBouncer)
 {
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(5);
 
@@ -16,8 +17,14 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
     /// <summary>The same for the end of the test before.</summary>
     private long _checkedAt;
 
-    public async Task CaptureAsync(CancellationToken cancellationToken) =>
+    /// <summary>The clients of PgBouncer that stand for applications in the same way.</summary>
+    private List<PooledClient> _capturedClients = [];
+
+    public async Task CaptureAsync(CancellationToken cancellationToken)
+    {
         _capturedAt = _checkedAt = await ReadClockAsync(cancellationToken).ConfigureAwait(false);
+        _capturedClients = pgBouncer is null ? [] : await pgBouncer.ListClientsAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Gives them a second to end, so that the reset also undoes what a test has set off in the background. Then ends those of the test.
@@ -41,6 +48,18 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
             """);
         var sessions = await ListAsync(query, cancellationToken).ConfigureAwait(false);
         var ofTest = sessions.ToDictionary(session => session.Pid, session => session.IsNew ? isTestConnection(session.Port) : false);
+        if (sessions.Count > 0 && pgBouncer is not null)
+        {
+            foreach (var pooled in await pgBouncer.ListClientsAsync(cancellationToken).ConfigureAwait(false))
+            {
+                if (pooled.Pid is { } pid)
+                {
+                    var isOld = _capturedClients.Exists(old => (old.Port, old.ConnectTime) == (pooled.Port, pooled.ConnectTime));
+                    ofTest[pid] = isOld ? false : pgBouncer.IsTestClient(pooled);
+                }
+            }
+        }
+
         while (sessions.Exists(session => !session.IsOld && (session.HasWritten || ofTest.GetValueOrDefault(session.Pid) == true)))
         {
             await Task.Delay(_pollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);

@@ -1,4 +1,6 @@
+using System.Globalization;
 using Armadillo.Testing.Kits;
+using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Baselines;
 
@@ -6,14 +8,55 @@ namespace Armadillo.Testing.Postgres.Baselines;
 internal sealed class PgBouncerBaseline(Topology topology, Instance instance, PgBouncerConsole console) : ServerBaseline(topology, instance)
 {
     private IReadOnlyList<string> _state = [];
+    private object? _run;
 
-    public override async Task CaptureAsync(CancellationToken cancellationToken) =>
+    /// <summary>Returns a new one for the PgBouncer of a server; null when it has none.</summary>
+    public static PgBouncerBaseline? Of(PostgresServer server) =>
+        server is { PgBouncer: { } instance, PgBouncerConsole: { } console } ? new(server.Topology, instance, console) : null;
+
+    public override async Task CaptureAsync(CancellationToken cancellationToken)
+    {
+        _run = Instance.GetLastRun();
         _state = await DumpAsync(cancellationToken).ConfigureAwait(false);
+    }
 
-    public override async Task<string?> TryResetAsync(CancellationToken cancellationToken) =>
-        (await DumpAsync(cancellationToken).ConfigureAwait(false)).Except(_state).FirstOrDefault() is { } change
+    public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
+    {
+        if (_run != Instance.GetLastRun())
+        {
+            // Npgsql hands out pooled connections without checking them.
+            _run = Instance.GetLastRun();
+            NpgsqlConnection.ClearAllPools();
+        }
+
+        return (await DumpAsync(cancellationToken).ConfigureAwait(false)).Except(_state).FirstOrDefault() is { } change
             ? $"the test left {change}"
             : null;
+    }
+
+    /// <summary>Returns the clients that are connected now.</summary>
+    public async Task<List<PooledClient>> ListClientsAsync(CancellationToken cancellationToken)
+    {
+        if (Instance.State != InstanceState.Running)
+        {
+            return [];
+        }
+
+        var servers = await console.ExecuteAsync("SHOW SERVERS", cancellationToken).ConfigureAwait(false);
+        var clients = await console.ExecuteAsync("SHOW CLIENTS", cancellationToken).ConfigureAwait(false);
+        return
+        [
+            .. clients.Select(client => new PooledClient(
+                int.Parse(client["port"]!, CultureInfo.InvariantCulture),
+                client["connect_time"],
+                servers.FirstOrDefault(server => server["ptr"] == client["link"]) is { } linked
+                    ? int.Parse(linked["remote_pid"]!, CultureInfo.InvariantCulture)
+                    : null)),
+        ];
+    }
+
+    /// <summary>Whether a client belongs to the tests; null when that is not known.</summary>
+    public bool? IsTestClient(PooledClient client) => IsTestConnection(client.Port);
 
     /// <summary>Its state is in its memory only.</summary>
     public override async Task RestoreAsync(CancellationToken cancellationToken)
@@ -42,3 +85,9 @@ internal sealed class PgBouncerBaseline(Topology topology, Instance instance, Pg
         ];
     }
 }
+
+/// <summary>A client of PgBouncer.</summary>
+/// <param name="Port">Its port.</param>
+/// <param name="ConnectTime">When it connected, as the console shows it.</param>
+/// <param name="Pid">The server process that works for it at the moment.</param>
+internal sealed record PooledClient(int Port, string? ConnectTime, int? Pid);

@@ -36,6 +36,14 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
+        var abandoned = _keptDatabases.Where(database => database.IsAbandoned).ToList();
+        _keptDatabases = [.. _keptDatabases.Except(abandoned)];
+        foreach (var database in abandoned)
+        {
+            database.IsInBaseline = false;
+            await server.Queue.ReturnAsync(database).ConfigureAwait(false);
+        }
+
         await server.Queue.DiscardAsync(cancellationToken).ConfigureAwait(false);
         _instances = server.Instances.All;
         _keptDatabases = [.. _keptDatabases.Union(server.GetCreatedDatabases(test: null))];
@@ -46,7 +54,7 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
 
         // The connections that remain are held on purpose, and stand for applications.
         CloseIdleConnections();
-        _transactions = new OpenTransactions(Client, IsTestConnection);
+        _transactions = new OpenTransactions(Client, IsTestConnection, PgBouncerBaseline.Of(server));
         await _transactions.CaptureAsync(cancellationToken).ConfigureAwait(false);
         _run = Instance.GetLastRun();
         _wal = await WalReader.StartAsync(Client, cancellationToken).ConfigureAwait(false);

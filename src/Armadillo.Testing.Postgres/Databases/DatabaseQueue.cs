@@ -144,7 +144,7 @@ internal sealed class DatabaseQueue(
     }
 
     /// <summary>Accepts a database that a test has used. It is dropped later.</summary>
-    private async Task ReturnAsync(TestDatabase database)
+    public async Task ReturnAsync(TestDatabase database)
     {
         if (database.IsInBaseline)
         {

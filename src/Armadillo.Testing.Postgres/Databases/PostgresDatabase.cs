@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
 
@@ -185,9 +186,13 @@ public sealed class TestDatabase : PostgresDatabase, IAsyncDisposable
 
     internal bool IsReturned => _isReturned != 0;
 
+    /// <summary>Whether code outside of tests has disposed it, so that no later test expects it.</summary>
+    internal bool IsAbandoned { get; private set; }
+
     /// <summary>Drops the database.</summary>
     public async ValueTask DisposeAsync()
     {
+        IsAbandoned |= ResourceOwner.Current?.Test is null;
         if (Interlocked.Exchange(ref _isReturned, 1) == 0)
         {
             await _returnAsync(this).ConfigureAwait(false);

@@ -19,9 +19,7 @@ public static class PostgresServiceCollectionExtensions
         services
             .AddKit<PostgresSpec, PostgresServer>(static (topology, spec) => new PostgresServer(topology, spec), static server => new ValueTask(server.CloseConnectionsAsync()))
             .WithBaseline(static server => new PostgresBaseline(server))
-            .WithBaseline(static server => server is { PgBouncer: { } instance, PgBouncerConsole: { } console }
-                ? new PgBouncerBaseline(server.Topology, instance, console)
-                : null)
+            .WithBaseline(PgBouncerBaseline.Of)
             .WithTestResource(static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database));
         return services;
     }

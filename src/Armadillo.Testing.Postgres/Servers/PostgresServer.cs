@@ -9,8 +9,8 @@ namespace Armadillo.Testing.Postgres;
 [ExclusiveAccess]
 public sealed class PostgresServer : IAsyncDisposable
 {
-    /// <summary>The databases from <see cref="CreateDatabaseAsync"/> that the reset cares for, each with the test that asked for it.</summary>
-    private readonly List<(TestDatabase Database, string? Test)> _createdDatabases = [];
+    /// <summary>The databases from <see cref="CreateDatabaseAsync"/> with the test or other code that asked for each.</summary>
+    private readonly List<(TestDatabase Database, string? Test, ResourceOwner? Owner)> _createdDatabases = [];
 
     internal PostgresServer(Topology topology, PostgresSpec spec)
     {
@@ -72,13 +72,14 @@ public sealed class PostgresServer : IAsyncDisposable
     /// </summary>
     public async Task<TestDatabase> CreateDatabaseAsync(CancellationToken cancellationToken = default)
     {
+        var owner = ResourceOwner.Current;
         var database = await Queue.TakeAsync(cancellationToken).ConfigureAwait(false);
-        if (!Topology.IsShared())
+        if (owner is not null || !Topology.IsShared())
         {
             lock (_createdDatabases)
             {
                 _createdDatabases.RemoveAll(entry => entry.Database.IsReturned);
-                _createdDatabases.Add((database, Topology.Events.CurrentTest));
+                _createdDatabases.Add((database, owner is null ? Topology.Events.CurrentTest : owner.Test, owner));
             }
         }
 
@@ -92,12 +93,16 @@ public sealed class PostgresServer : IAsyncDisposable
         await Topology.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Returns the databases that a test has created and not disposed; for null, those created outside of tests.</summary>
+    /// <summary>Returns the databases that a test has created and not disposed; for null, those of a completed set-up.</summary>
     internal IReadOnlyList<TestDatabase> GetCreatedDatabases(string? test)
     {
         lock (_createdDatabases)
         {
-            return [.. _createdDatabases.Where(entry => entry.Test == test && !entry.Database.IsReturned).Select(entry => entry.Database)];
+            return
+            [
+                .. _createdDatabases.Where(entry => entry.Test == test && entry.Owner?.IsSettingUp != true && !entry.Database.IsReturned)
+                    .Select(entry => entry.Database),
+            ];
         }
     }
 

@@ -21,6 +21,9 @@ public interface ITopologyFixture
     /// <summary>Stops the topology. Does nothing when it was never started.</summary>
     Task StopAsync();
 
+    /// <summary>Notes that a test with exclusive access is about to use the fixture, so the set-up of its class is complete.</summary>
+    internal void EndSetUp();
+
     /// <summary>Returns what a test class may get from the fixture besides the services of its container; null when there is nothing of this type.</summary>
     internal object? FindConstructorArgument(Type type);
 }

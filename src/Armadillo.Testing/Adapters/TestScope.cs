@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Reflection;
 using Armadillo.Testing.Adapters.Steps;
+using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Adapters;
@@ -16,10 +17,11 @@ public sealed class TestScope
     private readonly IReadOnlyList<Turn> _turns;
     private readonly Stack<TestStep> _begunSteps = [];
     private readonly LateTurns _lateTurns;
+    private readonly ResourceOwner _owner;
     private TestBody? _body;
 
     private TestScope(
-        AssemblyRun assemblyRun, ITestRun run, Type testClass, IReadOnlyList<ITopologyFixture> fixtures, IEnumerable<ITopologyFixture> held)
+        AssemblyRun assemblyRun, ITestRun run, Type testClass, IReadOnlyList<ITopologyFixture> fixtures, List<ITopologyFixture> held)
     {
         _assemblyRun = assemblyRun;
         _run = run;
@@ -33,13 +35,22 @@ public sealed class TestScope
                 .Select(testBed => new Turn(testBed, run, TestResources.CanShare(testClass, testBed, fixtures))),
         ];
         _lateTurns = new LateTurns(assemblyRun, run, [.. _turns.Select(turn => turn.TestBed)]);
+        _owner = ResourceOwner.ForTest(run.Test.DisplayName);
+        foreach (var fixture in fixtures.Concat(held).Where(one => _turns.Any(turn => turn.TestBed == one.TestBed && !turn.IsShared)))
+        {
+            fixture.EndSetUp();
+        }
     }
 
     /// <summary>
     /// Makes this the test of everything that the calling method runs from here on: its class and its body. Fixtures that this code uses
     /// without having asked for them are then reset, too.
     /// </summary>
-    public void Enter() => _lateTurns.Enter();
+    public void Enter()
+    {
+        _lateTurns.Enter();
+        _owner.Enter();
+    }
 
     /// <summary>Adds to the framework's constructor arguments what the framework cannot supply: services and fixtures.</summary>
     /// <param name="supplied">The framework's arguments, one for each parameter; <see langword="null"/> or <see cref="Missing"/> where it has none. Empty when it has none at all.</param>
@@ -102,6 +113,7 @@ public sealed class TestScope
         }
 
         await EndStepsAsync(end).ConfigureAwait(false);
+        _owner.End();
         if (end.Problems.All.OfType<InstanceCrashedException>().FirstOrDefault() is { } crash)
         {
             _assemblyRun.CiReport.Annotate("A server crashed", crash, failure, _testClass, _run.Test.MethodName);
@@ -119,7 +131,7 @@ public sealed class TestScope
         IEnumerable<ITopologyFixture> heldFixtures,
         IReadOnlyList<RequirementAttribute> requirements)
     {
-        var scope = new TestScope(assemblyRun, run, testClass, fixtures, heldFixtures);
+        var scope = new TestScope(assemblyRun, run, testClass, fixtures, [.. heldFixtures]);
         try
         {
             foreach (var step in scope.GetSteps(requirements))

@@ -81,6 +81,7 @@ internal sealed class ConformanceRounds<TServer>(
         log($"{name}: {description}");
         var test = new Round(new TestIdentity(name, name), log, cancellationToken);
         var scope = await run.BeginAsync(test, typeof(object), [fixture], []).ConfigureAwait(false);
+        scope.Enter();
         var baseline = Baseline;
         Exception? failure = null;
         try

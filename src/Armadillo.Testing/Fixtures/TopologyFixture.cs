@@ -28,6 +28,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     private SharedTestBeds? _sharedTestBeds;
     private Task? _start;
     private bool _stopped;
+    private ResourceOwner _setUp = ResourceOwner.ForSetUp();
 
     /// <summary>Whether code has asked for the servers themselves, and not only for isolated resources on them.</summary>
     private volatile bool _areServersUsed;
@@ -79,8 +80,14 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
                 Task.Run(StartAsync).GetAwaiter().GetResult();
             }
 
+            if (ResourceOwner.Current is null or { IsSettingUp: true })
+            {
+                Volatile.Read(ref _setUp).Enter();
+            }
+
             if (LateTurns.Find(_assemblyRun) is { } turns && _startingFixture.Value != this && NeedsTurn && _testBed is { } testBed)
             {
+                EndSetUp();
                 turns.Take(testBed);
             }
 
@@ -149,6 +156,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     Task ITopologyFixture.StopAsync() => StopAsync();
 
+    void ITopologyFixture.EndSetUp() => EndSetUp();
+
     object? ITopologyFixture.FindConstructorArgument(Type type) => FindConstructorArgument(type);
 
     /// <summary>Override to change the spec. It comes with all configured values. Default: unchanged.</summary>
@@ -176,6 +185,14 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     /// <summary>Returns what a test class may ask for besides those in <see cref="Services"/>; <see langword="null"/> when there is nothing of this type.</summary>
     protected virtual object? FindConstructorArgument(Type type) => type == typeof(Topology) ? Topology
         : Services.GetServices<IKitServers>().FirstOrDefault(servers => servers.ServerType == type)?.OnlyServer;
+
+    private void EndSetUp() => Interlocked.Exchange(ref _setUp, ResourceOwner.ForSetUp()).End();
+
+    private async Task CreateDataAsync(CancellationToken cancellationToken)
+    {
+        ResourceOwner.ForFixture().Enter();
+        await OnStartedAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     private void RegisterWith(AssemblyRun? assemblyRun)
     {
@@ -235,7 +252,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
         try
         {
-            await _testBed.CreateDataAsync(this, dataKey, OnStartedAsync, CancellationToken.None).ConfigureAwait(false);
+            await _testBed.CreateDataAsync(this, dataKey, CreateDataAsync, CancellationToken.None).ConfigureAwait(false);
         }
         catch
         {

@@ -195,6 +195,100 @@ public sealed class RunningApplicationTests
         }
     }
 
+    [Fact]
+    public async Task A_transaction_that_a_test_leaves_open_behind_PgBouncer_is_rolled_back()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop(StartWith("SELECT 1")) { HasPgBouncer = true });
+        var pooled = $"{tests.Fixture["db-pgbouncer"].Access["connectionString"]};Pooling=false";
+        await using var ofFixture = new NpgsqlConnection(pooled);
+        await using var ofTest = new NpgsqlConnection(pooled);
+        await ofFixture.OpenAsync();
+
+        var output = await tests.RunAsync(async () =>
+        {
+            await ofTest.OpenAsync();
+            await Shop.RunAsync(ofTest, "BEGIN; INSERT INTO users (name) VALUES ('forgotten')");
+            await Shop.RunAsync(ofFixture, "BEGIN; INSERT INTO a VALUES (1)");
+        });
+
+        Assert.Equal("[system] cleaned up after the test: a transaction that the test left open was rolled back", output);
+        Assert.Equal("1", await tests.Fixture.RunAsync("INSERT INTO users (name) VALUES ('next') RETURNING id"));
+        await Shop.RunAsync(ofFixture, "COMMIT");
+    }
+
+    [Fact]
+    public async Task No_test_gets_a_pooled_connection_to_a_PgBouncer_that_was_restarted()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop { HasPgBouncer = true });
+        var server = tests.Fixture.GetServer<PostgresServer>();
+        Func<Task>[] changes =
+            [() => server.PgBouncerConsole!.ExecuteAsync("DISABLE test_1"), () => server.PgBouncer!.KillAsync(), () => Task.CompletedTask];
+
+        foreach (var change in changes)
+        {
+            await tests.RunAsync(async () =>
+            {
+                await using (var connection = new NpgsqlConnection(server.PgBouncer!.Access["connectionString"]))
+                {
+                    await connection.OpenAsync();
+                    await Shop.RunAsync(connection, "SELECT 1");
+                }
+
+                await change();
+            });
+        }
+    }
+
+    [Fact]
+    public async Task A_block_sequence_that_a_test_has_made_is_undone_like_any_other_change()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop());
+
+        foreach (var change in new[] { "ALTER SEQUENCE users_id_seq INCREMENT 10", "CREATE SEQUENCE more INCREMENT 10" })
+        {
+            var output = await tests.RunAsync(() => tests.Fixture.RunAsync($"{change}; CREATE TABLE t (); SELECT nextval('users_id_seq')"));
+
+            Assert.DoesNotContain("fresh", output, StringComparison.Ordinal);
+            await tests.RunAsync(async () => Assert.Equal("1", await tests.Fixture.RunAsync("SELECT nextval('users_id_seq')")));
+        }
+    }
+
+    [Fact]
+    public async Task A_query_without_ORDER_BY_returns_the_same_in_every_test()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop());
+        var shop = tests.Fixture;
+
+        for (var test = 0; test < 3; test++)
+        {
+            Assert.Equal("", await tests.RunAsync(async () =>
+            {
+                // Each connection remembers the page that it has last written to.
+                await shop.RunHeldAsync("INSERT INTO a VALUES (1)");
+                await shop.RunAsync("INSERT INTO a VALUES (2)");
+                Assert.Equal("0 1 2", await shop.RunAsync("SELECT string_agg(n::text, ' ') FROM a"));
+                await shop.RunAsync("INSERT INTO a SELECT generate_series(3, 500)");
+            }));
+        }
+    }
+
+    [Fact]
+    public async Task A_table_does_not_grow_with_each_reset()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop());
+        await tests.Fixture.RunAsync("INSERT INTO users (name) SELECT md5(n::text) FROM generate_series(1, 1000) n");
+        await tests.Fixture.RunAsync("ALTER TABLE users ADD COLUMN added integer DEFAULT 7");
+        var size = await tests.Fixture.RunAsync("SELECT pg_relation_size('users')");
+
+        for (var test = 0; test < 12; test++)
+        {
+            Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync("DELETE FROM users WHERE id = 1")));
+        }
+
+        Assert.Equal("True", await tests.Fixture.RunAsync($"SELECT pg_relation_size('users') < 6 * {size}"));
+        Assert.Equal("7000", await tests.Fixture.RunAsync("SELECT sum(added) FROM users"));
+    }
+
     private static ServerSpec StartWith(string sql) => new("sh", "-c", "psql -Xq -c \"$0\" \"$DB\" && echo up && exec sleep 1000", sql)
     {
         Name = "app",
@@ -208,6 +302,12 @@ public sealed class RunningApplicationTests
         private NpgsqlConnection? _held;
 
         public bool HasPgBouncer { get; init; }
+
+        public static async Task<string> RunAsync(NpgsqlConnection connection, string sql)
+        {
+            await using var command = new NpgsqlCommand(sql, connection);
+            return $"{await command.ExecuteScalarAsync()}";
+        }
 
         /// <summary>Runs SQL on a connection from Npgsql's pool, as a test does.</summary>
         public async Task<string> RunAsync(string sql)
@@ -227,12 +327,6 @@ public sealed class RunningApplicationTests
         {
             _held = new NpgsqlConnection($"{this["db"].Access["connectionString"]};Pooling=false");
             return _held.OpenAsync(cancellationToken);
-        }
-
-        private static async Task<string> RunAsync(NpgsqlConnection connection, string sql)
-        {
-            await using var command = new NpgsqlCommand(sql, connection);
-            return $"{await command.ExecuteScalarAsync()}";
         }
     }
 }

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Tests.Baselines;
 
@@ -11,11 +12,19 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
 
     public TestSeries(Func<TFixture> create)
     {
-        using var entered = _run.Enter();
-        Fixture = create();
+        // The caller is a test itself, but stands for the code between the tests of this series.
+        ResourceOwner.ForSetUp().Enter();
+        Fixture = Create(create);
     }
 
     public TFixture Fixture { get; }
+
+    /// <summary>Creates a fixture that belongs to the same run.</summary>
+    public TFixture Create(Func<TFixture> create)
+    {
+        using var entered = _run.Enter();
+        return create();
+    }
 
     /// <summary>Runs a test that asks for the fixture, and whose cleanup must succeed.</summary>
     /// <returns>Its output.</returns>

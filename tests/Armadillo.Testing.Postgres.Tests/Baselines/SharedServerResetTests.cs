@@ -1,0 +1,80 @@
+using Armadillo.Testing.Tests.Baselines;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Tests.Baselines;
+
+/// <summary>Equal fixtures share a server, and code that has no turn on it creates databases there.</summary>
+public sealed class SharedServerResetTests
+{
+    private const string Count = "SELECT count(*) FROM notes";
+    private const string Insert = "INSERT INTO notes VALUES ('text')";
+
+    [Fact]
+    public async Task The_database_of_a_class_joins_the_baseline_with_its_own_first_test_and_not_with_that_of_another_class()
+    {
+        await using var tests = new TestSeries<Notes>(() => new Notes());
+        await using var second = tests.Create(() => new Notes());
+        var (hasBegun, mayEnd) = (new TaskCompletionSource(), new TaskCompletionSource());
+        await tests.TryRunAsync(() => Task.CompletedTask, [second]);
+
+        var running = tests.RunAsync(() =>
+        {
+            hasBegun.SetResult();
+            return mayEnd.Task;
+        });
+        await hasBegun.Task;
+        var database = await second.CreateDatabaseAsync();
+        mayEnd.SetResult();
+        await running;
+        await tests.RunAsync(() => database.ExecuteAsync(Insert));
+
+        Assert.Equal(1, await database.ExecuteScalarAsync<long>(Count));
+        await tests.TryRunAsync(() => database.ExecuteAsync(Insert), [second]);
+        Assert.Equal(1, await database.ExecuteScalarAsync<long>(Count));
+    }
+
+    [Fact]
+    public async Task The_database_of_a_test_that_takes_its_fixture_from_a_static_field_is_not_reset_by_other_tests()
+    {
+        await using var tests = new TestSeries<Notes>(() => new Notes());
+        await using var inStaticField = tests.Create(() => new Notes());
+
+        await tests.TryRunAsync(
+            async () =>
+            {
+                await using var database = await inStaticField.CreateDatabaseAsync();
+                await tests.RunAsync(() => database.ExecuteAsync(Insert));
+                Assert.Equal(1, await database.ExecuteScalarAsync<long>(Count));
+            },
+            []);
+    }
+
+    [Fact]
+    public async Task A_test_that_takes_the_server_from_a_static_field_has_it_to_itself_and_is_undone()
+    {
+        await using var tests = new TestSeries<Notes>(() => new Notes());
+
+        for (var test = 0; test < 2; test++)
+        {
+            await tests.TryRunAsync(() => tests.Fixture.Server.Instances.CreateAsync("blog"), []);
+        }
+    }
+
+    [Fact]
+    public async Task The_databases_of_classes_that_have_ended_leave_the_baseline()
+    {
+        await using var tests = new TestSeries<Notes>(() => new Notes());
+        for (var testClass = 0; testClass < 3; testClass++)
+        {
+            await using var database = await tests.Fixture.CreateDatabaseAsync();
+            await tests.RunAsync(async () =>
+            {
+                await using var superuser = NpgsqlDataSource.Create(tests.Fixture.Server.SuperuserConnectionString);
+                await using var command = superuser.CreateCommand("SELECT count(*) FROM pg_database WHERE datname ~ '^test_'");
+                Assert.Equal(2L, await command.ExecuteScalarAsync());
+            });
+        }
+    }
+
+    private sealed class Notes() : PostgresFixture(Migration.FromSql("CREATE TABLE notes (text text)"));
+}

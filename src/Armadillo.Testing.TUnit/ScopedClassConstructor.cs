@@ -1,5 +1,6 @@
 using System.Reflection;
 using Armadillo.Testing.Adapters;
+using TUnit.Core.Enums;
 using TUnit.Core.Exceptions;
 using TUnit.Core.Extensions;
 using TUnit.Core.Interfaces;
@@ -11,10 +12,12 @@ namespace Armadillo.Testing.TUnit;
 /// instance among the data rows of a test, so it has no state.
 /// </summary>
 internal sealed class ScopedClassConstructor
-    : IClassConstructor, ITestRegisteredEventReceiver, ITestEndEventReceiver, ILastTestInAssemblyEventReceiver
+    : IClassConstructor, ITestRegisteredEventReceiver, ITestStartEventReceiver, ITestEndEventReceiver, ILastTestInAssemblyEventReceiver
 {
     /// <summary>After all attributes and hooks of the user.</summary>
     public int Order => int.MaxValue;
+
+    EventReceiverStage ITestStartEventReceiver.Stage => EventReceiverStage.Early;
 
     public ValueTask OnTestRegistered(TestRegisteredContext context)
     {
@@ -44,6 +47,19 @@ internal sealed class ScopedClassConstructor
                 throw new SkipTestException(e.Message);
             }
         }
+    }
+
+    /// <summary>Makes the hooks of the test a part of it. TUnit calls them in another execution context than the constructor.</summary>
+    public ValueTask OnTestStart(TestContext context)
+    {
+        if (TUnitRun.Find(context) is { Scope: { } scope })
+        {
+            using var entered = ArmadilloTestsAttribute.Runs.Get(context.Metadata.TestDetails.ClassType.Assembly).Enter();
+            scope.Enter();
+            context.AddAsyncLocalValues();
+        }
+
+        return ValueTask.CompletedTask;
     }
 
     public async ValueTask OnTestEnd(TestContext context)

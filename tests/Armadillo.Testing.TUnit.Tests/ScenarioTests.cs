@@ -59,6 +59,9 @@ public sealed class ScenarioTests(TUnitRun run) : SharedScenarioTests(run), ICla
         Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("OtherInjection."));
 
     [Fact]
+    public void What_a_hook_writes_before_a_test_is_reset() => Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("StaticFixtureInHook."));
+
+    [Fact]
     public void A_class_with_a_constructor_of_its_own_is_left_to_it() => Assert.Equal(["Passed"], _run.GetOutcomes("OwnConstruction."));
 
     [Fact]

@@ -5,7 +5,7 @@ namespace Armadillo.Testing.RabbitMq.Baselines;
 /// <summary>Waits for what the server and its clients do in the background.</summary>
 internal static class QueuePolling
 {
-    private static readonly TimeSpan _interval = TimeSpan.FromMilliseconds(25);
+    public static TimeSpan Interval { get; } = TimeSpan.FromMilliseconds(25);
 
     /// <summary>Returns the queues as soon as they meet the condition, or as they are after the timeout.</summary>
     public static async Task<List<QueueStatus>> WaitAsync(
@@ -14,13 +14,13 @@ internal static class QueuePolling
         var deadline = Deadline.After(timeout, TimeProvider.System);
         while (true)
         {
-            var queues = await QueueStatus.ListAsync(server, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+            var queues = await QueueStatus.ListAsync(server, api, cancellationToken).ConfigureAwait(false);
             if (isMet(queues) || deadline.Remaining <= TimeSpan.Zero)
             {
                 return queues;
             }
 
-            await Task.Delay(_interval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(Interval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
         }
     }
 }

@@ -37,7 +37,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
     {
         _run = Instance.GetLastRun();
         _connections = await ListConnectionsAsync(cancellationToken).ConfigureAwait(false);
-        var queues = await QueueStatus.ListAsync(Instance, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+        var queues = await QueueStatus.ListAsync(Instance, api, cancellationToken).ConfigureAwait(false);
         _queues = queues.ToDictionary(queue => queue.Address);
         _hasFixtureConnections = queues.Exists(IsInUse) && _connections.Exists(IsOfTests);
         _definitions = new StoredDefinitions(api, await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false));
@@ -58,7 +58,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         }
 
         if (Topology.GetUsersOf(Instance).Any(user => user.State != InstanceState.Running && !user.Plan.Spec.RunsToCompletion)
-            || !_queues.Values.Any(queue => queue.Consumers > 0))
+            || !_queues.Values.Any(IsInUse))
         {
             return null;
         }
@@ -97,7 +97,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
         var definitions = await Definitions.ExportAsync(api, cancellationToken).ConfigureAwait(false);
-        var queues = await QueueStatus.ListAsync(Instance, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+        var queues = await QueueStatus.ListAsync(Instance, api, cancellationToken).ConfigureAwait(false);
         return
         [
             .. definitions.Select(definition => definition.Text),
@@ -143,11 +143,11 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
             _run = Instance.GetLastRun();
         }
 
-        var queues = await QueueStatus.ListAsync(Instance, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+        var queues = await QueueStatus.ListAsync(Instance, api, cancellationToken).ConfigureAwait(false);
         if (queues.Exists(HasNewClient))
         {
             await CloseConnectionsOfTestAsync(cancellationToken).ConfigureAwait(false);
-            queues = await QueueStatus.ListAsync(Instance, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+            queues = await QueueStatus.ListAsync(Instance, api, cancellationToken).ConfigureAwait(false);
         }
 
         var kept = queues.Where(queue => IsInUse(queue) && !_queues.ContainsKey(queue.Address)).Select(queue => queue.Address).ToList();
@@ -156,17 +156,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
             return $"the definition of {different} could not be restored";
         }
 
-        var reason = await _messages.RestoreAsync(cancellationToken).ConfigureAwait(false);
-        if (reason is not null || !queues.Exists(queue => (queue.Length > 0 && IsInUse(queue)) || queue.Unacknowledged > 0))
-        {
-            return reason;
-        }
-
-        // What consumers hold cannot be purged. They may reject it, or publish more while they process it.
-        queues = await WaitAsync(current => !current.Exists(queue => queue.Unacknowledged > 0), cancellationToken).ConfigureAwait(false);
-        return queues.Find(queue => queue.Unacknowledged > 0) is { } busy
-            ? $"a consumer of queue {busy.Address} holds messages that it has not acknowledged"
-            : await _messages.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        return await _messages.RestoreAsync(ClientTimeout, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<string?> FindRestartDamageAsync(CancellationToken cancellationToken)
@@ -181,8 +171,14 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
     private bool HasNewClient(QueueStatus queue) => queue.Unacknowledged > 0
         || (_queues.TryGetValue(queue.Address, out var before) ? queue.Consumers > before.Consumers : IsInUse(queue));
 
-    private QueueStatus? FindAbandoned(List<QueueStatus> queues) => queues.Find(queue =>
-        queue.Consumers == 0 && _queues.TryGetValue(queue.Address, out var before) && before.Consumers > 0);
+    private QueueStatus? FindAbandoned(List<QueueStatus> queues)
+    {
+        // A client that has connected again gives its temporary queue a new name, or gets one from the server.
+        var replacements = queues.Count(queue => IsInUse(queue) && !_queues.ContainsKey(queue.Address));
+        var gone = _queues.Values.Where(IsInUse).ExceptBy(queues.Select(queue => queue.Address), queue => queue.Address);
+        return queues.Find(queue => queue.Consumers == 0 && _queues.TryGetValue(queue.Address, out var before) && before.Consumers > 0)
+            ?? gone.Skip(replacements).FirstOrDefault();
+    }
 
     /// <summary>Their consumers would take the messages of the next test. The server does not say in time who owns a consumer.</summary>
     private async Task CloseConnectionsOfTestAsync(CancellationToken cancellationToken)

@@ -21,7 +21,7 @@ internal sealed class StoredMessages(Instance server, ManagementApi api)
         // What waits in front of a consumer is work in progress.
         foreach (var queue in queues.Where(queue => queue is { Ready: > 0, Consumers: 0, IsExclusive: false, IsStream: false }))
         {
-            var connection = await AmqpConnection.OpenAsync(server, queue.Address.VirtualHost, cancellationToken).ConfigureAwait(false);
+            var connection = await OpenAsync(queue.Address.VirtualHost, cancellationToken).ConfigureAwait(false);
             await using var closesConnection = connection.ConfigureAwait(false);
             var messages = _messages[queue.Address] = [];
             while (await connection.TakeAsync(queue.Address.Name, cancellationToken).ConfigureAwait(false) is { } message)
@@ -36,14 +36,70 @@ internal sealed class StoredMessages(Instance server, ManagementApi api)
     }
 
     /// <summary>Empties all queues except streams, and publishes the stored messages.</summary>
+    /// <param name="timeout">How long consumers may hold messages.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
-    public async Task<string?> RestoreAsync(CancellationToken cancellationToken)
+    public async Task<string?> RestoreAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var queues = await QueueStatus.ListAsync(server, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+        if (await TryEmptyAllAsync(timeout, cancellationToken).ConfigureAwait(false) is { } reason)
+        {
+            return reason;
+        }
 
-        // First, because what they drop may be dead-lettered into the others.
-        var exclusive = queues.FindAll(queue => queue is { IsExclusive: true, Ready: > 0 });
-        foreach (var queue in exclusive)
+        foreach (var group in _messages.GroupBy(queue => queue.Key.VirtualHost))
+        {
+            var connection = await OpenAsync(group.Key, cancellationToken).ConfigureAwait(false);
+            await using var closesConnection = connection.ConfigureAwait(false);
+            await connection.PublishAsync(group.SelectMany(queue => queue.Value), cancellationToken).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Messages move meanwhile: they expire into other queues, and consumers reject them or publish more. So this purges until the queues
+    /// are empty in two listings in a row, since one can miss a message on its way. Only a steady publisher makes it end earlier.
+    /// </summary>
+    private async Task<string?> TryEmptyAllAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var deadline = Deadline.After(timeout, TimeProvider.System);
+        var acknowledgementDeadline = deadline;
+        for (var emptyListings = 0; emptyListings < 2;)
+        {
+            var queues = await QueueStatus.ListLengthsAsync(server, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+            queues.RemoveAll(queue => queue.IsStream || queue.Length == 0);
+            emptyListings = queues.Count == 0 ? emptyListings + 1 : 0;
+            var (isLate, isHeldTooLong) = (deadline.Remaining <= TimeSpan.Zero, acknowledgementDeadline.Remaining <= TimeSpan.Zero);
+            if (await TryPurgeAsync(queues.FindAll(queue => queue.Ready > 0), cancellationToken).ConfigureAwait(false) is { } reason)
+            {
+                return reason;
+            }
+
+            if (queues.Find(queue => queue.Unacknowledged > 0) is { } busy)
+            {
+                if (isHeldTooLong)
+                {
+                    return $"a consumer of queue {busy.Address} holds messages that it has not acknowledged";
+                }
+
+                await Task.Delay(QueuePolling.Interval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            }
+            else if (isLate && queues.Count > 0)
+            {
+                break;
+            }
+            else
+            {
+                acknowledgementDeadline = Deadline.After(timeout, TimeProvider.System);
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<string?> TryPurgeAsync(List<QueueStatus> queues, CancellationToken cancellationToken)
+    {
+        foreach (var queue in queues.Where(queue => queue.IsExclusive))
         {
             if (!await TryEmptyExclusiveAsync(queue.Address, cancellationToken).ConfigureAwait(false))
             {
@@ -51,23 +107,21 @@ internal sealed class StoredMessages(Instance server, ManagementApi api)
             }
         }
 
-        var purged = queues.Where(queue => queue is { IsExclusive: false, IsStream: false }
-            && (queue.Ready > 0 || exclusive.Count > 0 || _messages.ContainsKey(queue.Address)));
-        foreach (var group in purged.Select(queue => queue.Address).GroupBy(queue => queue.VirtualHost))
+        foreach (var group in queues.Where(queue => !queue.IsExclusive).GroupBy(queue => queue.Address.VirtualHost))
         {
-            var connection = await AmqpConnection.OpenAsync(server, group.Key, cancellationToken).ConfigureAwait(false);
+            var connection = await OpenAsync(group.Key, cancellationToken).ConfigureAwait(false);
             await using var closesConnection = connection.ConfigureAwait(false);
             foreach (var queue in group)
             {
-                await connection.PurgeAsync(queue.Name, cancellationToken).ConfigureAwait(false);
+                await connection.PurgeAsync(queue.Address.Name, cancellationToken).ConfigureAwait(false);
             }
-
-            await connection.PublishAsync(group.SelectMany(queue => _messages.GetValueOrDefault(queue, [])), cancellationToken)
-                .ConfigureAwait(false);
         }
 
         return null;
     }
+
+    private Task<AmqpConnection> OpenAsync(string virtualHost, CancellationToken cancellationToken) =>
+        AmqpConnection.OpenAsync(server, api, virtualHost, cancellationToken);
 
     /// <summary>Only its own connection may purge an exclusive queue, but a policy that limits its length applies to it.</summary>
     private async Task<bool> TryEmptyExclusiveAsync(Address queue, CancellationToken cancellationToken)

@@ -24,6 +24,9 @@ internal sealed class AmqpConnection : IAsyncDisposable
     private readonly TcpClient _client = new() { NoDelay = true };
     private int _maxFrameLength;
 
+    /// <summary>Takes back the permissions that were granted only for this connection.</summary>
+    private Func<Task>? _revokeAsync;
+
     private AmqpConnection()
     {
     }
@@ -47,19 +50,28 @@ internal sealed class AmqpConnection : IAsyncDisposable
         TransactionCommit = (90 << 16) | 20,
     }
 
-    public static async Task<AmqpConnection> OpenAsync(Instance server, string virtualHost, CancellationToken cancellationToken)
+    /// <summary>Connects to a virtual host. If the user has no permissions there, it has them until the connection is closed.</summary>
+    public static async Task<AmqpConnection> OpenAsync(
+        Instance server, ManagementApi api, string virtualHost, CancellationToken cancellationToken)
     {
-        var connection = new AmqpConnection();
+        var user = server.Access["user"];
         try
         {
-            await connection.ConnectAsync(server, virtualHost, cancellationToken).ConfigureAwait(false);
-            return connection;
+            return await OpenAsync(server, virtualHost, revokeAsync: null, cancellationToken).ConfigureAwait(false);
         }
-        catch
+        catch (InvalidOperationException)
         {
-            connection._client.Dispose();
-            throw;
+            var permissions = await api.ListAsync(["vhosts", virtualHost, "permissions"], cancellationToken).ConfigureAwait(false);
+            if (permissions.Exists(permission => (string?)permission["user"] == user))
+            {
+                throw;
+            }
         }
+
+        await api.GrantAllAsync(virtualHost, user, cancellationToken).ConfigureAwait(false);
+        return await OpenAsync(server, virtualHost, RevokeAsync, cancellationToken).ConfigureAwait(false);
+
+        Task RevokeAsync() => api.DeleteAsync(["permissions", virtualHost, user], cancellationToken);
     }
 
     /// <summary>Returns the numbers of ready messages and of consumers; zeros when the queue is gone.</summary>
@@ -136,6 +148,24 @@ internal sealed class AmqpConnection : IAsyncDisposable
         }
 
         _client.Dispose();
+        await (_revokeAsync?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
+    }
+
+    private static async Task<AmqpConnection> OpenAsync(
+        Instance server, string virtualHost, Func<Task>? revokeAsync, CancellationToken cancellationToken)
+    {
+        var connection = new AmqpConnection { _revokeAsync = revokeAsync };
+        try
+        {
+            await connection.ConnectAsync(server, virtualHost, cancellationToken).ConfigureAwait(false);
+            return connection;
+        }
+        catch
+        {
+            connection._client.Dispose();
+            await (revokeAsync?.Invoke() ?? Task.CompletedTask).ConfigureAwait(false);
+            throw;
+        }
     }
 
     private async Task ConnectAsync(Instance server, string virtualHost, CancellationToken cancellationToken)

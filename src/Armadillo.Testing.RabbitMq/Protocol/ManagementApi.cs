@@ -34,6 +34,9 @@ internal sealed class ManagementApi : IDisposable
     public Task PostAsync(IReadOnlyList<string> path, JsonObject content, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Post, path, content, cancellationToken);
 
+    public Task GrantAllAsync(string virtualHost, string user, CancellationToken cancellationToken) =>
+        PutAsync(["permissions", virtualHost, user], new() { ["configure"] = ".*", ["write"] = ".*", ["read"] = ".*" }, cancellationToken);
+
     /// <returns>Whether it existed. What belongs to a client or to another object may be gone already.</returns>
     public async Task<bool> DeleteAsync(IReadOnlyList<string> path, CancellationToken cancellationToken) =>
         await SendAsync(HttpMethod.Delete, path, content: null, cancellationToken).ConfigureAwait(false) is not null;

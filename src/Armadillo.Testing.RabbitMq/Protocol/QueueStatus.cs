@@ -21,17 +21,28 @@ internal sealed record QueueStatus(Address Address, string Type, bool IsExclusiv
 
     public int Length => Ready + Unacknowledged;
 
-    /// <summary>Lists the queues of one virtual host, or of all.</summary>
-    public static async Task<List<QueueStatus>> ListAsync(
-        Instance server, ManagementApi api, string? virtualHost, CancellationToken cancellationToken)
+    /// <summary>Lists the queues of all virtual hosts.</summary>
+    public static Task<List<QueueStatus>> ListAsync(Instance server, ManagementApi api, CancellationToken cancellationToken) =>
+        ListAsync(server, api, ["queues"], withConsumers: true, cancellationToken);
+
+    /// <summary>
+    /// Lists the queues of one virtual host, or of all, without counting consumers. That count is a use of a classic queue, so one with
+    /// <c>x-expires</c> would never expire while a test waits for it.
+    /// </summary>
+    public static Task<List<QueueStatus>> ListLengthsAsync(
+        Instance server, ManagementApi api, string? virtualHost, CancellationToken cancellationToken) =>
+        ListAsync(server, api, virtualHost is null ? ["queues"] : ["queues", virtualHost], withConsumers: false, cancellationToken);
+
+    private static async Task<List<QueueStatus>> ListAsync(
+        Instance server, ManagementApi api, string[] path, bool withConsumers, CancellationToken cancellationToken)
     {
-        string[] path = virtualHost is null ? ["queues"] : ["queues", virtualHost];
         var listed = await api.ListAsync(path, cancellationToken).ConfigureAwait(false);
-        var byAccess = listed.Select(FromJson).ToLookup(queue => queue.IsExclusive || queue.IsStream);
-        List<QueueStatus> queues = [.. byAccess[true]];
-        foreach (var group in byAccess[false].GroupBy(queue => queue.Address.VirtualHost))
+        var byNeed = listed.Select(FromJson)
+            .ToLookup(queue => !queue.IsExclusive && !queue.IsStream && (withConsumers || queue.Type != "classic"));
+        List<QueueStatus> queues = [.. byNeed[false]];
+        foreach (var group in byNeed[true].GroupBy(queue => queue.Address.VirtualHost))
         {
-            var connection = await AmqpConnection.OpenAsync(server, group.Key, cancellationToken).ConfigureAwait(false);
+            var connection = await AmqpConnection.OpenAsync(server, api, group.Key, cancellationToken).ConfigureAwait(false);
             await using var closesConnection = connection.ConfigureAwait(false);
             foreach (var queue in group)
             {

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
 using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq;
@@ -40,19 +39,18 @@ public sealed class RabbitMqServer : IDisposable
     internal async Task<TestVirtualHost> CreateVirtualHostAsync(CancellationToken cancellationToken)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"test_{Interlocked.Increment(ref _lastNumber)}");
-        var permissions = new JsonObject { ["configure"] = ".*", ["write"] = ".*", ["read"] = ".*" };
         await Api.PutAsync(["vhosts", name], [], cancellationToken).ConfigureAwait(false);
-        await Api.PutAsync(["permissions", name, Instance.Access["user"]], permissions, cancellationToken).ConfigureAwait(false);
+        await Api.GrantAllAsync(name, Instance.Access["user"], cancellationToken).ConfigureAwait(false);
         return new TestVirtualHost(this, name);
     }
 
     internal Task DeleteVirtualHostAsync(string name) => Api.DeleteAsync(["vhosts", name], CancellationToken.None);
 
     internal async Task<IReadOnlyDictionary<string, int>> GetQueueLengthsAsync(string virtualHost, CancellationToken cancellationToken) =>
-        (await QueueStatus.ListAsync(Instance, Api, virtualHost, cancellationToken).ConfigureAwait(false))
+        (await QueueStatus.ListLengthsAsync(Instance, Api, virtualHost, cancellationToken).ConfigureAwait(false))
             .OrderBy(queue => queue.Address.Name, StringComparer.Ordinal).ToDictionary(queue => queue.Address.Name, queue => queue.Length);
 
     internal async Task<IReadOnlyList<string>> DescribeQueuesAsync(CancellationToken cancellationToken) =>
-        (await QueueStatus.ListAsync(Instance, Api, virtualHost: null, cancellationToken).ConfigureAwait(false))
+        (await QueueStatus.ListLengthsAsync(Instance, Api, virtualHost: null, cancellationToken).ConfigureAwait(false))
             .ConvertAll(queue => $"virtual host {queue.Address.VirtualHost}, {queue.Length} messages in {queue.Address.Name}");
 }

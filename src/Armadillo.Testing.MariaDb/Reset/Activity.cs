@@ -33,6 +33,7 @@ internal sealed class Activity
     private readonly Dictionary<string, long> _statements = [];
     private readonly Dictionary<TableName, long> _changedRows = [];
     private long _attemptedWrites;
+    private long _ownWrites;
 
     /// <summary>Writes that the counters attribute to no table: they failed, are in progress, or <c>userstat</c> was off.</summary>
     private long UnattributedWrites => _attemptedWrites - _changedRows.Values.Sum();
@@ -56,6 +57,17 @@ internal sealed class Activity
         }
 
         return activity;
+    }
+
+    /// <summary>Whether another session has written a row since these counters were read.</summary>
+    public async Task<bool> HaveOthersWrittenAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var rows = await session.QueryAsync(
+            "SHOW GLOBAL STATUS LIKE 'Handler%te'; SHOW SESSION STATUS LIKE 'Handler%te'", cancellationToken).ConfigureAwait(false);
+        var writes = rows.Where(row => row[0] is "Handler_write" or "Handler_update" or "Handler_delete")
+            .GroupBy(row => row[0], row => long.Parse(row[1], CultureInfo.InvariantCulture))
+            .Sum(counter => counter.First() - counter.Last());
+        return writes != _attemptedWrites - _ownWrites;
     }
 
     /// <summary>Returns a kind of statement that has run since, and whose effects no comparison would show.</summary>
@@ -86,6 +98,7 @@ internal sealed class Activity
         else if (!name.StartsWith("com_", StringComparison.Ordinal))
         {
             _attemptedWrites += source == "global" ? count : 0;
+            _ownWrites += source == "own" ? count : 0;
         }
         else if (name["com_".Length..] is var statement && !ChangesOnlyRows(statement))
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MariaDb.Tables;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Reset;
@@ -57,6 +58,27 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
         }
 
         return (ended, hasUnknown);
+    }
+
+    /// <summary>Gives the transactions of applications that have used some tables the grace period to end.</summary>
+    public async Task WaitForUsersAsync(SqlSession session, HashSet<TableName> tables, CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        var users = await FindUsersAsync(session, tables, cancellationToken).ConfigureAwait(false);
+        while (users.Count > 0 && time.GetElapsedTime(start) < _gracePeriod)
+        {
+            await Task.Delay(_interval, time, cancellationToken).ConfigureAwait(false);
+            users.IntersectWith(await FindUsersAsync(session, tables, cancellationToken).ConfigureAwait(false));
+        }
+    }
+
+    private static async Task<HashSet<string>> FindUsersAsync(
+        SqlSession session, HashSet<TableName> tables, CancellationToken cancellationToken)
+    {
+        const string Users =
+            "SELECT thread_id, table_schema, table_name FROM information_schema.metadata_lock_info WHERE thread_id <> connection_id()";
+        var rows = await session.QueryAsync(Users, cancellationToken).ConfigureAwait(false);
+        return [.. rows.Where(row => tables.Contains(new TableName(row[1], row[2]))).Select(row => row[0])];
     }
 
     private static async Task<HashSet<string>> ListConnectionsAsync(SqlSession session, CancellationToken cancellationToken) =>

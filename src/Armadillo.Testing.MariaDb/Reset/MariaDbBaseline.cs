@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MariaDb.Tables;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Reset;
@@ -11,6 +12,9 @@ namespace Armadillo.Testing.MariaDb.Reset;
 /// </summary>
 internal sealed class MariaDbBaseline : ServerBaseline, IAsyncDisposable
 {
+    /// <summary>An application that writes all the time must not keep the reset from ending.</summary>
+    private const int MaxPasses = 3;
+
     private readonly BaselineSession _connection;
     private readonly LockRetry _retry;
     private readonly LockHolders _locks;
@@ -125,7 +129,28 @@ internal sealed class MariaDbBaseline : ServerBaseline, IAsyncDisposable
             ? $"the global variable {name.ToLowerInvariant()} was changed"
             : null;
 
+    /// <summary>A job that has read the rows of the test may write its result after they are gone, so that takes another pass.</summary>
     private async Task<string?> ResetTablesAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        for (var pass = 1; ; pass++)
+        {
+            HashSet<TableName> restored = [];
+            var reason = await ResetTablesOnceAsync(session, restored, cancellationToken).ConfigureAwait(false);
+            if (reason is not null || restored.Count == 0 || pass == MaxPasses)
+            {
+                return reason;
+            }
+
+            await _locks.WaitForUsersAsync(session, restored, cancellationToken).ConfigureAwait(false);
+            if (!await _mark.Activity.HaveOthersWrittenAsync(session, cancellationToken).ConfigureAwait(false))
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <summary>Adds the tables that it finds changed to <paramref name="restored"/>.</summary>
+    private async Task<string?> ResetTablesOnceAsync(SqlSession session, HashSet<TableName> restored, CancellationToken cancellationToken)
     {
         // Read first: whatever is written from here on, by an application or by the reset, is compared again after the next test.
         var activity = await Activity.ReadAsync(session, cancellationToken).ConfigureAwait(false);
@@ -151,8 +176,8 @@ internal sealed class MariaDbBaseline : ServerBaseline, IAsyncDisposable
             : await _retry.RunAsync(() => _state.Rows.FindCandidatesAsync(session, written, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
         var names = candidates.ConvertAll(saved => saved.Table.Name);
-        var reason = await _retry.RunAsync(() => _state.Rows.RestoreAsync(session, candidates, cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
+        var reason = await _retry.RunAsync(
+            () => _state.Rows.RestoreAsync(session, candidates, restored, cancellationToken), cancellationToken).ConfigureAwait(false);
         if (reason is null)
         {
             await _state.Counters.RestoreAsync(session, names, _retry, cancellationToken).ConfigureAwait(false);

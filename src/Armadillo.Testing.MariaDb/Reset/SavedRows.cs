@@ -60,14 +60,21 @@ internal sealed class SavedRows(
     }
 
     /// <summary>Makes one attempt to put back the rows of the tables that differ. It throws when a lock is taken.</summary>
+    /// <param name="session">The connection of the reset.</param>
+    /// <param name="candidates">The tables to compare.</param>
+    /// <param name="changed">Gets those that differ.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
     /// <returns>Why that is impossible; <see langword="null"/> when it is done.</returns>
-    public async Task<string?> RestoreAsync(SqlSession session, List<SavedTable> candidates, CancellationToken cancellationToken)
+    public async Task<string?> RestoreAsync(
+        SqlSession session, List<SavedTable> candidates, HashSet<TableName> changed, CancellationToken cancellationToken)
     {
         var changes = await CompareAsync(session, candidates, cancellationToken).ConfigureAwait(false);
         if (FindObstacle(changes) is { } obstacle)
         {
             return obstacle;
         }
+
+        changed.UnionWith(changes.Select(change => change.Saved.Table.Name));
 
         // A later attempt need not compare the others again.
         candidates.RemoveAll(saved => !changes.Exists(change => change.Saved == saved));

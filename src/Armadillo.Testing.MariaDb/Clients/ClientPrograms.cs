@@ -43,7 +43,10 @@ internal sealed class ClientPrograms(Instance server)
     public async Task<byte[]> RunOrThrowAsync(ClientCommand command, CancellationToken cancellationToken)
     {
         var result = await RunAsync(command, cancellationToken).ConfigureAwait(false);
-        return result.ExitCode == 0 ? result.Output : throw new IOException($"{command.Program} failed for {server.Name}: {result.Error}");
+
+        // Before the error, the client prints the whole statement, which may hold megabytes of rows.
+        var error = result.Error[(result.Error.LastIndexOf("\nERROR ", StringComparison.Ordinal) + 1)..];
+        return result.ExitCode == 0 ? result.Output : throw new IOException($"{command.Program} failed for {server.Name}: {error}");
     }
 
     /// <summary>Loads the named time zones if the image has them, as its entry point would. Debian's package does not load them.</summary>

@@ -72,10 +72,19 @@ internal sealed class DatabaseTemplate(Instance server)
         var tables = (await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false))
             .FindAll(table => table.Name.Database == ServerLaunch.Database && !table.IsSequence && table.Engine != "MRG_MyISAM");
 
-        // mariadb-dump rounds a FLOAT to six digits.
-        var rounded = tables.FindAll(table => !table.IsVersioned && table.Columns.Any(column => column.Type == "float"));
+        // mariadb-dump rounds a FLOAT to six digits, and writes statements for large values that exceed max_allowed_packet.
+        var undumpable = new List<Table>();
+        foreach (var table in tables.Where(table => !table.IsVersioned))
+        {
+            if (table.Columns.Any(column => column.Type == "float")
+                || await TableRows.HasLargeValueAsync(session, table, cancellationToken).ConfigureAwait(false))
+            {
+                undumpable.Add(table);
+            }
+        }
+
         var script = new StringBuilder();
-        foreach (var group in tables.Except(rounded).GroupBy(table => table.HasTransactionHistory))
+        foreach (var group in tables.Except(undumpable).GroupBy(table => table.HasTransactionHistory))
         {
             string[] history = !group.Key && group.Any(table => table.IsVersioned) ? ["--dump-history"] : [];
             string[] options = ["--no-create-info", "--skip-triggers", "--hex-blob", "--complete-insert", .. history];
@@ -83,7 +92,7 @@ internal sealed class DatabaseTemplate(Instance server)
         }
 
         script.Append("SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', foreign_key_checks = 0;\n");
-        foreach (var table in rounded)
+        foreach (var table in undumpable)
         {
             var rows = await TableRows.ReadAsync(session, table, withValues: true, cancellationToken).ConfigureAwait(false);
             var inserts = TableRows.GetInserts(table, SqlText.Quote(table.Name.Name), rows);

@@ -20,6 +20,15 @@ internal static class TableRows
             cancellationToken);
     }
 
+    /// <summary>Whether a table has a value that <see cref="GetInserts"/> would send in parts.</summary>
+    public static async Task<bool> HasLargeValueAsync(SqlSession session, Table table, CancellationToken cancellationToken)
+    {
+        var conditions = table.Columns.Where(column => column.Type is "mediumblob" or "longblob" or "mediumtext" or "longtext")
+            .Select(column => $"length({SqlText.Quote(column.Name)}) > {StatementLength}").ToList();
+        var query = $"SELECT 1 FROM {table.AllRows} WHERE {string.Join(" OR ", conditions)} LIMIT 1";
+        return conditions.Count > 0 && await session.QueryAsync(query, cancellationToken).ConfigureAwait(false) is [_];
+    }
+
     /// <summary>Returns the statements that insert rows into a table with the columns of <paramref name="table"/>.</summary>
     public static IEnumerable<string> GetInserts(Table table, string quotedTarget, IEnumerable<Row> rows)
     {
@@ -27,9 +36,20 @@ internal static class TableRows
         var statement = new StringBuilder();
         foreach (var row in rows)
         {
-            statement.Append(statement.Length == 0 ? start : ",")
-                .Append('(').AppendJoin(',', row.Values.Select(SqlText.Literal)).Append(')');
-            if (statement.Length > StatementLength)
+            // A value may be almost as long as a packet, and its literal is twice as long.
+            var large = row.Values.Index().Where(column => column.Item?.Length > StatementLength).ToList();
+            foreach (var (column, value) in large)
+            {
+                yield return $"SET @value{column} = x''";
+                foreach (var part in value!.Chunk(StatementLength))
+                {
+                    yield return $"SET @value{column} = concat(@value{column}, {SqlText.Literal(part)})";
+                }
+            }
+
+            var values = row.Values.Select((value, column) => value?.Length > StatementLength ? $"@value{column}" : SqlText.Literal(value));
+            statement.Append(statement.Length == 0 ? start : ",").Append('(').AppendJoin(',', values).Append(')');
+            if (statement.Length > StatementLength || large.Count > 0)
             {
                 yield return statement.ToString();
                 statement.Clear();

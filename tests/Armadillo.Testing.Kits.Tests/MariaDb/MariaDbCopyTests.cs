@@ -14,6 +14,7 @@ public sealed class AnsiMariaDb : TopologyFixture<MariaDbSpec>
         CREATE TABLE precise (x int, s bigint unsigned AS ROW START, e bigint unsigned AS ROW END, PERIOD FOR SYSTEM_TIME (s, e))
             WITH SYSTEM VERSIONING;
         INSERT INTO precise (x) VALUES (1);
+        CREATE TABLE files (content longblob); INSERT INTO files VALUES (repeat(x'ff', 1100000)), (x'00');
         CREATE DATABASE other; CREATE TABLE other.one AS SELECT 1 AS n;
         CREATE VIEW z AS SELECT count(app.id) AS n FROM "log" app, other.one;
         CREATE VIEW a AS SELECT n FROM z;
@@ -24,7 +25,7 @@ public sealed class AnsiMariaDb : TopologyFixture<MariaDbSpec>
         """;
 
     protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-        spec with { Arguments = ["--sql-mode=ANSI"], Migrations = [MariaDbMigration.FromSql(Schema)] };
+        spec with { Arguments = ["--sql-mode=ANSI", "--max-allowed-packet=2M"], Migrations = [MariaDbMigration.FromSql(Schema)] };
 }
 
 public sealed class MariaDbCopyTests(TestMariaDb database) : IClassFixture<AnsiMariaDb>
@@ -34,6 +35,7 @@ public sealed class MariaDbCopyTests(TestMariaDb database) : IClassFixture<AnsiM
     [InlineData("SELECT concat(CAST(f AS DOUBLE), note) FROM measures", "1.2345677614212036`app`.`log`")]
     [InlineData("SELECT group_concat(amount ORDER BY amount) FROM prices FOR SYSTEM_TIME ALL", "1,2")]
     [InlineData("SELECT x FROM precise", "1")]
+    [InlineData("SELECT count(*) FROM files WHERE content IN (repeat(x'ff', 1100000), x'00')", "2")]
     [InlineData("SELECT event_name FROM information_schema.events WHERE event_schema = database()", "nightly")]
     [InlineData("CALL measure(); SELECT concat_ws(' ', n, id, note, (SELECT count(*) FROM app.log)) FROM a, log", "1 1 app.log 0")]
     [InlineData("SELECT count(*) FROM mysql.columns_priv JOIN mysql.db USING (db) WHERE db LIKE 'test%'", "1")]

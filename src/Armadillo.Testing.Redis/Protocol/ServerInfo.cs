@@ -15,7 +15,9 @@ internal sealed class ServerInfo(Reply reply)
     /// <summary>The databases that have keys, each with a text such as <c>keys=2,expires=0,avg_ttl=0</c>.</summary>
     public IEnumerable<(int Number, string Summary)> Databases =>
         from entry in _fields
-        where entry.Key is ['d', 'b', >= '0' and <= '9', ..]
+
+        // Redis 8 also has fields such as db0_distrib_strings_sizes.
+        where entry.Key is ['d', 'b', _, ..] && entry.Key[2..].All(char.IsAsciiDigit)
         select (int.Parse(entry.Key.AsSpan(2), CultureInfo.InvariantCulture), entry.Value);
 
     /// <summary>The commands that were called since the start, in lower case.</summary>

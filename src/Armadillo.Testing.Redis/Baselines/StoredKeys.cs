@@ -21,17 +21,21 @@ internal sealed class StoredKeys
 
     private readonly List<Key> _keys;
 
+    /// <summary>Settings for production often remove it with <c>rename-command</c>.</summary>
+    private readonly bool _hasFlushAll;
+
     /// <summary>What the server's counters showed when it last had exactly these keys; null when that is not known.</summary>
     private string? _counters;
 
-    private StoredKeys(List<Key> keys) => _keys = keys;
+    private StoredKeys(List<Key> keys, bool hasFlushAll) => (_keys, _hasFlushAll) = (keys, hasFlushAll);
 
     public static async Task<StoredKeys> ReadAsync(RedisConnection connection, ServerInfo info, CancellationToken cancellationToken)
     {
         var command = new Command(["EVAL", DumpScript, 0, .. info.Databases.Select(database => (object)database.Number)]);
         var keys = (await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)).Items!.Select(key => key.Items!)
             .Select(parts => new Key(parts[0].Number, parts[1].Bytes!, parts[2].Number, parts[3].Bytes!));
-        return new StoredKeys([.. keys]);
+        var flushAll = await connection.SendAsync([new Command("COMMAND", "INFO", "flushall")], cancellationToken).ConfigureAwait(false);
+        return new StoredKeys([.. keys], hasFlushAll: flushAll[0].Items is [{ Items: not null }]);
     }
 
     /// <summary>Replaces all keys in one transaction, so that no client sees a key missing, and blocked ones go on waiting.</summary>
@@ -48,7 +52,7 @@ internal sealed class StoredKeys
         }
 
         _counters = null;
-        List<Command> commands = [new("MULTI"), .. keepsIndexes ? DeleteKeys(info) : [new Command("FLUSHALL")]];
+        List<Command> commands = [new("MULTI"), .. keepsIndexes || !_hasFlushAll ? DeleteKeys(info) : [new Command("FLUSHALL")]];
         foreach (var database in _keys.GroupBy(key => key.Database))
         {
             commands.Add(new Command("SELECT", database.Key));
@@ -74,6 +78,9 @@ internal sealed class StoredKeys
         info.GetCalls("save"),
         info.GetCalls("bgsave"),
         info.GetCalls("flushall"),
+
+        // Commands of streams change consumer groups uncounted: in Redis 8, reading a pending entry again adds to its deliveries.
+        .. info.CalledCommands.Where(name => name.StartsWith('x')).Order(StringComparer.Ordinal).Select(info.GetCalls),
         .. info.Databases.Select(database => $"{database.Number}:{database.Summary.Split(',')[0]}"),
     ]);
 

@@ -104,6 +104,30 @@ public sealed class RedisResetTests(ITestOutputHelper output)
         Assert.EndsWith("job\nfirst", await consumer, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Reading_a_pending_entry_again_is_undone()
+    {
+        await using var tests = new TestSeries<Filled>(() => new Filled());
+        var server = tests.Fixture.GetServer<RedisServer>();
+        await RunAsync(server, "XREADGROUP GROUP workers one STREAMS stream >");
+        await tests.RunAsync(static () => { });
+
+        await tests.RunAsync(() => RunAsync(server, "XREADGROUP GROUP workers one STREAMS stream 0"));
+
+        Assert.EndsWith("\n1", await RunAsync(server, "XPENDING stream workers - + 1"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_server_without_dangerous_commands_takes_the_fast_path()
+    {
+        await using var tests = new TestSeries<Hardened>(() => new Hardened());
+        var server = tests.Fixture.GetServer<RedisServer>();
+
+        Assert.Equal("", await tests.RunAsync(() => RunAsync(server, "SET text hello")));
+
+        Assert.Null(await server.ExecuteAsync("GET", "text"));
+    }
+
     /// <summary>In the commands, <c>#</c> stands for a random number.</summary>
     private static StateChange<RedisServer> Fast(string commands) =>
         new(commands, (server, random, _) => RunAsync(server, commands.Replace("#", $"{random.Next(100, 100_000)}"))) { IsFast = true };
@@ -118,6 +142,9 @@ public sealed class RedisResetTests(ITestOutputHelper output)
 
         return reply;
     }
+
+    private sealed class Hardened()
+        : SystemFixture(new RedisSpec { Arguments = ["--rename-command", "FLUSHALL", "", "--rename-command", "CONFIG", ""] });
 
     private sealed class Filled() : SystemFixture(new RedisSpec())
     {

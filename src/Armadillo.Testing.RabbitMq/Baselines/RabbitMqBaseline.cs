@@ -64,7 +64,13 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         }
 
         var queues = await WaitAsync(current => FindAbandoned(current) is null, cancellationToken).ConfigureAwait(false);
-        return FindAbandoned(queues) is { } abandoned ? $"queue {abandoned.Address} has lost its consumers" : null;
+        if (FindAbandoned(queues) is { } abandoned)
+        {
+            return $"queue {abandoned.Address} has lost its consumers";
+        }
+
+        await AdoptReplacementsAsync(queues, cancellationToken).ConfigureAwait(false);
+        return null;
     }
 
     public override async Task RestoreAsync(CancellationToken cancellationToken)
@@ -150,7 +156,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
             queues = await QueueStatus.ListAsync(Instance, api, cancellationToken).ConfigureAwait(false);
         }
 
-        var kept = queues.Where(queue => IsInUse(queue) && !_queues.ContainsKey(queue.Address)).Select(queue => queue.Address).ToList();
+        var kept = FindAdded(queues).ConvertAll(queue => queue.Address);
         if (await _definitions.RestoreAsync(queues, kept, cancellationToken).ConfigureAwait(false) is { } different)
         {
             return $"the definition of {different} could not be restored";
@@ -168,16 +174,38 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
             : null;
     }
 
-    private bool HasNewClient(QueueStatus queue) => queue.Unacknowledged > 0
+    /// <summary>Messages that a consumer of the baseline is processing are no reason to close the connections that tests share.</summary>
+    private bool HasNewClient(QueueStatus queue) => queue is { Unacknowledged: > 0, Consumers: 0, IsExclusive: false, IsQuorum: false }
         || (_queues.TryGetValue(queue.Address, out var before) ? queue.Consumers > before.Consumers : IsInUse(queue));
 
-    private QueueStatus? FindAbandoned(List<QueueStatus> queues)
+    private QueueStatus? FindAbandoned(List<QueueStatus> queues) =>
+        queues.Find(queue => queue.Consumers == 0 && _queues.TryGetValue(queue.Address, out var before) && before.Consumers > 0)
+        ?? FindGone(queues).Skip(FindAdded(queues).Count).FirstOrDefault();
+
+    /// <summary>Returns the temporary queues of clients that no longer exist. A client that connects again adds others.</summary>
+    private List<QueueStatus> FindGone(List<QueueStatus> queues) =>
+        [.. _queues.Values.Where(IsInUse).ExceptBy(queues.Select(queue => queue.Address), queue => queue.Address)];
+
+    private List<QueueStatus> FindAdded(List<QueueStatus> queues) =>
+        queues.FindAll(queue => IsInUse(queue) && !_queues.ContainsKey(queue.Address));
+
+    /// <summary>The temporary queues of a restarted application have new names, and their bindings must be reset as before.</summary>
+    private async Task AdoptReplacementsAsync(List<QueueStatus> queues, CancellationToken cancellationToken)
     {
-        // A client that has connected again gives its temporary queue a new name, or gets one from the server.
-        var replacements = queues.Count(queue => IsInUse(queue) && !_queues.ContainsKey(queue.Address));
-        var gone = _queues.Values.Where(IsInUse).ExceptBy(queues.Select(queue => queue.Address), queue => queue.Address);
-        return queues.Find(queue => queue.Consumers == 0 && _queues.TryGetValue(queue.Address, out var before) && before.Consumers > 0)
-            ?? gone.Skip(replacements).FirstOrDefault();
+        if (FindGone(queues) is not [_, ..] gone)
+        {
+            return;
+        }
+
+        var current = await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false);
+        foreach (var old in gone)
+        {
+            if (FindAdded(queues).Find(added => _definitions.TryReplace(old.Address, added.Address, current)) is { } replacement)
+            {
+                _queues.Remove(old.Address);
+                _queues.Add(replacement.Address, replacement);
+            }
+        }
     }
 
     /// <summary>Their consumers would take the messages of the next test. The server does not say in time who owns a consumer.</summary>

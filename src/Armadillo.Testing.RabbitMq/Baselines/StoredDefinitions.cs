@@ -5,7 +5,7 @@ namespace Armadillo.Testing.RabbitMq.Baselines;
 /// <summary>The definitions of the baseline, and the way back to them.</summary>
 /// <param name="api">The server.</param>
 /// <param name="baseline">The definitions.</param>
-internal sealed class StoredDefinitions(ManagementApi api, IReadOnlyList<Definition> baseline)
+internal sealed class StoredDefinitions(ManagementApi api, List<Definition> baseline)
 {
     /// <summary>Deletes what is new or different, imports what is missing then, and compares again.</summary>
     /// <param name="queues">The queues that exist now.</param>
@@ -40,6 +40,22 @@ internal sealed class StoredDefinitions(ManagementApi api, IReadOnlyList<Definit
         }
 
         return FindUnwanted(current, wanted, keptQueues).Concat(wanted.Without(current)).FirstOrDefault();
+    }
+
+    /// <summary>Puts a new queue in the place of one that is gone, if both are bound to the same exchanges.</summary>
+    public bool TryReplace(Address gone, Address replacement, List<Definition> current)
+    {
+        if (!GetSources(baseline, gone).SequenceEqual(GetSources(current, replacement)))
+        {
+            return false;
+        }
+
+        baseline.RemoveAll(definition => definition.Queue == gone);
+        baseline.AddRange(current.Where(definition => definition.Queue == replacement));
+        return true;
+
+        static IEnumerable<string> GetSources(List<Definition> definitions, Address queue) => definitions
+            .Where(definition => definition.Queue == queue).Select(definition => $"{definition.Source}").Order(StringComparer.Ordinal);
     }
 
     /// <summary>Whether a message reaches this queue and no other when it is published as it was.</summary>

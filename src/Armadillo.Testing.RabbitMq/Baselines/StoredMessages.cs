@@ -67,7 +67,8 @@ internal sealed class StoredMessages(Instance server, ManagementApi api)
         for (var emptyListings = 0; emptyListings < 2;)
         {
             var queues = await QueueStatus.ListLengthsAsync(server, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
-            queues.RemoveAll(queue => queue.IsStream || queue.Length == 0);
+            var hasQuorumConsumers = queues.Exists(queue => queue is { IsQuorum: true, Consumers: > 0 });
+            queues.RemoveAll(queue => queue is { IsStream: true } or { Ready: 0, Unacknowledged: 0 });
             emptyListings = queues.Count == 0 ? emptyListings + 1 : 0;
             var (isLate, isHeldTooLong) = (deadline.Remaining <= TimeSpan.Zero, acknowledgementDeadline.Remaining <= TimeSpan.Zero);
             if (await TryPurgeAsync(queues.FindAll(queue => queue.Ready > 0), cancellationToken).ConfigureAwait(false) is { } reason)
@@ -90,6 +91,9 @@ internal sealed class StoredMessages(Instance server, ManagementApi api)
             }
             else
             {
+                // The second listing must have a report that was made after the first.
+                var pause = hasQuorumConsumers && emptyListings == 1 ? QueueStatus.ReportInterval * 1.5 : TimeSpan.Zero;
+                await Task.Delay(pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
                 acknowledgementDeadline = Deadline.After(timeout, TimeProvider.System);
             }
         }

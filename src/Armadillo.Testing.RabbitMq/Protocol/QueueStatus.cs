@@ -13,13 +13,20 @@ internal sealed record Address(string VirtualHost, string Name)
 /// <param name="Type"><c>classic</c>, <c>quorum</c> or <c>stream</c>.</param>
 /// <param name="IsExclusive">Whether only the connection that declared it can use it.</param>
 /// <param name="Ready">Messages that wait for a consumer. For a stream, the number is some seconds old.</param>
-/// <param name="Unacknowledged">Messages that consumers hold; known only for classic queues.</param>
+/// <param name="Unacknowledged">Messages that consumers hold. For a quorum queue, see <see cref="ReportInterval"/>.</param>
 /// <param name="Consumers">Its consumers; known neither for exclusive queues nor for streams.</param>
 internal sealed record QueueStatus(Address Address, string Type, bool IsExclusive, int Ready, int Unacknowledged, int Consumers)
 {
+    /// <summary>
+    /// How often a quorum queue reports its unacknowledged messages; nothing asks it directly. The server's default is five seconds.
+    /// </summary>
+    public static TimeSpan ReportInterval { get; } = TimeSpan.FromMilliseconds(200);
+
     public bool IsStream => Type == "stream";
 
-    public int Length => Ready + Unacknowledged;
+    public bool IsQuorum => Type == "quorum";
+
+    public int Length => IsQuorum ? Ready : Ready + Unacknowledged;
 
     /// <summary>Lists the queues of all virtual hosts.</summary>
     public static Task<List<QueueStatus>> ListAsync(Instance server, ManagementApi api, CancellationToken cancellationToken) =>
@@ -49,7 +56,7 @@ internal sealed record QueueStatus(Address Address, string Type, bool IsExclusiv
                 var (messages, consumers) = await connection.CountAsync(queue.Address.Name, cancellationToken).ConfigureAwait(false);
                 queues.Add(queue.Type == "classic"
                     ? queue with { Consumers = consumers }
-                    : queue with { Ready = messages, Unacknowledged = 0, Consumers = consumers });
+                    : queue with { Ready = messages, Consumers = consumers });
             }
         }
 

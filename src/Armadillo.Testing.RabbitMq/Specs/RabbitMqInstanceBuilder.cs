@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq.Specs;
 
@@ -82,7 +83,8 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec)
         // The port mapper of Erlang stays behind when it is shared, and must belong to this server to end with it.
         ["ERL_EPMD_PORT"] = Format(plan.Self.GetPort(PortMapper)),
         ["ERL_EPMD_ADDRESS"] = "127.0.0.1",
-        ["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "-kernel inet_dist_use_interface {127,0,0,1}",
+        ["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "-kernel inet_dist_use_interface {127,0,0,1} "
+            + $"-rabbit quorum_tick_interval {Format((int)QueueStatus.ReportInterval.TotalMilliseconds)}",
         ["RABBITMQ_CONFIG_FILE"] = GetPath(plan, "rabbitmq.conf"),
         ["RABBITMQ_CONFIG_FILES"] = Path.GetDirectoryName(GetPasswordPath(plan))!,
         ["RABBITMQ_ENABLED_PLUGINS_FILE"] = GetPath(plan, "enabled_plugins"),

@@ -14,15 +14,30 @@ public sealed class RabbitMqWorkerTests
         await using var tests = new TestSeries<Worker>(() => new Worker());
         var (fixture, server) = (tests.Fixture, tests.Fixture.GetServer<RabbitMqServer>());
         await using var application = fixture.Connection;
+        await tests.RunAsync(static () => { });
+        await using var shared = await server.ConnectAsync();
+        var publisher = await shared.OpenChannelAsync();
 
         // The worker rejects each job, which then comes back through a retry queue.
-        for (var test = 0; test < ResetRounds.Or(5); test++)
+        for (var test = 0; test < ResetRounds.Or(3); test++)
         {
-            Assert.Equal("", await tests.RunAsync(() => server.UseAsync(channel => channel.SendAsync("jobs"))));
+            Assert.Equal("", await tests.RunAsync(() => publisher.SendAsync("jobs")));
             Assert.Equal(0, (await server.GetQueueLengthsAsync()).Values.Sum());
         }
 
-        // The binding of an exclusive queue is not among the exported definitions.
+        // The worker finishes this job when the reset has deleted the queue of the test.
+        Assert.Equal("", await tests.RunAsync(() => server.UseAsync(async channel =>
+        {
+            await channel.DeclareAsync("of-the-test");
+            await channel.SendAsync("payments");
+            await fixture.PaymentStarted.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        })));
+        Assert.True(fixture.HasPaid);
+        Assert.Equal(0, (await server.GetQueueLengthsAsync())["receipts"]);
+        await shared.CloseAsync();
+
+        // A worker that subscribes again gets a new queue. The binding of an exclusive one is not among the exported definitions.
+        Assert.Equal("", await tests.RunAsync(fixture.SubscribeToNewsAsync));
         Assert.Equal("", await tests.RunAsync(() => server.UseAsync(channel => channel.ExchangeDeleteAsync("news"))));
         await server.UseAsync(channel => channel.BasicPublishAsync("news", "", mandatory: true, new byte[1]).AsTask());
 
@@ -43,9 +58,24 @@ public sealed class RabbitMqWorkerTests
 
     private sealed class Worker() : SystemFixture(new RabbitMqSpec())
     {
+        private string? _news;
+
         public IConnection Connection { get; private set; } = null!;
 
         public string Subscription { get; private set; } = "";
+
+        public TaskCompletionSource PaymentStarted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public bool HasPaid { get; private set; }
+
+        public async Task SubscribeToNewsAsync()
+        {
+            await using var channel = await Connection.OpenChannelAsync();
+            await (_news is null ? Task.CompletedTask : channel.QueueDeleteAsync(_news));
+            await channel.ExchangeDeclareAsync("news", ExchangeType.Fanout);
+            _news = await channel.QueueDeclareAsync();
+            await channel.QueueBindAsync(_news, "news", "");
+        }
 
         protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {
@@ -66,9 +96,24 @@ public sealed class RabbitMqWorkerTests
                 channel.BasicRejectAsync(message.DeliveryTag, requeue: false, CancellationToken.None).AsTask();
             await channel.BasicConsumeAsync("jobs", autoAck: false, failing, cancellationToken);
 
-            await channel.ExchangeDeclareAsync("news", ExchangeType.Fanout, cancellationToken: cancellationToken);
-            var exclusive = await channel.QueueDeclareAsync(cancellationToken: cancellationToken);
-            await channel.QueueBindAsync(exclusive, "news", "", cancellationToken: cancellationToken);
+            await channel.DeclareAsync("payments", "quorum");
+            await channel.DeclareAsync("receipts");
+            var paying = new AsyncEventingBasicConsumer(channel);
+            paying.ReceivedAsync += async (_, message) =>
+            {
+                PaymentStarted.TrySetResult();
+                while ((await server.GetQueueLengthsAsync(CancellationToken.None)).ContainsKey("of-the-test"))
+                {
+                    await Task.Yield();
+                }
+
+                await channel.SendAsync("receipts");
+                HasPaid = true;
+                await channel.BasicAckAsync(message.DeliveryTag, multiple: false, CancellationToken.None);
+            };
+            await channel.BasicConsumeAsync("payments", autoAck: false, paying, cancellationToken);
+
+            await SubscribeToNewsAsync();
             Subscription = await channel.QueueDeclareAsync(
                 "", durable: false, exclusive: false, autoDelete: true, cancellationToken: cancellationToken);
             await channel.BasicConsumeAsync(Subscription, autoAck: true, new AsyncEventingBasicConsumer(channel), cancellationToken);

@@ -54,9 +54,14 @@ public sealed class OtherInjection
     public required PropertyFileServer Property { get; init; }
 
     [Test]
-    [Repeat(1)]
     [ClassDataSource<ParameterFileServer>(Shared = SharedType.PerClass)]
-    public void Finds_the_baseline(ParameterFileServer parameter)
+    public void A_writes(ParameterFileServer parameter) => CheckAndWrite(parameter);
+
+    [Test]
+    [ClassDataSource<ParameterFileServer>(Shared = SharedType.PerClass)]
+    public void B_finds_the_baseline(ParameterFileServer parameter) => CheckAndWrite(parameter);
+
+    private void CheckAndWrite(ParameterFileServer parameter)
     {
         Check.True(((ITopologyFixture)parameter).IsRunning && ((ITopologyFixture)Property).IsRunning, "both are started");
         Property.CheckAndWrite();

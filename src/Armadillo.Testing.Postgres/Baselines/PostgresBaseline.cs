@@ -22,6 +22,9 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
     private List<(string Kind, string Item)> _unloggedState = [];
     private object? _run;
 
+    /// <summary>How many sessions had been terminated after the last reset.</summary>
+    private long _terminatedSessions;
+
     // Set by CaptureAsync, which is called first.
     private SystemCatalogs _catalogs = null!;
     private OpenTransactions _transactions = null!;
@@ -65,6 +68,7 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
         _sharedChecksums = await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false);
         _unloggedState = await UnloggedState.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
         await CaptureDatabasesAsync(cancellationToken).ConfigureAwait(false);
+        _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
 
         // This also flushes the log, so that the snapshot has everything that was just read.
         await _wal.ReadAsync(cancellationToken).ConfigureAwait(false);
@@ -80,12 +84,17 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
             CloseIdleConnections();
             _databases.ForEach(database => database.OnRestarted(_wal));
         }
+        else if (await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false) > _terminatedSessions)
+        {
+            return "the test terminated sessions, whose dead connections may still be in pools";
+        }
 
         await DeleteDatabasesOfTestAsync(cancellationToken).ConfigureAwait(false);
         var ids = _databases.Select(database => database.Id);
         var reason = await _transactions.SettleAsync(ids, Note, cancellationToken).ConfigureAwait(false)
             ?? await ReadLogAsync(cancellationToken).ConfigureAwait(false)
             ?? await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
+        _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
         foreach (var database in _databases)
         {
             reason ??= await database.TryResetAsync(_wal, Note, cancellationToken).ConfigureAwait(false);
@@ -182,6 +191,11 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
             await database.DisposeAsync().ConfigureAwait(false);
         }
     }
+
+    private async Task<long> CountTerminatedSessionsAsync(CancellationToken cancellationToken) => (await Client.QueryAsync(
+        $"SELECT {string.Join(" + ", _databases.Select(database => $"pg_stat_get_db_sessions_killed({database.Id})"))}",
+        row => row.GetInt64(0),
+        cancellationToken).ConfigureAwait(false))[0];
 
     private async Task<string?> ReadLogAsync(CancellationToken cancellationToken)
     {

@@ -1,3 +1,6 @@
+using Armadillo.Testing.Native;
+using Armadillo.Testing.Processes;
+
 namespace Armadillo.Testing.Baselines;
 
 /// <summary>
@@ -8,7 +11,7 @@ internal static class StartupWait
 {
     private static readonly TimeSpan _interval = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>What timers and polling use in one interval; a start uses more even on an overloaded machine.</summary>
+    /// <summary>What timers and polling use in one interval.</summary>
     private static readonly TimeSpan _idleProcessorTime = TimeSpan.FromMilliseconds(15);
 
     /// <summary>Some applications are never idle.</summary>
@@ -27,7 +30,10 @@ internal static class StartupWait
         {
             await Task.Delay(_interval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
             var after = await application.MeasureAsync(withSockets: false, cancellationToken).ConfigureAwait(false);
-            before = after?.ProcessorTime - before.ProcessorTime > _idleProcessorTime ? after : null;
+
+            // On an overloaded machine, a start may get hardly any CPU time.
+            var isWaitingForCpu = HostPlatform.IsLinux && application.ProcessId is { } pid && ThreadStates.IsWorking(pid);
+            before = isWaitingForCpu || after?.ProcessorTime - before.ProcessorTime > _idleProcessorTime ? after : null;
         }
     }
 }

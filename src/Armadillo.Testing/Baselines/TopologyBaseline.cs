@@ -119,6 +119,12 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
             .ConfigureAwait(false);
 
         var reasons = await TryResetAsync(Captured, report, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+        if (reasons.Count == 0 && restarts.Stopped.Count == 0 && _captured.Count > 1)
+        {
+            // While one reset waited for a worker to finish a message, the worker may have written to a server that was reset already.
+            reasons = await TryResetAsync(Captured, report, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+        }
+
         report.WasSlow = reasons.Count > 0;
         report.Lines.AddRange(reasons.Select(reason => $"slow reset of {reason.Key.Instance.Name}: {reason.Value}"));
         var dependents = FindRunningDependents([.. reasons.Keys.Select(server => server.Instance)]);
@@ -165,7 +171,7 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         // A server that is stopped because it depends on another one has its turn after the restart.
         var results = await Task.WhenAll(candidates.Where(server => server is DataDirectoryBaseline || server.Instance.Parts.HasProcess)
             .Select(async server => (Server: server, Reason: await TryAsync(server).ConfigureAwait(false)))).ConfigureAwait(false);
-        report.Lines.AddRange(results.SelectMany(result => result.Server.TakeNotes()));
+        report.Lines.AddRange([.. results.SelectMany(result => result.Server.TakeNotes()).Except(report.Lines)]);
         return results.Where(result => result.Reason is not null).ToDictionary(result => result.Server, result => result.Reason!);
 
         async Task<string?> TryAsync(ServerBaseline server)

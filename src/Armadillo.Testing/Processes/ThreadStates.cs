@@ -25,6 +25,9 @@ internal static class ThreadStates
     internal static Task WaitUntilParentDeathSignalIsSetAsync(int pid, Task exited, CancellationToken cancellationToken) =>
         WaitAsync(() => !ExecChain.IsSettingParentDeathSignal(pid), exited, cancellationToken);
 
+    /// <summary>Whether a thread of the process is running, or waits for a CPU or the disk.</summary>
+    internal static bool IsWorking(int pid) => HasThread(pid, static state => state is 'R' or 'D');
+
     private static async Task WaitAsync(Func<bool> isReached, Task exited, CancellationToken cancellationToken)
     {
         var interval = FirstInterval;
@@ -40,7 +43,11 @@ internal static class ThreadStates
         }
     }
 
-    private static bool IsReached(int pid, bool stopped)
+    /// <summary>A process that is gone has reached every state; its exit arrives in a moment.</summary>
+    private static bool IsReached(int pid, bool stopped) =>
+        !HasThread(pid, state => state is not ('Z' or 'X' or 'x') && state is 'T' or 't' != stopped);
+
+    private static bool HasThread(int pid, Func<char, bool> hasState)
     {
         try
         {
@@ -49,18 +56,17 @@ internal static class ThreadStates
                 var thread = int.Parse(directory.AsSpan(directory.LastIndexOf('/') + 1), NumberStyles.None, CultureInfo.InvariantCulture);
 
                 // Threads are found below /proc by their own number as well, though no listing shows them there.
-                if (ProcStat.TryRead(thread, out var stat) && stat.State is not ('Z' or 'X' or 'x') && stat.State is 'T' or 't' != stopped)
+                if (ProcStat.TryRead(thread, out var stat) && hasState(stat.State))
                 {
-                    return false;
+                    return true;
                 }
             }
 
-            return true;
+            return false;
         }
         catch (DirectoryNotFoundException)
         {
-            // Gone; the exit arrives in a moment.
-            return true;
+            return false;
         }
     }
 }

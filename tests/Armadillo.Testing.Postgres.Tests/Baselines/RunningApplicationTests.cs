@@ -22,11 +22,15 @@ public sealed class RunningApplicationTests
     public async Task What_an_application_creates_at_its_start_is_there_once_for_every_test()
     {
         const string Start = "CREATE TABLE IF NOT EXISTS jobs (id integer); INSERT INTO users (name) VALUES ('admin')";
+        const string Terminate = """
+            SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity WHERE usename = user AND pid <> pg_backend_pid()
+            """;
         await using var tests = new TestSeries<Shop>(() => new Shop(StartWith(Start)));
         var shop = tests.Fixture;
         (Func<Task> Change, string Output)[] cases =
         [
             (() => shop.RunAsync("INSERT INTO jobs VALUES (1); DELETE FROM users"), "^$"),
+            (() => shop.RunAsync(Terminate), "slow reset of db: the test terminated sessions"),
             (() => shop.RunAsync("DROP TABLE jobs"), @"slow reset of db: the test changed the schema of database test_1 \(.*pg_class"),
             (() => shop["db"].RestartAsync(), "app restarted, because the test restarted db"),
             (() => shop["db"].KillAsync(), "db started"),

@@ -1,3 +1,6 @@
+using Armadillo.Testing.Kits;
+using Microsoft.Extensions.DependencyInjection;
+
 namespace Armadillo.Testing.Tests.Baselines;
 
 /// <summary>What the core does with the baseline of any kit.</summary>
@@ -97,6 +100,18 @@ public sealed class ResetContractTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task What_the_reset_of_one_server_waits_for_is_undone_on_the_others()
+    {
+        await using var tests = new TestSeries<Pipeline>(() => new Pipeline());
+        var files = tests.Fixture.GetServer<FileServer>();
+
+        await tests.RunAsync(() => tests.Fixture.WhileResetting = () => files.Write("row-result"));
+
+        Assert.Null(tests.Fixture.WhileResetting);
+        Assert.Empty(files.Names);
+    }
+
+    [Fact]
     public async Task Verification_fails_the_test_whose_change_the_kit_has_missed_and_no_other()
     {
         await ReplaceFixtureAsync(() => new FileSystem { VerifyReset = true });
@@ -187,7 +202,37 @@ public sealed class ResetContractTests : IAsyncLifetime
         });
     }
 
-    private sealed class Worker(ServerSpec worker) : SystemFixture(new FileSpec(), worker);
+    private sealed class Worker(ServerSpec worker) : SystemFixture(new FileSpec(), worker)
+    {
+        /// <summary>The wait for the worker ends after seconds, which its start may need on a busy machine.</summary>
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<ArmadilloOptions>(options => options.TimeoutMultiplier = 20);
+    }
+
+    /// <summary>Stands for a worker that takes a message during the reset of one server, and writes its result to the other one.</summary>
+    private sealed class Pipeline() : SystemFixture(new FileSpec(), new ServerSpec("sleep", "1000") { Name = "queue" })
+    {
+        public Action? WhileResetting { get; set; }
+
+        protected override void ConfigureServices(IServiceCollection services) => services
+            .AddKit<ServerSpec, Topology>(static (topology, _) => topology, static _ => ValueTask.CompletedTask)
+            .WithBaseline(topology => new QueueBaseline(topology, this));
+
+        private sealed class QueueBaseline(Topology topology, Pipeline pipeline) : ServerBaseline(topology, topology["queue"])
+        {
+            public override Task CaptureAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+            public override Task<string?> TryResetAsync(CancellationToken cancellationToken)
+            {
+                pipeline.WhileResetting?.Invoke();
+                pipeline.WhileResetting = null;
+                return Task.FromResult<string?>(null);
+            }
+
+            public override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
+                Task.FromResult<IReadOnlyList<string>>([]);
+        }
+    }
 
     private sealed record Holder(FileSystem Servers);
 }

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Postgres;
+using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
@@ -51,6 +52,23 @@ public sealed class PostgresImageTests : ContainerTest
     {
         using var engine = EnginePort.Open();
         await TestServerAsync(options => options.Containers.Engine = $"tcp://127.0.0.1:{engine.Port}", usesCache: false);
+    }
+
+    /// <summary>The data directory of a remote container is out of reach, so there the slow path is a fresh topology.</summary>
+    [ContainerFact]
+    public async Task A_server_in_a_container_is_reset_with_any_engine()
+    {
+        await CreateImageAsync();
+        using var remote = EnginePort.Open();
+        (string?, string)[] cases = [(null, "slow reset of db.*$"), ($"tcp://127.0.0.1:{remote.Port}", "fresh topology")];
+        foreach (var (engine, slowPath) in cases)
+        {
+            await using var tests = new TestSeries<InContainer>(() => new InContainer(engine));
+
+            Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync("DELETE FROM t")));
+            Assert.Matches(slowPath, await tests.RunAsync(() => tests.Fixture.RunAsync("DROP TABLE t")));
+            await tests.RunAsync(async () => Assert.Equal(42, await tests.Fixture.RunAsync("SELECT id FROM t")));
+        }
     }
 
     private async Task TestServerAsync(Action<ArmadilloOptions> configure, bool usesCache)
@@ -121,5 +139,26 @@ public sealed class PostgresImageTests : ContainerTest
             await ImportedImage.CreateAsync(Image, CopyPrograms, ["ENV PATH=/usr/sbin:/usr/bin", "ENTRYPOINT [\"/entrypoint.sh\"]", "CMD [\"postgres\"]"], ("ENTRY_POINT", EntryPoint));
             _exists = true;
         }
+    }
+
+    private sealed class InContainer(string? engine) : SystemFixture(new PostgresSpec
+    {
+        Name = "db",
+        Image = Image,
+        StartTimeout = TimeSpan.FromMinutes(5),
+        CacheMigrations = false,
+        Migrations = [Migration.FromSql("CREATE TABLE t AS SELECT 42 AS id")],
+    })
+    {
+        public async Task<object?> RunAsync(string sql)
+        {
+            await using var source = NpgsqlDataSource.Create(this["db"].Access["connectionString"]);
+            await using var command = source.CreateCommand(sql);
+            return await command.ExecuteScalarAsync();
+        }
+
+        protected override void ConfigureServices(IServiceCollection services) => services
+            .Configure<ArmadilloOptions>(options => options.Containers.Engine = engine ?? options.Containers.Engine)
+            .Configure<TestOptions>(options => (options.VerifyReset, options.CleanupTimeout) = (true, TimeSpan.FromMinutes(5)));
     }
 }

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 using Npgsql;
 
@@ -17,6 +18,9 @@ public sealed class RunningApplicationTests
         """;
 
     private const string Users = "SELECT string_agg(id || ' ' || name, ', ' ORDER BY id) FROM users";
+
+    /// <summary>Each test here stands for the code between the tests of its series.</summary>
+    public RunningApplicationTests() => ResourceOwner.ForSetUp().Enter();
 
     [Fact]
     public async Task What_an_application_creates_at_its_start_is_there_once_for_every_test()

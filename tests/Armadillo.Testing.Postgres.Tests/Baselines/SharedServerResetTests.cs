@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
 using Npgsql;
 
@@ -8,6 +9,9 @@ public sealed class SharedServerResetTests
 {
     private const string Count = "SELECT count(*) FROM notes";
     private const string Insert = "INSERT INTO notes VALUES ('text')";
+
+    /// <summary>Each test here stands for the code between the tests of its series.</summary>
+    public SharedServerResetTests() => ResourceOwner.ForSetUp().Enter();
 
     [Fact]
     public async Task The_database_of_a_class_joins_the_baseline_with_its_own_first_test_and_not_with_that_of_another_class()

@@ -1,5 +1,4 @@
 using Armadillo.Testing.Adapters;
-using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Tests.Baselines;
 
@@ -10,12 +9,7 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
     private readonly AssemblyRun _run = new(static _ => { });
     private int _count;
 
-    public TestSeries(Func<TFixture> create)
-    {
-        // The caller is a test itself, but stands for the code between the tests of this series.
-        ResourceOwner.ForSetUp().Enter();
-        Fixture = Create(create);
-    }
+    public TestSeries(Func<TFixture> create) => Fixture = Create(create);
 
     public TFixture Fixture { get; }
 

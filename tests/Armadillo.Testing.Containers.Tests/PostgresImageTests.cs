@@ -29,7 +29,7 @@ public sealed class PostgresImageTests : ContainerTest
     private const string CopyPrograms = """
         copy() { for file; do directory=$(realpath "$(dirname "$file")"); mkdir -p "root$directory"; cp -L "$file" "root$directory/"; done; }
         server=$(ls -d /usr/lib/postgresql/*/bin | tail -1)
-        programs="$(ls $server/postgres $server/initdb $server/pg_ctl $server/psql $server/pg_dump $server/pg_restore) $(command -v pgbouncer || echo /usr/sbin/pgbouncer) /bin/bash /bin/sh /bin/sleep"
+        programs="$(ls $server/postgres $server/initdb $server/pg_ctl $server/psql $server/pg_dump* $server/pg_restore) $(command -v pgbouncer || echo /usr/sbin/pgbouncer) /bin/bash /bin/sh /bin/sleep"
         modules=$(ls ${server%bin}lib/*.so | grep -v llvmjit)
         copy $programs $modules $(ldd $programs $modules | grep -o '/[^ :]*\.so[^ :]*' | sort -u)
         for program in $server/*; do ln -sf "$program" root/usr/bin/; done

@@ -5,6 +5,26 @@ namespace Armadillo.Testing.Postgres.Tests;
 public sealed class MigrationRightsTests : ServerTestBase
 {
     [Fact]
+    public async Task Each_copy_has_the_privileges_and_the_comment_of_the_migrated_database()
+    {
+        const string Query = """
+            SELECT concat_ws(' ', has_database_privilege('Reader', oid, 'CREATE WITH GRANT OPTION'),
+                has_database_privilege('Reader', oid, 'TEMP'), shobj_description(oid, 'pg_database'))
+            FROM pg_database WHERE datname = current_database()
+            """;
+        await using var server = await StartAsync(Migration.FromSql("""
+            CREATE ROLE "Reader";
+            GRANT CREATE ON DATABASE :DBNAME TO "Reader" WITH GRANT OPTION;
+            REVOKE TEMP ON DATABASE :DBNAME FROM PUBLIC;
+            COMMENT ON DATABASE :DBNAME IS 'it''s 100% ours';
+            """));
+        await using var database = await server.CreateDatabaseAsync();
+
+        Assert.Equal("t f it's 100% ours", await database.ExecuteScalarAsync<string>(Query));
+        Assert.Equal("t f it's 100% ours", await server.Queue.MainDatabase.ExecuteScalarAsync<string>(Query));
+    }
+
+    [Fact]
     public async Task Migrations_may_create_roles_and_untrusted_extensions()
     {
         await using var server = await StartAsync(Migration.FromSql("""

@@ -65,6 +65,7 @@ internal static partial class TemplateDatabase
         await access.ExecuteAsync("postgres", cancellationToken,
             $"SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = '{PostgresAccess.Template}'",
             PostgresAccess.BuildCloneStatement(1, "file_copy"),
+            PostgresAccess.BuildCopyPrivilegesStatement(PostgresAccess.GetTestDatabaseName(1)),
             PostgresAccess.BuildCopySettingsStatement(PostgresAccess.Template, PostgresAccess.GetTestDatabaseName(1))).ConfigureAwait(false);
         if (!data.CanStore)
         {

@@ -242,6 +242,7 @@ internal sealed class DatabaseQueue(
                 .. reusedDatabase is null ? Array.Empty<string>() : [$"DROP DATABASE IF EXISTS {name} WITH (FORCE)"],
                 PostgresAccess.BuildCloneStatement(number, _strategy),
                 PostgresAccess.BuildCopySettingsStatement(PostgresAccess.Template, name),
+                PostgresAccess.BuildCopyPrivilegesStatement(name),
             ];
             await superuserClient.ExecuteAsync(statements, _shutdownTokenSource.Token).ConfigureAwait(false);
             var database = await OpenAsync(number, reusedDatabase).ConfigureAwait(false);

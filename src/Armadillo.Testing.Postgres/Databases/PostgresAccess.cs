@@ -89,6 +89,27 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
         WHERE setting.setdatabase = source.oid AND source.datname = '{source}' AND copy.datname = '{copy}'
         """;
 
+    /// <summary>The statement that gives a test's database the privileges and the comment of the template, which are not copied.</summary>
+    public static string BuildCopyPrivilegesStatement(string copy) =>
+        $"""
+        DO $$
+        DECLARE acl aclitem[]; remark text; item record;
+        BEGIN
+            SELECT datacl, shobj_description(oid, 'pg_database') INTO acl, remark FROM pg_database WHERE datname = '{Template}';
+            IF acl IS NOT NULL THEN
+                REVOKE ALL ON DATABASE {copy} FROM PUBLIC, {TestUser};
+            END IF;
+            FOR item IN SELECT * FROM aclexplode(acl) LOOP
+                EXECUTE format('GRANT %s ON DATABASE {copy} TO %s %s', item.privilege_type,
+                    CASE item.grantee WHEN 0 THEN 'PUBLIC' ELSE item.grantee::regrole::text END,
+                    CASE WHEN item.is_grantable THEN 'WITH GRANT OPTION' END);
+            END LOOP;
+            IF remark IS NOT NULL THEN
+                EXECUTE format('COMMENT ON DATABASE {copy} IS %L', remark);
+            END IF;
+        END $$
+        """;
+
     /// <summary>Quotes an SQL identifier.</summary>
     public static string Quote(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 

@@ -13,10 +13,9 @@ internal sealed class ServerInfo(Reply reply)
     public static Command Request { get; } = new("INFO", "all");
 
     /// <summary>The databases that have keys, each with a text such as <c>keys=2,expires=0,avg_ttl=0</c>.</summary>
+    /// <remarks>Redis 8 also has fields such as <c>db0_distrib_strings_sizes</c>.</remarks>
     public IEnumerable<(int Number, string Summary)> Databases =>
         from entry in _fields
-
-        // Redis 8 also has fields such as db0_distrib_strings_sizes.
         where entry.Key is ['d', 'b', _, ..] && entry.Key[2..].All(char.IsAsciiDigit)
         select (int.Parse(entry.Key.AsSpan(2), CultureInfo.InvariantCulture), entry.Value);
 

@@ -35,9 +35,6 @@ internal sealed class Activity
     private long _attemptedWrites;
     private long _ownWrites;
 
-    /// <summary>Writes that the counters attribute to no table: they failed, are in progress, or <c>userstat</c> was off.</summary>
-    private long UnattributedWrites => _attemptedWrites - _changedRows.Values.Sum();
-
     /// <summary>Reads the counters. The statements of the session itself are left out.</summary>
     public static async Task<Activity> ReadAsync(SqlSession session, CancellationToken cancellationToken)
     {
@@ -76,7 +73,9 @@ internal sealed class Activity
 
     public bool HasSchemaStatementsSince(Activity earlier) => GetStatementsSince(earlier).Any();
 
-    public bool HasUnattributedWritesSince(Activity earlier) => UnattributedWrites != earlier.UnattributedWrites;
+    /// <summary>Whether the counters attribute a write to no table: it failed, is in progress, or <c>userstat</c> was off.</summary>
+    public bool HasUnattributedWritesSince(Activity earlier, IReadOnlySet<TableName> sequences) =>
+        CountUnattributedWrites(sequences) != earlier.CountUnattributedWrites(sequences);
 
     public IEnumerable<TableName> GetWrittenTablesSince(Activity earlier) => FindDifferent(_changedRows, earlier._changedRows);
 
@@ -86,6 +85,10 @@ internal sealed class Activity
 
     private static bool ChangesOnlyRows(string statement) => _rowStatements.Contains(statement)
         || statement.Split('_')[0] is "show" or "stmt" or "xa";
+
+    /// <summary>The server counts each write to a sequence as two changed rows, which would make up for a write that failed.</summary>
+    private decimal CountUnattributedWrites(IReadOnlySet<TableName> sequences) =>
+        _attemptedWrites - _changedRows.Sum(table => sequences.Contains(table.Key) ? table.Value / 2m : table.Value);
 
     private IEnumerable<string> GetStatementsSince(Activity earlier) => FindDifferent(_statements, earlier._statements);
 

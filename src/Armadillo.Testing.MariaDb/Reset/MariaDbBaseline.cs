@@ -171,7 +171,8 @@ internal sealed class MariaDbBaseline : ServerBaseline, IAsyncDisposable
         }
 
         var written = activity.GetWrittenTablesSince(_mark.Activity);
-        var candidates = hasSchemaStatements || _mustCompareAll || activity.HasUnattributedWritesSince(_mark.Activity)
+        var sequences = _state.Rows.Tables.Where(saved => saved.Table.IsSequence).Select(saved => saved.Table.Name).ToHashSet();
+        var candidates = hasSchemaStatements || _mustCompareAll || activity.HasUnattributedWritesSince(_mark.Activity, sequences)
             ? [.. _state.Rows.Tables]
             : await _retry.RunAsync(() => _state.Rows.FindCandidatesAsync(session, written, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);

@@ -118,6 +118,8 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
         Fast("fire triggers", "DELETE FROM accounts; INSERT INTO accounts VALUES ({n}, 1)"),
         Fast("use a default from a sequence", "INSERT INTO audit (what) VALUES ('{n}')"),
         Fast("use a sequence", "DO nextval(numbers)"),
+        Fast("write nothing", "DO 0") with { MayLeaveNoTrace = true },
+        Fast("use a sequence beside a failed insert", "DO nextval(numbers); INSERT IGNORE INTO customers (name) VALUES ('Zoë')"),
         Fast("reserve a block of ids", "DO nextval(blocks)") with { MayLeaveNoTrace = true },
         Fast("empty other engines", "DELETE FROM in_myisam; DELETE FROM in_aria; DELETE FROM in_memory"),
         Fast("write other engines", "INSERT INTO in_myisam VALUES (); UPDATE in_aria SET id = {n}; INSERT INTO in_memory VALUES ({n})"),

@@ -20,7 +20,7 @@ internal sealed class SqlSession : IAsyncDisposable
 
     public static async Task<SqlSession> OpenAsync(Instance server, CancellationToken cancellationToken)
     {
-        var options = new MySqlConnectionStringBuilder(server.Access["connectionString"])
+        var options = new MySqlConnectionStringBuilder(server.Plan.DirectAccess["connectionString"])
         {
             Database = "",
             Pooling = false,

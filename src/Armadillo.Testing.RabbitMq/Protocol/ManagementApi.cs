@@ -17,7 +17,7 @@ internal sealed class ManagementApi : IDisposable
     public ManagementApi(Instance server)
     {
         var credentials = Encoding.UTF8.GetBytes($"{server.Access["user"]}:{server.Access["password"]}");
-        _http.BaseAddress = new Uri(server.Access["managementUrl"]);
+        _http.BaseAddress = new Uri(server.Plan.DirectAccess["managementUrl"]);
         _http.Timeout = TimeSpan.FromSeconds(100);
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(credentials));
     }

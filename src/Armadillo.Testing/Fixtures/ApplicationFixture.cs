@@ -30,9 +30,9 @@ public abstract class ApplicationFixture<TProgram> : TopologyFixture<DotnetAppli
     /// <summary>The running application: its log, exit and process.</summary>
     public Instance Application => Topology.Instances.Last(instance => instance.Role == "application");
 
-    /// <summary>Where it listens, for example <c>http://127.0.0.1:24017/</c>.</summary>
+    /// <summary>Where tests reach it, for example <c>http://127.0.0.1:24017/</c>.</summary>
     /// <exception cref="InvalidOperationException">It is not a web application.</exception>
-    public Uri Address => WebApplication.Endpoint!;
+    public Uri Address => WebApplication.ClientEndpoint!;
 
     /// <summary>Sends requests to it; relative addresses such as <c>/orders</c> are enough.</summary>
     public HttpClient HttpClient => WebApplication.HttpClient;

@@ -13,7 +13,7 @@ public abstract class ServerFixture(string program, params IReadOnlyList<string>
     /// <summary>The running server.</summary>
     public Instance Server => Topology.Instances[0];
 
-    /// <summary>Host and port where it listens, for example <c>127.0.0.1:24017</c>.</summary>
+    /// <summary>Host and port where tests reach it, for example <c>127.0.0.1:24017</c>.</summary>
     /// <exception cref="InvalidOperationException">No argument contains <c>{port}</c>.</exception>
     public string Address => Server.Address;
 

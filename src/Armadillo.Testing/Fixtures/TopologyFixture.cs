@@ -276,6 +276,11 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         }
 
         var defaultServices = collection.ToList();
+        if (GetType().IsDefined(typeof(AllowLinkFaultsAttribute), inherit: true))
+        {
+            collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowLinkFaults = true);
+        }
+
         ConfigureKitServices(collection);
         ConfigureServices(collection);
         var registrations = new ServiceRegistrations(defaultServices, [.. collection]);

@@ -28,10 +28,16 @@ public sealed class Instance : IInstanceInfo
     /// <summary>The plan of the instance. Only <see cref="RestartAsync(Func{InstancePlan, InstancePlan}, CancellationToken)"/> changes it.</summary>
     public InstancePlan Plan => _parts.Plan;
 
-    /// <summary>Where it listens; <see langword="null"/> when it has no port. Stays the same over restarts.</summary>
+    /// <summary>
+    /// Where it listens; <see langword="null"/> when it has no port. Stays the same over restarts. Link faults never affect connections to
+    /// it: give <see cref="ClientEndpoint"/> to the code under test.
+    /// </summary>
     public Uri? Endpoint => Plan.Endpoint;
 
-    /// <summary>Host and port where it listens, for example <c>127.0.0.1:24017</c>.</summary>
+    /// <summary>Where tests reach it; the same as <see cref="Endpoint"/> without link faults, null when it has no port.</summary>
+    public Uri? ClientEndpoint => Plan.ClientEndpoint;
+
+    /// <summary>Host and port where tests reach it, for example <c>127.0.0.1:24017</c>.</summary>
     /// <exception cref="InvalidOperationException">It has no port.</exception>
     public string Address => ReachableEndpoint.Authority;
 
@@ -201,5 +207,6 @@ public sealed class Instance : IInstanceInfo
     internal Task<ProcessUsage?> MeasureAsync(bool withSockets, CancellationToken cancellationToken) =>
         State == InstanceState.Running && _parts.Run is { } run ? run.Process.MeasureAsync(withSockets, cancellationToken) : Task.FromResult<ProcessUsage?>(null);
 
-    private Uri ReachableEndpoint => Endpoint ?? throw new InvalidOperationException($"{Name} has no port. Name one in its spec, or for a service of a compose file under 'ports'.");
+    private Uri ReachableEndpoint => ClientEndpoint ?? throw new InvalidOperationException(
+        $"{Name} has no port. Name one in its spec, or for a service of a compose file under 'ports'.");
 }

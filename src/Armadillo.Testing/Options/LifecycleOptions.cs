@@ -37,6 +37,9 @@ public sealed class LifecycleOptions
     /// <summary>Whether the network traffic of all servers is recorded from the first packet on. Default: no. Needs <c>tcpdump</c> and the right to record, usually root.</summary>
     public bool CaptureTraffic { get; set; }
 
+    /// <summary>Turns on <see cref="TopologySpec.AllowLinkFaults"/> for every spec. Default: no.</summary>
+    public bool AllowLinkFaults { get; set; }
+
     /// <summary>Time between two measurements of memory and processors, for failure bundles, metrics and alerts. Default: 1 s.</summary>
     public TimeSpan MeasurementInterval { get; set; } = TimeSpan.FromSeconds(1);
 
@@ -54,9 +57,13 @@ public sealed class LifecycleOptions
         && HealthInterval is null or { Ticks: > 0 } && GracePeriod is null or { Ticks: >= 0 } && SilenceTimeout is null or { Ticks: > 0 } && MeasurementInterval > TimeSpan.Zero
         && MaxMemory is null or > 0 && MaxProcessors is null or > 0;
 
+    private bool ChangesSpecs => StartTimeout is not null || StartRetries is not null || HealthInterval is not null
+        || GracePeriod is not null || Wrapper != ServerWrapper.None || CaptureTraffic || AllowLinkFaults;
+
     /// <summary>Returns the spec with every value that is set here applied to it.</summary>
-    internal TopologySpec ApplyTo(TopologySpec spec) => StartTimeout is null && StartRetries is null && HealthInterval is null && GracePeriod is null && Wrapper == ServerWrapper.None && !CaptureTraffic ? spec : spec with
+    internal TopologySpec ApplyTo(TopologySpec spec) => !ChangesSpecs ? spec : spec with
     {
+        AllowLinkFaults = spec.AllowLinkFaults || AllowLinkFaults,
         StartTimeout = StartTimeout is { } timeout && timeout * spec.Instances.Count > spec.StartTimeout ? timeout * spec.Instances.Count : spec.StartTimeout,
         Instances = AddRecorder([.. spec.Instances.Select(instance => ApplyTimesTo(Wrap(instance)))]),
     };

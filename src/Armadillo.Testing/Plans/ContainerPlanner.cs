@@ -29,7 +29,10 @@ internal static class ContainerPlanner
                 Spec = spec,
                 Ports = [.. plan.Allocation.Ports.Select(port => new PublishedPort(port.Value, spec.Ports.TryGetValue(port.Key, out var containerPort) ? containerPort : port.Value, IsUdp(port.Key)))],
                 SharedDirectory = needsDirectory ? directory : null,
-                RunsAsHostUser = needsDirectory || !ReferenceEquals(plan.Allocation.PeerPorts, plan.Allocation.Ports),
+
+                // A link recognizes the instance that opens a connection only when it may read the file descriptors of its process.
+                RunsAsHostUser = needsDirectory
+                    || (instances.Count > 1 && !ReferenceEquals(plan.Allocation.PeerPorts, plan.Allocation.Ports)),
                 WorkingDirectory = needsDirectory ? plan.WorkingDirectory : plan.Spec.WorkingDirectory,
 
                 PeersByPort = instances.Where(other => other.Name != plan.Spec.Name)

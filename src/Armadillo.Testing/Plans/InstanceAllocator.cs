@@ -46,6 +46,7 @@ internal sealed class InstanceAllocator(PortLeases ports)
         {
             var instancePorts = new List<KeyValuePair<string, int>>();
             var peerPorts = new List<KeyValuePair<string, int>>();
+            var clientPorts = new List<KeyValuePair<string, int>>();
             foreach (var port in instance.Ports.Where(port => port.Number is null || fixedPorts.ContainsKey((instance.Name, port.Name))))
             {
                 try
@@ -59,9 +60,10 @@ internal sealed class InstanceAllocator(PortLeases ports)
                     instancePorts.Add(new(port.Name, lease.Port));
                     if (spec.AllowLinkFaults)
                     {
-                        lease = ports.LeaseAny();
-                        leases.Add(lease);
-                        peerPorts.Add(new(port.Name, lease.Port));
+                        // Links carry TCP only.
+                        var isUdp = ContainerPlanner.IsUdp(port.Name);
+                        peerPorts.Add(new(port.Name, isUdp ? lease.Port : LeaseLinkPort(leases)));
+                        clientPorts.Add(new(port.Name, isUdp ? lease.Port : LeaseLinkPort(leases)));
                     }
                 }
                 catch (PortException e)
@@ -77,6 +79,7 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 Directories = workspace.CreateInstanceDirectories(instance.Name),
                 Ports = instancePorts,
                 PeerPorts = spec.AllowLinkFaults ? peerPorts : instancePorts,
+                ClientPorts = spec.AllowLinkFaults ? clientPorts : instancePorts,
                 IsInContainer = instance.Container is not null,
                 FixedPorts = [.. instance.Ports.Select(port => port.Number).OfType<int>()],
                 ListenAddress = GetListenAddress(spec, instance, hasHostNetwork),
@@ -84,6 +87,12 @@ internal sealed class InstanceAllocator(PortLeases ports)
         }
 
         return problems.Count == 0 ? allocations : throw new SpecException($"Topology '{spec.Name}'", problems);
+    }
+
+    private int LeaseLinkPort(List<PortLease> leases)
+    {
+        leases.Add(ports.LeaseAny());
+        return leases[^1].Port;
     }
 
     private static string GetListenAddress(TopologySpec spec, InstanceSpec instance, bool hasHostNetwork) =>

@@ -25,6 +25,9 @@ public sealed record InstancePlan
     /// <summary>What it offers to tests: <c>host</c>, <c>port</c>, <c>address</c>, <c>url</c>, and what its kit adds, for example a <c>connectionString</c>.</summary>
     public IReadOnlyDictionary<string, string> Access { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The values of <see cref="Access"/> for the work of kits, which link faults must not disturb.</summary>
+    public IReadOnlyDictionary<string, string> DirectAccess { get => field ?? Access; init; }
+
     /// <summary>The container that it runs in; <see langword="null"/> for a process.</summary>
     internal ContainerLaunch? Container { get; init; }
 
@@ -33,6 +36,9 @@ public sealed record InstancePlan
 
     /// <summary>Where other instances reach it; the same as <see cref="Endpoint"/> without link faults, <see langword="null"/> without ports.</summary>
     public Uri? PeerEndpoint => Spec.External?.Endpoint ?? CreateEndpoint(static allocation => allocation.PeerPort);
+
+    /// <summary>Where tests reach it; the same as <see cref="Endpoint"/> without link faults, null without ports.</summary>
+    public Uri? ClientEndpoint => Spec.External?.Endpoint ?? CreateEndpoint(static allocation => allocation.ClientPort);
 
     /// <summary>Where the process runs.</summary>
     public string WorkingDirectory => Spec.WorkingDirectory ?? Allocation.Directories.Root;

@@ -136,11 +136,15 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
             Environment = await callbacks.RunAsync($"Environment of '{instance.Name}'", () => BuildEnvironment(instance, context)).ConfigureAwait(false),
         };
         plan = plan with { Access = await DescribeAccessAsync(plan.Endpoint, context.Self.Ports).ConfigureAwait(false) };
-        var hasOtherPeerPorts = !ReferenceEquals(context.Self.PeerPorts, context.Self.Ports);
-        plan = plan with
+        var peerAccess = plan.Access;
+        if (!ReferenceEquals(context.Self.PeerPorts, context.Self.Ports))
         {
-            Allocation = context.Self with { Access = hasOtherPeerPorts ? await DescribeAccessAsync(plan.PeerEndpoint, context.Self.PeerPorts).ConfigureAwait(false) : plan.Access },
-        };
+            peerAccess = await DescribeAccessAsync(plan.PeerEndpoint, context.Self.PeerPorts).ConfigureAwait(false);
+            var clientAccess = await DescribeAccessAsync(plan.ClientEndpoint, context.Self.ClientPorts).ConfigureAwait(false);
+            plan = plan with { Access = clientAccess, DirectAccess = plan.Access };
+        }
+
+        plan = plan with { Allocation = context.Self with { Access = peerAccess } };
         return ContainerPlanner.AddContainer(plan, context.Instances, context.Directory);
 
         Task<IReadOnlyDictionary<string, string>> DescribeAccessAsync(Uri? endpoint, IReadOnlyList<KeyValuePair<string, int>> ports) =>
@@ -278,7 +282,8 @@ internal static class ServerAccess
             values["url"] = (endpoint.Scheme == "tcp" ? new UriBuilder(endpoint) { Scheme = "http" }.Uri : endpoint).ToString().TrimEnd('/');
         }
 
-        foreach (var (name, value) in plan.Spec.Access(context with { Self = context.Self with { Ports = ports, PeerPorts = ports } }))
+        var self = context.Self with { Ports = ports, PeerPorts = ports, ClientPorts = ports };
+        foreach (var (name, value) in plan.Spec.Access(context with { Self = self }))
         {
             values[name] = value;
         }

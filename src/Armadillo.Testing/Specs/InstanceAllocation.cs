@@ -24,6 +24,12 @@ public sealed record InstanceAllocation
     public IReadOnlyList<KeyValuePair<string, int>> PeerPorts { get => field ?? Ports; init; }
 
     /// <summary>
+    /// The ports through which tests reach it, in the same order under the same names. Default: <see cref="Ports"/>. With
+    /// <see cref="TopologySpec.AllowLinkFaults"/> they are separate ports, which the test host forwards to <see cref="Ports"/>.
+    /// </summary>
+    public IReadOnlyList<KeyValuePair<string, int>> ClientPorts { get => field ?? Ports; init; }
+
+    /// <summary>
     /// The address that it should listen on: that of <see cref="TopologySpec.ListenAddress"/>, or all interfaces for a container that is not on the host's
     /// network.
     /// </summary>
@@ -61,6 +67,10 @@ public sealed record InstanceAllocation
     /// <exception cref="InvalidOperationException">It has no port.</exception>
     public int PeerPort => GetFirstPort(PeerPorts);
 
+    /// <summary>The first port through which tests reach it; the same as <see cref="Port"/> without link faults.</summary>
+    /// <exception cref="InvalidOperationException">It has no port.</exception>
+    public int ClientPort => GetFirstPort(ClientPorts);
+
     /// <summary>A port by its name, where it listens.</summary>
     /// <exception cref="InvalidOperationException">No such port.</exception>
     public int GetPort(string name) => GetNamedPort(Ports, name);
@@ -68,6 +78,10 @@ public sealed record InstanceAllocation
     /// <summary>The port with this name through which other instances reach it; the same as <see cref="GetPort"/> without link faults.</summary>
     /// <exception cref="InvalidOperationException">No such port.</exception>
     public int GetPeerPort(string name) => GetNamedPort(PeerPorts, name);
+
+    /// <summary>The port with this name through which tests reach it; the same as <see cref="GetPort"/> without link faults.</summary>
+    /// <exception cref="InvalidOperationException">No such port.</exception>
+    public int GetClientPort(string name) => GetNamedPort(ClientPorts, name);
 
     private int GetFirstPort(IReadOnlyList<KeyValuePair<string, int>> ports) =>
         ports.Count > 0 ? ports[0].Value : throw new InvalidOperationException($"{Name} has no port.");

@@ -85,10 +85,12 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
     }
 
     /// <summary>Returns why the servers of a spec cannot outlive this process; null when they can.</summary>
-    private static string? FindObstacle(TopologySpec spec) =>
+    private string? FindObstacle(TopologySpec spec) =>
         spec.Instances.Any(instance => instance.External is not null) ? "the servers are run by others"
-        : spec.AllowLinkFaults || spec.Instances.Any(instance => instance.Container?.Network == ContainerNetwork.SharedNamespace)
-            ? $"with {(spec.AllowLinkFaults ? nameof(spec.AllowLinkFaults) : nameof(ContainerNetwork.SharedNamespace))} the servers communicate through the test process"
+        : spec.AllowLinkFaults || services.Topologies.LifecycleOptions.AllowLinkFaults
+            ? $"with {nameof(spec.AllowLinkFaults)} the servers communicate through the test process"
+        : spec.Instances.Any(instance => instance.Container?.Network == ContainerNetwork.SharedNamespace)
+            ? $"with {nameof(ContainerNetwork.SharedNamespace)} the servers communicate through the test process"
         : spec.Instances.SelectMany(instance => instance.Container?.Mounts ?? []).FirstOrDefault(IsSharedDirectory) is { } mount
             ? $"two servers at once would write to '{mount.Source}', unless it is mounted read-only"
         : spec.Instances.SelectMany(instance => instance.Ports).FirstOrDefault(port => port.Number is not null) is { } port

@@ -74,7 +74,8 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
 
     private Instance? FindInstance(string host, int port) => instances.FirstOrDefault(instance =>
         instance.Endpoint is { } endpoint
-        && (endpoint.Port == port || instance.Plan.Allocation.Ports.Any(allocatedPort => allocatedPort.Value == port))
+        && (endpoint.Port == port
+            || instance.Plan.Allocation.Ports.Concat(instance.Plan.Allocation.ClientPorts).Any(own => own.Value == port))
         && (endpoint.Host == host || (endpoint.IsLoopback && IsLoopback(host))));
 
     private static bool IsLoopback(string host) => host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));

@@ -105,8 +105,8 @@ internal sealed class TopologyParts : IDisposable
     public static LinkEndpoint AsLinkEndpoint(Instance instance)
     {
         var allocation = instance.Plan.Allocation;
-        var targets = allocation.PeerPorts.Zip(
-            allocation.Ports, (peer, own) => new LinkTarget(instance.Name, peer.Value, new IPEndPoint(IPAddress.Loopback, own.Value)));
+        var targets = allocation.PeerPorts.Concat(allocation.ClientPorts).Zip(
+            allocation.Ports.Concat(allocation.Ports), (peer, own) => new LinkTarget(instance.Name, peer.Value, new IPEndPoint(IPAddress.Loopback, own.Value)));
         return new LinkEndpoint(instance.Name, [.. targets], () => instance.LastProcess, () => instance.IsLaunching);
     }
 

@@ -90,7 +90,15 @@ internal sealed class LateTurns(AssemblyRun assemblyRun, ITestRun run, IReadOnly
         _current.Value = null;
         var turn = new Turn(testBed, run, isShared: false) { WaitTimeout = mayDeadlock ? testBed.Options.CleanupTimeout : null };
         TestStep[] steps =
-            [turn, new TestMark(turn), new RememberedState(turn), new BaselineReset(turn), new ClientState(turn), new ServerState(turn)];
+        [
+            turn,
+            new TestMark(turn),
+            new RememberedState(turn),
+            new FaultResults(turn),
+            new BaselineReset(turn),
+            new ClientState(turn),
+            new ServerState(turn),
+        ];
         foreach (var step in steps)
         {
             begunSteps.Push(step);

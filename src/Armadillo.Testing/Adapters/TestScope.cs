@@ -172,6 +172,7 @@ public sealed class TestScope
         .. _turns.Select(turn => new UsageGrowth(turn)),
         .. _turns.Select(turn => new Findings(turn)),
         .. _turns.Select(turn => new CrashFailure(turn)),
+        .. _turns.Select(turn => new FaultResults(turn)),
         .. _turns.Select(turn => new Leftovers(turn)),
         .. _turns.Select(turn => new BaselineReset(turn)),
         .. _turns.Select(turn => new ClientState(turn)),

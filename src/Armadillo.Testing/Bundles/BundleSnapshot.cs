@@ -71,7 +71,7 @@ internal static class BundleSnapshot
     private static string GetKind(LifecycleEvent e) => e switch
     {
         InstanceStateChanged change => $"state {change.To}",
-        FaultChanged or LinkFaultApplied => "fault",
+        FaultChanged or LinkFaultApplied or LinkFaultTookEffect => "fault",
         LinkHealed => "healed",
         InstanceCrashed => "crash",
         HealthChanged => "health",

@@ -16,6 +16,7 @@ namespace Armadillo.Testing;
 [JsonDerivedType(typeof(HealthChanged), "health")]
 [JsonDerivedType(typeof(FaultChanged), "fault")]
 [JsonDerivedType(typeof(LinkFaultApplied), "link-fault")]
+[JsonDerivedType(typeof(LinkFaultTookEffect), "link-fault-effect")]
 [JsonDerivedType(typeof(LinkHealed), "link-healed")]
 [JsonDerivedType(typeof(AlertRaised), "alert")]
 [JsonDerivedType(typeof(Note), "note")]

@@ -83,7 +83,7 @@ public sealed record FaultChanged(string Fault) : LifecycleEvent
     public override string Describe() => $"fault: {Fault}";
 }
 
-/// <summary>Links between instances were cut or delayed, on purpose.</summary>
+/// <summary>A fault of links has begun.</summary>
 /// <param name="Fault">What and where, for example <c>partition of agent-1 from agent-2, agent-3</c>.</param>
 public sealed record LinkFaultApplied(string Fault) : LifecycleEvent
 {
@@ -96,8 +96,23 @@ public sealed record LinkFaultApplied(string Fault) : LifecycleEvent
 /// <param name="Duration">Duration.</param>
 public sealed record LinkHealed(string Fault, TimeSpan Duration) : LifecycleEvent
 {
+    /// <summary>Number of connections that it has affected; null when that is not known.</summary>
+    public int? AffectedConnections { get; init; }
+
+    /// <summary>Number of bytes that it has held, delayed or discarded; null when that is not known.</summary>
+    public long? AffectedBytes { get; init; }
+
+    private string Effect => AffectedConnections switch
+    {
+        null => "",
+        0 => ", no effect",
+        1 => string.Create(CultureInfo.InvariantCulture, $", affected 1 connection and {AffectedBytes} bytes"),
+        _ => string.Create(CultureInfo.InvariantCulture, $", affected {AffectedConnections} connections and {AffectedBytes} bytes"),
+    };
+
     /// <inheritdoc/>
-    public override string Describe() => string.Create(CultureInfo.InvariantCulture, $"link healed: {Fault} (after {Duration.TotalMilliseconds:F0} ms)");
+    public override string Describe() =>
+        string.Create(CultureInfo.InvariantCulture, $"link healed: {Fault} (after {Duration.TotalMilliseconds:F0} ms{Effect})");
 }
 
 /// <summary>A note from a kit or a test.</summary>

@@ -7,12 +7,13 @@ namespace Armadillo.Testing;
 /// it ends the fault. With the test adapter's assembly attribute, remaining faults end after the test.
 /// </summary>
 /// <remarks>
-/// Faults of links need <see cref="TopologySpec.AllowLinkFaults"/>. They concern the connections between instances only: those
-/// of tests and of this library go directly to an instance. A link goes from the instance that opens connections to the one that accepts them, and
-/// a fault of it concerns both directions of its connections, old and new. A blocked link loses nothing: connections seem to succeed, and
-/// all that is sent, the end of a connection included, is held, up to about 4 MiB for each direction of a connection, and delivered when the fault
-/// ends. Faults of the same link combine: it is blocked while one of them blocks, and delays add up. A restarted instance is the same
-/// instance.
+/// Faults of links need <see cref="TopologySpec.AllowLinkFaults"/>. The members here concern the connections between instances, and need
+/// Linux; <see cref="ConnectionFaultExtensions"/> has the faults that the tests take part in. A link goes from the instance that opens
+/// connections to the one that accepts them, and a fault of it concerns both directions of its connections, old and new. A blocked link
+/// loses nothing: connections seem to succeed, and all that is sent, the end of a connection included, is held, up to about 4 MiB for each
+/// direction of a connection, and delivered when the test ends the fault. Faults of the same link combine: it is blocked while one of them
+/// blocks, and delays add up. A restarted instance is the same instance. Traffic between the instances that goes around their link causes
+/// an <see cref="IneffectiveFaultException"/>.
 /// </remarks>
 [SuppressMessage("Naming", "CA1716", Justification = "The field says from and to for the direction of a link; nothing else is as clear.")]
 [ExclusiveAccess]

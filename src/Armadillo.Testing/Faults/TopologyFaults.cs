@@ -5,54 +5,93 @@ using Armadillo.Testing.Links;
 namespace Armadillo.Testing.Faults;
 
 /// <summary>The faults of one topology.</summary>
-/// <param name="name">Name of the topology.</param>
-/// <param name="instances">All its instances.</param>
-/// <param name="links">The links between them; null when they cannot be disturbed.</param>
-/// <param name="events">Records faults of links; instances record their own.</param>
-/// <param name="time">Clock that measures how long faults last.</param>
-/// <param name="throwIfShared">Refuses a fault while tests use the topology in parallel.</param>
-internal sealed class TopologyFaults(string name, IReadOnlyList<Instance> instances, TopologyLinks? links, EventLog events, TimeProvider time, Action<string> throwIfShared) : IFaults
+internal sealed class TopologyFaults : IFaults
 {
-    private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
-    private ImmutableList<Fault> _active = [];
+    /// <summary>Limit for every time that a fault takes.</summary>
+    public static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
 
-    public IReadOnlyList<Fault> Active => _active.RemoveAll(f => f.IsOver);
+    private readonly FaultHost _host;
+    private readonly TopologyLinks? _links;
+    private readonly QuorumRestart _restarts;
+    private ImmutableList<Fault> _active = [];
+    private ImmutableList<Fault> _ofTest = [];
+
+    /// <param name="host">The topology.</param>
+    /// <param name="links">Its links; null when they cannot be disturbed.</param>
+    public TopologyFaults(FaultHost host, TopologyLinks? links)
+    {
+        _host = host;
+        _links = links;
+        _restarts = new QuorumRestart(host, instance => Active.Any(fault => IsProcessFault(fault, instance)));
+    }
+
+    public IReadOnlyList<Fault> Active => _active.RemoveAll(fault => fault.IsHealed);
+
+    /// <summary>The faults that the running test has created, also those that have ended.</summary>
+    public IReadOnlyList<Fault> OfTest => _ofTest;
+
+    /// <summary>Returns the implementation behind the interface, for the faults that are extension methods.</summary>
+    public static TopologyFaults From(IFaults faults)
+    {
+        ArgumentNullException.ThrowIfNull(faults);
+        return faults as TopologyFaults
+            ?? throw new NotSupportedException($"This fault needs the {nameof(IFaults)} of a topology, not a {faults.GetType().Name}.");
+    }
+
+    public void BeginTest() => _ofTest = [];
 
     public async Task<Fault> KillAsync(Instance instance, CancellationToken cancellationToken)
     {
-        Check(instance, nameof(instance));
+        _host.Check(instance, nameof(instance));
+        var kill = new ProcessFault(instance, _host.Instances, token => _restarts.StartAsync(instance, token));
         await instance.KillAsync(cancellationToken).ConfigureAwait(false);
-        return Add("kill", instance, token => instances.Contains(instance) && instance.State is InstanceState.Stopped or InstanceState.Crashed ? instance.StartAsync(token) : Task.CompletedTask);
+        return Add("kill", instance, kill);
     }
 
     public async Task<Fault> SuspendAsync(Instance instance, CancellationToken cancellationToken)
     {
-        Check(instance, nameof(instance));
+        _host.Check(instance, nameof(instance));
+        var suspension = new ProcessFault(instance, _host.Instances, token => ResumeAsync(instance, token));
         await instance.SuspendAsync(cancellationToken).ConfigureAwait(false);
-        return Add("suspension", instance, token => instance.State == InstanceState.Suspended ? instance.ResumeAsync(token) : Task.CompletedTask);
+        return Add("suspension", instance, suspension);
     }
 
     public Task<Fault> PartitionAsync(IEnumerable<Instance> one, IEnumerable<Instance> other, CancellationToken cancellationToken)
     {
         var (left, right) = (CheckSide(one, nameof(one)), CheckSide(other, nameof(other)));
-        return left.Intersect(right).FirstOrDefault() is { } commonInstance
-            ? throw new ArgumentException($"{commonInstance.Name} is on both sides of the partition.", nameof(other))
-            : ApplyAsync("partition", $"partition of {JoinNames(left)} from {JoinNames(right)}", left, right, bothWays: true, null, cancellationToken);
+        if (left.Intersect(right).FirstOrDefault() is { } commonInstance)
+        {
+            throw new ArgumentException($"{commonInstance.Name} is on both sides of the partition.", nameof(other));
+        }
+
+        var description = $"partition of {FaultHost.JoinNames(left)} from {FaultHost.JoinNames(right)}";
+        var request = LinkFaultRequest.Between("partition", description, left, right, bothWays: true, new BlockEffect());
+        return ApplyAsync(request, cancellationToken);
     }
 
     public Task<Fault> IsolateAsync(Instance instance, CancellationToken cancellationToken)
     {
-        Check(instance, nameof(instance));
-        var others = instances.Where(other => other != instance).ToList();
-        return others.Count == 0
-            ? throw new ArgumentException($"{instance.Name} is the only instance of topology '{name}'; there is nobody to isolate it from.", nameof(instance))
-            : ApplyAsync("isolation", $"isolation of {instance.Name}", [instance], others, bothWays: true, null, cancellationToken);
+        _host.Check(instance, nameof(instance));
+        var others = _host.Instances.Where(other => other != instance).ToList();
+        if (others.Count == 0)
+        {
+            throw new ArgumentException(
+                $"{instance.Name} is the only instance of topology '{_host.Spec.Name}'; there is nobody to isolate it from. "
+                + $"To keep the tests from reaching it, use {nameof(BlockAsync)} with this instance alone.",
+                nameof(instance));
+        }
+
+        var description = $"isolation of {instance.Name}";
+        var request = LinkFaultRequest.Between("isolation", description, [instance], others, bothWays: true, new BlockEffect());
+        return ApplyAsync(request, cancellationToken);
     }
 
     public Task<Fault> BlockAsync(Instance from, Instance to, CancellationToken cancellationToken)
     {
         CheckLinkEnds(from, to);
-        return ApplyAsync("block", $"block from {from.Name} to {to.Name}", [from], [to], bothWays: false, null, cancellationToken);
+        var description = $"block from {from.Name} to {to.Name}";
+        var request = LinkFaultRequest.Between("block", description, [from], [to], bothWays: false, new BlockEffect());
+        return ApplyAsync(request, cancellationToken);
     }
 
     public Task<Fault> DelayAsync(Instance from, Instance to, TimeSpan delay, CancellationToken cancellationToken)
@@ -60,102 +99,125 @@ internal sealed class TopologyFaults(string name, IReadOnlyList<Instance> instan
         CheckLinkEnds(from, to);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(delay, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, MaxDelay);
-        var description = string.Create(CultureInfo.InvariantCulture, $"delay of {delay.TotalMilliseconds:0.###} ms from {from.Name} to {to.Name}");
-        return ApplyAsync("delay", description, [from], [to], bothWays: false, delay, cancellationToken);
+        var description = string.Create(
+            CultureInfo.InvariantCulture, $"delay of {delay.TotalMilliseconds:0.###} ms from {from.Name} to {to.Name}");
+        var effect = new DelayEffect(delay, jitter: TimeSpan.Zero);
+        var request = LinkFaultRequest.Between("delay", description, [from], [to], bothWays: false, effect);
+        return ApplyAsync(request, cancellationToken);
     }
 
-    /// <summary>Heals all link faults except these, oldest first.</summary>
-    /// <returns>What was healed.</returns>
-    public async Task<IReadOnlyList<Fault>> HealLinksExceptAsync(IReadOnlyCollection<Fault> faultsToKeep, CancellationToken cancellationToken)
+    public Task<Fault> ApplyAsync(LinkFaultRequest request, CancellationToken cancellationToken)
     {
-        var healedFaults = Active.Where(f => f.AffectsLinks && !faultsToKeep.Contains(f)).ToList();
-        foreach (var fault in healedFaults)
+        var description = _host.InstanceHost.Secrets.Apply(request.Description);
+        _host.InstanceHost.Use.ThrowIfShared($"The {description}");
+        var links = GetLinks(request);
+        var fault = new LinkFault(description, request.Scope, request.CreateEffect, _host.InstanceHost.Time)
         {
-            await fault.HealAsync(cancellationToken).ConfigureAwait(false);
-        }
+            Refuses = request.Refuses,
+            ResetsOpenConnections = request.ResetsOpenConnections,
+            OnFirstEffect = connection => _host.Events.Append(new LinkFaultTookEffect(description, connection)),
+        };
+        var applied = new AppliedLinkFault(fault, links, new BypassSearch(_host.Instances, links, request.Scope), _host.Events)
+        {
+            IsBetweenInstances = request.IsBetweenInstances,
+        };
 
-        return healedFaults;
+        // Finding the process behind each connection reads files below /proc.
+        return Task.Run(
+            async () =>
+            {
+                await applied.ApplyAsync().ConfigureAwait(false);
+                return Add(new Fault(_host, request.Kind, request.Instances, description, applied));
+            },
+            cancellationToken);
     }
 
-    private void Check(Instance instance, string parameter)
+    /// <summary>Ends all link faults except these. What they hold is never delivered: these connections are reset.</summary>
+    /// <returns>What was ended, oldest first.</returns>
+    public IReadOnlyList<Fault> DiscardLinkFaultsExcept(IReadOnlyCollection<Fault> faultsToKeep)
     {
-        ArgumentNullException.ThrowIfNull(instance, parameter);
-        if (!instances.Contains(instance))
+        var faults = Active.Where(fault => fault.Applied is AppliedLinkFault && !faultsToKeep.Contains(fault)).ToList();
+        if (faults.Count > 0)
         {
-            throw new ArgumentException($"{instance.Name} is not in topology '{name}'. There are: {JoinNames(instances)}.", parameter);
+            var applied = faults.ConvertAll(fault => (AppliedLinkFault)fault.Applied);
+            _links!.Discard(applied.ConvertAll(fault => fault.LinkFault));
+            applied.ForEach(fault => fault.MarkHealed());
         }
+
+        return faults;
+    }
+
+    private static bool IsProcessFault(Fault fault, Instance instance) => fault.Applied is ProcessFault && fault.Instances[0] == instance;
+
+    private static Task ResumeAsync(Instance instance, CancellationToken cancellationToken) =>
+        instance.State == InstanceState.Suspended ? instance.ResumeAsync(cancellationToken) : Task.CompletedTask;
+
+    private TopologyLinks GetLinks(LinkFaultRequest request)
+    {
+        foreach (var instance in request.Instances)
+        {
+            _host.Check(instance, "connections");
+        }
+
+        if (request.Instances.FirstOrDefault(instance => instance.Plan.Spec.External is not null) is { } external)
+        {
+            throw new TestSkippedException($"{external.Name} is external: it is reached directly, so its links cannot be disturbed.");
+        }
+
+        if (!request.IsBetweenInstances && request.Instances[^1] is { Endpoint: null } server)
+        {
+            throw new InvalidOperationException($"{server.Name} has no port, so nobody connects to it. Name the server that it uses.");
+        }
+
+        var links = _links ?? throw new InvalidOperationException(
+            $"The instances of topology '{_host.Spec.Name}' are reached directly. Put [AllowLinkFaults] on the class of the fixture, "
+            + "or set the property AllowLinkFaults of its spec to true, so that their connections can be disturbed.");
+        if (!TopologyLinks.CanIdentifyCallers && request.Scope.Routes.Any(route => route.From is { IsInstance: true }))
+        {
+            throw new TestSkippedException(
+                $"The {request.Description} needs Linux, which shows which process has opened a connection. Faults of all connections "
+                + "to a server, and of those of the tests, work on every system.");
+        }
+
+        return links.IsClosed
+            ? throw new InvalidOperationException($"Topology '{_host.Spec.Name}' is no longer running; it has no links.")
+            : links;
     }
 
     private List<Instance> CheckSide(IEnumerable<Instance> side, string parameter)
     {
         ArgumentNullException.ThrowIfNull(side, parameter);
         var distinct = side.Distinct().ToList();
-        distinct.ForEach(instance => Check(instance, parameter));
-        return distinct.Count > 0
-            ? distinct
-            : throw new ArgumentException($"A side of the partition is empty. The instances are: {JoinNames(instances)}.", parameter);
+        distinct.ForEach(instance => _host.Check(instance, parameter));
+        return distinct.Count > 0 ? distinct : throw new ArgumentException(
+            $"A side of the partition is empty. The instances are: {FaultHost.JoinNames(_host.Instances)}.", parameter);
     }
 
     private void CheckLinkEnds(Instance from, Instance to)
     {
-        Check(from, nameof(from));
-        Check(to, nameof(to));
+        _host.Check(from, nameof(from));
+        _host.Check(to, nameof(to));
         if (from == to)
         {
             throw new ArgumentException($"{from.Name} is both ends of the link; a link has two.", nameof(to));
         }
     }
 
-    private Task<Fault> ApplyAsync(
-        string kind, string description, IReadOnlyList<Instance> from, IReadOnlyList<Instance> to, bool bothWays, TimeSpan? delay, CancellationToken cancellationToken)
+    private Fault Add(string kind, Instance instance, ProcessFault applied)
     {
-        throwIfShared($"The {description}");
-        if (from.Concat(to).FirstOrDefault(instance => instance.Plan.Spec.External is not null) is { } external)
-        {
-            throw new TestSkippedException($"{external.Name} is external: it is reached directly, so its links cannot be disturbed.");
-        }
-
-        var topologyLinks = links ?? throw new InvalidOperationException(
-            $"The instances of topology '{name}' reach each other directly. Set the property AllowLinkFaults of its spec to true, so that their links can be disturbed.");
-        if (topologyLinks.IsClosed)
-        {
-            throw new InvalidOperationException($"Topology '{name}' is no longer running; it has no links.");
-        }
-
-        // Finding the process behind each connection reads files below /proc.
-        return Task.Run(
-            () =>
-            {
-                var forwardLinks = from.SelectMany(f => to.Select(t => (f.Name, t.Name)));
-                var fault = new LinkFault(description, [.. forwardLinks, .. bothWays ? forwardLinks.Select(link => (link.Item2, link.Item1)) : []], delay, time);
-                events.Append(new LinkFaultApplied(description));
-                topologyLinks.Apply(fault);
-                return Add(new Fault(events, kind, [.. from, .. to], description, _ => HealAsync(topologyLinks, fault), static () => false) { AffectsLinks = true });
-            },
-            cancellationToken);
-    }
-
-    private Task HealAsync(TopologyLinks topologyLinks, LinkFault fault) => Task.Run(() =>
-    {
-        if (topologyLinks.Heal(fault))
-        {
-            events.Append(new LinkHealed(fault.ToString(), fault.Age));
-        }
-    });
-
-    private Fault Add(string kind, Instance instance, Func<CancellationToken, Task> heal)
-    {
-        // Over when it runs again, also if it stops later.
-        var runningCount = instance.Parts.RunningCount;
-        ImmutableInterlocked.Update(ref _active, all => all.RemoveAll(f => !f.AffectsLinks && f.Instances[0] == instance));
-        return Add(new Fault(events, kind, [instance], $"{kind} of {instance.Name}", heal, () => instance.Parts.RunningCount != runningCount || !instances.Contains(instance)));
+        applied.Begin();
+        ImmutableInterlocked.Update(ref _active, all => all.RemoveAll(fault => IsProcessFault(fault, instance)));
+        return Add(new Fault(_host, kind, [instance], $"{kind} of {instance.Name}", applied));
     }
 
     private Fault Add(Fault fault)
     {
-        ImmutableInterlocked.Update(ref _active, all => all.RemoveAll(f => f.IsOver).Add(fault));
+        ImmutableInterlocked.Update(ref _active, all => all.RemoveAll(other => other.IsHealed).Add(fault));
+        if (_host.Events.CurrentTest is not null)
+        {
+            ImmutableInterlocked.Update(ref _ofTest, all => all.Add(fault));
+        }
+
         return fault;
     }
-
-    private static string JoinNames(IEnumerable<Instance> instances) => string.Join(", ", instances.Select(i => i.Name));
 }

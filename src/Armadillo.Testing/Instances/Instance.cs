@@ -57,6 +57,9 @@ public sealed class Instance : IInstanceInfo
     /// <summary>Where other instances reach it; the same as <see cref="Endpoint"/> without link faults.</summary>
     public Uri? PeerEndpoint => Plan.PeerEndpoint;
 
+    /// <summary>All connections to it, for a fault such as <c>DropResponsesAsync</c>. Its methods select some of them.</summary>
+    public ConnectionSelection Connections => new(this);
+
     /// <summary>Its directories.</summary>
     public InstanceDirectories Directories => Plan.Allocation.Directories;
 

@@ -28,6 +28,9 @@ internal sealed record InstanceHost(string Topology, EventLog Events, Deadlines 
     /// <summary>Returns what starts an instance in a container.</summary>
     public required Func<IProcessLauncher> GetContainerLauncher { get; init; }
 
+    /// <summary>Tells the links that an instance, by name, has lost its process or is about to get one.</summary>
+    public required Action<string, bool> SetInstanceDown { get; init; }
+
     /// <summary>Whether an earlier run has started the instances, so that their logs have begun.</summary>
     public bool IsContinued { get; init; }
 

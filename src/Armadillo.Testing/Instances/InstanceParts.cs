@@ -107,6 +107,11 @@ internal sealed class InstanceParts
                 throw new InstanceStateException($"{Name} is {from} and cannot become {to}.");
             }
 
+            if (to is InstanceState.Stopped or InstanceState.Crashed)
+            {
+                Host.SetInstanceDown(Name, true);
+            }
+
             _runningCount += to == InstanceState.Running ? 1 : 0;
             _state = to;
             Host.Events.Append(new InstanceStateChanged(from.ToString(), to.ToString(), reason) { Instance = Name });

@@ -168,6 +168,7 @@ internal sealed class InstanceStart(InstanceParts parts)
 
         try
         {
+            parts.Host.SetInstanceDown(parts.Name, false);
             return await LaunchAsync(crashEndsWaits, startCancellation, cancellationToken).ConfigureAwait(false);
         }
         catch

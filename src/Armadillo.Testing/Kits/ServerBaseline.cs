@@ -82,6 +82,14 @@ public abstract class ServerBaseline
     /// <returns>Lines that are compared in any order, so each must say what it belongs to.</returns>
     public abstract Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Empties the connection pools of the test process after a test whose faults may have broken connections in them. Override it for a
+    /// client that does not check a pooled connection before it is used. Default: nothing.
+    /// </summary>
+    public virtual void ClosePooledConnections()
+    {
+    }
+
     /// <summary>Returns the directory with the baselines of all servers of a topology.</summary>
     internal static string GetStorageRoot(Topology topology) => Path.Combine(topology.Workspace.Directory, ".baselines");
 

@@ -1,124 +1,357 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.Versioning;
-using Armadillo.Testing.Native;
-using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Links;
 
 /// <summary>
-/// One connection between two instances, forwarded unchanged. When one end closes its direction or resets the
-/// connection, the other end sees that at the same position in the stream.
+/// One connection through a link. When one end closes its direction or resets the connection, the other end sees that at the same
+/// position in the stream.
 /// </summary>
-internal sealed class LinkConnection(Socket caller, LinkTarget target, LinkEndpoints endpoints, LinkTable table, TimeProvider time)
+internal sealed class LinkConnection
 {
-    private readonly EndPoint _callerAddress = caller.RemoteEndPoint!;
-    private readonly AsyncAutoResetEvent _changed = new();
-    private volatile LinkCaller? _callerInstance;
-    private volatile LinkPipe? _callerToCallee;
-    private volatile LinkPipe? _calleeToCaller;
+    private readonly LinkLoop _loop;
+    private readonly Action<LinkConnection> _onClosed;
+    private readonly List<ConnectionFault> _faults = [];
 
-    private LinkState State => table.GetState(_callerInstance ?? LinkCaller.Outsider, target.Instance);
+    /// <summary>Faults that may apply, depending on who the caller is. Nothing is forwarded meanwhile.</summary>
+    private readonly List<(LinkFault Fault, bool IsNew)> _undecidedFaults = [];
 
-    /// <summary>Forwards until both ends have closed. Never throws.</summary>
-    [SupportedOSPlatform("linux")]
-    public async Task RunAsync(CancellationToken cancellationToken)
+    private readonly LinkPipe _requests;
+    private readonly LinkPipe _responses;
+    private readonly LinkSocket _client;
+    private LinkSocket? _server;
+    private LinkCaller? _caller;
+    private ITimer? _timer;
+    private TimeSpan? _timerDue;
+    private Phase _phase;
+
+    public LinkConnection(Socket client, LinkTarget target, LinkLoop loop, Action<LinkConnection> onClosed)
     {
-        using var _ = caller;
-        using var pipeCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Socket? callee = null;
+        _loop = loop;
+        _onClosed = onClosed;
+        Target = target;
+        CallerAddress = (IPEndPoint)client.RemoteEndPoint!;
+        _requests = new LinkPipe(LinkDirections.Requests, _faults, loop);
+        _responses = new LinkPipe(LinkDirections.Responses, _faults, loop);
+        _client = loop.Add(client, () => Advance(_requests), () => Advance());
+    }
+
+    private enum Phase
+    {
+        Forwarding,
+
+        /// <summary>Both ends were told that the stream has ended; their data is discarded until they close.</summary>
+        Cut,
+
+        /// <summary>The caller is gone, and the server finishes the requests that it has got.</summary>
+        Draining,
+
+        Closed,
+    }
+
+    public LinkTarget Target { get; }
+
+    public IPEndPoint CallerAddress { get; }
+
+    /// <summary>Whether it waits for <see cref="SetCaller"/>.</summary>
+    public bool NeedsCaller => _undecidedFaults.Count > 0 && _phase != Phase.Closed;
+
+    /// <summary>Whether it waits for the server to close, after <see cref="DiscardHeldData"/>.</summary>
+    public bool IsDraining => _phase == Phase.Draining;
+
+    /// <summary>When a request that a fault had held was last delivered, as a timestamp of the system; null for never.</summary>
+    public long? LastLateRequest => _requests.LastLateDelivery;
+
+    /// <summary>When the server last sent data after such a request; null for never.</summary>
+    public long? LastResponse { get; private set; }
+
+    private LinkSocket? ConnectedServer => _server is { IsConnecting: false } ? _server : null;
+
+    /// <summary>Begins to forward.</summary>
+    /// <param name="faults">The active faults of all links.</param>
+    public void Open(List<LinkFault> faults)
+    {
+        faults.ForEach(fault => Consider(fault, isNew: true));
+        Advance(_requests);
+    }
+
+    /// <summary>Applies a fault that has just begun, if the connection is in its scope.</summary>
+    public void Add(LinkFault fault)
+    {
+        if (!fault.Scope.IsForNewConnections && !fault.Refuses)
+        {
+            Consider(fault, isNew: false);
+            Advance();
+        }
+    }
+
+    /// <summary>Ends a fault: delivers what it holds, or resets the connection if it has lost data.</summary>
+    public void Remove(LinkFault fault)
+    {
+        _undecidedFaults.RemoveAll(undecided => undecided.Fault == fault);
+        var own = _faults.Find(candidate => candidate.Fault == fault);
+        if (own is { HasLeftGap: true })
+        {
+            Close(reset: true);
+        }
+
+        _faults.RemoveAll(candidate => candidate == own);
+        Advance();
+    }
+
+    public void SetCaller(LinkCaller caller)
+    {
+        _caller = caller;
+        var undecidedFaults = _undecidedFaults.ToList();
+        _undecidedFaults.Clear();
+        undecidedFaults.ForEach(undecided => Consider(undecided.Fault, undecided.IsNew));
+
+        // The process may be readable by the next fault, or have passed the connection on.
+        _caller = caller == LinkCaller.Hidden ? null : caller;
+        Advance(_requests);
+    }
+
+    /// <summary>Ends the connection if one of the faults holds something of it, so that this never arrives.</summary>
+    public void DiscardHeldData(IReadOnlyCollection<LinkFault> faults)
+    {
+        var isHeld = _undecidedFaults.Exists(undecided => faults.Contains(undecided.Fault))
+            || _faults.Exists(own => faults.Contains(own.Fault)
+                && (own.HasLeftGap || _server is null || Holds(own, _requests) || Holds(own, _responses)));
+        if (!isHeld || _phase == Phase.Closed)
+        {
+            return;
+        }
+
+        if (ConnectedServer is not { } server || _responses.HasSenderEnded || _responses.IsRefused)
+        {
+            Close(reset: true);
+            return;
+        }
+
+        _phase = Phase.Draining;
+        _loop.Close(_client, reset: true);
+        _undecidedFaults.Clear();
+        _faults.Clear();
+        _requests.Discard();
+        _responses.Discard();
+        server.TryShutDown(SocketShutdown.Send);
+        Advance();
+
+        static bool Holds(ConnectionFault fault, LinkPipe pipe) => pipe.HoldsData && fault.GetEffect(pipe.Direction) is not null;
+    }
+
+    /// <param name="reset">Whether both ends see a reset instead of a normal end.</param>
+    public void Close(bool reset)
+    {
+        if (_phase != Phase.Closed)
+        {
+            _phase = Phase.Closed;
+            _timer?.Dispose();
+            _loop.Close(_server, reset);
+            _loop.Close(_client, reset);
+            _onClosed(this);
+        }
+    }
+
+    private void Consider(LinkFault fault, bool isNew)
+    {
+        var isCovered = fault.Scope.Covers(Target, _caller);
+        if (isCovered is null)
+        {
+            _undecidedFaults.Add((fault, isNew));
+        }
+
+        if (isCovered != true || _phase != Phase.Forwarding || (fault.ResetsOpenConnections && isNew) || !fault.Draw())
+        {
+            return;
+        }
+
+        var own = new ConnectionFault(fault, () => fault.AddAffectedConnection(Target, _caller));
+        if (!fault.Refuses && !fault.ResetsOpenConnections)
+        {
+            _faults.Add(own);
+            if (!fault.Scope.WaitsForData)
+            {
+                own.Activate();
+            }
+        }
+        else if (fault.TryClaim())
+        {
+            own.Count(0);
+            Close(reset: true);
+        }
+    }
+
+    /// <summary>Does everything that is possible without waiting, and says what to wait for.</summary>
+    /// <param name="readable">The direction whose sender may have data.</param>
+    private void Advance(LinkPipe? readable = null)
+    {
         try
         {
-            caller.NoDelay = true;
-            callee = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            _callerInstance = await endpoints.WaitForCallerAsync(_callerAddress, target.PeerPort, cancellationToken).ConfigureAwait(false);
-            while (State.IsBlocked)
+            if (_phase != Phase.Closed && !NeedsCaller)
             {
-                await _changed.WaitAsync(Timeout.InfiniteTimeSpan, time, cancellationToken).ConfigureAwait(false);
+                Connect();
+                Receive(readable);
+                Deliver();
             }
+        }
+        catch (SocketException)
+        {
+            // Nobody listens, or there are no file descriptors left.
+            Close(reset: true);
+        }
 
-            await callee.ConnectAsync(target.Address, cancellationToken).ConfigureAwait(false);
-            if (!await ForwardAsync(callee, pipeCancellation.Token).ConfigureAwait(false))
-            {
-                ResetConnection(callee);
-                ResetConnection(caller);
-            }
-        }
-        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
+        if (_phase != Phase.Closed)
         {
-            // Nobody listens, the topology is stopping, or there are no file descriptors left: the caller sees a reset connection.
-            ResetConnection(callee);
-            ResetConnection(caller);
-        }
-        finally
-        {
-            callee?.Dispose();
-            await pipeCancellation.CancelAsync().ConfigureAwait(false);
-            await Task.WhenAll(_callerToCallee?.WaitUntilIdleAsync() ?? Task.CompletedTask, _calleeToCaller?.WaitUntilIdleAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+            Wait();
         }
     }
 
-    /// <summary>
-    /// The faults changed. An unknown caller is identified again: its process may belong to an instance by now, or have passed the
-    /// connection to one that does.
-    /// </summary>
-    public void OnLinksChanged()
+    private void Connect()
     {
-        if (_callerInstance is { IsOutsider: true } && HostPlatform.IsLinux)
+        if (_server is not null)
         {
-            try
-            {
-                _callerInstance = endpoints.FindCaller(_callerAddress, target.PeerPort);
-            }
-            catch (IOException)
-            {
-                // No file descriptors are left; the caller stays unknown.
-            }
+            return;
         }
 
-        _changed.Set();
-        _callerToCallee?.OnLinkChanged();
-        _calleeToCaller?.OnLinkChanged();
-    }
-
-    /// <returns>Whether both directions ended normally.</returns>
-    private async Task<bool> ForwardAsync(Socket callee, CancellationToken cancellationToken)
-    {
-        var callerToCallee = _callerToCallee = new LinkPipe(caller, callee, () => State, time);
-        var calleeToCaller = _calleeToCaller = new LinkPipe(callee, caller, () => State, time);
-        var oppositePipes = new Dictionary<Task<LinkPipeOutcome>, LinkPipe> { [callerToCallee.RunAsync(cancellationToken)] = calleeToCaller, [calleeToCaller.RunAsync(cancellationToken)] = callerToCallee };
-        while (oppositePipes.Count > 0)
+        var blocks = _faults.FindAll(static fault => fault.GetEffect(LinkDirections.Requests) is { HoldsNewConnection: true });
+        blocks.ForEach(static fault => fault.Count(0));
+        if (blocks.Count > 0)
         {
-            var completedTask = await Task.WhenAny(oppositePipes.Keys).ConfigureAwait(false);
-            _ = oppositePipes.Remove(completedTask, out var opposite);
-            switch (await completedTask.ConfigureAwait(false))
-            {
-                case LinkPipeOutcome.Delivered:
-                    break;
-                case LinkPipeOutcome.Refused when oppositePipes.Count > 0:
-                    // The other side must see the reset, which the link holds or delays like all data.
-                    opposite!.EndWithReset();
-                    break;
-                default:
-                    return false;
-            }
+            return;
         }
 
-        return true;
-    }
-
-    private static void ResetConnection(Socket? socket)
-    {
+        _client.Socket.NoDelay = true;
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        _server = _loop.Add(socket, () => Advance(_responses), OnServerWritable);
+        socket.NoDelay = true;
         try
         {
-            // Without lingering the kernel sends a reset instead of a normal end.
-            socket?.LingerState = new LingerOption(true, 0);
+            socket.Connect(Target.Address);
         }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {
-            // It is broken already.
+            _server.IsConnecting = true;
+        }
+    }
+
+    private void OnServerWritable()
+    {
+        if (_server!.IsConnecting && _server.Socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is not 0)
+        {
+            Close(reset: true);
+            return;
         }
 
-        socket?.Dispose();
+        _server.IsConnecting = false;
+        Advance();
+    }
+
+    private void Receive(LinkPipe? pipe)
+    {
+        if (pipe is not { WantsToRead: true } || (pipe == _requests && _phase == Phase.Draining))
+        {
+            return;
+        }
+
+        var (sender, receiver) = pipe == _requests ? (_client, ConnectedServer) : (_server!, _client);
+        var count = sender.Socket.Receive(_loop.Buffer.AsSpan(), SocketFlags.None, out var error);
+        if (error == SocketError.WouldBlock)
+        {
+            return;
+        }
+
+        var data = _loop.Buffer.AsSpan(0, error == SocketError.Success ? count : 0);
+        if (data.IsEmpty)
+        {
+            pipe.Add(error == SocketError.Success ? LinkChunkKind.End : LinkChunkKind.Reset, data, receiver);
+            return;
+        }
+
+        if (_phase == Phase.Cut && (_requests.HasSenderEnded || _responses.HasSenderEnded))
+        {
+            // A sender that only writes does not notice the end of the stream.
+            Close(reset: false);
+            return;
+        }
+
+        foreach (var fault in _faults)
+        {
+            fault.Observe(pipe.Direction, data);
+        }
+
+        LastResponse = pipe == _responses && LastLateRequest is not null ? TimeProvider.System.GetTimestamp() : LastResponse;
+        pipe.Add(LinkChunkKind.Data, data, receiver);
+    }
+
+    private void Deliver()
+    {
+        if (_phase == Phase.Forwarding && ConnectedServer is { } server)
+        {
+            _requests.Deliver(server);
+            _responses.Deliver(_client);
+            FollowEndings(server);
+        }
+
+        if (_responses.HasSenderEnded && (_phase == Phase.Draining || (_phase == Phase.Cut && _requests.HasSenderEnded)))
+        {
+            Close(reset: false);
+        }
+    }
+
+    private void FollowEndings(LinkSocket server)
+    {
+        if (_requests.Ending == LinkChunkKind.Reset || _responses.Ending == LinkChunkKind.Reset)
+        {
+            Close(reset: true);
+        }
+        else if (_requests.Ending == LinkChunkKind.Cut || _responses.Ending == LinkChunkKind.Cut)
+        {
+            // Closing a socket with unread data would reset it, and the bytes before the cut might be lost.
+            _phase = Phase.Cut;
+            _requests.Discard();
+            _responses.Discard();
+            _client.TryShutDown(SocketShutdown.Send);
+            server.TryShutDown(SocketShutdown.Send);
+            if (_requests.IsRefused || _responses.IsRefused)
+            {
+                Close(reset: false);
+            }
+        }
+        else if ((_requests.Ending is not null || _requests.IsRefused) && (_responses.Ending is not null || _responses.IsRefused))
+        {
+            Close(reset: _requests.IsRefused || _responses.IsRefused);
+        }
+    }
+
+    private void Wait()
+    {
+        var isPaused = NeedsCaller;
+        _client.WantsToRead = !isPaused && _requests.WantsToRead;
+        _client.WantsToWrite = !isPaused && _responses.WantsToWrite;
+        _server?.WantsToRead = !isPaused && !_server.IsConnecting && _responses.WantsToRead;
+        _server?.WantsToWrite = !isPaused && _requests.WantsToWrite;
+
+        var (request, response) = (_requests.NextDue, _responses.NextDue);
+        var due = isPaused ? null : response is null || request < response ? request : response;
+        if (due != _timerDue)
+        {
+            _timerDue = due;
+            _timer?.Dispose();
+
+            // Timers ignore fractions of a millisecond.
+            _timer = due is not { } time ? null : _loop.Time.CreateTimer(
+                _ => _loop.Post(OnTimer),
+                state: null,
+                TimeSpan.FromMilliseconds(Math.Max(0, Math.Ceiling((time - _loop.Now).TotalMilliseconds))),
+                Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private void OnTimer()
+    {
+        // A timer that was early must be set again.
+        _timerDue = null;
+        Advance();
     }
 }

@@ -1,167 +1,219 @@
 using System.Net.Sockets;
-using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Links;
 
-/// <summary>How one direction of a connection ended.</summary>
-internal enum LinkPipeOutcome
-{
-    /// <summary>Everything was delivered.</summary>
-    Delivered,
-
-    /// <summary>It ended with a reset, which the receiver must see.</summary>
-    Reset,
-
-    /// <summary>The receiver accepts no more data.</summary>
-    Refused,
-}
-
 /// <summary>
-/// One direction of a connection. On an open link a chunk goes straight on; otherwise it is held. While the receiver does not
-/// read, or too much is held, nothing more is taken from the sender.
+/// One direction of a connection. Without faults, data goes straight on, and nothing more is read until the receiver has taken it. With
+/// faults, data is held up to a limit.
 /// </summary>
-internal sealed class LinkPipe(Socket from, Socket to, Func<LinkState> getState, TimeProvider time)
+/// <param name="direction">Which direction it is.</param>
+/// <param name="faults">The faults of the connection.</param>
+/// <param name="loop">Has the clock.</param>
+internal sealed class LinkPipe(LinkDirections direction, List<ConnectionFault> faults, LinkLoop loop)
 {
-    private const int MaxChunkSize = 16 * 1024;
-    private readonly DelayedChunks _heldChunks = new(time);
-    private readonly AsyncAutoResetEvent _changed = new();
-    private readonly AsyncAutoResetEvent _drained = new();
-    private volatile bool _refused;
-    private Task _receiveTask = Task.CompletedTask;
-    private Task _deliverTask = Task.CompletedTask;
+    /// <summary>Maximum of held data.</summary>
+    public const int Capacity = 4 * 1024 * 1024;
 
-    /// <summary>Forwards until the sender or the receiver has closed.</summary>
-    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    public async Task<LinkPipeOutcome> RunAsync(CancellationToken cancellationToken)
+    /// <summary>Memory of a chunk beside its bytes, so that many small ones are limited too.</summary>
+    private const int Overhead = 128;
+
+    /// <summary>After so many parts, other connections have their turn.</summary>
+    private const int MaxSendsInRow = 64;
+
+    private readonly Queue<LinkChunk> _chunks = new();
+    private int _size;
+
+    /// <summary>Whether the end of the stream is decided, so that everything that still arrives is discarded.</summary>
+    private bool _isSealed;
+
+    public LinkDirections Direction => direction;
+
+    /// <summary>Whether the sender has closed its direction.</summary>
+    public bool HasSenderEnded { get; private set; }
+
+    /// <summary>How it has ended for the receiver; null while it goes on.</summary>
+    public LinkChunkKind? Ending { get; private set; }
+
+    /// <summary>Whether the receiver accepts no more data.</summary>
+    public bool IsRefused { get; private set; }
+
+    /// <summary>Whether something has arrived and was not delivered yet.</summary>
+    public bool HoldsData => _chunks.Count > 0;
+
+    public bool WantsToRead => !HasSenderEnded && !IsRefused && (_chunks.Count == 0 || (faults.Count > 0 && _size < Capacity));
+
+    /// <summary>Whether data is due, and waits for the receiver.</summary>
+    public bool WantsToWrite { get; private set; }
+
+    /// <summary>When held data becomes due; null when no data waits for a time.</summary>
+    public TimeSpan? NextDue { get; private set; }
+
+    /// <summary>When data that a fault had held was last delivered, as a timestamp of the system; null for never.</summary>
+    public long? LastLateDelivery { get; private set; }
+
+    /// <summary>Takes what has arrived from the sender.</summary>
+    /// <param name="kind">Data, or the end of the stream.</param>
+    /// <param name="data">The bytes; valid during the call.</param>
+    /// <param name="receiver">Null while it is not connected.</param>
+    public void Add(LinkChunkKind kind, ReadOnlySpan<byte> data, LinkSocket? receiver)
     {
-        _receiveTask = ReceiveAsync(cancellationToken);
-        var deliverTask = DeliverAsync(cancellationToken);
-        _deliverTask = deliverTask;
-        return await deliverTask.ConfigureAwait(false);
-    }
-
-    /// <summary>Waits until the sockets are no longer used; the token must be cancelled.</summary>
-    public async Task WaitUntilIdleAsync()
-    {
-        await _receiveTask.ConfigureAwait(false);
-        await _deliverTask.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    /// <summary>Called when the faults of the link have changed.</summary>
-    public void OnLinkChanged() => _changed.Set();
-
-    /// <summary>Ends this direction with a reset, after all data that is held.</summary>
-    public void EndWithReset() => Hold(LinkChunkKind.Reset);
-
-    private async Task ReceiveAsync(CancellationToken cancellationToken)
-    {
-        var buffer = new byte[MaxChunkSize];
-        try
+        HasSenderEnded = kind != LinkChunkKind.Data;
+        var admission = new LinkAdmission(data.Length, HasSenderEnded ? kind : null);
+        var isAffected = false;
+        foreach (var fault in faults)
         {
-            while (!_refused)
+            if (fault.GetEffect(direction)?.OnArrival(kind, data.Length, ref admission) is { } affectedBytes)
             {
-                var count = await from.ReceiveAsync(buffer, SocketFlags.None, cancellationToken).ConfigureAwait(false);
-                if (count == 0)
-                {
-                    Hold(LinkChunkKind.End);
-                    return;
-                }
-
-                await ForwardAsync(buffer.AsMemory(0, count), cancellationToken).ConfigureAwait(false);
+                fault.Count(affectedBytes);
+                isAffected = true;
             }
         }
-        catch (SocketException)
-        {
-            Hold(LinkChunkKind.Reset);
-        }
-        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
-        {
-            // The connection is over.
-        }
-    }
 
-    private async ValueTask ForwardAsync(ReadOnlyMemory<byte> chunk, CancellationToken cancellationToken)
-    {
-        // Nothing is held and only this method adds bytes, so nothing can be overtaken.
-        if (_heldChunks.IsEmpty && getState().IsOpen)
+        if (_isSealed)
         {
-            await SendAsync(chunk, cancellationToken).ConfigureAwait(false);
             return;
         }
 
-        Hold(LinkChunkKind.Data, chunk.Span);
-        while (_heldChunks.IsFull && !_refused)
+        data = data[..admission.Count];
+        if (faults.Count == 0 && _chunks.Count == 0 && receiver is not null && !data.IsEmpty)
         {
-            await _drained.WaitAsync(Timeout.InfiniteTimeSpan, time, cancellationToken).ConfigureAwait(false);
+            data = data[Send(data, receiver)..];
+        }
+
+        if (!data.IsEmpty && !IsRefused)
+        {
+            Hold(new LinkChunk(LinkChunkKind.Data, loop.Now) { Bytes = data.ToArray(), IsLate = isAffected });
+        }
+
+        if (admission.Ending is { } ending)
+        {
+            _isSealed = true;
+            Hold(new LinkChunk(ending, loop.Now + admission.EndingDelay));
         }
     }
 
-    private async Task<LinkPipeOutcome> DeliverAsync(CancellationToken cancellationToken)
+    /// <summary>Delivers what is due, as far as the receiver takes it.</summary>
+    public void Deliver(LinkSocket receiver)
     {
-        while (!_refused)
+        (WantsToWrite, NextDue) = (false, null);
+        for (var sends = 0; _chunks.TryPeek(out var chunk); sends++)
         {
-            if (!_heldChunks.TryPeek(getState(), out var chunk, out var wait))
+            var (delivery, now) = (PlanDelivery(chunk), loop.Now);
+            if (delivery.Due > now)
             {
-                await _changed.WaitAsync(wait, time, cancellationToken).ConfigureAwait(false);
-                continue;
+                NextDue = delivery.Due == TimeSpan.MaxValue ? null : delivery.Due;
+                return;
             }
 
-            switch (chunk.Kind)
+            if (chunk.Kind != LinkChunkKind.Data)
             {
-                case LinkChunkKind.Data:
-                    await SendAsync(chunk.Bytes, cancellationToken).ConfigureAwait(false);
-                    _heldChunks.Remove();
-                    _drained.Set();
-                    break;
-                case LinkChunkKind.End:
-                    return TryEnd() ? LinkPipeOutcome.Delivered : LinkPipeOutcome.Refused;
-                default:
-                    return LinkPipeOutcome.Reset;
+                IsRefused = chunk.Kind == LinkChunkKind.End && !receiver.TryShutDown(SocketShutdown.Send);
+                Ending = chunk.Kind;
+                Discard();
+                return;
             }
-        }
 
-        return LinkPipeOutcome.Refused;
-    }
-
-    private bool TryEnd()
-    {
-        try
-        {
-            to.Shutdown(SocketShutdown.Send);
-            return true;
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            return false;
-        }
-    }
-
-    private async ValueTask SendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
-    {
-        try
-        {
-            while (bytes.Length > 0)
+            delivery.Count = sends < MaxSendsInRow ? Send(chunk.Bytes.Span[..delivery.Count], receiver) : 0;
+            if (delivery.Count == 0)
             {
-                bytes = bytes[await to.SendAsync(bytes, SocketFlags.None, cancellationToken).ConfigureAwait(false)..];
+                WantsToWrite = !IsRefused;
+                return;
             }
+
+            Remove(chunk, delivery, now);
         }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+    }
+
+    /// <summary>Discards what is held, and everything that still arrives.</summary>
+    public void Discard()
+    {
+        _chunks.Clear();
+        (_size, _isSealed, WantsToWrite, NextDue) = (0, true, false, null);
+    }
+
+    private LinkDelivery PlanDelivery(LinkChunk chunk)
+    {
+        var delivery = new LinkDelivery(chunk.Bytes.Length, chunk.ArrivedAt);
+        foreach (var fault in faults)
         {
-            // Caught here, because the same exception from receiving means that the sender has closed.
-            MarkRefused();
+            delivery.Due += fault.GetEffect(direction)?.GetDelay(chunk) ?? TimeSpan.Zero;
+        }
+
+        foreach (var fault in faults)
+        {
+            fault.GetEffect(direction)?.Limit(ref delivery);
+        }
+
+        return delivery;
+    }
+
+    /// <returns>The number of bytes that the receiver has taken.</returns>
+    private int Send(ReadOnlySpan<byte> data, LinkSocket receiver)
+    {
+        var count = receiver.Socket.Send(data, SocketFlags.None, out var error);
+        if (error is not (SocketError.Success or SocketError.WouldBlock))
+        {
+            IsRefused = true;
+            Discard();
+            return 0;
+        }
+
+        return count;
+    }
+
+    private void Hold(LinkChunk chunk)
+    {
+        _chunks.Enqueue(chunk);
+        _size += chunk.Bytes.Length + Overhead;
+    }
+
+    private void Remove(LinkChunk chunk, LinkDelivery delivery, TimeSpan now)
+    {
+        foreach (var fault in faults)
+        {
+            fault.GetEffect(direction)?.OnDelivered(delivery, now);
+        }
+
+        LastLateDelivery = chunk.IsLate ? TimeProvider.System.GetTimestamp() : LastLateDelivery;
+        chunk.Bytes = chunk.Bytes[delivery.Count..];
+        _size -= delivery.Count;
+        if (chunk.Bytes.IsEmpty)
+        {
+            _chunks.Dequeue();
+            _size -= Overhead;
         }
     }
+}
 
-    private void MarkRefused()
-    {
-        _refused = true;
-        _changed.Set();
-        _drained.Set();
-    }
+/// <summary>Kind of a chunk.</summary>
+internal enum LinkChunkKind
+{
+    /// <summary>Bytes.</summary>
+    Data,
 
-    private void Hold(LinkChunkKind kind, ReadOnlySpan<byte> bytes = default)
-    {
-        _heldChunks.Add(kind, bytes);
-        _changed.Set();
-    }
+    /// <summary>The sender will send nothing more.</summary>
+    End,
+
+    /// <summary>The connection is reset.</summary>
+    Reset,
+
+    /// <summary>A fault closes the connection normally, in both directions.</summary>
+    Cut,
+}
+
+/// <summary>Held data, or the end of the stream.</summary>
+internal sealed class LinkChunk(LinkChunkKind kind, TimeSpan arrivedAt)
+{
+    public LinkChunkKind Kind => kind;
+
+    public TimeSpan ArrivedAt => arrivedAt;
+
+    /// <summary>What is not delivered yet.</summary>
+    public ReadOnlyMemory<byte> Bytes { get; set; }
+
+    /// <summary>Whether a fault holds it, and not only a slow receiver.</summary>
+    public bool IsLate { get; init; }
+
+    /// <summary>Its share of a jitter, from -1 to 1.</summary>
+    public double Jitter { get; } = (Random.Shared.NextDouble() * 2) - 1;
 }

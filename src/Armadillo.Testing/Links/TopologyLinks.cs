@@ -1,48 +1,56 @@
-using System.Collections.Concurrent;
-using System.Net;
 using System.Net.Sockets;
-using System.Runtime.Versioning;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;
-using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Links;
 
 /// <summary>
-/// All links between the instances of one topology. Listens on each instance's peer ports and forwards connections to it. Which faults apply
-/// depends on the instance that opened the connection.
+/// All links of one topology. Listens on the ports at which tests and other instances reach each instance, and forwards connections to
+/// it. Who has opened a connection is looked up only when a fault depends on it.
 /// </summary>
 internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeProvider time) : IAsyncDisposable
 {
-    private const int Backlog = 512;
-    private readonly LinkEndpoints _endpoints = new(endpoints, time);
-    private readonly LinkTable _table = new();
-    private readonly ConcurrentDictionary<LinkConnection, Task> _connections = new();
-    private readonly ConcurrentDictionary<Socket, (string Instance, Task Accepting)> _listeners = new();
+    /// <summary>A server that has been silent for so long after a response is not working on further requests.</summary>
+    private static readonly TimeSpan _quietTime = TimeSpan.FromMilliseconds(50);
+
+    private static readonly TimeSpan _settleInterval = TimeSpan.FromMilliseconds(10);
+
     private readonly CancellationTokenSource _shutdown = new();
 
+    // Only the loop uses these.
+    private readonly List<LinkListener> _listeners = [];
+    private readonly List<LinkFault> _faults = [];
+    private readonly Dictionary<LinkFault, RefusalCounter> _refusalCounters = [];
+
+    /// <summary>With the number of each, because a seed must select the same connections in every run.</summary>
+    private readonly Dictionary<LinkConnection, long> _connections = [];
+
+    private long _connectionCount;
+    private volatile IReadOnlyList<LinkFault> _publishedFaults = [];
+    private volatile LinkLoop? _loop;
+
+    /// <summary>Whether this system shows which process has opened a connection.</summary>
+    public static bool CanIdentifyCallers => HostPlatform.IsLinux;
+
+    public CallerLookup Callers { get; } = new(endpoints);
+
     /// <summary>The active faults, oldest first.</summary>
-    public IReadOnlyList<LinkFault> Faults => _table.Faults;
+    public IReadOnlyList<LinkFault> Faults => _publishedFaults;
 
     /// <summary>Whether it has closed.</summary>
     public bool IsClosed => _shutdown.IsCancellationRequested;
 
     /// <summary>Number of open connections.</summary>
-    public int ConnectionCount => _connections.Count;
+    public int ConnectionCount => _loop?.Invoke(() => _connections.Count) ?? 0;
 
     /// <summary>Starts to accept connections for all instances.</summary>
-    /// <exception cref="PlatformNotSupportedException">Only Linux shows which process opened a connection.</exception>
     /// <exception cref="PortException">A process outside of this library has taken the port.</exception>
     public void Listen()
     {
-        if (!HostPlatform.IsLinux)
+        _loop = new LinkLoop(time);
+        foreach (var endpoint in Callers.Endpoints)
         {
-            throw new PlatformNotSupportedException("Link faults need Linux, which shows which process opened a connection. Leave AllowLinkFaults off on this system.");
-        }
-
-        foreach (var target in endpoints.SelectMany(endpoint => endpoint.Targets))
-        {
-            Listen(target);
+            Listen(endpoint);
         }
     }
 
@@ -50,40 +58,87 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     /// <exception cref="PortException">A process outside of this library has taken the port.</exception>
     public void Add(LinkEndpoint endpoint)
     {
-        _endpoints.Add(endpoint);
-        foreach (var target in endpoint.Targets)
-        {
-            if (HostPlatform.IsLinux)
-            {
-                Listen(target);
-            }
-        }
+        Callers.Add(endpoint);
+        Listen(endpoint);
     }
 
     /// <summary>Removes an instance; its ports are free again.</summary>
-    public void Remove(string instanceName)
+    public void Remove(string server)
     {
-        _endpoints.Remove(instanceName);
-        foreach (var (listener, _) in _listeners.Where(entry => entry.Value.Instance == instanceName))
+        Callers.Remove(server);
+        _loop?.Invoke(() =>
         {
-            listener.Dispose();
-        }
+            _listeners.FindAll(listener => listener.Target.Server == server).ForEach(listener => listener.Close());
+            _listeners.RemoveAll(listener => listener.Target.Server == server);
+        });
     }
 
-    /// <summary>Applies a fault. It affects all data sent after this method returns.</summary>
-    public void Apply(LinkFault fault)
+    /// <summary>Lets the connections of tests be refused while an instance has no process, as they are without a link.</summary>
+    /// <exception cref="PortException">A process outside of this library has taken the port meanwhile.</exception>
+    public void SetInstanceDown(string server, bool isDown) => _loop?.Invoke(() =>
     {
-        _table.Add(fault);
-        NotifyConnections();
-    }
+        foreach (var listener in _listeners.Where(listener => listener.Target.IsForTests && listener.Target.Server == server))
+        {
+            listener.IsInstanceDown = isDown;
+            Update(listener);
+        }
+    });
+
+    /// <summary>Returns whether a connection has ever used the ports at which other instances reach an instance.</summary>
+    public bool WasUsedByInstances(string server) => _loop?.Invoke(
+        () => _listeners.Exists(listener => listener is { Target.IsForTests: false, WasUsed: true } && listener.Target.Server == server))
+        ?? false;
+
+    /// <summary>Applies a fault. It affects all data that is sent after the returned task has completed.</summary>
+    public Task ApplyAsync(LinkFault fault) => _loop?.Invoke(() =>
+    {
+        _faults.Add(fault);
+        _publishedFaults = [.. _faults];
+        if (_listeners.Select(listener => listener.Target).Where(target => ClosesPort(fault, target)).ToList() is [_, ..] targets)
+        {
+            _refusalCounters[fault] = new RefusalCounter(fault, targets);
+            _listeners.ForEach(Update);
+        }
+
+        var connections = ListConnections();
+        connections.ForEach(connection => connection.Add(fault));
+        return IdentifyAsync(connections);
+    }) ?? Task.CompletedTask;
 
     /// <summary>Removes a fault and delivers held data.</summary>
     /// <returns>Whether it was there.</returns>
-    public bool Heal(LinkFault fault)
+    public bool Heal(LinkFault fault) => _loop?.Invoke(() => Remove(fault)) ?? false;
+
+    /// <summary>Removes faults, and ends the connections of which they hold something instead of delivering that.</summary>
+    public void Discard(IReadOnlyCollection<LinkFault> faults) => _loop?.Invoke(() =>
     {
-        var wasThere = _table.Remove(fault);
-        NotifyConnections();
-        return wasThere;
+        ListConnections().ForEach(connection => connection.DiscardHeldData(faults));
+        foreach (var fault in faults)
+        {
+            Remove(fault);
+        }
+    });
+
+    /// <summary>
+    /// Waits until the servers have finished the requests that faults have delivered late. Nothing shows that for a request that needs no
+    /// response, so each is given a limited time. On the system's clock, because servers do not follow an injected one.
+    /// </summary>
+    /// <param name="timeout">Time for a request, from its delivery.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task WaitUntilSettledAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var deadline = Deadline.After(timeout, TimeProvider.System);
+        while (!deadline.HasPassed && _loop?.Invoke(() => _connections.Keys.Any(IsUnsettled)) == true)
+        {
+            await Task.Delay(_settleInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+        }
+
+        _loop?.Invoke(() => ListConnections().FindAll(connection => connection.IsDraining).ForEach(one => one.Close(reset: true)));
+
+        bool IsUnsettled(LinkConnection connection) => connection.IsDraining
+            || (connection.LastLateRequest is { } request && TimeProvider.System.GetElapsedTime(request) < timeout
+                && !(connection.LastResponse is { } response && response > request
+                    && TimeProvider.System.GetElapsedTime(response) >= _quietTime));
     }
 
     /// <inheritdoc/>
@@ -95,90 +150,114 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         }
 
         await _shutdown.CancelAsync().ConfigureAwait(false);
-        foreach (var listener in _listeners.Keys)
+        _loop?.Invoke(() =>
         {
-            listener.Dispose();
-        }
-
-        await Task.WhenAll(_listeners.Values.Select(entry => entry.Accepting)).ConfigureAwait(false);
-        await Task.WhenAll(_connections.Values).ConfigureAwait(false);
+            _listeners.ForEach(listener => listener.Close());
+            _listeners.Clear();
+            ListConnections().ForEach(connection => connection.Close(reset: true));
+            _faults.ToList().ForEach(fault => Remove(fault));
+        });
+        _loop?.Dispose();
         _shutdown.Dispose();
     }
 
-    [SupportedOSPlatform("linux")]
-    private void Listen(LinkTarget target)
+    /// <summary>A port can only be closed for all. Other connections are refused by a reset, after they were accepted.</summary>
+    private static bool ClosesPort(LinkFault fault, LinkTarget target) =>
+        fault is { Refuses: true, Scope: { Count: null, Share: null } } && target.IsForTests && fault.Scope.Covers(target, null) == true;
+
+    private void Listen(LinkEndpoint endpoint) => _loop?.Invoke(() =>
     {
-        var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        foreach (var target in endpoint.Targets)
+        {
+            _listeners.Add(new LinkListener(target, _loop, socket => Accept(socket, target)));
+            Update(_listeners[^1]);
+        }
+    });
+
+    private void Update(LinkListener listener)
+    {
+        if (listener.IsInstanceDown || _faults.Exists(fault => ClosesPort(fault, listener.Target)))
+        {
+            listener.Close();
+        }
+        else
+        {
+            listener.Open();
+        }
+    }
+
+    private bool Remove(LinkFault fault)
+    {
+        var wasThere = _faults.Remove(fault);
+        _publishedFaults = [.. _faults];
+        ListConnections().ForEach(connection => connection.Remove(fault));
+        if (_refusalCounters.Remove(fault, out var counter))
+        {
+            counter.Dispose();
+            _listeners.ForEach(Update);
+        }
+
+        return wasThere;
+    }
+
+    private List<LinkConnection> ListConnections() => [.. _connections.OrderBy(entry => entry.Value).Select(entry => entry.Key)];
+
+    private void Accept(Socket socket, LinkTarget target)
+    {
+        var connection = new LinkConnection(socket, target, _loop!, closed => _connections.Remove(closed));
+        _connections[connection] = _connectionCount++;
+        connection.Open(_faults);
+        if (connection.NeedsCaller)
+        {
+            _ = IdentifyAsync([connection]);
+        }
+    }
+
+    /// <summary>Finds the callers that faults depend on. That reads files below /proc, which must not hold up the loop.</summary>
+    private async Task IdentifyAsync(List<LinkConnection> candidates)
+    {
+        var connections = candidates.FindAll(connection => connection.NeedsCaller);
+        if (connections.Count == 0 || IsClosed)
+        {
+            return;
+        }
+
+        var token = _shutdown.Token;
         try
         {
-            listener.Bind(new IPEndPoint(IPAddress.Loopback, target.PeerPort));
-            listener.Listen(Backlog);
+            // It must not continue on the loop, which would wait for itself.
+            var callers = await Task.Run(() => FindCallersAsync(connections, token), token)
+                .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            _loop?.Invoke(() =>
+            {
+                foreach (var (connection, caller) in connections.Zip(callers))
+                {
+                    SetCaller(connection, caller);
+                }
+            });
         }
-        catch (SocketException e)
+        catch (OperationCanceledException)
         {
-            listener.Dispose();
-            throw new PortException($"Port {target.PeerPort}, at which others reach {target.Instance}, cannot be listened on: {e.Message}.");
-        }
-
-        _listeners[listener] = (target.Instance, AcceptAsync(listener, target));
-    }
-
-    [SupportedOSPlatform("linux")]
-    private async Task AcceptAsync(Socket listener, LinkTarget target)
-    {
-        var pauses = default(PollSchedule);
-        while (!_shutdown.IsCancellationRequested)
-        {
-            try
-            {
-                Forward(await listener.AcceptAsync(_shutdown.Token).ConfigureAwait(false), target);
-                pauses = default;
-            }
-            catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
-            {
-                return;
-            }
-            catch (SocketException e) when (e.SocketErrorCode is SocketError.OperationAborted)
-            {
-                // The listener was closed, because its instance was removed.
-                return;
-            }
-            catch (SocketException)
-            {
-                // The caller has disconnected, or the process is briefly out of file descriptors.
-                await Task.Delay(pauses.Next(), time, CancellationToken.None).ConfigureAwait(false);
-            }
+            // The links have closed.
         }
     }
 
-    [SupportedOSPlatform("linux")]
-    private void Forward(Socket caller, LinkTarget target)
-    {
-        var connection = new LinkConnection(caller, target, _endpoints, _table, time);
-        var startSignal = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _connections[connection] = RunAsync();
-        startSignal.SetResult();
+    private async Task<IReadOnlyList<LinkCaller>> FindCallersAsync(List<LinkConnection> connections, CancellationToken cancellationToken) =>
+        HostPlatform.IsLinux
+            ? await Callers.FindAsync(connections, cancellationToken).ConfigureAwait(false)
+            : connections.ConvertAll(connection => connection.Target.IsForTests ? LinkCaller.Tests : LinkCaller.Hidden);
 
-        async Task RunAsync()
-        {
-            // Registered before it runs, so that it is removed after it was added and is notified of every change.
-            await startSignal.Task.ConfigureAwait(false);
-            try
-            {
-                await connection.RunAsync(_shutdown.Token).ConfigureAwait(false);
-            }
-            finally
-            {
-                _connections.TryRemove(connection, out _);
-            }
-        }
-    }
-
-    private void NotifyConnections()
+    private void SetCaller(LinkConnection connection, LinkCaller caller)
     {
-        foreach (var connection in _connections.Keys)
+        foreach (var fault in _faults.Where(fault => caller == LinkCaller.Hidden
+            && fault.Scope.Covers(connection.Target, caller) == false
+            && fault.Scope.Covers(connection.Target, LinkCaller.Disconnected) == true))
         {
-            connection.OnLinksChanged();
+            fault.ReportBypass(
+                $"{caller.Name} is connected to {connection.Target.Server}, and it may belong to any instance. "
+                + "Run the servers as the user of the tests, or apply the fault to all connections of the server");
         }
+
+        connection.SetCaller(caller);
     }
 }

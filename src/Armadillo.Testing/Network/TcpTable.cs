@@ -11,6 +11,7 @@ namespace Armadillo.Testing.Network;
 internal static class TcpTable
 {
     private const int Attempts = 3;
+    private const int Established = 1;
     private const int Listening = 10;
     private const string OwnNetwork = "/proc/net";
 
@@ -53,6 +54,19 @@ internal static class TcpTable
             .ToDictionary(StringComparer.Ordinal);
     }
 
+    /// <summary>Reads the sockets that do not listen. An IPv4 address of a dual-stack socket is returned as IPv4.</summary>
+    internal static IEnumerable<TcpSocket> ReadConnections() =>
+        from line in ReadLines()
+        let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+        where fields.Length > 9 && fields[0].EndsWith(':')
+        let state = Convert.ToInt32(fields[3], 16)
+        where state != Listening
+        select new TcpSocket(ParseMappedAddress(fields[1]), ParseMappedAddress(fields[2]), fields[9])
+        {
+            IsEstablished = state == Established,
+            UnreadBytes = Convert.ToInt64(fields[4].Split(':')[1], 16),
+        };
+
     /// <summary>Reads the listening sockets.</summary>
     /// <param name="pid">A process whose network is meant, for example that of a container. Default: this one.</param>
     /// <returns>None when the process has ended.</returns>
@@ -78,8 +92,24 @@ internal static class TcpTable
         return new IPEndPoint(new IPAddress(MemoryMarshal.AsBytes(words.AsSpan())), Convert.ToInt32(fields[1], 16));
     }
 
+    private static IPEndPoint ParseMappedAddress(string text) => ParseAddress(text) is var endpoint && endpoint.Address.IsIPv4MappedToIPv6
+        ? new IPEndPoint(endpoint.Address.MapToIPv4(), endpoint.Port)
+        : endpoint;
+
     private static string FormatAddress(IPEndPoint address) =>
         string.Create(CultureInfo.InvariantCulture, $"{BitConverter.ToUInt32(address.Address.MapToIPv4().GetAddressBytes()):X8}:{address.Port:X4}");
+}
+
+/// <summary>One end of a TCP connection.</summary>
+internal sealed record TcpSocket(IPEndPoint Local, IPEndPoint Remote, string Inode)
+{
+    public bool IsEstablished { get; init; }
+
+    /// <summary>What has arrived, and the process has not read.</summary>
+    public long UnreadBytes { get; init; }
+
+    /// <summary>Whether a process has it open.</summary>
+    public bool IsHeld => Inode != "0";
 }
 
 /// <summary>The sockets that a process holds: the links below /proc/&lt;pid&gt;/fd (proc(5)).</summary>

@@ -49,10 +49,10 @@ public sealed record TopologySpec
     public string? ServerDescription { get; init; }
 
     /// <summary>
-    /// Whether the links between instances can be cut and delayed. Command lines must then give other instances
-    /// <see cref="InstanceAllocation.PeerPort"/> instead of <see cref="InstanceAllocation.Port"/>: there the test host listens and forwards
-    /// everything. Costs a second leased port for each port, and one hop for each connection between instances; tests and the
-    /// library itself go to the instances directly. Linux only: elsewhere the start throws <see cref="PlatformNotSupportedException"/>.
+    /// Whether connections to the instances can be disturbed. Command lines must then give other instances
+    /// <see cref="InstanceAllocation.PeerPort"/> instead of <see cref="InstanceAllocation.Port"/>, and tests get
+    /// <see cref="InstanceAllocation.ClientPort"/> in their connection strings: there the test host listens and forwards everything.
+    /// Costs two more leased ports for each port, and one hop for each connection; the library itself goes to the instances directly.
     /// Default: no.
     /// </summary>
     public bool AllowLinkFaults { get; init; }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Faults;
 using Armadillo.Testing.Instances;
 
 namespace Armadillo.Testing.Topologies;
@@ -93,7 +94,7 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
 
     internal IReadOnlyList<string> DescribeCircumstances(Instance crashed) =>
     [
-        .. parts.Faults.Active.Where(fault => !fault.AffectsLinks).Select(fault => $"fault: {fault}"),
+        .. parts.Faults.Active.Where(fault => fault.Applied is not AppliedLinkFault).Select(fault => $"fault: {fault}"),
         .. DescribeLimits(crashed.Plan.Spec.Limits),
         .. _details.SelectMany(getDetails => getDetails(crashed)).Distinct(StringComparer.Ordinal),
     ];

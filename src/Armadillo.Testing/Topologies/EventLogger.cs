@@ -18,7 +18,7 @@ internal sealed partial class EventLogger(string topology, ILoggerFactory logger
     {
         InstanceCrashed => LogLevel.Error,
         AlertRaised or InstanceRetried => LogLevel.Warning,
-        TopologyStateChanged or FaultChanged or LinkFaultApplied or LinkHealed => LogLevel.Information,
+        TopologyStateChanged or FaultChanged or LinkFaultApplied or LinkFaultTookEffect or LinkHealed => LogLevel.Information,
         _ => LogLevel.Debug,
     };
 

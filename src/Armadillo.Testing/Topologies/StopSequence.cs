@@ -29,7 +29,7 @@ internal sealed class StopSequence(TopologyParts parts)
         await parts.Monitors.StopAsync(_problems).ConfigureAwait(false);
 
         // A graceful stop may need the other instances, so none may be cut off.
-        await _problems.TryAsync(() => parts.Faults.HealLinksExceptAsync([], CancellationToken.None)).ConfigureAwait(false);
+        await _problems.TryAsync(() => Task.FromResult(parts.Faults.DiscardLinkFaultsExcept([]))).ConfigureAwait(false);
         await CollectDiagnosticsAsync(cancellationToken).ConfigureAwait(false);
         using var limit = parts.Deadlines.After(StopTimeout).CreateTokenSource(cancellationToken);
         try

@@ -41,6 +41,7 @@ internal sealed class TopologyParts : IDisposable
             Hangs = Hangs,
             Sanitizers = Sanitizers,
             GetContainerLauncher = () => Containers.Launcher,
+            SetInstanceDown = (name, isDown) => Links?.SetInstanceDown(name, isDown),
             IsContinued = plan.IsContinued,
         };
         foreach (var instance in plan.Instances)
@@ -50,7 +51,7 @@ internal sealed class TopologyParts : IDisposable
 
         Secrets.AddFiles();
         Links = plan.Spec.AllowLinkFaults ? new TopologyLinks([.. Instances.Select(AsLinkEndpoint)], services.Time) : null;
-        Faults = new TopologyFaults(Name, Instances, Links, Events, services.Time, Use.ThrowIfShared);
+        Faults = new TopologyFaults(new FaultHost(plan.Spec, Instances, Host, WaitForFaultAsync), Links);
         Requests = new RequestLog(Instances);
     }
 
@@ -105,9 +106,13 @@ internal sealed class TopologyParts : IDisposable
     public static LinkEndpoint AsLinkEndpoint(Instance instance)
     {
         var allocation = instance.Plan.Allocation;
-        var targets = allocation.PeerPorts.Concat(allocation.ClientPorts).Zip(
-            allocation.Ports.Concat(allocation.Ports), (peer, own) => new LinkTarget(instance.Name, peer.Value, new IPEndPoint(IPAddress.Loopback, own.Value)));
+        var targets = GetTargets(allocation.PeerPorts, isForTests: false).Concat(GetTargets(allocation.ClientPorts, isForTests: true));
         return new LinkEndpoint(instance.Name, [.. targets], () => instance.LastProcess, () => instance.IsLaunching);
+
+        IEnumerable<LinkTarget> GetTargets(IEnumerable<KeyValuePair<string, int>> linkPorts, bool isForTests) =>
+            from port in linkPorts.Except(allocation.Ports)
+            let address = new IPEndPoint(IPAddress.Loopback, allocation.GetPort(port.Key))
+            select new LinkTarget(instance.Name, port.Value, address) { IsForTests = isForTests };
     }
 
     /// <summary>Adds an instance that has not been started.</summary>
@@ -132,6 +137,10 @@ internal sealed class TopologyParts : IDisposable
         Requests.Dispose();
         Monitors.Dispose();
     }
+
+    private Task WaitForFaultAsync(Condition condition, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Crashes.CancelOnCrashAsync(
+            token => Waits.WaitAsync(condition, target: null, $"wait of topology '{Name}'", timeout, token), cancellationToken);
 
     private Instance AddInstance(InstancePlan plan)
     {

@@ -11,6 +11,7 @@ namespace Armadillo.Testing.Tests.Links;
 internal sealed class LinkEnds : IAsyncDisposable
 {
     private readonly TimeProvider _time;
+    private readonly List<Socket> _sockets = [];
 
     public LinkEnds(TimeProvider? time = null)
     {
@@ -36,13 +37,31 @@ internal sealed class LinkEnds : IAsyncDisposable
 
     public int PeerPort { get; }
 
-    public LinkFault Block() => Apply(null);
+    public static LinkScope Everything { get; } = new([new LinkRoute(null, "b")]);
 
-    public LinkFault Delay(int milliseconds) => Apply(TimeSpan.FromMilliseconds(milliseconds));
+    public static LinkScope Requests { get; } = Everything with { Directions = LinkDirections.Requests };
+
+    public static LinkScope Responses { get; } = Everything with { Directions = LinkDirections.Responses };
+
+    public Task<LinkFault> BlockAsync() => ApplyAsync(() => new BlockEffect(), new LinkScope([new LinkRoute(new LinkCaller("a"), "b")]));
+
+    public Task<LinkFault> DelayAsync(int milliseconds) =>
+        ApplyAsync(() => new DelayEffect(TimeSpan.FromMilliseconds(milliseconds), TimeSpan.Zero));
+
+    public async Task<LinkFault> ApplyAsync(Func<LinkEffect> createEffect, LinkScope? scope = null)
+    {
+        var fault = new LinkFault("fault", scope ?? Everything, createEffect, _time);
+        await Links.ApplyAsync(fault);
+        return fault;
+    }
+
+    /// <summary>Returns when the link has handled everything that was sent so far.</summary>
+    public void Flush() => _ = Links.ConnectionCount;
 
     public async Task<Socket> ConnectCallerAsync()
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        _sockets.Add(socket);
         await socket.ConnectAsync(IPAddress.Loopback, PeerPort, Workbench.TimeoutToken);
         return socket;
     }
@@ -51,7 +70,8 @@ internal sealed class LinkEnds : IAsyncDisposable
     public async Task<(Socket Caller, Socket Callee)> ConnectAsync()
     {
         var caller = await ConnectCallerAsync();
-        return (caller, await Listener.AcceptSocketAsync(Workbench.TimeoutToken));
+        _sockets.Add(await Listener.AcceptSocketAsync(Workbench.TimeoutToken));
+        return (caller, _sockets[^1]);
     }
 
     public static async Task SendAsync(Socket end, string text) => await end.SendAsync(Encoding.ASCII.GetBytes(text), Workbench.TimeoutToken);
@@ -87,12 +107,6 @@ internal sealed class LinkEnds : IAsyncDisposable
     {
         await Links.DisposeAsync();
         Listener.Dispose();
-    }
-
-    private LinkFault Apply(TimeSpan? delay)
-    {
-        var fault = new LinkFault("fault", [("a", "b")], delay, _time);
-        Links.Apply(fault);
-        return fault;
+        _sockets.ForEach(socket => socket.Dispose());
     }
 }

@@ -41,7 +41,7 @@ public sealed class TopologyLinksTests
         await SendAsync(caller, "before");
         await ExpectAsync(callee, "before");
 
-        var fault = ends.Block();
+        var fault = await ends.BlockAsync();
         await SendAsync(caller, "during");
         caller.Shutdown(SocketShutdown.Send);
         await SendAsync(callee, "back");
@@ -63,7 +63,7 @@ public sealed class TopologyLinksTests
     public async Task A_connection_over_a_blocked_link_is_accepted_and_delivered_after_healing()
     {
         await using var ends = new LinkEnds();
-        var fault = ends.Block();
+        var fault = await ends.BlockAsync();
 
         using var caller = await ends.ConnectCallerAsync();
         await SendAsync(caller, "patience");
@@ -116,7 +116,7 @@ public sealed class TopologyLinksTests
         var (caller, callee) = await ends.ConnectAsync();
         using var _ = caller;
         using var __ = callee;
-        var fault = blocked ? ends.Block() : null;
+        var fault = blocked ? await ends.BlockAsync() : null;
         var written = 0L;
         var sending = Task.Run(async () =>
         {
@@ -168,7 +168,7 @@ public sealed class TopologyLinksTests
         var (caller, callee) = await ends.ConnectAsync();
         using var _ = caller;
         using var __ = callee;
-        var fault = ends.Delay(5000);
+        var fault = await ends.DelayAsync(5000);
 
         await SendAsync(caller, "first");
         await Workbench.WaitUntilAsync(() => time.ActiveTimerCount == 1, "it did not happen in time");
@@ -226,7 +226,7 @@ public sealed class TopologyLinksTests
         var (caller, callee) = await ends.ConnectAsync();
         using var _ = caller;
         using var __ = callee;
-        ends.Block();
+        await ends.BlockAsync();
         await SendAsync(caller, "never");
         using var held = await ends.ConnectCallerAsync();
 

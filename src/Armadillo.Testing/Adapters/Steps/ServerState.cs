@@ -47,7 +47,7 @@ internal sealed class ServerState(Turn turn) : TestStep
     {
         // Links and suspended instances first, because nothing else could get an answer; stopped instances last, because their
         // start may need what is undone before.
-        var actions = (await Topology.Parts.Faults.HealLinksExceptAsync(_faults, cancellationToken).ConfigureAwait(false)).Select(fault => fault.ToString()).ToList();
+        var actions = await LinkCleanup.RunAsync(turn, _faults, cancellationToken).ConfigureAwait(false);
         foreach (var instance in Topology.Instances.Except(_instances).ToList())
         {
             instance.Parts.Run?.MayLeave = true;

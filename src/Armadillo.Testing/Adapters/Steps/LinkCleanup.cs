@@ -1,0 +1,48 @@
+using Armadillo.Testing.Faults;
+
+namespace Armadillo.Testing.Adapters.Steps;
+
+/// <summary>Ends the link faults of a test in such a way that nothing that they have held back reaches a server after the reset.</summary>
+internal static class LinkCleanup
+{
+    /// <summary>Time that a server gets for a request that arrives late.</summary>
+    private static readonly TimeSpan _settleTimeout = TimeSpan.FromSeconds(1);
+
+    /// <param name="turn">The test.</param>
+    /// <param name="faultsToKeep">The faults that the test has found.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <returns>What was done, for the output of the test.</returns>
+    public static async Task<List<string>> RunAsync(Turn turn, IReadOnlyCollection<Fault> faultsToKeep, CancellationToken cancellationToken)
+    {
+        var parts = turn.Topology.Parts;
+        var faults = parts.Faults.OfTest.Select(fault => fault.Applied).OfType<AppliedLinkFault>().ToList();
+        if (parts.Links is not { } links || faults.Count == 0)
+        {
+            return [];
+        }
+
+        faults.FindAll(fault => !fault.IsOver).ForEach(fault => fault.SearchBypass());
+
+        // They would repeat or continue the work of this test, and their pools may hold broken connections. A graceful stop would let them
+        // do so, too. The reset starts them again.
+        var disturbed = faults.SelectMany(fault => FindDisturbed(turn.Topology, fault)).ToHashSet();
+        var applications = turn.Baseline!.GetApplications().Where(disturbed.Contains).ToList();
+        await Task.WhenAll(applications.Select(application => application.Parts.Stop.KillIfRunningAsync(cancellationToken)))
+            .ConfigureAwait(false);
+
+        var actions = parts.Faults.DiscardLinkFaultsExcept(faultsToKeep).Select(fault => fault.ToString()).ToList();
+        await links.WaitUntilSettledAsync(parts.Deadlines.Scale(_settleTimeout), cancellationToken).ConfigureAwait(false);
+        foreach (var server in turn.Baseline.Servers.Where(server => disturbed.Contains(server.Instance)))
+        {
+            server.ClosePooledConnections();
+        }
+
+        return [.. actions, .. applications.Select(application => $"{application.Name} stopped after a fault of its connections")];
+    }
+
+    private static List<Instance> FindDisturbed(Topology topology, AppliedLinkFault fault)
+    {
+        var servers = topology.Instances.Where(instance => fault.LinkFault.HasAffected(instance.Name)).ToList();
+        return fault.LinkFault.HasAffectedInstances ? [.. servers, .. Dependents.Find(topology, servers)] : servers;
+    }
+}

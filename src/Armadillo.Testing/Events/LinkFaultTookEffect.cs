@@ -1,0 +1,10 @@
+namespace Armadillo.Testing;
+
+/// <summary>A fault of links has affected its first connection.</summary>
+/// <param name="Fault">What and where.</param>
+/// <param name="Connection">The connection, for example <c>a connection from web to db</c>.</param>
+public sealed record LinkFaultTookEffect(string Fault, string Connection) : LifecycleEvent
+{
+    /// <inheritdoc/>
+    public override string Describe() => $"link fault takes effect on {Connection}: {Fault}";
+}

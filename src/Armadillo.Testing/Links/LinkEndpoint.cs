@@ -1,0 +1,39 @@
+using System.Net;
+
+namespace Armadillo.Testing.Links;
+
+/// <summary>One end of links: an instance with its current process.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Targets">Where others reach it.</param>
+/// <param name="GetProcess">Its last process, when there was one.</param>
+/// <param name="IsLaunching">Whether it may have a process that is not known yet.</param>
+internal sealed record LinkEndpoint(
+    string Name, IReadOnlyList<LinkTarget> Targets, Func<ProcessIdentity?> GetProcess, Func<bool> IsLaunching);
+
+/// <summary>A port on which a link listens.</summary>
+/// <param name="Server">Name of the instance behind it.</param>
+/// <param name="Port">The port of the link.</param>
+/// <param name="Address">Where the instance listens.</param>
+internal sealed record LinkTarget(string Server, int Port, IPEndPoint Address)
+{
+    /// <summary>Whether tests are given this port; otherwise other instances are.</summary>
+    public bool IsForTests { get; init; }
+}
+
+/// <summary>Who has opened a connection.</summary>
+/// <param name="Name">Name of an instance, or a description of another caller.</param>
+/// <param name="IsInstance">Whether it is an instance.</param>
+internal sealed record LinkCaller(string Name, bool IsInstance = true)
+{
+    /// <summary>The test process, or another one that belongs to no instance.</summary>
+    public static LinkCaller Tests { get; } = new("the tests", IsInstance: false);
+
+    /// <summary>A process whose sockets this one may not read. It may belong to any instance.</summary>
+    public static LinkCaller Hidden { get; } = new("a process of another user", IsInstance: false);
+
+    /// <summary>
+    /// The caller closed the connection before it was identified. It may have been any instance, so the faults of all of them apply.
+    /// Other processes lose nothing by that, since they no longer wait for a response.
+    /// </summary>
+    public static LinkCaller Disconnected { get; } = new("a caller that has disconnected", IsInstance: false);
+}

@@ -1,0 +1,38 @@
+namespace Armadillo.Testing.Links;
+
+/// <summary>Discards everything, also the end of the stream.</summary>
+/// <param name="closeAfter">Time from the first loss until the connection is closed; null for never.</param>
+internal sealed class DropEffect(TimeSpan? closeAfter) : LinkEffect
+{
+    private bool _hasDropped;
+
+    public override bool HasLeftGap => _hasDropped;
+
+    public override long? OnArrival(LinkChunkKind kind, int count, ref LinkAdmission admission)
+    {
+        _hasDropped = true;
+        admission = new LinkAdmission(0, closeAfter is null ? null : LinkChunkKind.Cut) { EndingDelay = closeAfter ?? TimeSpan.Zero };
+        return count;
+    }
+}
+
+/// <summary>Lets a number of bytes pass, and ends the connection when there are more.</summary>
+/// <param name="limit">The number of bytes.</param>
+/// <param name="ending">How the connection ends.</param>
+internal sealed class CutEffect(long limit, LinkChunkKind ending) : LinkEffect
+{
+    private long _remaining = limit;
+
+    public override long? OnArrival(LinkChunkKind kind, int count, ref LinkAdmission admission)
+    {
+        var passed = (int)Math.Min(count, _remaining);
+        _remaining -= passed;
+        if (passed == count)
+        {
+            return null;
+        }
+
+        admission = new LinkAdmission(Math.Min(admission.Count, passed), ending);
+        return count - passed;
+    }
+}

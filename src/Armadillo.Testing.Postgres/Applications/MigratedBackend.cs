@@ -17,7 +17,7 @@ internal sealed class MigratedBackend(IReadOnlyList<Migration> migrations) : IAp
     {
         var server = services.GetRequiredService<KitServers<PostgresServer>>().Only;
         server.ServesApplication = true;
-        var database = server.Queue.MainDatabase;
+        var database = server.GetForPeers(server.Queue.MainDatabase);
         var connectionString = server.PgBouncer is null ? database.ConnectionString : database.PooledConnectionString;
         var variables = new Dictionary<string, string>(StringComparer.Ordinal)
         {

@@ -13,6 +13,7 @@ public sealed class PostgresApplication
 {
     private readonly PostgresServer _server;
     private readonly ApplicationFiles _files;
+    private readonly PostgresDatabase _peerDatabase;
     private int _commandCount;
     private int? _requestedPort;
 
@@ -22,6 +23,7 @@ public sealed class PostgresApplication
         Database = database;
         database.ReadApplicationState = () => State;
         _server = server;
+        _peerDatabase = server.GetForPeers(database);
         _files = new ApplicationFiles(spec, Path.Combine(server.Topology.Workspace.Directory, "applications", spec.Name));
     }
 
@@ -34,9 +36,11 @@ public sealed class PostgresApplication
     /// <summary>The process with its log, also of the last run after a stop; <see langword="null"/> before the first start.</summary>
     public Instance? Instance { get; private set; }
 
-    /// <summary>Where it listens, for example <c>http://127.0.0.1:24017/</c>.</summary>
+    /// <summary>Where tests reach it, for example <c>http://127.0.0.1:24017/</c>.</summary>
     /// <exception cref="InvalidOperationException">It was never started.</exception>
-    public Uri Address => Instance?.Endpoint is { } endpoint ? new UriBuilder("http", endpoint.Host, endpoint.Port).Uri : throw new InvalidOperationException($"Application '{Spec.Name}' was never started.");
+    public Uri Address => Instance?.ClientEndpoint is { } endpoint
+        ? new UriBuilder("http", endpoint.Host, endpoint.Port).Uri
+        : throw new InvalidOperationException($"Application '{Spec.Name}' was never started.");
 
     /// <summary>Whether it is running, and if not, why.</summary>
     public ApplicationState State => Instance switch
@@ -206,8 +210,8 @@ public sealed class PostgresApplication
     {
         var variables = new Dictionary<string, string>(StringComparer.Ordinal)
         {
-            ["DATABASE_URL"] = useDirectConnection ? Database.Url : RuntimeDatabaseUrl,
-            ["DIRECT_URL"] = Database.Url,
+            ["DATABASE_URL"] = useDirectConnection ? _peerDatabase.Url : RuntimeDatabaseUrl,
+            ["DIRECT_URL"] = _peerDatabase.Url,
             ["PORT"] = port.ToString(CultureInfo.InvariantCulture),
             ["HOST"] = "127.0.0.1",
             ["INSTANCE_NAME"] = Spec.Name,
@@ -220,17 +224,17 @@ public sealed class PostgresApplication
         return variables;
     }
 
-    private string RuntimeDatabaseUrl => _server.PgBouncer is null ? Database.Url
-        : Spec.UsesPrisma ?? PrismaDetection.IsUsedIn(_files.WorkingDirectory) ? $"{Database.PooledUrl}?pgbouncer=true"
-        : Database.PooledUrl;
+    private string RuntimeDatabaseUrl => _server.PgBouncer is null ? _peerDatabase.Url
+        : Spec.UsesPrisma ?? PrismaDetection.IsUsedIn(_files.WorkingDirectory) ? $"{_peerDatabase.PooledUrl}?pgbouncer=true"
+        : _peerDatabase.PooledUrl;
 
     private string ReplacePlaceholders(string text, int port) => PlaceholderText.Fill(text, new Dictionary<string, string>
     {
         ["port"] = port.ToString(CultureInfo.InvariantCulture),
         ["url"] = RuntimeDatabaseUrl,
-        ["directUrl"] = Database.Url,
-        ["connectionString"] = _server.PgBouncer is null ? Database.ConnectionString : Database.PooledConnectionString,
-        ["directConnectionString"] = Database.ConnectionString,
+        ["directUrl"] = _peerDatabase.Url,
+        ["connectionString"] = _server.PgBouncer is null ? _peerDatabase.ConnectionString : _peerDatabase.PooledConnectionString,
+        ["directConnectionString"] = _peerDatabase.ConnectionString,
     });
 }
 

@@ -36,6 +36,9 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
 
     private SuperuserClient Client => server.SuperuserClient;
 
+    private IEnumerable<PostgresDatabase> Databases =>
+        _instances.Concat<PostgresDatabase>(_keptDatabases).Append(server.Queue.MainDatabase);
+
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
@@ -89,6 +92,7 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
             return "the test terminated sessions, whose dead connections may still be in pools";
         }
 
+        await CloseLinkedConnectionsAsync().ConfigureAwait(false);
         await DeleteDatabasesOfTestAsync(cancellationToken).ConfigureAwait(false);
         var ids = _databases.Select(database => database.Id);
         var reason = await _transactions.SettleAsync(ids, Note, cancellationToken).ConfigureAwait(false)
@@ -267,11 +271,27 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
             AND number <> ALL (ARRAY[{{string.Join(", ", _keptDatabases.Select(database => database.Number))}}]::integer[])
         """);
 
+    /// <summary>A link fault may have ended connections without a trace on the server.</summary>
+    private async Task CloseLinkedConnectionsAsync()
+    {
+        if (!Topology.Plan.Spec.AllowLinkFaults)
+        {
+            return;
+        }
+
+        using var superuser = new NpgsqlConnection(server.SuperuserConnectionString);
+        NpgsqlConnection.ClearPool(superuser);
+        foreach (var database in Databases)
+        {
+            await database.CloseConnectionsAsync(keepsDataSource: true).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Npgsql hands out pooled connections without checking them.</summary>
     private void CloseIdleConnections()
     {
         NpgsqlConnection.ClearAllPools();
-        foreach (var database in _instances.Concat<PostgresDatabase>(_keptDatabases).Append(server.Queue.MainDatabase))
+        foreach (var database in Databases)
         {
             database.CloseIdleConnections();
         }

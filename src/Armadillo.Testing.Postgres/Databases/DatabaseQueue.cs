@@ -7,7 +7,11 @@ namespace Armadillo.Testing.Postgres.Databases;
 /// when there is nothing else to do.
 /// </summary>
 internal sealed class DatabaseQueue(
-    SuperuserClient superuserClient, int? pooledPort, IReadOnlyDictionary<string, string> settings, Func<string, NpgsqlDataSource> createDataSource) : IAsyncDisposable
+    SuperuserClient superuserClient,
+    int clientPort,
+    int? pooledPort,
+    IReadOnlyDictionary<string, string> settings,
+    Func<string, NpgsqlDataSource> createDataSource) : IAsyncDisposable
 {
     private const int MaxReadyDatabases = 16;
 
@@ -191,6 +195,20 @@ internal sealed class DatabaseQueue(
         _shutdownTokenSource.Dispose();
     }
 
+    /// <summary>Npgsql checks that only when it opens a connection, but before it looks at the token.</summary>
+    private static async Task ThrowIfDisposedAsync(NpgsqlDataSource dataSource)
+    {
+        try
+        {
+            var connection = await dataSource.OpenConnectionAsync(new CancellationToken(canceled: true)).ConfigureAwait(false);
+            await connection.DisposeAsync().ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is OperationCanceledException or NpgsqlException)
+        {
+            // It is usable.
+        }
+    }
+
     /// <summary>Starts creating or dropping databases as needed. The caller holds the lock.</summary>
     private void StartPendingWork()
     {
@@ -286,10 +304,14 @@ internal sealed class DatabaseQueue(
 
     private TestDatabase CreateMainDatabase()
     {
-        var database = new TestDatabase(1, superuserClient.Access, pooledPort, createDataSource, ReturnAsync) { IsInBaseline = true };
+        var database = CreateHandle(1, createDataSource);
+        database.IsInBaseline = true;
         _dropListener.Add(database);
         return database;
     }
+
+    private TestDatabase CreateHandle(int number, Func<string, NpgsqlDataSource> getDataSource) =>
+        new(number, superuserClient.Access.TestPassword, clientPort, pooledPort, getDataSource, ReturnAsync);
 
     private TestDatabase? TakeReusableDatabase()
     {
@@ -301,11 +323,20 @@ internal sealed class DatabaseQueue(
 
     private async Task<TestDatabase> OpenAsync(int number, TestDatabase? reusedDatabase)
     {
-        var database = new TestDatabase(number, superuserClient.Access, pooledPort, text => reusedDatabase?.DataSource ?? createDataSource(text), ReturnAsync) { GetServerRun = () => superuserClient.ServerRun };
+        var database = CreateHandle(number, text => reusedDatabase?.DataSource ?? createDataSource(text));
+        database.GetServerRun = () => superuserClient.ServerRun;
         try
         {
-            // The first connection reads the types of the database, and the first query fills its caches.
-            await database.ExecuteScalarAsync<int>("SELECT 1", cancellationToken: _shutdownTokenSource.Token).ConfigureAwait(false);
+            if (clientPort == superuserClient.Access.Port)
+            {
+                // The first connection reads the types of the database, and the first query fills its caches.
+                await database.ExecuteScalarAsync<int>("SELECT 1", cancellationToken: _shutdownTokenSource.Token).ConfigureAwait(false);
+            }
+            else if (reusedDatabase is not null)
+            {
+                // A connection through a link would meet the faults of the test that is running, and count as one of its own.
+                await ThrowIfDisposedAsync(database.DataSource).ConfigureAwait(false);
+            }
         }
         catch (ObjectDisposedException) when (reusedDatabase is not null)
         {

@@ -7,6 +7,8 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres;
 
 /// <summary>How to connect to a server as one of the users that this library creates.</summary>
+/// <param name="Port">Where the server listens, so that link faults never disturb the library's own work.</param>
+/// <param name="SuperuserPassword">Password of the superuser.</param>
 internal sealed record PostgresAccess(int Port, string SuperuserPassword)
 {
     public const string Superuser = "postgres";

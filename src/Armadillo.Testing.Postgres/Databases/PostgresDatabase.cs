@@ -33,7 +33,7 @@ public class PostgresDatabase
     /// <summary>Where the server listens, always <c>127.0.0.1</c>.</summary>
     public string Host { get; } = "127.0.0.1";
 
-    /// <summary>Port of the server.</summary>
+    /// <summary>Port through which tests reach the server.</summary>
     public int Port { get; }
 
     /// <summary>Connection string for Npgsql, directly to the server.</summary>
@@ -125,6 +125,9 @@ public class PostgresDatabase
     /// <inheritdoc/>
     public override string ToString() => $"{Name} on {Host}:{Port}";
 
+    /// <summary>Returns the same database behind other ports of the server and of PgBouncer.</summary>
+    internal PostgresDatabase WithPorts(int port, int? pooledPort) => new(Name, User, Password, port, pooledPort);
+
     /// <summary>Closes the connections of this object, and those of Npgsql's pools with the same connection string.</summary>
     /// <param name="keepsDataSource">Whether another database of this name will use the data source.</param>
     internal async Task CloseConnectionsAsync(bool keepsDataSource = false)
@@ -175,8 +178,10 @@ public sealed class TestDatabase : PostgresDatabase, IAsyncDisposable
     private readonly Func<TestDatabase, Task> _returnAsync;
     private int _isReturned;
 
-    internal TestDatabase(int number, PostgresAccess access, int? pooledPort, Func<string, NpgsqlDataSource> createDataSource, Func<TestDatabase, Task> returnAsync)
-        : base(PostgresAccess.GetTestDatabaseName(number), PostgresAccess.TestUser, access.TestPassword, access.Port, pooledPort, createDataSource)
+    internal TestDatabase(
+        int number, string password, int port, int? pooledPort, Func<string, NpgsqlDataSource> createDataSource,
+        Func<TestDatabase, Task> returnAsync)
+        : base(PostgresAccess.GetTestDatabaseName(number), PostgresAccess.TestUser, password, port, pooledPort, createDataSource)
     {
         Number = number;
         _returnAsync = returnAsync;

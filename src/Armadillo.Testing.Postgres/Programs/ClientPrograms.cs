@@ -20,7 +20,7 @@ internal sealed class ClientPrograms(PostgresInstallation? installation, Instanc
     /// <param name="workingDirectory">Where a program of this machine runs. Default: the current directory.</param>
     public async Task<(int ExitCode, string Output)> RunAsync(string program, Func<string, string, string[]> getArguments, PostgresDatabase database, string file, bool writesFile, CancellationToken cancellationToken, string workingDirectory = "")
     {
-        var connectionOptions = $"port={database.Port} user={database.User} dbname={database.Name}";
+        var connectionOptions = $"port={server.Endpoint!.Port} user={database.User} dbname={database.Name}";
         if (installation is not null)
         {
             return await CommandRunner.RunAsync(

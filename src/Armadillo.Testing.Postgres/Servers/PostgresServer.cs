@@ -22,7 +22,7 @@ public sealed class PostgresServer : IAsyncDisposable
         PgBouncerConsole = PgBouncer is null ? null : PgBouncerConsole.FromInstance(PgBouncer);
         SuperuserClient = new SuperuserClient(Instance, Access);
         Instances = new PostgresInstances(this);
-        Queue = new DatabaseQueue(SuperuserClient, PooledPort, Spec.Settings, Spec.CreateDataSource);
+        Queue = new DatabaseQueue(SuperuserClient, Port, PooledPort, Spec.Settings, Spec.CreateDataSource);
 
         // Some applications replace the database whenever they start.
         Queue.MainDatabase.GetServerRun = () => string.Join(' ', topology.Instances.Select(instance => instance.LastProcess));
@@ -45,8 +45,8 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>Named databases, each with its own user; not the server processes, which <see cref="Topology"/> has.</summary>
     public PostgresInstances Instances { get; }
 
-    /// <summary>Port of the server on 127.0.0.1.</summary>
-    public int Port => Access.Port;
+    /// <summary>Port on 127.0.0.1 through which tests reach the server.</summary>
+    public int Port => Instance.ClientEndpoint!.Port;
 
     /// <summary>Connection string of the superuser, to the database <c>postgres</c>.</summary>
     public string SuperuserConnectionString => PostgresAccess.CreateConnectionStringBuilder(Port, "postgres", PostgresAccess.Superuser, Access.SuperuserPassword).ConnectionString;
@@ -64,7 +64,7 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>Whether the main database is that of an application, in a process of its own or in that of the tests.</summary>
     internal bool ServesApplication { get; set; }
 
-    internal int? PooledPort => PgBouncer?.Endpoint?.Port;
+    internal int? PooledPort => PgBouncer?.ClientEndpoint?.Port;
 
     /// <summary>
     /// Returns a fresh database with the result of the migrations. Dispose it when it is no longer needed. Otherwise it ends with the test
@@ -105,6 +105,10 @@ public sealed class PostgresServer : IAsyncDisposable
             ];
         }
     }
+
+    /// <summary>Returns a database with the addresses that other instances use.</summary>
+    internal PostgresDatabase GetForPeers(PostgresDatabase database) =>
+        database.WithPorts(Instance.Plan.PeerEndpoint!.Port, PgBouncer?.Plan.PeerEndpoint?.Port);
 
     /// <summary>Returns a database for a test. One that has the application to itself looks at its database.</summary>
     internal Task<TestDatabase> TakeDatabaseAsync(CancellationToken cancellationToken) =>

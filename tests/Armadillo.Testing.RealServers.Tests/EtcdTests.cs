@@ -28,6 +28,25 @@ public sealed class EtcdTests : ServerTest
         Assert.DoesNotContain(stop.Instances, instance => instance.WasForced);
     }
 
+    [ServerFact("etcd")]
+    public async Task Killed_members_that_are_healed_one_by_one_restart_together_when_they_need_a_quorum()
+    {
+        var spec = Etcd.Cluster().ReplaceInstancesInRole(
+            "etcd", member => member with { Stop = member.Stop with { Signal = ProcessSignal.Kill } });
+        await using var topology = await Starter.StartAsync(spec);
+        var kills = await Task.WhenAll(topology.Instances.Select(member => topology.Faults.KillAsync(member)));
+
+        await kills[0].HealAsync();
+
+        Assert.All(topology.Instances, member => Assert.Equal(InstanceState.Running, member.State));
+        Assert.All(kills, kill => Assert.True(kill.IsHealed));
+
+        // With two of three, there is a quorum.
+        kills = await Task.WhenAll(topology.Instances.Skip(1).Select(member => topology.Faults.KillAsync(member)));
+        await kills[0].HealAsync();
+        Assert.Equal([kills[1]], topology.Faults.Active);
+    }
+
     private static Task PutAsync(HttpClient http, Topology topology, Instance member, string key, string value) =>
         RetryUntilAnsweredAsync(topology, $"{member.Name} takes {key}", token => Etcd.PutAsync(http, member, key, value, token));
 

@@ -2,6 +2,7 @@
 var builder = WebApplication.CreateBuilder(args);
 var app = builder.Build();
 app.MapGet("/setting/{name}", (string name) => app.Configuration[name.Replace('.', ':')]);
+app.MapPost("/echo", (HttpContext context) => context.Request.Body.CopyToAsync(context.Response.Body));
 app.MapGet("/crash", () =>
 {
     new Thread(() => throw new InvalidOperationException("The till is empty.")).Start();

@@ -36,7 +36,8 @@ internal static class TestDatabaseFactory
             { Response = e.Response };
         }
 
-        var database = new TestDatabase(name, name, password, [.. topology.Servers.Where(server => server.Role is ArangoRole.Coordinator or ArangoRole.SingleServer).Select(server => server.Endpoint)]);
+        var reachable = topology.Servers.Where(server => server.Role is ArangoRole.Coordinator or ArangoRole.SingleServer);
+        var database = new TestDatabase(name, name, password, [.. reachable.Select(server => server.ClientEndpoint)]);
         await WaitForCoordinatorsAsync(topology, database, cancellationToken).ConfigureAwait(false);
         return database;
     }

@@ -30,7 +30,7 @@ internal static class ArangoHttpClientFactory
 
     private static async ValueTask<Stream> ConnectAsync(Topology topology, DnsEndPoint endpoint, CancellationToken cancellationToken)
     {
-        var instance = topology.Instances.First(i => i.Endpoint?.Port == endpoint.Port);
+        var instance = topology.Instances.First(i => i.Endpoint?.Port == endpoint.Port || i.ClientEndpoint?.Port == endpoint.Port);
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {

@@ -33,6 +33,9 @@ public sealed partial class ArangoServer
     /// <summary>Where it listens, for example <c>http://127.0.0.1:8529/</c>.</summary>
     public Uri Endpoint => Instance.Endpoint!;
 
+    /// <summary>Where the code under test reaches it: the same as <see cref="Endpoint"/> without link faults, else its link.</summary>
+    public Uri ClientEndpoint => Instance.ClientEndpoint!;
+
     /// <summary>Name of the user that every new database has.</summary>
     public string User { get; }
 
@@ -40,7 +43,7 @@ public sealed partial class ArangoServer
     public string Password { get; }
 
     /// <summary>
-    /// A client for the code under test: its base address is <see cref="Endpoint"/>, and it sends the superuser token. It lives as
+    /// A client for the code under test: its base address is <see cref="ClientEndpoint"/>, and it sends the superuser token. It lives as
     /// long as the topology; do not dispose it.
     /// </summary>
     public HttpClient HttpClient => field ??= _connection.CreateClient(Instance);
@@ -59,6 +62,13 @@ public sealed partial class ArangoServer
     {
         ArgumentNullException.ThrowIfNull(server);
         return server.Instance;
+    }
+
+    /// <summary>Selects all connections to a server, for example in <c>faults.DropResponsesAsync(coordinator)</c>.</summary>
+    public static implicit operator ConnectionSelection(ArangoServer server)
+    {
+        ArgumentNullException.ThrowIfNull(server);
+        return server.Instance.Connections;
     }
 
     /// <summary>Sends a request once and returns the answer, whatever its status. Redirects are not followed. Times out after 30 s.</summary>

@@ -41,7 +41,7 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
     public HttpClient CreateClient(Instance instance)
     {
         var client = createClient();
-        client.BaseAddress = instance.Endpoint;
+        client.BaseAddress = instance.ClientEndpoint;
         client.DefaultRequestHeaders.Authorization = Authorization;
         _testClients.Add(client);
         instance.AddTestClient(client, afterReset: () =>

@@ -93,7 +93,7 @@ public sealed record ConnectionSelection
     /// Lets the fault begin on each connection with the first request that contains a text, for example <c>COMMIT</c>. The request must
     /// not be encrypted or compressed.
     /// </summary>
-    /// <param name="requestText">Compared as UTF-8, with its letter case.</param>
+    /// <param name="requestText">Compared as UTF-8, with its letter case. The beginning of a longer word does not count.</param>
     public ConnectionSelection StartingAt(string requestText)
     {
         ArgumentException.ThrowIfNullOrEmpty(requestText);

@@ -61,6 +61,16 @@ internal sealed class ConnectionFault(LinkFault fault, Action onAffected)
         var text = fault.Scope.RequestText.Span;
         byte[] bytes = [.. _lastBytes, .. data];
         _lastBytes = bytes[^Math.Min(bytes.Length, text.Length - 1)..];
-        return bytes.AsSpan().IndexOf(text) >= 0;
+        for (var rest = bytes.AsSpan(); rest.IndexOf(text) is >= 0 and var index; rest = rest[(index + 1)..])
+        {
+            // A transaction begins with READ COMMITTED, which is no COMMIT.
+            var end = index + text.Length;
+            if (end == rest.Length || !char.IsAsciiLetter((char)text[^1]) || !char.IsAsciiLetter((char)rest[end]))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 }

@@ -191,8 +191,8 @@ public sealed class LinkEffectTests : IAsyncLifetime
     public async Task A_fault_begins_at_a_request_whose_text_is_split_between_two_reads()
     {
         await _ends.ApplyAsync(() => new CutEffect(0, LinkChunkKind.Reset), Responses with { RequestText = "COMMIT"u8.ToArray() });
-        await SendAsync(_caller, "INSERT; COM");
-        await ExpectAsync(_callee, "INSERT; COM");
+        await SendAsync(_caller, "READ COMMITTED; COM");
+        await ExpectAsync(_callee, "READ COMMITTED; COM");
         await SendAsync(_callee, "COMMIT in a response");
         await ExpectAsync(_caller, "COMMIT in a response");
 

@@ -83,8 +83,10 @@ public sealed class TopologyLinksTests
         await using var ends = new LinkEnds();
         ends.Listener.Stop();
 
-        using var caller = await ends.ConnectCallerAsync();
-        await ExpectResetAsync(caller);
+        // The reset may arrive before the caller has noticed that it is connected.
+        var failure = await Assert.ThrowsAsync<SocketException>(async () => await ExpectEndAsync(await ends.ConnectCallerAsync()));
+
+        Assert.Equal(SocketError.ConnectionReset, failure.SocketErrorCode);
     }
 
     [Theory]

@@ -1,0 +1,93 @@
+using Armadillo.Testing.Postgres;
+using Armadillo.Testing.Redis;
+using Armadillo.Testing.Tests.Baselines;
+using Npgsql;
+using StackExchange.Redis;
+
+namespace Armadillo.Testing.Kits.Tests.Faults;
+
+/// <summary>What reaches the data of a server during a fault, and that nothing of it reaches the next test.</summary>
+public sealed class LostCommitTests
+{
+    [Fact]
+    public async Task A_commit_succeeds_although_its_client_never_hears_of_it()
+    {
+        await using var series = new TestSeries<Till>(static () => new Till());
+        var till = series.Fixture;
+        await using var source = NpgsqlDataSource.Create($"{till["db"].Access["connectionString"]};Command Timeout=2");
+
+        await series.RunAsync(async () =>
+        {
+            await using (await till.Topology.Faults.DropResponsesAsync(till["db"].Connections.StartingAt("COMMIT")))
+            {
+                await Assert.ThrowsAsync<NpgsqlException>(SellAsync);
+                Assert.Equal(1L, await CountAsync());
+            }
+
+            await using (await till.Topology.Faults.ResetConnectionsAsync(till["db"].Connections.StartingAt("COMMIT")))
+            {
+                await Assert.ThrowsAsync<NpgsqlException>(SellAsync);
+                Assert.Equal(1L, await CountAsync());
+            }
+
+            // With the client's defaults, which try to cancel the command through a second connection.
+            await using (await till.Topology.Faults.DropResponsesAsync(till["db"]))
+            {
+                await using var insert = source.CreateCommand("INSERT INTO sales VALUES (2)");
+                await Assert.ThrowsAsync<NpgsqlException>(() => insert.ExecuteNonQueryAsync());
+            }
+
+            Assert.Equal(2L, await CountAsync());
+        });
+        await series.RunAsync(async () => Assert.Equal(0L, await CountAsync()));
+
+        async Task SellAsync()
+        {
+            await using var connection = await source.OpenConnectionAsync();
+            await using var transaction = await connection.BeginTransactionAsync();
+            await using var insert = new NpgsqlCommand("INSERT INTO sales VALUES (1)", connection) { CommandTimeout = 60 };
+            await insert.ExecuteNonQueryAsync();
+            await transaction.CommitAsync();
+        }
+
+        async Task<object?> CountAsync()
+        {
+            await using var command = source.CreateCommand("SELECT count(*) FROM sales");
+            command.CommandTimeout = 60;
+            return await command.ExecuteScalarAsync();
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_request_that_a_block_holds_does_not_reach_the_next_test(bool isHealedByTest)
+    {
+        await using var series = new TestSeries<LinkedCache>(static () => new LinkedCache());
+        var cache = series.Fixture;
+        await using var client = await ConnectionMultiplexer.ConnectAsync(cache.GetServer<RedisServer>().ConnectionString);
+
+        await series.RunAsync(async () =>
+        {
+            var fault = await cache.Topology.Faults.BlockAsync(cache.Topology.Instances[0]);
+            for (var number = 0; number < 5000; number++)
+            {
+                client.GetDatabase().StringSet($"key-{number}", "late", flags: CommandFlags.FireAndForget);
+            }
+
+            await cache.Topology.WaitAsync(
+                Condition.When("all are held", (_, _) => ValueTask.FromResult((fault.AffectedBytes >= 180_000, $"{fault.AffectedBytes}"))),
+                TimeSpan.FromMinutes(1));
+            await (isHealedByTest ? fault.DisposeAsync() : default);
+        });
+
+        await series.RunAsync(async () => Assert.Equal("0", await cache.GetServer<RedisServer>().ExecuteAsync("DBSIZE")));
+    }
+
+    [AllowLinkFaults]
+    private sealed class Till() : SystemFixture(
+        new PostgresSpec { Name = "db", Migrations = [Postgres.Migration.FromSql("CREATE TABLE sales (id integer)")] });
+
+    [AllowLinkFaults]
+    private sealed class LinkedCache : TopologyFixture<RedisSpec>;
+}

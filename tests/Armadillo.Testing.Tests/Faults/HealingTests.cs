@@ -1,0 +1,105 @@
+using Armadillo.Testing.Tests.Baselines;
+using Armadillo.Testing.Tests.Processes;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.Tests.Faults;
+
+/// <summary>What is left of faults when they have ended.</summary>
+public sealed class HealingTests
+{
+    [Fact]
+    public async Task A_heal_that_fails_fails_the_test_although_the_cleanup_succeeds()
+    {
+        await using var series = new TestSeries<Fragile>(static () => new Fragile());
+
+        var (_, problems) = await series.TryRunAsync(
+            async () =>
+            {
+                var server = series.Fixture.Topology.Instances[0];
+                await using var kill = await series.Fixture.Topology.Faults.KillAsync(server);
+                await File.WriteAllTextAsync(Path.Combine(server.Directories.Root, "hang-once"), "");
+                series.Fixture.Topology.TestDeadline = Deadline.After(TimeSpan.Zero, TimeProvider.System);
+            },
+            [series.Fixture]);
+
+        Assert.StartsWith("The kill of fragile could not be healed: ", Assert.Single(problems).Message, StringComparison.Ordinal);
+        Assert.IsType<WaitTimeoutException>(problems[0].InnerException);
+    }
+
+    [Fact]
+    public async Task An_application_does_not_continue_the_work_of_a_test_after_the_reset()
+    {
+        await using var series = new TestSeries<Ordering>(static () => new Ordering());
+        var system = series.Fixture;
+        ProcessIdentity? process = null;
+
+        var output = await series.RunAsync(async () =>
+        {
+            process = system["app"].LastProcess;
+            await using var fault = await system.Topology.Faults.BlockAsync(system["echo"].Connections.From(system["app"]));
+            await fault.WaitForEffectAsync();
+        });
+        Assert.NotEqual(process, process = system["app"].LastProcess);
+        await series.RunAsync(async () =>
+        {
+            await using var fault = await system.Topology.Faults.RefuseConnectionsAsync(system["echo"].Connections.FromTests());
+            Assert.False(await EchoClient.WorksAsync(system["echo"].ClientEndpoint));
+        });
+
+        Assert.Contains("app stopped after a fault of its connections", output, StringComparison.Ordinal);
+        Assert.Equal((InstanceState.Running, process), (system["app"].State, system["app"].LastProcess));
+    }
+
+    [Fact]
+    public async Task A_suspension_reports_the_requests_that_wait_for_it()
+    {
+        await using var container = new TestServiceContainer();
+        await using var topology = await container.Starter.StartAsync(EchoClient.Server);
+        using var client = await EchoClient.ConnectAsync(topology["echo"]);
+
+        var fault = await topology.Faults.SuspendAsync(topology["echo"]);
+        await client.SendAsync("hello");
+        await fault.WaitForEffectAsync();
+        await fault.HealAsync();
+
+        Assert.Equal((1, 5), (fault.AffectedConnections, fault.AffectedBytes));
+    }
+
+    [Fact]
+    public async Task Healing_a_server_that_needs_nobody_leaves_the_others_killed()
+    {
+        await using var container = new TestServiceContainer();
+        var slow = Shells.Shell("slow", "sleep 1.5; echo up; exec sleep 1000") with { Readiness = Condition.LogLine("up") };
+        await using var topology = await container.Starter.StartAsync(Shells.Topology(slow, Shells.Shell("other", "exec sleep 1000")));
+        var (kill, other) = (await topology.Faults.KillAsync(topology["slow"]), await topology.Faults.KillAsync(topology["other"]));
+
+        await kill.HealAsync();
+
+        Assert.Equal([other], topology.Faults.Active);
+        Assert.Equal(InstanceState.Running, topology["slow"].State);
+    }
+
+    private sealed class Fragile() : SystemFixture(
+        new ServerSpec("sh", "-c", "rm hang-once || echo up; exec sleep 1000") { Name = "fragile", Readiness = Condition.LogLine("^up$") })
+    {
+        protected override void ConfigureServices(IServiceCollection services)
+        {
+            QuietFixtures.Configure(services);
+            services.Configure<TestOptions>(options => options.FailOnAlerts = false)
+                .Configure<ArmadilloOptions>(options => options.Crashes.StackTimeout = TimeSpan.Zero);
+        }
+    }
+
+    [AllowLinkFaults]
+    private sealed class Ordering() : SystemFixture(
+        new FileSpec(),
+        EchoClient.Server,
+        new ServerSpec(Workbench.MisbehaverPath, "--print", "{files:directory}", "--ask", "{echo:port}")
+        {
+            Name = "app",
+            Readiness = Condition.LogLine("answer"),
+        })
+    {
+        protected override void ConfigureServices(IServiceCollection services) => QuietFixtures.Configure(services);
+    }
+}

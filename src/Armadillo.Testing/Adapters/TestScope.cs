@@ -174,6 +174,7 @@ public sealed class TestScope
         .. _turns.Select(turn => new CrashFailure(turn)),
         .. _turns.Select(turn => new FaultResults(turn)),
         .. _turns.Select(turn => new Leftovers(turn)),
+        .. _turns.Select(turn => new LeaderState(turn)),
         .. _turns.Select(turn => new BaselineReset(turn)),
         .. _turns.Select(turn => new ClientState(turn)),
         new TestResources(_turns, _run, _testClass, _services),

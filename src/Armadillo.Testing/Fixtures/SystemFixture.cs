@@ -24,6 +24,16 @@ public abstract class SystemFixture(params IReadOnlyList<ITopologySpec> servers)
     /// <exception cref="KeyNotFoundException">There is no such server; the message lists the names.</exception>
     public Instance this[string name] => Topology[name];
 
+    /// <inheritdoc cref="Topology.WaitForLeaderAsync"/>
+    public Task<Instance> WaitForLeaderAsync(
+        IEnumerable<Instance>? among = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Topology.WaitForLeaderAsync(among, timeout, cancellationToken);
+
+    /// <inheritdoc cref="Topology.WaitForNewLeaderAsync"/>
+    public Task<Instance> WaitForNewLeaderAsync(
+        Instance previous, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Topology.WaitForNewLeaderAsync(previous, timeout, cancellationToken);
+
     /// <inheritdoc/>
     protected sealed override SystemSpec CreateSpec(IServiceProvider services) => SystemSettings.Apply(services, new SystemSpec(servers));
 

@@ -26,7 +26,7 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
     /// <param name="earlier">The servers when they run already. Then nothing is prepared, and a plan that fails leaves their directory. Default: none.</param>
     public async Task<TopologyPlan> PlanAsync(TopologySpec spec, Func<Deadline> startDeadline, CancellationToken cancellationToken, EarlierServers? earlier = null)
     {
-        spec = ServerReference.AddDependencies(options.Value.Lifecycle.ApplyTo(spec));
+        spec = ReferenceGraph.AddDependencies(options.Value.Lifecycle.ApplyTo(spec));
         TopologySpecValidator.Validate(spec);
         var programs = LocatePrograms(spec);
         await PullImagesWithQuestionsAsync(spec, cancellationToken).ConfigureAwait(false);
@@ -44,6 +44,11 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
             var allocations = earlier is not null
                 ? InstanceAllocator.Resume(spec, earlier, leases, hasHostNetwork)
                 : _allocator.Allocate(spec, spec.Instances, workspace, leases, hasHostNetwork);
+            for (var index = 0; index < allocations.Count; index++)
+            {
+                allocations[index] = Complete(allocations[index], spec.Instances[index], allocations.Take(index));
+            }
+
             var plans = new InstancePlan[allocations.Count];
             foreach (var index in DependencyGraph.GetPlanningOrder(spec))
             {
@@ -53,6 +58,7 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
                 allocations[index] = plans[index].Allocation;
             }
 
+            ReferenceGraph.VerifyAddresses(spec, allocations);
             return new TopologyPlan(spec, workspace, plans, leases) { IsContinued = earlier is not null };
         }
         catch
@@ -73,7 +79,10 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
     public async Task<(InstancePlan Plan, IReadOnlyList<PortLease> Leases)> PlanAddedInstanceAsync(
         TopologySpec spec, IReadOnlyList<InstanceAllocation> others, Workspace workspace, Deadline deadline, CancellationToken cancellationToken)
     {
-        spec = ServerReference.AddDependencies(options.Value.Lifecycle.ApplyTo(spec));
+        // What the others referred to at their start may have been removed.
+        var running = spec.Instances.SkipLast(1).Select(other => other with { References = [] });
+        spec = spec with { Instances = [.. running, spec.Instances[^1]] };
+        spec = ReferenceGraph.AddDependencies(options.Value.Lifecycle.ApplyTo(spec));
         TopologySpecValidator.Validate(spec);
         var programs = LocatePrograms(spec);
         var instance = spec.Instances[^1];
@@ -87,6 +96,7 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
         try
         {
             var allocation = _allocator.Allocate(spec, [instance], workspace, leases, await IsHostNetworkLocalAsync([instance]).ConfigureAwait(false))[0];
+            allocation = Complete(allocation, instance, others);
             var context = new PlanContext(allocation, [.. others, allocation], workspace.Directory) { Parts = spec.Parts };
             return (await PlanInstanceAsync(instance, context, programs, new SpecCallbacks(spec.Name, deadline, cancellationToken)).ConfigureAwait(false), leases);
         }
@@ -96,6 +106,14 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
             throw;
         }
     }
+
+    /// <summary>Adds what placeholders need to know about an instance before it is planned.</summary>
+    private static InstanceAllocation Complete(InstanceAllocation instance, InstanceSpec spec, IEnumerable<InstanceAllocation> earlier) =>
+        instance with
+        {
+            Scheme = spec.Scheme,
+            Index = earlier.Where(other => other.Role == spec.Role).Select(other => other.Index).DefaultIfEmpty().Max() + 1,
+        };
 
     /// <summary>Images are usually pulled by the start, but a program can only be asked when its image is there.</summary>
     private async Task PullImagesWithQuestionsAsync(TopologySpec spec, CancellationToken cancellationToken)

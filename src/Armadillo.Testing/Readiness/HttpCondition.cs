@@ -19,6 +19,11 @@ public sealed record HttpConditionOptions
     /// <summary>Checks the body.</summary>
     public Func<string, bool>? Body { get; init; }
 
+    /// <summary>
+    /// A text that the body must contain, for example <c>etcd_server_is_leader 1</c>. A timeout shows the line that comes closest to it.
+    /// </summary>
+    public string? BodyContains { get; init; }
+
     /// <summary>Credentials to send. Never printed.</summary>
     public AuthenticationHeaderValue? Authorization { get; init; }
 }
@@ -35,6 +40,11 @@ internal sealed class HttpCondition(string path, HttpConditionOptions options) :
             if (options.Header is { } header)
             {
                 expectation += options.HeaderValue is { } value ? $" with {header}: {value}" : $" with a header {header}";
+            }
+
+            if (options.BodyContains is { } text)
+            {
+                expectation += $" with \"{text}\" in the body";
             }
 
             return $"HTTP GET {path} {expectation}{(options.Body is null ? "" : " with the expected body")}";
@@ -84,7 +94,22 @@ internal sealed class HttpCondition(string path, HttpConditionOptions options) :
             }
         }
 
+        if (options.BodyContains is { } text && !body.Contains(text, StringComparison.Ordinal))
+        {
+            return DescribeBody(FindClosestLine(target.Log.HideSecrets(body), text) ?? body, target);
+        }
+
         return options.Body is { } test && !test(body) ? DescribeBody(body, target) : null;
+    }
+
+    /// <summary>Returns the line with the longest beginning of the text, at least half of it: a page of metrics has thousands.</summary>
+    private static string? FindClosestLine(string body, string text)
+    {
+        var beginning = Enumerable.Range(0, (text.Length / 2) + 1).Select(missing => text[..^missing])
+            .FirstOrDefault(candidate => body.Contains(candidate, StringComparison.Ordinal));
+        return beginning is null
+            ? null
+            : body.Split('\n').Where(line => line.Contains(beginning, StringComparison.Ordinal)).MinBy(line => line.Length);
     }
 
     private static IEnumerable<string> GetSentValues(HttpHeaders headers, string name) => headers.NonValidated.TryGetValues(name, out var values) ? [.. values] : [];

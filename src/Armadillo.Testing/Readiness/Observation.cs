@@ -12,8 +12,11 @@ public sealed record Observation(string Condition, bool IsMet, string Detail)
     /// <summary>Whether its own timeout has passed.</summary>
     public bool HasTimedOut { get; init; }
 
+    /// <summary>Whether <see cref="Detail"/> says more than any single part.</summary>
+    internal bool IsSummarizedByDetail { get; init; }
+
     /// <summary>The observation in one line; for combinations, of the first part that decides the result.</summary>
-    public string Summary => Parts.Count == 0 ? Detail
+    public string Summary => Parts.Count == 0 || IsSummarizedByDetail ? Detail
         : Parts.All(part => part.IsMet) ? "met"
         : Parts.FirstOrDefault(part => part.IsMet == IsMet) is { } part ? $"{part.Condition}: {part.Summary}"
         : Detail;

@@ -49,6 +49,12 @@ public sealed record InstanceAllocation
     /// </summary>
     public IReadOnlyDictionary<string, string> Access { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Its position among the instances of its role, from 1.</summary>
+    internal int Index { get; init; } = 1;
+
+    /// <summary>The scheme that its spec names.</summary>
+    internal string? Scheme { get; init; }
+
     /// <summary>Whether it runs in a container.</summary>
     internal bool IsInContainer { get; init; }
 

@@ -42,7 +42,16 @@ public sealed record InstanceSpec
     public Func<PlanContext, IEnumerable<KeyValuePair<string, string>>> Access { get; init; } = static _ => [];
 
     /// <summary>The values of other instances that its arguments, variables and files contain. It starts after these instances.</summary>
+    /// <remarks>An address that is part of a circle imposes no order.</remarks>
     internal IReadOnlyList<ServerReference> References { get; init; } = [];
+
+    /// <summary>Whether it forms a group with the instances of the same role, because its spec has a count or names the role.</summary>
+    internal bool IsInGroup { get; init; }
+
+    /// <summary>
+    /// Names of the other members of its circle of references and of its group, without which it may not become ready. Set by the planner.
+    /// </summary>
+    internal IReadOnlyList<string> Peers { get; init; } = [];
 
     /// <summary>Whether the process gets the variables of the test host too. Default: yes, but never in a container. TMPDIR always points to the instance's own directory.</summary>
     public bool InheritEnvironment { get; init; } = true;
@@ -61,6 +70,19 @@ public sealed record InstanceSpec
 
     /// <summary>Condition that completes the start. Default: the process is launched.</summary>
     public Condition Readiness { get; init; } = Condition.Launched;
+
+    /// <summary>
+    /// Condition that holds while this instance is the leader or primary among those of its role; see
+    /// <see cref="Topology.WaitForLeaderAsync"/>. It must ask for the present state, which a log line does not. Link faults do not affect
+    /// it. When a test leaves the role with another leader, with none or with several, the next test gets a fresh topology. Default: none.
+    /// </summary>
+    public Condition? Leader { get; init; }
+
+    /// <summary>
+    /// Whether the next test may find another leader than this one has found, because the members are equal and elect one, as in Raft.
+    /// Needs <see cref="Leader"/>. Default: no.
+    /// </summary>
+    public bool LeaderMayChange { get; init; }
 
     /// <summary>Limit for the time from launch to readiness. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);

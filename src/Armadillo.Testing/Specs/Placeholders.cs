@@ -16,6 +16,13 @@ internal static partial class Placeholders
         ["directory"] = static directories => directories.Root,
     };
 
+    /// <summary>What tells the members of a group apart.</summary>
+    private static readonly Dictionary<string, Func<InstanceAllocation, string>> MemberPlaceholders = new(StringComparer.Ordinal)
+    {
+        ["name"] = static instance => instance.Name,
+        ["index"] = static instance => instance.Index.ToString(CultureInfo.InvariantCulture),
+    };
+
     /// <summary>Returns the ports that the texts ask for; the one without a name comes first.</summary>
     /// <exception cref="SpecException">A placeholder is unknown.</exception>
     public static IReadOnlyList<PortSpec> FindPorts(string subject, IReadOnlyList<string> texts)
@@ -32,13 +39,15 @@ internal static partial class Placeholders
 
     /// <summary>Returns a sentence for each unknown placeholder.</summary>
     public static IEnumerable<string> FindProblems(IReadOnlyList<string> texts) => FindAll(texts)
-        .Where(match => !match.Groups["name"].Success && match.Groups["kind"].Value != Port && !DirectoryPlaceholders.ContainsKey(match.Groups["kind"].Value))
-        .Select(match => $"{match.Value} is not a placeholder. Use {{port}}, {{port:NAME}}, {{data}}, {{temp}} or {{directory}}, or write {{{match.Value}}} for the text itself.")
+        .Where(match => !IsList(match) && !match.Groups["name"].Success && match.Groups["kind"].Value is not Port and var kind
+            && !DirectoryPlaceholders.ContainsKey(kind) && !MemberPlaceholders.ContainsKey(kind))
+        .Select(match => $"{match.Value} is not a placeholder. Use {{port}}, {{port:NAME}}, {{data}}, {{temp}}, {{directory}}, {{name}}, "
+            + $"{{index}}, {{self:VALUE}}, {{SERVER:VALUE}} or {{each ROLE:TEXT}}, or write {{{match.Value}}} for the text itself.")
         .Distinct(StringComparer.Ordinal);
 
-    /// <summary>Returns the other servers that the texts refer to, as in <c>{db:url}</c>.</summary>
+    /// <summary>Returns the servers that the texts refer to, as in <c>{db:url}</c>.</summary>
     public static IReadOnlyList<ServerReference> FindReferences(IReadOnlyList<string> texts) =>
-        [.. FindAll(texts).Where(IsReference).Select(ToReference).Distinct()];
+        [.. FindAll(texts).SelectMany(GetReferences).Distinct()];
 
     /// <summary>Replaces the placeholders by an instance's ports and directories.</summary>
     public static string Fill(string text, InstanceAllocation instance) => Fill(text, instance, [instance]);
@@ -52,14 +61,15 @@ internal static partial class Placeholders
 
     /// <summary>Replaces the placeholders that name a server of the topology, and leaves everything else in braces as it is.</summary>
     public static string FillReferences(string text, PlanContext context) => Pattern().Replace(
-        text, match => NamesServer(match, context.Instances) ? Fill(match, context.Self, context.Instances) : match.Value);
+        text,
+        match => IsList(match) || NamesServer(match, context.Instances) ? Fill(match, context.Self, context.Instances) : match.Value);
 
     private static string Fill(string text, InstanceAllocation instance, IReadOnlyList<InstanceAllocation> instances) =>
         Pattern().Replace(text, match => Fill(match, instance, instances));
 
     private static string Fill(Match match, InstanceAllocation instance, IReadOnlyList<InstanceAllocation> instances)
     {
-        if (match.Groups["other"].Success && !NamesServer(match, instances))
+        if (match.Groups["other"].Success && !NamesServer(match, instances) && !IsMeantAsReference(match, instances))
         {
             // Text such as the log format {Timestamp:HH}. It needs no escape, so double braces around it are text, too.
             return match.Value;
@@ -70,15 +80,47 @@ internal static partial class Placeholders
             return match.Value[1..^1];
         }
 
-        if (IsReference(match))
+        if (IsList(match))
         {
-            return ToReference(match).Resolve(instances);
+            return FillList(match, instances);
         }
 
-        return match.Groups["kind"].Value == Port
-            ? instance.GetPort(GetPortName(match)).ToString(CultureInfo.InvariantCulture)
-            : DirectoryPlaceholders[match.Groups["kind"].Value](instance.Directories);
+        if (IsReference(match))
+        {
+            return ToReference(match).Resolve(instance, instances);
+        }
+
+        var kind = match.Groups["kind"].Value;
+        return kind == Port ? instance.GetPort(GetPortName(match)).ToString(CultureInfo.InvariantCulture)
+            : MemberPlaceholders.TryGetValue(kind, out var describe) ? describe(instance)
+            : DirectoryPlaceholders[kind](instance.Directories);
     }
+
+    /// <summary>Repeats the text of <c>{each ROLE:TEXT|SEPARATOR}</c> for each instance of the role, with its values.</summary>
+    private static string FillList(Match match, IReadOnlyList<InstanceAllocation> instances)
+    {
+        var roles = instances.Select(instance => instance.Role).Distinct(StringComparer.Ordinal).ToList();
+        var role = ToListReference(match, "").FindServer(roles) ?? throw new SpecException(
+            match.Value, [$"No server has the role '{match.Groups["role"].Value}'. There are: {string.Join(", ", roles)}."]);
+        var items = instances.Where(instance => instance.Role == role).Select(member => ListValue().Replace(
+            match.Groups["item"].Value,
+            value => MemberPlaceholders.TryGetValue(value.Groups["value"].Value, out var describe)
+                ? describe(member)
+                : ToListReference(match, value.Groups["value"].Value).Resolve(member)));
+        return string.Join(match.Groups["separator"] is { Success: true } separator ? separator.Value : ",", items);
+    }
+
+    private static IEnumerable<ServerReference> GetReferences(Match match) => IsList(match)
+        ? ListValue().Matches(match.Groups["item"].Value).Select(value => value.Groups["value"].Value)
+            .Where(value => !MemberPlaceholders.ContainsKey(value)).Select(value => ToListReference(match, value))
+        : IsReference(match) ? [ToReference(match)] : [];
+
+    private static ServerReference ToListReference(Match match, string value) => new(match.Groups["role"].Value, value) { IsToRole = true };
+
+    private static bool IsList(Match match) => match.Groups["role"].Success;
+
+    private static bool IsMeantAsReference(Match match, IReadOnlyList<InstanceAllocation> instances) => IsReference(match)
+        && ToReference(match) is var reference && (reference.IsToSelf || reference.IsMistake([.. instances.Select(other => other.Name)]));
 
     private static bool NamesServer(Match match, IReadOnlyList<InstanceAllocation> instances) =>
         IsReference(match) && ToReference(match).FindServer(instances.Select(instance => instance.Name)) is not null;
@@ -97,10 +139,14 @@ internal static partial class Placeholders
     [GeneratedRegex(
         """
         \{(?<escape>\{)?
-        (?: (?<kind>[a-z]+|[a-z][\w-]*(?=:)) (?::(?<name>[\w-]+))?
+        (?: each\ (?<role>[\w.-]+) : (?<item> [^{}|]* (?: \{[^{}|]+\} [^{}|]* )+ ) (?: \| (?<separator>[^{}]*) )?
+          | (?<kind>[a-z]+|[a-z][\w-]*(?=:)) (?::(?<name>[\w-]+))?
           | (?<other> (?<kind>[^{}:\r\n]+) : (?<name>[A-Za-z_][\w.-]*) ) )
         \}(?(escape)\})
         """,
         RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Pattern();
+
+    [GeneratedRegex(@"\{(?<value>[^{}]+)\}", RegexOptions.CultureInvariant)]
+    private static partial Regex ListValue();
 }

@@ -2,32 +2,24 @@ using System.Text.RegularExpressions;
 
 namespace Armadillo.Testing.Specs;
 
-/// <summary>What a server wants to know about another one, as in <c>{db:connectionString}</c>.</summary>
-/// <param name="Server">Name of the other instance.</param>
-/// <param name="Value">Name of a value in its <see cref="InstanceAllocation.Access"/>.</param>
+/// <summary>What a server wants to know about another one or about itself, as in <c>{db:connectionString}</c>.</summary>
+/// <param name="Server">Name of the instance, or <c>self</c>.</param>
+/// <param name="Value">Name of a value in its <see cref="InstanceAllocation.Access"/>, or of one of its addresses.</param>
 internal sealed partial record ServerReference(string Server, string Value)
 {
-    /// <summary>Text that only looks like a reference, for example the format of a log, must have a name of another kind.</summary>
-    private bool IsCertain => SimpleName().IsMatch(Server);
+    private const string Self = "self";
 
-    /// <summary>Lets instances start after those that they refer to, and after what belongs to these.</summary>
-    /// <exception cref="SpecException">An instance refers to one that does not exist.</exception>
-    public static TopologySpec AddDependencies(TopologySpec spec)
-    {
-        if (spec.Instances.All(instance => instance.References.Count == 0))
-        {
-            return spec;
-        }
+    /// <summary>Whether <see cref="Server"/> is a role, and the reference means each of its instances.</summary>
+    public bool IsToRole { get; init; }
 
-        var names = spec.Instances.Select(instance => instance.Name).ToHashSet(StringComparer.Ordinal);
-        spec = spec with { Instances = [.. spec.Instances.Select(instance => UseNamesOfServers(instance, names))] };
-        var problems = spec.Instances.SelectMany(instance => instance.References.Where(reference => reference.IsCertain && !names.Contains(reference.Server))
-            .Select(reference => $"Server '{instance.Name}' refers to {{{reference.Server}:{reference.Value}}}, but no server is named '{reference.Server}'. There are: {string.Join(", ", names)}. "
-                + $"For the text itself, write {{{{{reference.Server}:{reference.Value}}}}}.")).ToList();
-        return problems.Count > 0
-            ? throw new SpecException($"Topology '{spec.Name}'", problems)
-            : spec with { Instances = [.. spec.Instances.Select(instance => instance with { DependsOn = [.. instance.DependsOn, .. FindDependencies(spec, instance).Except(instance.DependsOn)] })] };
-    }
+    /// <summary>Whether the value is known before the server is planned.</summary>
+    public bool IsAddress => ServerAddresses.IsAddress(Value);
+
+    /// <summary>Whether it means the server in whose spec it is, unless a server has this name.</summary>
+    public bool IsToSelf => !IsToRole && Server.Equals(Self, StringComparison.OrdinalIgnoreCase) && (IsAddress || IsCertain);
+
+    /// <summary>Text that only looks like a reference, for example the format of a log, must have names of another kind.</summary>
+    private bool IsCertain => SimpleName().IsMatch(Server) && (IsAddress || !Value.Contains('.', StringComparison.Ordinal));
 
     /// <summary>Returns the name of the server that it means, whatever its letter case; null when there is none.</summary>
     /// <exception cref="SpecException">It fits several servers equally well.</exception>
@@ -43,38 +35,66 @@ internal sealed partial record ServerReference(string Server, string Value)
         return candidates.Count > 1 ? Server : candidates.FirstOrDefault();
     }
 
+    /// <summary>
+    /// Whether a reference that names no server is a mistake. Otherwise it is text that only looks like one, such as the log format
+    /// <c>{Timestamp:HH}</c>.
+    /// </summary>
+    /// <param name="names">The names of the servers.</param>
+    public bool IsMistake(IReadOnlyCollection<string> names) => IsCertain
+        || (IsAddress && (Server.StartsWith("each ", StringComparison.Ordinal) || names.Any(IsSimilar)))
+        || ((IsAddress || Number().IsMatch(Server)) && names.Any(name => Number().IsMatch(name) && HasSameStem(name)));
+
     /// <summary>Returns the value; the text of the placeholder when it is none.</summary>
-    /// <exception cref="SpecException">The other server does not offer such a value.</exception>
-    public string Resolve(IReadOnlyList<InstanceAllocation> instances)
+    /// <param name="self">The instance whose spec contains the reference.</param>
+    /// <param name="instances">All instances.</param>
+    /// <exception cref="SpecException">The server does not offer such a value.</exception>
+    public string Resolve(InstanceAllocation self, IReadOnlyList<InstanceAllocation> instances)
     {
-        var name = FindServer(instances.Select(instance => instance.Name));
-        var server = instances.FirstOrDefault(instance => instance.Name == name);
-        return server is null && !IsCertain ? $"{{{Server}:{Value}}}"
-            : server is null ? throw new SpecException($"{{{Server}:{Value}}}", [$"No server is named '{Server}'. There are: {string.Join(", ", instances.Select(instance => instance.Name))}."])
-            : server.Access.TryGetValue(Value, out var value) ? value
-            : throw new SpecException($"{{{Server}:{Value}}}", [$"'{Server}' offers no '{Value}'. It offers: {string.Join(", ", server.Access.Keys)}."]);
+        var names = instances.Select(instance => instance.Name).ToList();
+        var name = FindServer(names);
+        if ((instances.FirstOrDefault(instance => instance.Name == name) ?? (IsToSelf ? self : null)) is { } server)
+        {
+            return Resolve(server);
+        }
+
+        return IsMistake(names)
+            ? throw new SpecException(ToString(), [$"No server is named '{Server}'. There are: {string.Join(", ", names)}."])
+            : ToString();
     }
 
-    private static InstanceSpec UseNamesOfServers(InstanceSpec instance, IReadOnlyCollection<string> names) => instance with
+    /// <summary>Returns the value of a server.</summary>
+    /// <exception cref="SpecException">The server does not offer such a value.</exception>
+    public string Resolve(InstanceAllocation server)
     {
-        References =
-        [
-            .. instance.References.Select(reference => reference with { Server = reference.FindServer(names) ?? reference.Server }),
-        ],
-    };
-
-    private static IEnumerable<Dependency> FindDependencies(TopologySpec spec, InstanceSpec instance)
-    {
-        foreach (var name in instance.References.Select(reference => reference.Server).Distinct(StringComparer.Ordinal).Where(name => name != instance.Name && spec.Instances.Any(other => other.Name == name)))
+        if ((server.Access.GetValueOrDefault(Value) ?? ServerAddresses.Find(server, Value)) is { } value)
         {
-            yield return Dependency.OnInstance(name);
-            foreach (var gate in spec.Gates.Where(gate => gate.Completes.Contains(name) && !gate.Completes.Contains(instance.Name)))
-            {
-                yield return Dependency.OnGate(gate.Name);
-            }
+            return value;
         }
+
+        var offered = server.Access.Keys.Union(ServerAddresses.GetNames([.. server.Ports.Select(port => port.Key)])).ToList();
+        var known = offered.Count > 0 ? $"It offers: {string.Join(", ", offered)}." : "It has no port; {port} in its spec gives it one.";
+        throw new SpecException(ToString(), [$"'{server.Name}' offers no '{Value}'. {known}"]);
+    }
+
+    /// <summary>Returns the placeholder.</summary>
+    public override string ToString() => IsToRole ? $"{{each {Server}:{{{Value}}}}}" : $"{{{Server}:{Value}}}";
+
+    private bool HasSameStem(string name) =>
+        Number().Replace(name, "").Equals(Number().Replace(Server, ""), StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether the names differ by one character, or by two that are swapped. Short names are all alike in that way.</summary>
+    private bool IsSimilar(string name)
+    {
+        var (one, other) = (name.ToUpperInvariant(), Server.ToUpperInvariant());
+        var start = one.AsSpan().CommonPrefixLength(other);
+        var end = one[start..].Reverse().Zip(other[start..].Reverse()).TakeWhile(pair => pair.First == pair.Second).Count();
+        (one, other) = (one[start..^end], other[start..^end]);
+        return name.Length > 3 && ((one.Length <= 1 && other.Length <= 1) || (one.Length == 2 && one.Reverse().SequenceEqual(other)));
     }
 
     [GeneratedRegex("^[a-z]+$", RegexOptions.CultureInvariant)]
     private static partial Regex SimpleName();
+
+    [GeneratedRegex("-[0-9]+$", RegexOptions.CultureInvariant)]
+    private static partial Regex Number();
 }

@@ -1,18 +1,28 @@
+using System.Globalization;
 using Armadillo.Testing.Identity;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
 
-/// <summary>One server of any kind: a program, its arguments and what shows that it is ready.</summary>
+/// <summary>One server of any kind, or several equal ones: a program, its arguments and what shows that it is ready.</summary>
 /// <remarks>
 /// Arguments, variables and files may contain these placeholders:
 /// <list type="table">
-/// <item><term><c>{port}</c></term><description>a free port; <c>{port:NAME}</c> is an additional one</description></item>
+/// <item><term><c>{port}</c></term><description>a free port to listen on; <c>{port:NAME}</c> is an additional one</description></item>
 /// <item><term><c>{data}</c></term><description>an empty directory for the server's data</description></item>
 /// <item><term><c>{temp}</c></term><description>a directory for temporary files</description></item>
 /// <item><term><c>{directory}</c></term><description>the working directory, in which <see cref="Files"/> are written</description></item>
 /// <item><term><c>{NAME:url}</c></term><description>a value of another server in the same topology; see <see cref="Instance.Access"/></description></item>
+/// <item><term><c>{NAME:url.PORT}</c></term><description>for a named port; also <c>port</c> and <c>address</c></description></item>
+/// <item><term><c>{self:url}</c></term><description>the address at which others reach this server, for it to advertise</description></item>
+/// <item><term><c>{name}</c></term><description>the name of this server</description></item>
+/// <item><term><c>{index}</c></term><description>its position among the servers of its <see cref="Role"/>, from 1</description></item>
+/// <item>
+/// <term><c>{each ROLE:{name}={url}}</c></term>
+/// <description>a text for each server of a role, separated by commas, or by what follows a <c>|</c> at its end</description>
+/// </item>
 /// </list>
+/// A server starts after those that it refers to. Servers that refer to each other's addresses start together.
 /// Write <c>{{port}}</c> for the text <c>{port}</c>.
 /// </remarks>
 public sealed record ServerSpec : ITopologySpec
@@ -43,6 +53,24 @@ public sealed record ServerSpec : ITopologySpec
     /// <summary>Name in messages, directories and reports. Default: the program's file name, or that of the image.</summary>
     public string Name { get => field ?? (Program.Length > 0 || Container is null ? Path.GetFileNameWithoutExtension(Program) : Container.ShortName); init; }
 
+    /// <summary>
+    /// Number of equal servers, at least 1. They are named <c>NAME-1</c>, <c>NAME-2</c> and so on, and share their <see cref="Role"/>.
+    /// Default: one server, without a number.
+    /// </summary>
+    public int? Count { get; init; }
+
+    /// <summary>
+    /// The group that it belongs to, for <c>{each ROLE:TEXT}</c> and for <see cref="Leader"/>. Set it when the members of one cluster have
+    /// different specs. Default: <see cref="Name"/>.
+    /// </summary>
+    public string? Role { get; init; }
+
+    /// <inheritdoc cref="InstanceSpec.Leader"/>
+    public Condition? Leader { get; init; }
+
+    /// <inheritdoc cref="InstanceSpec.LeaderMayChange"/>
+    public bool LeaderMayChange { get; init; }
+
     /// <summary>Condition that completes the start. Default: the port accepts connections; without a port, the process is launched.</summary>
     public Condition? Readiness { get; init; }
 
@@ -71,15 +99,21 @@ public sealed record ServerSpec : ITopologySpec
     public bool ResetDataDirectory { get; init; }
 
     /// <inheritdoc/>
-    public TopologySpec ToTopologySpec() => new() { Name = Name, ListenAddress = ListenAddress, Instances = [ToInstanceSpec()] };
+    public TopologySpec ToTopologySpec() => new() { Name = Name, ListenAddress = ListenAddress, Instances = ToInstanceSpecs() };
 
     /// <summary>Returns this server as an instance, to combine it with others in a <see cref="TopologySpec"/>.</summary>
-    /// <exception cref="SpecException">The program is missing, or a placeholder is unknown.</exception>
+    /// <exception cref="SpecException">The program is missing, a placeholder is unknown, or <see cref="Count"/> is set.</exception>
     public InstanceSpec ToInstanceSpec()
     {
         if (Program.Length == 0 && Container is null)
         {
             throw new SpecException(nameof(ServerSpec), [$"{nameof(Program)} is empty. Set it to a path, or to a name that is on PATH."]);
+        }
+
+        if (Count is not null)
+        {
+            throw new SpecException(
+                $"Server '{Name}'", [$"With {nameof(Count)} it is not one instance. Use the instances of {nameof(ToTopologySpec)}()."]);
         }
 
         IReadOnlyList<string> texts = [.. Arguments, .. Environment.Values, .. Files.Values];
@@ -88,7 +122,10 @@ public sealed record ServerSpec : ITopologySpec
         return new InstanceSpec
         {
             Name = Name,
-            Role = Name,
+            Role = Role ?? Name,
+            IsInGroup = Role is not null,
+            Leader = Leader,
+            LeaderMayChange = LeaderMayChange,
             Program = Program,
             Container = Container,
             Ports = ports,
@@ -110,6 +147,23 @@ public sealed record ServerSpec : ITopologySpec
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, Program, Arguments.Count);
+
+    private IReadOnlyList<InstanceSpec> ToInstanceSpecs()
+    {
+        if (Count is not { } count)
+        {
+            return [ToInstanceSpec()];
+        }
+
+        if (count < 1)
+        {
+            throw new SpecException($"Server '{Name}'", [$"{nameof(Count)} is {count}; it must be at least 1."]);
+        }
+
+        var member = (this with { Count = null, Role = Role ?? Name }).ToInstanceSpec();
+        var names = Enumerable.Range(1, count).Select(number => string.Create(CultureInfo.InvariantCulture, $"{Name}-{number}"));
+        return [.. names.Select(name => member with { Name = name })];
+    }
 
     private async Task WriteFilesAsync(PlanContext context, CancellationToken cancellationToken)
     {

@@ -6,7 +6,8 @@ namespace Armadillo.Testing;
 
 /// <summary>
 /// Several servers that start, live and stop as one. Each refers to the others by name in its arguments, variables and files, for example
-/// <c>{db:connectionString}</c> or <c>{cache:address}</c>, and starts when they are ready.
+/// <c>{db:connectionString}</c> or <c>{cache:address}</c>, and starts when they are ready. Servers that refer to each other's
+/// addresses start together.
 /// </summary>
 public sealed record SystemSpec : ITopologySpec
 {

@@ -98,11 +98,13 @@ internal static class TopologySpecValidator
         IReadOnlyList<string> texts =
         [
             .. instance.LogFiles, .. instance.Diagnostics.SelectMany(command => command.Arguments), instance.Readiness.Description,
+            instance.Leader?.Description ?? "",
         ];
         return Placeholders.FindReferences(texts)
-            .Where(reference => reference.FindServer(spec.Instances.Select(other => other.Name)) is not null)
-            .Select(reference => $"Instance '{instance.Name}': {{{reference.Server}:{reference.Value}}} cannot be used in LogFiles, "
-                + "Diagnostics or Readiness. Values of servers are available in arguments, variables and files.");
+            .Where(reference => reference is { IsToRole: true } or { IsToSelf: true, IsAddress: true }
+                || reference.FindServer(spec.Instances.Select(other => other.Name)) is not null)
+            .Select(reference => $"Instance '{instance.Name}': {reference} cannot be used in LogFiles, "
+                + "Diagnostics, Readiness or Leader. Values of servers are available in arguments, variables and files.");
     }
 
     private static IEnumerable<string> FindInstanceProblems(InstanceSpec instance)
@@ -115,6 +117,11 @@ internal static class TopologySpecValidator
         if (instance.Health is { } health && (health.Retries < 1 || health.Interval <= TimeSpan.Zero || health.Timeout <= TimeSpan.Zero))
         {
             yield return $"Instance '{instance.Name}': Health has Retries {health.Retries}, Interval {health.Interval} and Timeout {health.Timeout}; each must be more than zero.";
+        }
+
+        if (instance is { LeaderMayChange: true, Leader: null })
+        {
+            yield return $"Instance '{instance.Name}': LeaderMayChange has no effect without Leader. Set it to the condition of a leader.";
         }
 
         if (instance.Restart.Limit < 0 || instance.StartRetries.Limit < 0)

@@ -117,6 +117,59 @@ public sealed class Topology : IAsyncDisposable
         token => _parts.Waits.WaitAsync(condition, target, target is null ? $"wait of topology '{Name}'" : $"wait for {target.Name}", timeout, token),
         cancellationToken);
 
+    /// <summary>Calls a function again and again until it returns the expected value, and returns that value.</summary>
+    /// <typeparam name="T">The type of the value.</typeparam>
+    /// <param name="description">What is waited for, in words, for example <c>the replica has the order</c>.</param>
+    /// <param name="probe">Gets the value. An exception counts as "not yet". A call that hangs is cancelled and repeated.</param>
+    /// <param name="until">Whether a value is the expected one. Default: it is neither null nor false.</param>
+    /// <param name="timeout">Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="WaitTimeoutException">There was no such value in time; the message has the last value or exception.</exception>
+    /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
+    public Task<T> WaitForAsync<T>(
+        string description,
+        Func<CancellationToken, Task<T>> probe,
+        Func<T, bool>? until = null,
+        TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(description);
+        ArgumentNullException.ThrowIfNull(probe);
+        until ??= static value => value is not (null or false);
+        return ValueWaits.WaitAsync(this, description, probe, until, timeout, cancellationToken);
+    }
+
+    /// <summary>
+    /// Waits until exactly one instance claims to lead, as its <see cref="InstanceSpec.Leader"/> says, and returns it. Instances that are
+    /// stopped or suspended are not asked.
+    /// </summary>
+    /// <param name="among">The candidates. Default: all instances with a leader condition, which must then have the same role.</param>
+    /// <param name="timeout">Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="WaitTimeoutException">None or several claim it; the message has the response of each.</exception>
+    /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
+    /// <exception cref="InvalidOperationException">No role has a leader condition, or several have one and none was chosen.</exception>
+    /// <exception cref="ArgumentException">There is no candidate, or one has no leader condition or is of another topology.</exception>
+    public Task<Instance> WaitForLeaderAsync(
+        IEnumerable<Instance>? among = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        ValueWaits.WaitForLeaderAsync(this, among, timeout, cancellationToken);
+
+    /// <summary>
+    /// Waits until exactly one of the other instances of a role claims to lead, and returns it. The previous leader is not asked: when it
+    /// is cut off, it may not know that it was replaced.
+    /// </summary>
+    /// <param name="previous">The previous leader.</param>
+    /// <param name="timeout">Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="WaitTimeoutException">None or several claim it; the message has the response of each.</exception>
+    /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
+    /// <exception cref="ArgumentException">It has no leader condition, or no other instance of its role has one.</exception>
+    public Task<Instance> WaitForNewLeaderAsync(Instance previous, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(previous);
+        return ValueWaits.WaitForNewLeaderAsync(this, previous, timeout, cancellationToken);
+    }
+
     /// <summary>Runs an operation that a crash of any instance ends at once, with the crash as its exception.</summary>
     /// <param name="operation">Must observe its token; otherwise it is abandoned.</param>
     /// <param name="cancellationToken">The caller's token; when it is cancelled, that wins over a crash.</param>

@@ -32,7 +32,9 @@ public sealed class ServerSpecTests
         var problem = Assert.Throws<SpecException>(() => new ServerSpec("server", "--dir={dta}").ToInstanceSpec());
 
         Assert.Equal(
-            "Server 'server': {dta} is not a placeholder. Use {port}, {port:NAME}, {data}, {temp} or {directory}, or write {{dta}} for the text itself.", problem.Message);
+            "Server 'server': {dta} is not a placeholder. Use {port}, {port:NAME}, {data}, {temp}, {directory}, {name}, {index}, "
+            + "{self:VALUE}, {SERVER:VALUE} or {each ROLE:TEXT}, or write {{dta}} for the text itself.",
+            problem.Message);
     }
 
     [Fact]

@@ -96,9 +96,9 @@ public sealed class SystemSpecTests : IAsyncLifetime
     public async Task Two_servers_that_need_each_other_are_an_error()
     {
         var problem = await Assert.ThrowsAsync<SpecException>(() => _container.Starter.PlanAsync(
-            new SystemSpec(Shell("echo {writer:host}"), Shell("echo {reader:host}") with { Name = "writer" }).ToTopologySpec()));
+            new SystemSpec(Shell("echo {writer:user}"), Shell("echo {reader:user}") with { Name = "writer" }).ToTopologySpec()));
 
-        Assert.Contains("The dependencies form a circle: reader -> writer -> reader.", problem.Message, StringComparison.Ordinal);
+        Assert.Contains("Server 'reader' refers to {writer:user}, but 'writer' needs 'reader'", problem.Message, StringComparison.Ordinal);
     }
 
     [Fact]

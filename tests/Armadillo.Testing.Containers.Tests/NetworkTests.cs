@@ -99,6 +99,24 @@ public sealed class NetworkTests : ContainerTest
     }
 
     [ContainerFact]
+    public async Task The_connections_of_tests_to_a_published_port_can_be_disturbed()
+    {
+        var redis = new ServerSpec { Name = "store", Container = new(RedisImage, port: 6379) };
+        var neighbor = redis with { Name = "neighbor" };
+        await using var topology = await Starter.StartAsync(new SystemSpec(redis, neighbor) { AllowLinkFaults = true });
+        var store = topology["store"];
+
+        await using (await topology.Faults.CutAfterAsync(store.Connections.Responses(), bytes: 3))
+        {
+            Assert.Equal("+PO", await AskRedisAsync(store.Address, "PING"));
+        }
+
+        Assert.Equal("+PONG", await AskRedisAsync(store.Address, "PING"));
+        var failure = await Assert.ThrowsAsync<IneffectiveFaultException>(() => topology.Faults.IsolateAsync(store));
+        Assert.Contains("through the network of their containers", failure.Message, StringComparison.Ordinal);
+    }
+
+    [ContainerFact]
     public async Task A_published_port_in_use_causes_a_PortException()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);

@@ -11,7 +11,7 @@ public sealed record AgencySpec : ArangoSpec
     /// <summary>Timing of elections and supervision.</summary>
     public AgencyTiming Timing { get; init; } = new();
 
-    /// <summary>Whether the links between the agents can be blocked and delayed (<see cref="TopologySpec.AllowLinkFaults"/>); Linux only. Default: no.</summary>
+    /// <summary>Whether connections to the agents can be disturbed (<see cref="TopologySpec.AllowLinkFaults"/>). Default: no.</summary>
     public bool AllowLinkFaults { get; init; }
 
     /// <summary>Startup options for agents; they override <see cref="ArangoSpec.Options"/>.</summary>

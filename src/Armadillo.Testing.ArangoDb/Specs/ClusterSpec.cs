@@ -24,7 +24,7 @@ public sealed record ClusterSpec : ArangoSpec
     public bool FastFailover { get; init; }
 
     /// <summary>
-    /// Whether the links between the servers can be blocked and delayed (<see cref="TopologySpec.AllowLinkFaults"/>); Linux only. Default: no.
+    /// Whether the connections to the servers can be disturbed (<see cref="TopologySpec.AllowLinkFaults"/>). Default: no.
     /// Clients are not affected: coordinators tell them their direct addresses, not those of the links.
     /// </summary>
     public bool AllowLinkFaults { get; init; }

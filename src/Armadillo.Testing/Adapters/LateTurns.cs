@@ -95,6 +95,7 @@ internal sealed class LateTurns(AssemblyRun assemblyRun, ITestRun run, IReadOnly
             new TestMark(turn),
             new RememberedState(turn),
             new FaultResults(turn),
+            new LeaderState(turn),
             new BaselineReset(turn),
             new ClientState(turn),
             new ServerState(turn),

@@ -86,10 +86,13 @@ internal sealed class QuorumRestart(FaultHost host, Func<Instance, bool> isDown)
         return
         [
             .. host.Instances.Where(other => other == instance || dependencies.Contains(other.Name))
-                .Select(member => host.Instances.Where(other => other == member || (Knows(member, other) && Knows(other, member))).ToList())
+                .Select(member => host.Instances.Where(other => other == member || ArePeers(member, other)).ToList())
                 .Where(group => 2 * group.Count(member => member == instance || IsUp(member)) <= group.Count)
                 .SelectMany(group => group).Intersect(faulty),
         ];
+
+        // Specs that build their command lines in code declare no peers.
+        bool ArePeers(Instance one, Instance other) => one.Plan.Spec.Peers.Contains(other.Name) || (Knows(one, other) && Knows(other, one));
 
         bool Knows(Instance one, Instance other) =>
             configurations[one].FindPort(other.Plan.Allocation.Ports.Concat(other.Plan.Allocation.PeerPorts)) is not null;

@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.Links;
 
-/// <summary>Discards everything, also the end of the stream.</summary>
+/// <summary>Discards all data, and the end of a stream that has lost some.</summary>
 /// <param name="closeAfter">Time from the first loss until the connection is closed; null for never.</param>
 internal sealed class DropEffect(TimeSpan? closeAfter) : LinkEffect
 {
@@ -10,6 +10,12 @@ internal sealed class DropEffect(TimeSpan? closeAfter) : LinkEffect
 
     public override long? OnArrival(LinkChunkKind kind, int count, ref LinkAdmission admission)
     {
+        if (count == 0 && !_hasDropped)
+        {
+            // A client that cancels a command waits until the server closes a second connection, on which it never responds.
+            return null;
+        }
+
         _hasDropped = true;
         admission = new LinkAdmission(0, closeAfter is null ? null : LinkChunkKind.Cut) { EndingDelay = closeAfter ?? TimeSpan.Zero };
         return count;

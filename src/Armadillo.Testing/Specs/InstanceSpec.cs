@@ -49,7 +49,8 @@ public sealed record InstanceSpec
     internal bool IsInGroup { get; init; }
 
     /// <summary>
-    /// Names of the other members of its circle of references and of its group, without which it may not become ready. Set by the planner.
+    /// Names of the instances without which it may not become ready: the others of its circle of references, and those with which it
+    /// shares a leader. Set by the planner.
     /// </summary>
     internal IReadOnlyList<string> Peers { get; init; } = [];
 

@@ -36,9 +36,7 @@ internal static class ReferenceGraph
 
         bool ArePeers(InstanceSpec one, InstanceSpec other) =>
             (reachable[one.Name].Contains(other.Name) && reachable[other.Name].Contains(one.Name))
-            || (one.Role == other.Role && IsInGroup(one) && IsInGroup(other));
-
-        static bool IsInGroup(InstanceSpec instance) => instance.IsInGroup || instance.Leader is not null;
+            || (one.Role == other.Role && one.Leader is not null && other.Leader is not null);
     }
 
     /// <summary>Ensures that servers offer the addresses that their circle got before they were planned.</summary>

@@ -26,7 +26,7 @@ public sealed record SystemSpec : ITopologySpec
     /// <summary>Name in messages and directories. Default: <c>system</c>.</summary>
     public string Name { get; init; } = "system";
 
-    /// <summary>Whether the links between the servers can be cut and delayed; see <see cref="TopologySpec.AllowLinkFaults"/>. Default: no.</summary>
+    /// <summary>Whether connections to the servers can be disturbed; see <see cref="TopologySpec.AllowLinkFaults"/>. Default: no.</summary>
     public bool AllowLinkFaults { get; init; }
 
     /// <inheritdoc/>

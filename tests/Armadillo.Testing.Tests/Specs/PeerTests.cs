@@ -16,7 +16,7 @@ public sealed class PeerTests : IAsyncLifetime
 
         Assert.Equal(["node-1 1 {name}", "node-2 2 {name}", "node-3 3 {name}"], plan.Instances.Select(instance => instance.Arguments[0]));
         Assert.All(plan.Instances, instance => Assert.Equal("node", instance.Spec.Role));
-        Assert.Equal(["node-1", "node-3"], plan.Instances[1].Spec.Peers);
+        Assert.Empty(plan.Instances[1].Spec.Peers);
     }
 
     [Fact]
@@ -28,9 +28,7 @@ public sealed class PeerTests : IAsyncLifetime
             Server("other", ""));
 
         Assert.Equal("1:main 2:copy-1 3:copy-2", plan.Instances[0].Arguments[0]);
-        Assert.Equal(["copy-1", "copy-2"], plan.Instances[0].Spec.Peers);
         Assert.Equal([Dependency.OnInstance("main")], plan.Instances[1].Spec.DependsOn);
-        Assert.Empty(plan.Instances[3].Spec.Peers);
     }
 
     [Theory]
@@ -202,7 +200,6 @@ public sealed class PeerTests : IAsyncLifetime
             (nodes with { Name = "node-4", Role = "node", Count = null, Arguments = [.. nodes.Arguments.SkipLast(1)] }).ToInstanceSpec());
 
         Assert.Equal("4: node-2,node-3,node-4", added.Plan.Arguments[^1]);
-        Assert.Equal(["node-2", "node-3"], added.Plan.Spec.Peers);
     }
 
     [Fact]

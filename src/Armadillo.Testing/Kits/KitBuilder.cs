@@ -32,6 +32,16 @@ public sealed class KitBuilder<TServer>
         return this;
     }
 
+    /// <summary>Resets further instances of each server, for example its replicas, like <see cref="WithBaseline"/>.</summary>
+    /// <param name="create">Creates a baseline for each of these instances, without using them yet.</param>
+    public KitBuilder<TServer> WithBaselines(Func<TServer, IEnumerable<ServerBaseline>> create)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        _services.AddSingleton(provider =>
+            new KitBaselines(() => provider.GetRequiredService<KitServers<TServer>>().All.SelectMany(create)));
+        return this;
+    }
+
     /// <summary>Brings the data of the server back to what it was before the first test, after each test that could change it.</summary>
     /// <remarks>Prefer <see cref="WithBaseline"/>, which adds a slow path, restarts of applications, and verification.</remarks>
     /// <param name="getInstance">Returns the instance that must run for that.</param>

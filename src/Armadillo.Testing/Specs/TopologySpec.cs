@@ -99,7 +99,7 @@ public sealed record GateSpec
     public required Condition Condition { get; init; }
 
     /// <summary>Steps that run once when the condition is met, before the gate opens. Default: none.</summary>
-    internal IReadOnlyList<SeedStep> Seeds { get; init; } = [];
+    public IReadOnlyList<SeedStep> Seeds { get; init; } = [];
 
     /// <summary>Names of instances that are complete only when the gate is open: whoever refers to one of them waits for the gate, too.</summary>
     internal IReadOnlyList<string> Completes { get; init; } = [];

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Postgres.Replication;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Baselines;
@@ -11,13 +12,19 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// </summary>
 internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(server.Topology, server.Instance)
 {
+    /// <summary>A replica that needs longer is copied again sooner than it would catch up.</summary>
+    private static readonly TimeSpan _catchUpTimeout = TimeSpan.FromSeconds(10);
+
     private readonly List<DatabaseBaseline> _databases = [];
 
     /// <summary>Templates and snapshots by their OIDs. Tests have no reason to write there, so they have no fast path.</summary>
     private readonly Dictionary<uint, string> _closedDatabases = [];
 
     private IReadOnlyList<PostgresInstance> _instances = [];
-    private IReadOnlyList<TestDatabase> _keptDatabases = [];
+
+    /// <summary>The replicas that were running at the capture.</summary>
+    private IReadOnlyList<PostgresReplica> _replicas = [];
+
     private Dictionary<string, string> _sharedChecksums = [];
     private List<(string Kind, string Item)> _unloggedState = [];
     private object? _run;
@@ -32,18 +39,29 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
     private WalReader _walOfSnapshot = null!;
 
     public override bool IsOutdated =>
-        !server.Instances.All.SequenceEqual(_instances) || server.GetCreatedDatabases(test: null).Except(_keptDatabases).Any();
+        !server.Instances.All.SequenceEqual(_instances) || server.GetCreatedDatabases(test: null).Except(server.KeptDatabases).Any();
 
     private SuperuserClient Client => server.SuperuserClient;
 
+    private string TestDatabaseIds => SelectTestDatabases(server, "oid");
+
     private IEnumerable<PostgresDatabase> Databases =>
-        _instances.Concat<PostgresDatabase>(_keptDatabases).Append(server.Queue.MainDatabase);
+        _instances.Concat<PostgresDatabase>(server.KeptDatabases).Append(server.Queue.MainDatabase);
+
+    /// <summary>Returns a query for the databases that the queue makes for single tests, which are no part of the baseline.</summary>
+    public static string SelectTestDatabases(PostgresServer server, string column) => string.Create(
+        CultureInfo.InvariantCulture,
+        $$"""
+        SELECT {{column}} FROM pg_database, CAST(substring(datname FROM '^test_([1-9][0-9]{0,8})$') AS integer) number
+        WHERE number BETWEEN 2 AND {{server.Queue.LastNumber}}
+            AND number <> ALL (ARRAY[{{string.Join(", ", server.KeptDatabases.Select(database => database.Number))}}]::integer[])
+        """);
 
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
-        var abandoned = _keptDatabases.Where(database => database.IsAbandoned).ToList();
-        _keptDatabases = [.. _keptDatabases.Except(abandoned)];
+        var abandoned = server.KeptDatabases.Where(database => database.IsAbandoned).ToList();
+        server.KeptDatabases = [.. server.KeptDatabases.Except(abandoned)];
         foreach (var database in abandoned)
         {
             database.IsInBaseline = false;
@@ -52,8 +70,8 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
 
         await server.Queue.DiscardAsync(cancellationToken).ConfigureAwait(false);
         _instances = server.Instances.All;
-        _keptDatabases = [.. _keptDatabases.Union(server.GetCreatedDatabases(test: null))];
-        foreach (var database in _instances.Concat<PostgresDatabase>(_keptDatabases))
+        server.KeptDatabases = [.. server.KeptDatabases.Union(server.GetCreatedDatabases(test: null))];
+        foreach (var database in _instances.Concat<PostgresDatabase>(server.KeptDatabases))
         {
             database.IsInBaseline = true;
         }
@@ -77,9 +95,70 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
         await _wal.ReadAsync(cancellationToken).ConfigureAwait(false);
         _walOfSnapshot = _wal.Copy();
         await SaveDataDirectoryAsync(["postmaster.pid"], cancellationToken).ConfigureAwait(false);
+        _replicas = [.. server.Replicas.Where(replica => replica.Instance.State == InstanceState.Running)];
+        await server.WaitForFollowersAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
+    {
+        // The core stops the replicas of a restarted primary. One may have been promoted, and applications start before it catches up.
+        if (_replicas.FirstOrDefault(replica => replica.Instance.State != InstanceState.Running) is { } stopped)
+        {
+            return $"the test restarted it, so {stopped.Instance.Name} may have diverged";
+        }
+
+        return await TryResetDataAsync(cancellationToken).ConfigureAwait(false)
+            ?? await FindLaggingReplicaAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public override async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        using (await server.Queue.PauseAsync().ConfigureAwait(false))
+        {
+            foreach (var database in _databases)
+            {
+                await RememberBlockSequencesAsync(database, cancellationToken).ConfigureAwait(false);
+            }
+
+            await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+            await server.Queue.DiscardAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        server.Instances.Restore(_instances);
+        _wal = _walOfSnapshot.Copy();
+        _databases.ForEach(database => database.OnRestored());
+
+        // The snapshot is what a crash leaves: unlogged tables are empty, and applications must not start like that.
+        if (await TryResetDataAsync(cancellationToken).ConfigureAwait(false) is { } reason)
+        {
+            throw new InvalidOperationException($"the data directory of {Instance.Name} was restored, but {reason}");
+        }
+
+        // The replicas have replayed a log that no longer exists. As dependents, they are stopped now and started afterwards.
+        await Task.WhenAll(server.Replicas.Select(replica => replica.CopyPrimaryAsync(cancellationToken))).ConfigureAwait(false);
+    }
+
+    public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
+    {
+        using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
+        var file = Path.Combine(StorageDirectory, "dump.sql");
+        return await PostgresDump.ReadAsync(server, replica: null, SelectTestDatabases(server, "datname::text"), file, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private static async Task RememberBlockSequencesAsync(DatabaseBaseline database, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await database.RememberBlockSequencesAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (NpgsqlException)
+        {
+            // The test has dropped the database or the sequence. The position after the test before still holds.
+        }
+    }
+
+    private async Task<string?> TryResetDataAsync(CancellationToken cancellationToken)
     {
         if (_run != Instance.GetLastRun())
         {
@@ -107,49 +186,21 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
         return reason;
     }
 
-    public override async Task RestoreAsync(CancellationToken cancellationToken)
-    {
-        using (await server.Queue.PauseAsync().ConfigureAwait(false))
-        {
-            foreach (var database in _databases)
-            {
-                await RememberBlockSequencesAsync(database, cancellationToken).ConfigureAwait(false);
-            }
-
-            await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
-            await server.Queue.DiscardAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        server.Instances.Restore(_instances);
-        _wal = _walOfSnapshot.Copy();
-        _databases.ForEach(database => database.OnRestored());
-
-        // The snapshot is what a crash leaves: unlogged tables are empty, and applications must not start like that.
-        if (await TryResetAsync(cancellationToken).ConfigureAwait(false) is { } reason)
-        {
-            throw new InvalidOperationException($"the data directory of {Instance.Name} was restored, but {reason}");
-        }
-    }
-
-    public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
-    {
-        using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
-        var excluded = await Client.QueryAsync(SelectTestDatabases("datname::text"), row => row.GetString(0), cancellationToken)
-            .ConfigureAwait(false);
-        return await PostgresDump.ReadAsync(server, excluded, Path.Combine(StorageDirectory, "dump.sql"), cancellationToken)
-            .ConfigureAwait(false);
-    }
-
-    private static async Task RememberBlockSequencesAsync(DatabaseBaseline database, CancellationToken cancellationToken)
+    /// <summary>The baselines of the replicas work meanwhile: they resume a paused replay, and find those that need a new copy.</summary>
+    private async Task<string?> FindLaggingReplicaAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await database.RememberBlockSequencesAsync(cancellationToken).ConfigureAwait(false);
+            await server.WaitForReplayAsync(_replicas, NeedsCopy, _catchUpTimeout, cancellationToken).ConfigureAwait(false);
+            return null;
         }
-        catch (NpgsqlException)
+        catch (WaitTimeoutException)
         {
-            // The test has dropped the database or the sequence. The position after the test before still holds.
+            return "its replicas did not catch up";
         }
+
+        bool NeedsCopy(Instance instance, ReplicaStatus status) =>
+            status.IsPromoted || _replicas.Any(replica => replica.Instance == instance && replica.NeedsCopy);
     }
 
     private async Task CaptureDatabasesAsync(CancellationToken cancellationToken)
@@ -157,7 +208,7 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
         _databases.Clear();
         _closedDatabases.Clear();
         var databases = await Client.QueryAsync(
-            $"SELECT oid, datname::text, datallowconn, datistemplate FROM pg_database WHERE oid NOT IN ({SelectTestDatabases("oid")})",
+            $"SELECT oid, datname::text, datallowconn, datistemplate FROM pg_database WHERE oid NOT IN ({TestDatabaseIds})",
             row => (Id: row.GetFieldValue<uint>(0), Name: row.GetString(1), IsOpen: row.GetBoolean(2), IsTemplate: row.GetBoolean(3)),
             cancellationToken).ConfigureAwait(false);
         foreach (var (id, name, isOpen, isTemplate) in databases)
@@ -218,7 +269,7 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
     private async Task<string?> FindServerChangeAsync(CancellationToken cancellationToken)
     {
         var unloggedState = await UnloggedState.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
-        if (unloggedState.Except(_unloggedState).Concat(_unloggedState.Except(unloggedState)).FirstOrDefault() is ({ } kind, _))
+        if (UnloggedState.FindChangedKind(_unloggedState, unloggedState) is { } kind)
         {
             return $"the test changed {kind}";
         }
@@ -254,22 +305,13 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
         {
             // The queue may create another database meanwhile.
             var lastNumber = server.Queue.LastNumber;
-            var checksums = await _catalogs.HashSharedAsync(Client, SelectTestDatabases("oid"), cancellationToken).ConfigureAwait(false);
+            var checksums = await _catalogs.HashSharedAsync(Client, TestDatabaseIds, cancellationToken).ConfigureAwait(false);
             if (server.Queue.LastNumber == lastNumber)
             {
                 return checksums;
             }
         }
     }
-
-    /// <summary>Returns a query for the databases that the queue makes for single tests, which are no part of the baseline.</summary>
-    private string SelectTestDatabases(string column) => string.Create(
-        CultureInfo.InvariantCulture,
-        $$"""
-        SELECT {{column}} FROM pg_database, CAST(substring(datname FROM '^test_([1-9][0-9]{0,8})$') AS integer) number
-        WHERE number BETWEEN 2 AND {{server.Queue.LastNumber}}
-            AND number <> ALL (ARRAY[{{string.Join(", ", _keptDatabases.Select(database => database.Number))}}]::integer[])
-        """);
 
     /// <summary>A link fault may have ended connections without a trace on the server.</summary>
     private async Task CloseLinkedConnectionsAsync()
@@ -279,8 +321,12 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
             return;
         }
 
-        using var superuser = new NpgsqlConnection(server.SuperuserConnectionString);
-        NpgsqlConnection.ClearPool(superuser);
+        foreach (var text in server.Replicas.Select(replica => replica.SuperuserConnectionString).Append(server.SuperuserConnectionString))
+        {
+            using var superuser = new NpgsqlConnection(text);
+            NpgsqlConnection.ClearPool(superuser);
+        }
+
         foreach (var database in Databases)
         {
             await database.CloseConnectionsAsync(keepsDataSource: true).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Postgres.Programs;
 
 namespace Armadillo.Testing.Postgres.Baselines;
 
@@ -9,17 +10,21 @@ internal static partial class PostgresDump
     private const string Refresh = "REFRESH MATERIALIZED VIEW ";
 
     /// <param name="server">The server.</param>
-    /// <param name="excludedDatabases">Databases that belong to single tests.</param>
+    /// <param name="replica">The replica to dump instead; null for the server itself.</param>
+    /// <param name="testDatabaseQuery">Selects the names of the databases that belong to single tests.</param>
     /// <param name="file">A file that may be written and deleted.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     public static async Task<IReadOnlyList<string>> ReadAsync(
-        PostgresServer server, IReadOnlyList<string> excludedDatabases, string file, CancellationToken cancellationToken)
+        PostgresServer server, PostgresReplica? replica, string testDatabaseQuery, string file, CancellationToken cancellationToken)
     {
-        var access = server.Access;
+        var client = replica?.Client ?? server.SuperuserClient;
+        var access = client.Access;
+        var excludedDatabases = await client.QueryAsync(testDatabaseQuery, row => row.GetString(0), cancellationToken)
+            .ConfigureAwait(false);
         var superuser = new PostgresDatabase("postgres", PostgresAccess.Superuser, access.SuperuserPassword, access.Port, pooledPort: null);
         string[] options = ["--no-sync", "--encoding=UTF8", .. excludedDatabases.Select(name => $"--exclude-database={name}")];
-        await server.Programs.RunAsync(
-            server.Instance.Name,
+        await new ClientPrograms(server.Installation, client.Server).RunAsync(
+            client.Server.Name,
             "pg_dumpall",
             (path, connection) => [.. options, $"--file={path}", $"--dbname={connection}"],
             superuser,
@@ -29,10 +34,11 @@ internal static partial class PostgresDump
         var entries = Parse(await File.ReadAllLinesAsync(file, cancellationToken).ConfigureAwait(false)).ToList();
         File.Delete(file);
 
-        // The position of a block sequence is not reset.
+        // The position of a block sequence is not reset. A replica knows no exact positions, because they are logged in advance.
         var blockSequences = entries.Where(entry => entry.Type == "SEQUENCE" && BlockIncrement().IsMatch(entry.Text))
             .Select(entry => (entry.Database, entry.Name)).ToHashSet();
-        var lines = entries.Where(entry => entry.Type != "SEQUENCE SET" || !blockSequences.Contains((entry.Database, entry.Name)))
+        var lines = entries
+            .Where(entry => entry.Type != "SEQUENCE SET" || (replica is null && !blockSequences.Contains((entry.Database, entry.Name))))
             .Select(entry => entry.ToString()).ToList();
 
         // The dump has neither the rows of materialized views nor what is outside of the catalogs.
@@ -46,7 +52,7 @@ internal static partial class PostgresDump
             lines.AddRange(rows.Select(row => (view with { Text = row }).ToString()));
         }
 
-        var unlogged = await UnloggedState.ReadAsync(server.SuperuserClient, cancellationToken).ConfigureAwait(false);
+        var unlogged = await UnloggedState.ReadAsync(client, cancellationToken).ConfigureAwait(false);
         return [.. lines, .. unlogged.Select(entry => $"{entry.Kind}: {entry.Item}")];
     }
 

@@ -16,4 +16,8 @@ internal static class UnloggedState
     /// <summary>Returns its items, each with the words for its kind.</summary>
     public static Task<List<(string Kind, string Item)>> ReadAsync(SuperuserClient client, CancellationToken cancellationToken) =>
         client.QueryAsync(Query, row => (row.GetString(0), row.GetString(1)), cancellationToken);
+
+    /// <summary>Returns the kind of an item that only one of the two states has; null when they are the same.</summary>
+    public static string? FindChangedKind(List<(string Kind, string Item)> before, List<(string Kind, string Item)> after) =>
+        after.Except(before).Concat(before.Except(after)).Select(item => item.Kind).FirstOrDefault();
 }

@@ -10,6 +10,7 @@ internal sealed class DatabaseQueue(
     SuperuserClient superuserClient,
     int clientPort,
     int? pooledPort,
+    DatabaseReplicas replicas,
     IReadOnlyDictionary<string, string> settings,
     Func<string, NpgsqlDataSource> createDataSource) : IAsyncDisposable
 {
@@ -311,7 +312,7 @@ internal sealed class DatabaseQueue(
     }
 
     private TestDatabase CreateHandle(int number, Func<string, NpgsqlDataSource> getDataSource) =>
-        new(number, superuserClient.Access.TestPassword, clientPort, pooledPort, getDataSource, ReturnAsync);
+        new(number, superuserClient.Access.TestPassword, clientPort, pooledPort, getDataSource, ReturnAsync) { Replication = replicas };
 
     private TestDatabase? TakeReusableDatabase()
     {

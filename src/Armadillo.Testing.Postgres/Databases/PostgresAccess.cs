@@ -78,6 +78,19 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
         return builder;
     }
 
+    /// <summary>Returns a connection string that names more ports of this machine after its own.</summary>
+    public static string AddHosts(string connectionString, IEnumerable<int> ports)
+    {
+        var builder = new NpgsqlConnectionStringBuilder(connectionString);
+        var hosts = ports.Prepend(builder.Port).Select(port => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{port}"));
+        builder.Host = string.Join(',', hosts);
+        builder.Remove(nameof(builder.Port));
+
+        // Npgsql would remember the roles for 10 s, and the next test would find those after a promotion.
+        builder.HostRecheckSeconds = 0;
+        return builder.ConnectionString;
+    }
+
     /// <summary>Name of a test's database. The first one is part of the cached data.</summary>
     public static string GetTestDatabaseName(int number) => string.Create(CultureInfo.InvariantCulture, $"test_{number}");
 

@@ -86,6 +86,35 @@ public class PostgresDatabase
         }
     }
 
+    /// <summary>This database on each replica of the server, where it is read-only. Empty without replicas.</summary>
+    public IReadOnlyList<PostgresDatabase> Replicas { get; private set; } = [];
+
+    /// <summary>
+    /// Connection string for Npgsql with the server and all its replicas as hosts. Add <c>Target Session Attributes</c> to choose
+    /// between them; otherwise Npgsql takes the first one that it reaches.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The server has no replicas.</exception>
+    public string MultiHostConnectionString => Replicas.Count > 0
+        ? PostgresAccess.AddHosts(ConnectionString, Replicas.Select(replica => replica.Port))
+        : throw new InvalidOperationException($"{this} has no replicas. Set Replicas in the spec.");
+
+    /// <summary>The replicas of the server.</summary>
+    internal DatabaseReplicas Replication
+    {
+        get => field ?? DatabaseReplicas.None;
+        set
+        {
+            field = value;
+            Replicas = [.. value.Instances.Select(CreateReplica)];
+
+            PostgresDatabase CreateReplica(Instance replica) =>
+                new(Name, User, Password, replica.ClientEndpoint!.Port, pooledPort: null, value.CreateDataSource)
+                {
+                    GetServerRun = replica.GetLastRun,
+                };
+        }
+    }
+
     /// <summary>Identifies the current launch of the server, and of everything else that could end connections.</summary>
     internal Func<object?> GetServerRun { get; set; } = static () => null;
 
@@ -122,6 +151,11 @@ public class PostgresDatabase
         }
     }
 
+    /// <inheritdoc cref="PostgresServer.WaitForReplicasAsync"/>
+    public Task WaitForReplicasAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) => Replicas.Count > 0
+        ? Replication.WaitAsync(timeout, cancellationToken)
+        : throw new InvalidOperationException($"{this} has no replicas. Set Replicas in the spec.");
+
     /// <inheritdoc/>
     public override string ToString() => $"{Name} on {Host}:{Port}";
 
@@ -145,6 +179,13 @@ public class PostgresDatabase
             using var pooled = new NpgsqlConnection(PooledConnectionString);
             NpgsqlConnection.ClearPool(pooled);
         }
+
+        if (Replicas.Count > 0)
+        {
+            using var multiHost = new NpgsqlConnection(MultiHostConnectionString);
+            NpgsqlConnection.ClearPool(multiHost);
+            await Task.WhenAll(Replicas.Select(replica => replica.CloseConnectionsAsync(keepsDataSource))).ConfigureAwait(false);
+        }
     }
 
     internal void CloseIdleConnections()
@@ -152,6 +193,11 @@ public class PostgresDatabase
         if (_dataSource.IsValueCreated)
         {
             _dataSource.Value.ClearPool();
+        }
+
+        foreach (var replica in Replicas)
+        {
+            replica.CloseIdleConnections();
         }
     }
 

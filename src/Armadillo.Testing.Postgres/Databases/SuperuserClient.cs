@@ -9,6 +9,8 @@ internal sealed class SuperuserClient(Instance server, PostgresAccess access) : 
     private readonly NpgsqlDataSource _dataSource = access.CreateSuperuserDataSource("postgres");
     private object? _connectedRun = server.GetLastRun();
 
+    public Instance Server => server;
+
     public PostgresAccess Access => access;
 
     /// <summary>Identifies the current launch of the server.</summary>

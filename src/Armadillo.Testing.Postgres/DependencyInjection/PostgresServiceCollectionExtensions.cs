@@ -19,6 +19,7 @@ public static class PostgresServiceCollectionExtensions
         services
             .AddKit<PostgresSpec, PostgresServer>(static (topology, spec) => new PostgresServer(topology, spec), static server => new ValueTask(server.CloseConnectionsAsync()))
             .WithBaseline(static server => new PostgresBaseline(server))
+            .WithBaselines(static server => server.Replicas.Select(replica => new ReplicaBaseline(server, replica)))
             .WithBaseline(PgBouncerBaseline.Of)
             .WithTestResource(static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database));
         return services;

@@ -20,6 +20,7 @@ public sealed class PostgresInstance : PostgresDatabase
     {
         _server = server;
         GetServerRun = () => server.Instance.GetLastRun();
+        Replication = server.Replication;
         InstanceName = instanceName;
     }
 

@@ -54,6 +54,7 @@ public sealed class PostgresInstances
                     PostgresAccess.BuildCopySettingsStatement(PostgresAccess.Template, instance.Name),
                 ],
                 cancellationToken).ConfigureAwait(false);
+            await _server.WaitForFollowersAsync(cancellationToken).ConfigureAwait(false);
             return instance;
         }
         catch (Exception e)

@@ -2,6 +2,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Pooling;
 using Armadillo.Testing.Postgres.Programs;
+using Armadillo.Testing.Postgres.Replication;
 
 namespace Armadillo.Testing.Postgres;
 
@@ -22,12 +23,15 @@ public sealed class PostgresServer : IAsyncDisposable
         PgBouncerConsole = PgBouncer is null ? null : PgBouncerConsole.FromInstance(PgBouncer);
         SuperuserClient = new SuperuserClient(Instance, Access);
         Instances = new PostgresInstances(this);
-        Queue = new DatabaseQueue(SuperuserClient, Port, PooledPort, Spec.Settings, Spec.CreateDataSource);
+        Replicas = [.. ReplicaNames.List(spec.Name, spec.Replicas).Select((name, i) => new PostgresReplica(this, topology[name], i))];
+        Replication = new DatabaseReplicas([.. Replicas.Select(replica => replica.Instance)], spec.CreateDataSource, WaitForReplicasAsync);
+        Queue = new DatabaseQueue(SuperuserClient, Port, PooledPort, Replication, Spec.Settings, Spec.CreateDataSource);
 
         // Some applications replace the database whenever they start.
         Queue.MainDatabase.GetServerRun = () => string.Join(' ', topology.Instances.Select(instance => instance.LastProcess));
         ServesApplication = topology.Plan.Spec.Source is SystemSpec
-            || topology.GetUsersOf(Instance).Count > 0 || (PgBouncer is not null && topology.GetUsersOf(PgBouncer).Count > 0);
+            || topology.GetUsersOf(Instance).Count > 0 || (PgBouncer is not null && topology.GetUsersOf(PgBouncer).Count > 0)
+            || Replicas.Any(replica => topology.GetUsersOf(replica.Instance).Count > 0);
     }
 
     /// <summary>All instances, their events and crashes.</summary>
@@ -42,6 +46,9 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>PgBouncer's administration console; <see langword="null"/> when none runs.</summary>
     public PgBouncerConsole? PgBouncerConsole { get; }
 
+    /// <summary>The streaming replicas; see <see cref="PostgresSpec.Replicas"/>.</summary>
+    public IReadOnlyList<PostgresReplica> Replicas { get; }
+
     /// <summary>Named databases, each with its own user; not the server processes, which <see cref="Topology"/> has.</summary>
     public PostgresInstances Instances { get; }
 
@@ -53,7 +60,13 @@ public sealed class PostgresServer : IAsyncDisposable
 
     internal PostgresSpec Spec { get; }
 
-    internal ClientPrograms Programs => field ??= new ClientPrograms(Spec.Image is null ? PostgresInstallation.Find(Spec.Version, Spec.ProgramDirectory) : null, Instance);
+    /// <summary>The programs of this machine; <see langword="null"/> for a server in a container.</summary>
+    internal PostgresInstallation? Installation =>
+        field ??= Spec.Image is null ? PostgresInstallation.Find(Spec.Version, Spec.ProgramDirectory) : null;
+
+    internal ClientPrograms Programs => field ??= new ClientPrograms(Installation, Instance);
+
+    internal DatabaseReplicas Replication { get; }
 
     internal PostgresAccess Access { get; }
 
@@ -64,6 +77,9 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>Whether the main database is that of an application, in a process of its own or in that of the tests.</summary>
     internal bool ServesApplication { get; set; }
 
+    /// <summary>The databases from <see cref="CreateDatabaseAsync"/> that are part of the baseline.</summary>
+    internal IReadOnlyList<TestDatabase> KeptDatabases { get; set; } = [];
+
     internal int? PooledPort => PgBouncer?.ClientEndpoint?.Port;
 
     /// <summary>
@@ -73,7 +89,7 @@ public sealed class PostgresServer : IAsyncDisposable
     public async Task<TestDatabase> CreateDatabaseAsync(CancellationToken cancellationToken = default)
     {
         var owner = ResourceOwner.Current;
-        var database = await Queue.TakeAsync(cancellationToken).ConfigureAwait(false);
+        var database = await TakeFromQueueAsync(cancellationToken).ConfigureAwait(false);
         if (owner is not null || !Topology.IsShared())
         {
             lock (_createdDatabases)
@@ -85,6 +101,17 @@ public sealed class PostgresServer : IAsyncDisposable
 
         return database;
     }
+
+    /// <summary>
+    /// Waits until queries on the replicas see everything that was committed on the server before the call. Promoted ones are left out.
+    /// </summary>
+    /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="WaitTimeoutException">A replica is still behind; the message says how far and why.</exception>
+    /// <exception cref="InvalidOperationException">The server has no replicas.</exception>
+    public Task WaitForReplicasAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) => Replicas.Count > 0
+        ? WaitForReplayAsync(Replicas, static (_, status) => status.IsPromoted, timeout ?? ReplayWait.DefaultTimeout, cancellationToken)
+        : throw new InvalidOperationException($"{Instance.Name} has no replicas. Set Replicas in the spec.");
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -106,13 +133,27 @@ public sealed class PostgresServer : IAsyncDisposable
         }
     }
 
+    /// <summary>Waits for the replicas that nobody keeps from following. Which those are is not known while there is a fault.</summary>
+    internal Task WaitForFollowersAsync(CancellationToken cancellationToken) => Replicas.Count == 0 || Topology.Faults.Active.Count > 0
+        ? Task.CompletedTask
+        : WaitForReplayAsync(
+            Replicas.Where(replica => replica.Instance.State == InstanceState.Running),
+            static (_, status) => status.IsPromoted || status.IsPaused,
+            ReplayWait.DefaultTimeout,
+            cancellationToken);
+
+    /// <summary>Waits until replicas have caught up, except those that are excused.</summary>
+    internal Task WaitForReplayAsync(
+        IEnumerable<PostgresReplica> replicas, Func<Instance, ReplicaStatus, bool> isExcused, TimeSpan timeout, CancellationToken token) =>
+        ReplayWait.RunAsync(Topology, SuperuserClient, [.. replicas.Select(replica => replica.Client)], isExcused, timeout, token);
+
     /// <summary>Returns a database with the addresses that other instances use.</summary>
     internal PostgresDatabase GetForPeers(PostgresDatabase database) =>
         database.WithPorts(Instance.Plan.PeerEndpoint!.Port, PgBouncer?.Plan.PeerEndpoint?.Port);
 
     /// <summary>Returns a database for a test. One that has the application to itself looks at its database.</summary>
     internal Task<TestDatabase> TakeDatabaseAsync(CancellationToken cancellationToken) =>
-        ServesApplication && !Topology.IsShared() ? Task.FromResult(Queue.MainDatabase) : Queue.TakeAsync(cancellationToken);
+        ServesApplication && !Topology.IsShared() ? Task.FromResult(Queue.MainDatabase) : TakeFromQueueAsync(cancellationToken);
 
     internal Task ReturnDatabaseAsync(TestDatabase database) =>
         database == Queue.MainDatabase ? Task.CompletedTask : database.DisposeAsync().AsTask();
@@ -122,5 +163,24 @@ public sealed class PostgresServer : IAsyncDisposable
     {
         await Queue.DisposeAsync().ConfigureAwait(false);
         await SuperuserClient.DisposeAsync().ConfigureAwait(false);
+        foreach (var replica in Replicas)
+        {
+            await replica.Client.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task<TestDatabase> TakeFromQueueAsync(CancellationToken cancellationToken)
+    {
+        var database = await Queue.TakeAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await WaitForFollowersAsync(cancellationToken).ConfigureAwait(false);
+            return database;
+        }
+        catch
+        {
+            await database.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
     }
 }

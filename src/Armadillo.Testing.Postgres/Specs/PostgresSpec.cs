@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Programs;
+using Armadillo.Testing.Postgres.Replication;
 using Armadillo.Testing.Postgres.Specs;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
@@ -47,6 +48,11 @@ public sealed record PostgresSpec : ITopologySpec
     /// override those of this library. Default: transaction mode, otherwise as PgBouncer has them.
     /// </summary>
     public IReadOnlyDictionary<string, string> PgBouncerSettings { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>
+    /// Number of streaming replicas, 0 to 5. They are named <c>NAME-replica-1</c> and so on, and have the same settings. Default: none.
+    /// </summary>
+    public int Replicas { get; init => field = Assign(value); }
 
     /// <summary>Server settings, for example <c>max_connections</c>. They override those that this library sets for speed, such as <c>fsync=off</c>.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
@@ -148,9 +154,26 @@ public sealed record PostgresSpec : ITopologySpec
             yield return $"Setting '{name}' is set by this library; leave it out.";
         }
 
-        foreach (var problem in Migrations.SelectMany(migration => migration.FindProblems()))
+        foreach (var problem in Migrations.SelectMany(migration => migration.FindProblems()).Concat(FindReplicaProblems()))
         {
             yield return problem;
+        }
+    }
+
+    private IEnumerable<string> FindReplicaProblems()
+    {
+        if (Replicas is < 0 or > ReplicaNames.MaxCount)
+        {
+            yield return string.Create(CultureInfo.InvariantCulture, $"Replicas is {Replicas}; it must be 0 to {ReplicaNames.MaxCount}.");
+        }
+
+        foreach (var (name, value) in Settings.Where(_ => Replicas > 0))
+        {
+            if ((name, value) is ("wal_level", "minimal") or ("max_wal_senders" or "max_replication_slots", "0") or ("hot_standby", "off")
+                or ("primary_conninfo" or "primary_slot_name", _))
+            {
+                yield return $"Replicas cannot work with this value of the setting '{name}'; leave it out.";
+            }
         }
     }
 }

@@ -63,7 +63,7 @@ internal static partial class PostgresTopologyBuilder
             : (IReadOnlyList<string>?)null;
         var data = new DataDirectory(installation, user, spec.Locale, spec.CacheDirectory, migrationInputs);
         var server = BuildServer(spec, installation, user, data);
-        return new TopologySpec
+        var topology = new TopologySpec
         {
             Name = spec.Name,
             ServerDescription = installation is null ? spec.Image : string.Create(CultureInfo.InvariantCulture, $"PostgreSQL {installation.Version}"),
@@ -71,6 +71,7 @@ internal static partial class PostgresTopologyBuilder
             Seeds = [new SeedStep("migrations", (instances, token) => SeedAsync((Instance)instances[0], token))],
             StartTimeout = spec.StartTimeout,
         };
+        return spec.Replicas == 0 ? topology : AddReplicas(topology, spec, installation, user);
 
         async Task SeedAsync(Instance instance, CancellationToken token)
         {
@@ -108,9 +109,8 @@ internal static partial class PostgresTopologyBuilder
                 // First, so that the user owns the data directory before it is filled.
                 await SystemUser.GrantAccessAsync(user, plan, token).ConfigureAwait(false);
                 var password = await data.PrepareAsync(plan.Self, token).ConfigureAwait(false);
-                await WriteReadableAsync(GetConfigurationPath(plan), ComposeConfiguration(spec, plan), token).ConfigureAwait(false);
-                await WriteReadableAsync(Path.Combine(plan.Self.Directories.Root, "pg_hba.conf"), $"host all all {PostgresAccess.GetClientAddresses(plan)} scram-sha-256\n{(installation is null ? "local all all trust\n" : "")}", token).ConfigureAwait(false);
-                await SecretFile.WriteAsync(PostgresAccess.GetPasswordFile(plan.Self.Directories), password, token).ConfigureAwait(false);
+                var configuration = ComposeConfiguration(spec, plan, plan.Self.Directories.Data, replicaSettings: []);
+                await WriteFilesAsync(spec, plan, configuration, password, token).ConfigureAwait(false);
             },
 
             Readiness = Condition.LogLine("database system is ready to accept connections").Then(spec.Image is null ? Condition.Tcp() : _takesClients),
@@ -129,6 +129,19 @@ internal static partial class PostgresTopologyBuilder
         new("POSTGRES_PASSWORD", File.ReadAllText(PostgresAccess.GetPasswordFile(plan.Self.Directories))),
         new("POSTGRES_INITDB_ARGS", $"--no-sync --encoding=UTF8 --locale={spec.Locale}"),
     ];
+
+    private static async Task WriteFilesAsync(
+        PostgresSpec spec, PlanContext plan, string configuration, string password, CancellationToken cancellationToken)
+    {
+        var addresses = PostgresAccess.GetClientAddresses(plan);
+        var rules = $"host all all {addresses} scram-sha-256\n"
+            + (spec.Image is null ? "" : "local all all trust\n")
+            + (spec.Replicas == 0 ? "" : $"host replication all {addresses} scram-sha-256\n");
+        var directories = plan.Self.Directories;
+        await WriteReadableAsync(GetConfigurationPath(plan), configuration, cancellationToken).ConfigureAwait(false);
+        await WriteReadableAsync(Path.Combine(directories.Root, "pg_hba.conf"), rules, cancellationToken).ConfigureAwait(false);
+        await SecretFile.WriteAsync(PostgresAccess.GetPasswordFile(directories), password, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Writes a file that the server can read as another user, whatever the umask is.</summary>
     private static async Task WriteReadableAsync(string path, string text, CancellationToken cancellationToken)
@@ -149,17 +162,28 @@ internal static partial class PostgresTopologyBuilder
 
     private static string GetConfigurationPath(PlanContext plan) => Path.Combine(plan.Self.Directories.Root, "postgresql.conf");
 
-    private static string ComposeConfiguration(PostgresSpec spec, PlanContext plan)
+    private static string ComposeConfiguration(
+        PostgresSpec spec, PlanContext plan, string primaryData, Dictionary<string, string> replicaSettings)
     {
         var settings = new Dictionary<string, string>(_fastSettings, StringComparer.Ordinal);
-        settings["default_text_search_config"] = spec.Image is null ? FindTextSearchConfiguration(plan.Self.Directories.Data) : DefaultTextSearchConfiguration;
+        settings["default_text_search_config"] = spec.Image is null ? FindTextSearchConfiguration(primaryData) : DefaultTextSearchConfiguration;
         if (AllowsReplication(spec))
         {
             // Clients that follow the changes are such senders.
             settings.Remove("max_wal_senders");
         }
 
-        foreach (var (name, value) in spec.Settings)
+        if (spec.Replicas > 0)
+        {
+            settings["wal_level"] = "replica";
+            settings.Remove("max_wal_senders");
+
+            // After a fault, a replica would wait 5 s before it connects again.
+            settings["wal_retrieve_retry_interval"] = "200ms";
+        }
+
+        var requested = spec.Settings.Where(setting => spec.Replicas == 0 || setting.Key != SynchronousStandbys);
+        foreach (var (name, value) in requested.Concat(replicaSettings))
         {
             settings[name] = value;
         }

@@ -1,0 +1,134 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Postgres.Replication;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Baselines;
+
+/// <summary>
+/// What a test can change on a replica itself: its role, its replay, its settings. Its data follows the primary, whose baseline waits
+/// for that. The slow path is a new copy of the primary.
+/// </summary>
+internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica replica) : ServerBaseline(primary.Topology, replica.Instance)
+{
+    private List<(string Kind, string Item)> _unloggedState = [];
+    private object? _run;
+
+    /// <summary>Whether the fixture has promoted or paused it, which no copy of the primary repeats.</summary>
+    private bool _wasChangedByFixture;
+
+    /// <summary>How many sessions of each database had been terminated after the last reset.</summary>
+    private Dictionary<uint, long> _terminatedSessions = [];
+
+    // Set by CaptureAsync, which is called first.
+    private OpenTransactions _transactions = null!;
+
+    private SuperuserClient Client => replica.Client;
+
+    public override async Task CaptureAsync(CancellationToken cancellationToken)
+    {
+        var status = await ReplicaStatus.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
+        _wasChangedByFixture = status.IsPromoted || status.IsPaused;
+        _run = Instance.GetLastRun();
+        _unloggedState = await UnloggedState.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
+        _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
+        _transactions = new OpenTransactions(Client, IsTestConnection, pgBouncer: null);
+        await _transactions.CaptureAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
+    {
+        var hasSucceeded = false;
+        try
+        {
+            var reason = await FindObstacleAsync(cancellationToken).ConfigureAwait(false);
+            hasSucceeded = reason is null;
+            return reason;
+        }
+        finally
+        {
+            replica.NeedsCopy = !hasSucceeded;
+        }
+    }
+
+    public override async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        if (_wasChangedByFixture)
+        {
+            throw new InvalidOperationException($"the fixture has promoted or paused {Instance.Name}, which a new copy undoes");
+        }
+
+        // The slow path of the primary may have made the copy already.
+        if (replica.NeedsCopy)
+        {
+            using var pause = await primary.Queue.PauseAsync().ConfigureAwait(false);
+            if (primary.Installation is null)
+            {
+                await RestartEmptyAsync(cancellationToken).ConfigureAwait(false);
+                replica.NeedsCopy = false;
+            }
+            else
+            {
+                await Instance.KillAsync(cancellationToken).ConfigureAwait(false);
+                await replica.CopyPrimaryAsync(cancellationToken).ConfigureAwait(false);
+                await Instance.StartAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
+    {
+        // The dump would fail on a database that the queue drops meanwhile.
+        using var pause = await primary.Queue.PauseAsync().ConfigureAwait(false);
+        await primary.WaitForFollowersAsync(cancellationToken).ConfigureAwait(false);
+        var status = await ReplicaStatus.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
+        var file = Path.Combine(StorageDirectory, "dump.sql");
+        var testDatabases = PostgresBaseline.SelectTestDatabases(primary, "datname::text");
+        var lines = await PostgresDump.ReadAsync(primary, replica, testDatabases, file, cancellationToken).ConfigureAwait(false);
+        return [.. lines, $"promoted: {status.IsPromoted}", $"paused: {status.IsPaused}"];
+    }
+
+    private async Task<string?> FindObstacleAsync(CancellationToken cancellationToken)
+    {
+        var status = await ReplicaStatus.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
+        if (_wasChangedByFixture || status.IsPromoted)
+        {
+            return _wasChangedByFixture ? "the fixture promoted or paused it" : "the test promoted it";
+        }
+
+        var terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
+        if (_run != Instance.GetLastRun())
+        {
+            // Npgsql hands out pooled connections without checking them.
+            _run = Instance.GetLastRun();
+            NpgsqlConnection.ClearAllPools();
+        }
+        else if (terminatedSessions.Any(database => database.Value > _terminatedSessions.GetValueOrDefault(database.Key)))
+        {
+            return "the test terminated sessions, whose dead connections may still be in pools";
+        }
+
+        var unloggedState = await UnloggedState.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
+        if (UnloggedState.FindChangedKind(_unloggedState, unloggedState) is { } kind)
+        {
+            return $"the test changed {kind}";
+        }
+
+        // An open transaction would hold up the replay of the reset.
+        var reason = await _transactions.SettleAsync(terminatedSessions.Keys, Note, cancellationToken).ConfigureAwait(false);
+        _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
+        if (status.IsPaused)
+        {
+            await replica.ResumeReplayAsync(cancellationToken).ConfigureAwait(false);
+            Note($"replay on {Instance.Name} resumed");
+        }
+
+        return reason;
+    }
+
+    private async Task<Dictionary<uint, long>> CountTerminatedSessionsAsync(CancellationToken cancellationToken) =>
+        (await Client.QueryAsync(
+            "SELECT oid, pg_stat_get_db_sessions_killed(oid) FROM pg_database",
+            row => (row.GetFieldValue<uint>(0), row.GetInt64(1)),
+            cancellationToken).ConfigureAwait(false)).ToDictionary();
+}

@@ -1,66 +1,85 @@
 using System.Globalization;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Protocol;
+using Armadillo.Testing.Redis.Replication;
 
 namespace Armadillo.Testing.Redis.Baselines;
 
 /// <summary>
 /// The baseline of a server. The fast path puts back keys, settings, users and functions with the server's commands, and reads them
-/// again. The slow path restores the data directory, which also has what modules keep outside of keys.
+/// again. The slow path restores the data directory, which also has what modules keep outside of keys, and the role. A replica gets its
+/// keys and functions from its primary, whose baseline waits for that.
 /// </summary>
-internal sealed class RedisBaseline(Topology topology, Instance instance) : ServerBaseline(topology, instance)
+internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.Topology, server.Instance)
 {
+    private readonly Sentinels _sentinels = new(server.Topology);
+
+    private readonly ReplicaSet _replicas = new(
+        server.Topology, server.Instance, instance => server.Servers.Any(other => other.Instance == instance && other.NeedsRestart));
+
+    /// <summary>Null for a replica.</summary>
+    private StoredKeys? _keys;
+
+    /// <summary>Whether it is a replica to which the fixture may have written, which no primary repeats.</summary>
+    private bool _mayHaveOwnKeys;
+
     // Set by CaptureAsync, which is called first.
+    private ReplicationState _replication = null!;
     private ServerState _state = null!;
-    private StoredKeys _keys = null!;
 
     /// <summary>The statistics after the last reset.</summary>
     private ServerInfo _info = null!;
+
+    private string OwnKeysReason => $"{Instance.Name} is a writable replica, and nothing restores keys of its own";
 
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         using var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);
         _info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
-        _state = await ServerState.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
-        _keys = await StoredKeys.ReadAsync(connection, _info, cancellationToken).ConfigureAwait(false);
-        await SaveDataDirectoryAsync([], cancellationToken).ConfigureAwait(false);
+        _replication = new ReplicationState(_info);
+        _mayHaveOwnKeys = _replication is { IsReplica: true, IsWritable: true };
+        _state = await ReadStateAsync(connection, cancellationToken).ConfigureAwait(false);
+        await _sentinels.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (!_replication.IsReplica)
+        {
+            _keys = await StoredKeys.ReadAsync(connection, _info, cancellationToken).ConfigureAwait(false);
+            await SaveDataDirectoryAsync([], cancellationToken).ConfigureAwait(false);
+            await _replicas.CaptureAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
     {
-        using var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);
-
-        // Versions before 6.2 refuse it, and their pause ends before this is answered.
-        await connection.SendAsync([new Command("CLIENT", "UNPAUSE")], cancellationToken).ConfigureAwait(false);
-        var before = _info;
-        _info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
-        if (await FindModuleCommandAsync(connection, before, cancellationToken).ConfigureAwait(false) is { } command)
+        var hasSucceeded = false;
+        try
         {
-            return $"the test called {command.ToUpperInvariant()}, which changes something that is not a key";
+            var reason = await TryResetServerAsync(cancellationToken).ConfigureAwait(false);
+            hasSucceeded = reason is null;
+            return reason;
         }
-
-        var current = await ServerState.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
-        if (_state.FindDifference(current) is not null)
+        finally
         {
-            // Whatever is refused shows as a difference.
-            await connection.SendAsync([.. _state.GetCommandsFrom(current)], cancellationToken).ConfigureAwait(false);
-            current = await ServerState.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
-            if (_state.FindDifference(current) is { } difference)
-            {
-                return $"no command undoes the change of {difference}";
-            }
+            server.NeedsRestart = !hasSucceeded;
         }
-
-        await _keys.RestoreAsync(connection, _info, _state.HasIndexes, cancellationToken).ConfigureAwait(false);
-        return null;
     }
 
     public override async Task RestoreAsync(CancellationToken cancellationToken)
     {
-        await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        if (_sentinels.AreWatching || _mayHaveOwnKeys)
+        {
+            throw new InvalidOperationException(_mayHaveOwnKeys ? OwnKeysReason : Sentinels.Reason);
+        }
+
+        FirstSync.Repeat(Instance);
+        await (_replication.IsReplica ? RestartEmptyAsync(cancellationToken) : base.RestoreAsync(cancellationToken)).ConfigureAwait(false);
         using (var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false))
         {
             _info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+            if (new ReplicationState(_info).Role != _replication.Role)
+            {
+                // The fixture has given it the role with a command, or CONFIG REWRITE has stored that of the test.
+                await connection.ExecuteAsync(_replication.RoleCommand, cancellationToken).ConfigureAwait(false);
+            }
         }
 
         // Settings and users are not in the data directory, and applications need them when they start.
@@ -93,6 +112,69 @@ internal sealed class RedisBaseline(Topology topology, Instance instance) : Serv
         }
 
         return [.. lines, .. (await ServerState.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Lines];
+    }
+
+    private async Task<string?> TryResetServerAsync(CancellationToken cancellationToken)
+    {
+        using var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);
+
+        // Versions before 6.2 refuse it, and their pause ends before this is answered.
+        await connection.SendAsync([new Command("CLIENT", "UNPAUSE")], cancellationToken).ConfigureAwait(false);
+        var before = _info;
+        _info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+        await _sentinels.LookAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (FindRoleChange() is { } change)
+        {
+            return change;
+        }
+
+        if (_keys is not null && await FindModuleCommandAsync(connection, before, cancellationToken).ConfigureAwait(false) is { } command)
+        {
+            return $"the test called {command.ToUpperInvariant()}, which changes something that is not a key";
+        }
+
+        var current = await ReadStateAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (_state.FindDifference(current) is not null)
+        {
+            // Whatever is refused shows as a difference.
+            await connection.SendAsync([.. _state.GetCommandsFrom(current)], cancellationToken).ConfigureAwait(false);
+            current = await ReadStateAsync(connection, cancellationToken).ConfigureAwait(false);
+            if (_state.FindDifference(current) is { } difference)
+            {
+                return $"no command undoes the change of {difference}";
+            }
+        }
+
+        if (_keys is null)
+        {
+            return null;
+        }
+
+        if (await _replicas.HaveChangedAsync(cancellationToken).ConfigureAwait(false))
+        {
+            _keys.Invalidate();
+        }
+
+        await _keys.RestoreAsync(connection, _info, _state.HasIndexes, cancellationToken).ConfigureAwait(false);
+        return await _replicas.FinishResetAsync(_keys.FlushesAll(_state.HasIndexes), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Clients remember the roles, so a change takes the slow path, which restarts applications.</summary>
+    private string? FindRoleChange() => new ReplicationState(_info).Role is var role && role != _replication.Role
+        ? $"the test made it {role}"
+        : _sentinels.MayFailOver ? "the test disturbed servers that Sentinel watches"
+        : _mayHaveOwnKeys ? "it is a writable replica"
+        : null;
+
+    private async Task<ServerState> ReadStateAsync(RedisConnection connection, CancellationToken cancellationToken)
+    {
+        var state = await ServerState.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (_replication.IsReplica)
+        {
+            state.ForgetReplicated();
+        }
+
+        return state;
     }
 
     /// <summary>Returns a command of a module that was called since the last reset, and that writes without naming a key.</summary>

@@ -51,6 +51,13 @@ internal sealed class ServerState
             reply.Error?.StartsWith("ERR unknown command", StringComparison.Ordinal) == true ? new Reply() : reply.EnsureSuccess())]);
     }
 
+    /// <summary>Leaves out the functions and indexes, which a replica gets from its primary.</summary>
+    public void ForgetReplicated()
+    {
+        _libraries.Clear();
+        _indexes.Clear();
+    }
+
     /// <summary>Returns the commands that turn the current settings, users and functions into these.</summary>
     public IEnumerable<Command> GetCommandsFrom(ServerState current)
     {

@@ -38,6 +38,12 @@ internal sealed class StoredKeys
         return new StoredKeys([.. keys], hasFlushAll: flushAll[0].Items is [{ Items: not null }]);
     }
 
+    /// <summary>Whether a restore deletes all keys on replicas too, and not only those that the server has.</summary>
+    public bool FlushesAll(bool keepsIndexes) => _hasFlushAll && !keepsIndexes;
+
+    /// <summary>Makes the next restore replace the keys even if the server has not changed any.</summary>
+    public void Invalidate() => _counters = null;
+
     /// <summary>Replaces all keys in one transaction, so that no client sees a key missing, and blocked ones go on waiting.</summary>
     /// <param name="connection">The server.</param>
     /// <param name="info">Its current state.</param>
@@ -52,7 +58,7 @@ internal sealed class StoredKeys
         }
 
         _counters = null;
-        List<Command> commands = [new("MULTI"), .. keepsIndexes || !_hasFlushAll ? DeleteKeys(info) : [new Command("FLUSHALL")]];
+        List<Command> commands = [new("MULTI"), .. FlushesAll(keepsIndexes) ? [new Command("FLUSHALL")] : DeleteKeys(info)];
         foreach (var database in _keys.GroupBy(key => key.Database))
         {
             commands.Add(new Command("SELECT", database.Key));
@@ -69,7 +75,7 @@ internal sealed class StoredKeys
         info.Databases.SelectMany(database => new Command[] { new("SELECT", database.Number), new("EVAL", DeleteScript, 0) });
 
     /// <summary>Redis counts every change of a key. The other values show what that counter misses, and what sets it back.</summary>
-    private static string GetCounters(ServerInfo info) => string.Join(' ', [
+    public static string GetCounters(ServerInfo info) => string.Join(' ', [
         info["rdb_changes_since_last_save"],
         info["run_id"],
         info["evicted_keys"],
@@ -81,7 +87,7 @@ internal sealed class StoredKeys
 
         // Commands of streams change consumer groups uncounted: in Redis 8, reading a pending entry again adds to its deliveries.
         .. info.CalledCommands.Where(name => name.StartsWith('x')).Order(StringComparer.Ordinal).Select(info.GetCalls),
-        .. info.Databases.Select(database => $"{database.Number}:{database.Summary.Split(',')[0]}"),
+        .. info.KeyCounts,
     ]);
 
     /// <param name="Database">The number of its database.</param>

@@ -19,6 +19,9 @@ internal sealed class ServerInfo(Reply reply)
         where entry.Key is ['d', 'b', _, ..] && entry.Key[2..].All(char.IsAsciiDigit)
         select (int.Parse(entry.Key.AsSpan(2), CultureInfo.InvariantCulture), entry.Value);
 
+    /// <summary>The databases that have keys, each as a text such as <c>0:keys=2</c>.</summary>
+    public IEnumerable<string> KeyCounts => Databases.Select(database => $"{database.Number}:{database.Summary.Split(',')[0]}");
+
     /// <summary>The commands that were called since the start, in lower case.</summary>
     public IEnumerable<string> CalledCommands =>
         _fields.Keys.Where(name => name.StartsWith(CommandPrefix, StringComparison.Ordinal)).Select(name => name[CommandPrefix.Length..]);

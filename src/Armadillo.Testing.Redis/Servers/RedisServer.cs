@@ -1,4 +1,5 @@
 using Armadillo.Testing.Redis.Protocol;
+using Armadillo.Testing.Redis.Replication;
 
 namespace Armadillo.Testing.Redis;
 
@@ -17,11 +18,15 @@ public sealed class RedisServer
         return lines
         """;
 
+    private static readonly TimeSpan _catchUpTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly Func<IReadOnlyList<RedisServer>> _getServers;
     private readonly SortedSet<int> _freeDatabases = [];
     private int _nextDatabase = FirstTestDatabase;
 
-    internal RedisServer(Topology topology, Instance instance)
+    internal RedisServer(Topology topology, Instance instance, Func<IReadOnlyList<RedisServer>> getServers)
     {
+        _getServers = getServers;
         Topology = topology;
         Instance = instance;
     }
@@ -34,6 +39,12 @@ public sealed class RedisServer
 
     internal Topology Topology { get; }
 
+    /// <summary>All Redis servers of the topology, this one included.</summary>
+    internal IReadOnlyList<RedisServer> Servers => _getServers();
+
+    /// <summary>Whether the reset is going to restart it, so that its primary does not have to wait for it.</summary>
+    internal bool NeedsRestart { get; set; }
+
     internal string? Password => Instance.Access.GetValueOrDefault("password");
 
     /// <summary>Runs a command, for example <c>ExecuteAsync("SET", "key", "value")</c>.</summary>
@@ -41,6 +52,31 @@ public sealed class RedisServer
     /// <returns>The reply as text, a list line by line; <see langword="null"/> when there is none.</returns>
     /// <exception cref="InvalidOperationException">Redis refused it; the message contains its error.</exception>
     public Task<string?> ExecuteAsync(params IReadOnlyList<string> command) => ExecuteAsync(0, command, CancellationToken.None);
+
+    /// <summary>Waits until this replica has applied everything that its current primary had done before the call.</summary>
+    /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="WaitTimeoutException">It is still behind; the message says how far and why.</exception>
+    /// <exception cref="InvalidOperationException">It is not a running replica of a server of the topology.</exception>
+    public async Task WaitForCatchUpAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        var state = await ReadReplicaStateAsync(cancellationToken).ConfigureAwait(false);
+        var primary = state.FindPrimary(Topology)
+            ?? throw new InvalidOperationException($"{Instance.Name} is {state.Role}, which is no server of '{Topology.Name}'.");
+        await Topology.WaitAsync(CatchUp.Of(primary, [Instance], static _ => false), timeout ?? _catchUpTimeout, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Promotes this replica, so that it accepts writes. Its primary keeps running and the other replicas keep following that: kill or
+    /// isolate it first for a failover.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">It is not a running replica.</exception>
+    public async Task PromoteAsync(CancellationToken cancellationToken = default)
+    {
+        await ReadReplicaStateAsync(cancellationToken).ConfigureAwait(false);
+        await ExecuteAsync(0, ["REPLICAOF", "NO", "ONE"], cancellationToken).ConfigureAwait(false);
+    }
 
     internal async Task<string?> ExecuteAsync(int database, IReadOnlyList<string> command, CancellationToken cancellationToken)
     {
@@ -80,5 +116,16 @@ public sealed class RedisServer
         }
 
         return lines;
+    }
+
+    private async Task<ReplicationState> ReadReplicaStateAsync(CancellationToken cancellationToken)
+    {
+        if (Instance.State != InstanceState.Running)
+        {
+            throw new InvalidOperationException($"{Instance.Name} is {Instance.State.ToString().ToLowerInvariant()}; it must be running.");
+        }
+
+        var state = await ReplicationState.ReadAsync(Instance, cancellationToken).ConfigureAwait(false);
+        return state.IsReplica ? state : throw new InvalidOperationException($"{Instance.Name} is a primary, not a replica.");
     }
 }

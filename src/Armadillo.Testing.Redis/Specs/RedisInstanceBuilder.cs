@@ -2,74 +2,111 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Redis.Protocol;
+using Armadillo.Testing.Redis.Replication;
 
 namespace Armadillo.Testing.Redis.Specs;
 
 /// <summary>Builds the instance of a spec.</summary>
 internal static partial class RedisInstanceBuilder
 {
-    private const string PasswordOption = "--requirepass";
+    private const string PrimaryPassword = "--masterauth";
 
     /// <summary>Data survives a kill of the server, as in production, but nobody waits for the disk.</summary>
     private static readonly string[] _defaults =
         ["--port", "{port}", "--dir", "{data}", "--save", "", "--appendonly", "yes", "--appendfsync", "no", "--databases", "1000"];
 
+    /// <summary>Without it, a primary waits 5 s for more replicas before it sends its data to the first.</summary>
+    private static readonly string[] _replicationDefaults = ["--repl-diskless-sync-delay", "0"];
+
+    /// <summary>
+    /// DEBUG DIGEST verifies the reset; older versions always allow it. A replica would refuse to stop while it writes the data that it
+    /// has just received.
+    /// </summary>
+    private static readonly string[] _version7Defaults = ["--enable-debug-command", "yes", "--shutdown-on-sigterm", "force"];
+
     public static InstanceSpec Build(RedisSpec spec)
     {
-        var (arguments, password) = SeparatePassword(spec.Arguments);
+        List<string> arguments = [.. GetReplicaArguments(spec), .. spec.Arguments];
+        var password = ServerArguments.RemovePassword(arguments, "--requirepass");
+        var isReplica = ServerArguments.FindReplicaOf(arguments) >= 0;
+        var mayHaveSecrets = password is not null || isReplica || ServerArguments.RemovePassword([.. arguments], PrimaryPassword) is not null;
+
+        // The port is open earlier, while the data is read after a restart.
+        var hasStarted = Condition.LogLine("Ready to accept connections");
 
         // In an image, the executable replaces the entry point, which would run it as a user without access to the directory.
         var executable = spec.Executable ?? "redis-server";
-        var instance = new ServerSpec(executable, [.. _defaults, .. arguments])
+        var instance = new ServerSpec(executable, [.. _defaults, .. _replicationDefaults, .. arguments])
         {
             Name = spec.Name,
             Container = spec.Image is null ? null : new ContainerSpec(spec.Image),
-
-            // The port is open earlier, while the data is read after a restart.
-            Readiness = Condition.LogLine("Ready to accept connections"),
+            Readiness = isReplica ? hasStarted.Then(FirstSync.Done) : hasStarted,
         }.ToInstanceSpec();
         return instance with
         {
-            Scheme = "redis",
+            Scheme = RedisInstances.Scheme,
             Questions = answers => answers.Count == 0 ? [new ProgramQuestion(executable, "--version")] : [],
-            Prepare = password is null ? null : (plan, token) => SecretFile.WriteAsync(GetFile(plan), FormatSetting(password), token),
+            Prepare = !mayHaveSecrets ? null : (plan, token) =>
+                Separate(plan).Secrets is { Length: > 0 } secrets ? SecretFile.WriteAsync(GetFile(plan), secrets, token) : Task.CompletedTask,
             Arguments = plan =>
             [
-                .. password is null ? Array.Empty<string>() : [GetFile(plan)],
+                .. Separate(plan).Secrets.Length == 0 ? Array.Empty<string>() : [GetFile(plan)],
                 "--bind", plan.Self.ListenAddress, "--protected-mode", "no",
+                .. IsVersion7OrLater(plan) ? _version7Defaults : [],
 
-                // DEBUG DIGEST verifies the reset. Older versions always allow it, and do not know the option.
-                .. HasDebugOption(plan) ? ["--enable-debug-command", "yes"] : Array.Empty<string>(),
-                .. instance.Arguments(plan),
+                // Sentinel and clients connect to what a replica announces, and every primary can become one.
+                .. plan.Self.PeerPort == plan.Self.Port ? Array.Empty<string>() : ["--replica-announce-port", $"{plan.Self.PeerPort}"],
+                .. Separate(plan).Arguments,
             ],
             Access = plan => RedisAccess.Describe($"{plan.Self.Address}:{plan.Self.Port}", 0, password),
         };
+
+        // Only now, because the password of the primary may be a placeholder.
+        (List<string> Arguments, string Secrets) Separate(PlanContext plan)
+        {
+            var filled = instance.Arguments(plan).ToList();
+            var primary = FindPrimary(spec, plan, filled);
+
+            // After a failover, a primary follows a server that has the same password as itself.
+            var primaryPassword = ServerArguments.RemovePassword(filled, PrimaryPassword)
+                ?? (primary is null ? password : primary.Access.GetValueOrDefault("password"));
+            return (filled, FormatSetting("requirepass", password) + FormatSetting("masterauth", primaryPassword));
+        }
     }
 
-    private static bool HasDebugOption(PlanContext plan) =>
+    private static bool IsVersion7OrLater(PlanContext plan) =>
         plan.Answers is [var answer] && MajorVersion().Match(answer.Output) is { Success: true } match
         && int.Parse(match.Groups["major"].ValueSpan, CultureInfo.InvariantCulture) >= 7;
 
     private static string GetFile(PlanContext plan) => SecretFile.GetUserSecretPath(plan, "password.conf");
 
     /// <summary>As bytes, so that no character means anything to the parser of the file.</summary>
-    private static string FormatSetting(string password) =>
-        $"requirepass \"{string.Concat(Encoding.UTF8.GetBytes(password).Select(value => $"\\x{value:x2}"))}\"\n";
+    private static string FormatSetting(string name, string? password) => password is null
+        ? ""
+        : $"{name} \"{string.Concat(Encoding.UTF8.GetBytes(password).Select(value => $"\\x{value:x2}"))}\"\n";
 
-    /// <summary>Takes the password out of the arguments, which every user of the machine can read. An empty one is none.</summary>
-    private static (List<string> Arguments, string? Password) SeparatePassword(IReadOnlyList<string> allArguments)
+    /// <summary>As placeholders, so that the server is planned and started after its primary, and reaches it through a link.</summary>
+    /// <exception cref="SpecException">The spec names no other server, or two.</exception>
+    private static string[] GetReplicaArguments(RedisSpec spec) => spec.ReplicaOf switch
     {
-        var arguments = allArguments.ToList();
-        string? password = null;
-        while (arguments.FindIndex(IsPasswordOption) is var index and >= 0 && index + 1 < arguments.Count)
-        {
-            password = arguments[index + 1];
-            arguments.RemoveRange(index, 2);
-        }
+        null => [],
+        _ when ServerArguments.FindReplicaOf([.. spec.Arguments]) >= 0 =>
+            throw new SpecException("Redis", [$"'{spec.Name}' has both ReplicaOf and the argument --replicaof; leave one out."]),
+        var name when name.Length == 0 || name.Equals(spec.Name, StringComparison.OrdinalIgnoreCase) =>
+            throw new SpecException("Redis", [$"ReplicaOf of '{spec.Name}' is '{name}'; it must be the name of another server."]),
+        var name => ["--replicaof", $"{{{name}:host}}", $"{{{name}:port}}"],
+    };
 
-        return (arguments, password is "" ? null : password);
-
-        static bool IsPasswordOption(string argument) => argument.Equals(PasswordOption, StringComparison.OrdinalIgnoreCase);
+    /// <summary>Returns the server of the topology that the arguments name as the primary; null when there is none.</summary>
+    /// <exception cref="SpecException">No server has the name that the spec gives.</exception>
+    private static InstanceAllocation? FindPrimary(RedisSpec spec, PlanContext plan, List<string> arguments)
+    {
+        var port = ServerArguments.FindPrimaryPort(arguments);
+        var primary = plan.Instances.FirstOrDefault(instance => ReplicationState.HasPort(instance, port));
+        return primary is not null || spec.ReplicaOf is null ? primary : throw new SpecException("Redis", [
+            $"ReplicaOf of '{spec.Name}' is '{spec.ReplicaOf}', but no server has that name. "
+            + $"There are: {string.Join(", ", plan.Instances.Select(instance => instance.Name))}."]);
     }
 
     [GeneratedRegex(@"\bv=(?<major>[0-9]{1,4})\.")]

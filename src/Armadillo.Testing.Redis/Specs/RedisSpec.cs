@@ -30,6 +30,12 @@ public sealed record RedisSpec : ITopologySpec
     /// </summary>
     public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
 
+    /// <summary>
+    /// Makes it a replica of the server with this name in the same <see cref="SystemSpec"/>, whose password it gets. It is ready when it
+    /// has the data of that server. Default: none.
+    /// </summary>
+    public string? ReplicaOf { get; init => field = Assign(value); }
+
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec() => new() { Name = Name, Source = this, Instances = [RedisInstanceBuilder.Build(this)] };
 
@@ -44,10 +50,11 @@ public sealed record RedisSpec : ITopologySpec
     IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
-        .AddKit<RedisSpec, RedisServer>(static (topology, spec) => new RedisServer(topology, topology[spec.Name]))
+        .AddKit<RedisSpec, RedisServer>(static (provider, topology, spec) =>
+            new RedisServer(topology, topology[spec.Name], () => provider.GetRequiredService<KitServers<RedisServer>>().All))
         .WithTestResource(
             static (server, _) => Task.FromResult(server.TakeDatabase()), static (server, database) => server.ReturnDatabaseAsync(database))
-        .WithBaseline(static server => new RedisBaseline(server.Topology, server.Instance))
+        .WithBaseline(static server => new RedisBaseline(server))
         .WithBundleSection("Redis keys", static server => server.Instance, static (server, token) => server.DescribeKeysAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<RedisSpec>("Redis");

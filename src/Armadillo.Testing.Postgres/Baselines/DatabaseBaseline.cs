@@ -28,6 +28,8 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
 
     public uint Id => id;
 
+    public string Name => name;
+
     /// <summary>Those of the baseline: a sequence that a test has created or altered is undone with the schema.</summary>
     private IEnumerable<Relation> BlockSequences => _capturedRelations.Where(relation => relation.Kind == RelationKind.BlockSequence);
 
@@ -66,10 +68,12 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
 
     /// <summary>Undoes the changes that the reader has found in this database.</summary>
     /// <param name="wal">The reader; it has read the log after the test.</param>
+    /// <param name="resetConnection">The connection to this database.</param>
     /// <param name="note">Gets what the output of the test should say.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
-    public async Task<string?> TryResetAsync(WalReader wal, Action<string> note, CancellationToken cancellationToken)
+    public async Task<string?> TryResetAsync(
+        WalReader wal, ResetConnection resetConnection, Action<string> note, CancellationToken cancellationToken)
     {
         if (_foreignStorage is not null)
         {
@@ -83,9 +87,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
             return null;
         }
 
-        // Closing the connection rolls back an unfinished transaction.
-        var connection = await access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
-        await using var closesConnection = connection.ConfigureAwait(false);
+        var connection = await resetConnection.GetAsync().ConfigureAwait(false);
         var transaction = new ResetTransaction(connection, wal);
         var locked = new List<Relation>();
         for (var round = 1; files.Count > 0; round++)
@@ -164,8 +166,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
     {
         var sequences = relations.FindAll(relation => IsSequence(relation) && !transaction.IsBusy(relation));
         var tables = relations.FindAll(relation => !IsSequence(relation));
-        await transaction.PrepareWritingAsync(cancellationToken).ConfigureAwait(false);
-        await _rows.RestoreAsync(connection, tables, cancellationToken).ConfigureAwait(false);
+        await _rows.RestoreAsync(connection, ResetTransaction.PrepareWriting, tables, cancellationToken).ConfigureAwait(false);
         await _sequences.RestoreAsync(connection, sequences, cancellationToken).ConfigureAwait(false);
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
         var compacted = await _growth.CompactAsync(connection, tables, cancellationToken).ConfigureAwait(false);

@@ -20,6 +20,9 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
     /// <summary>Templates and snapshots by their OIDs. Tests have no reason to write there, so they have no fast path.</summary>
     private readonly Dictionary<uint, string> _closedDatabases = [];
 
+    /// <summary>The databases to which the last two resets had to connect.</summary>
+    private (List<DatabaseBaseline> BeforeLast, List<DatabaseBaseline> Last) _written = ([], []);
+
     private IReadOnlyList<PostgresInstance> _instances = [];
 
     /// <summary>The replicas that were running at the capture.</summary>
@@ -160,30 +163,73 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
 
     private async Task<string?> TryResetDataAsync(CancellationToken cancellationToken)
     {
-        if (_run != Instance.GetLastRun())
+        var connections = _databases.ToDictionary(
+            database => database, database => new ResetConnection(server.Access, database.Name, cancellationToken));
+
+        // Tests mostly write to the same databases. With several servers, two resets follow each test, and the second finds nothing.
+        foreach (var database in _databases.Intersect(_written.BeforeLast))
+        {
+            connections[database].BeginOpening();
+        }
+
+        try
+        {
+            var reason = await PrepareResetAsync(cancellationToken).ConfigureAwait(false);
+            foreach (var database in _databases)
+            {
+                reason ??= await database.TryResetAsync(_wal, connections[database], Note, cancellationToken).ConfigureAwait(false);
+                await connections[database].DisposeAsync().ConfigureAwait(false);
+            }
+
+            return reason;
+        }
+        finally
+        {
+            _written = (_written.Last, _databases.FindAll(database => connections[database].IsUsed));
+            await Task.WhenAll(connections.Values.Select(connection => connection.DisposeAsync().AsTask())).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Ends what the test has left running, and reads the log.</summary>
+    /// <returns>Why the slow path is needed; null when it is not.</returns>
+    private async Task<string?> PrepareResetAsync(CancellationToken cancellationToken)
+    {
+        var mustRecount = _run != Instance.GetLastRun();
+        if (mustRecount)
         {
             _run = Instance.GetLastRun();
             CloseIdleConnections();
             _databases.ForEach(database => database.OnRestarted(_wal));
         }
-        else if (await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false) > _terminatedSessions)
+        else if (await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false) is var count && count != _terminatedSessions)
         {
-            return "the test terminated sessions, whose dead connections may still be in pools";
+            if (count > _terminatedSessions)
+            {
+                return "the test terminated sessions, whose dead connections may still be in pools";
+            }
+
+            // The test has reset the statistics.
+            _terminatedSessions = count;
         }
 
         await CloseLinkedConnectionsAsync().ConfigureAwait(false);
         await DeleteDatabasesOfTestAsync(cancellationToken).ConfigureAwait(false);
         var ids = _databases.Select(database => database.Id);
-        var reason = await _transactions.SettleAsync(ids, Note, cancellationToken).ConfigureAwait(false)
+        var reason = await _transactions.SettleAsync(ids, OnTerminated, cancellationToken).ConfigureAwait(false)
             ?? await ReadLogAsync(cancellationToken).ConfigureAwait(false)
             ?? await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
-        _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var database in _databases)
+        if (mustRecount)
         {
-            reason ??= await database.TryResetAsync(_wal, Note, cancellationToken).ConfigureAwait(false);
+            _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
         }
 
         return reason;
+
+        void OnTerminated(string note)
+        {
+            mustRecount = true;
+            Note(note);
+        }
     }
 
     /// <summary>The baselines of the replicas work meanwhile: they resume a paused replay, and find those that need a new copy.</summary>

@@ -9,6 +9,9 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// </summary>
 internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wal)
 {
+    /// <summary>Lets the statements that follow wait a little for rows that a long transaction has locked.</summary>
+    public const string PrepareWriting = "SET LOCAL lock_timeout = '500ms'";
+
     private const int MaxAttempts = 100;
 
     /// <summary>An application that keeps a transaction open for so long may never end it.</summary>
@@ -53,10 +56,6 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
             }
         }
     }
-
-    /// <summary>Lets the statements that follow wait a little for rows that a long transaction has locked.</summary>
-    public Task PrepareWritingAsync(CancellationToken cancellationToken) =>
-        connection.ExecuteAsync(["SET LOCAL lock_timeout = '500ms'"], cancellationToken);
 
     public Task CommitAsync(CancellationToken cancellationToken) => connection.ExecuteAsync(["COMMIT"], cancellationToken);
 

@@ -30,9 +30,15 @@ internal sealed class StoredRows(string directory)
     }
 
     /// <summary>Replaces the rows of tables, in the caller's transaction. TRUNCATE would make readers wait, or show them no rows.</summary>
-    public async Task RestoreAsync(NpgsqlConnection connection, IReadOnlyList<Relation> tables, CancellationToken cancellationToken)
+    /// <param name="connection">The database.</param>
+    /// <param name="firstStatement">Runs before that, without a round trip of its own.</param>
+    /// <param name="tables">The tables.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public async Task RestoreAsync(
+        NpgsqlConnection connection, string firstStatement, IReadOnlyList<Relation> tables, CancellationToken cancellationToken)
     {
-        await connection.ExecuteAsync(tables.Select(table => $"DELETE FROM ONLY {table.Name}"), cancellationToken).ConfigureAwait(false);
+        await connection.ExecuteAsync([firstStatement, .. tables.Select(table => $"DELETE FROM ONLY {table.Name}")], cancellationToken)
+            .ConfigureAwait(false);
         foreach (var table in tables.Where(table => _tablesWithRows.Contains(table.Id)))
         {
             using var file = File.OpenRead(GetPath(table));

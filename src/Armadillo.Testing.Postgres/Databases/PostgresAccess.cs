@@ -132,7 +132,14 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
     public static string GetClientAddresses(PlanContext plan) => plan.Self.ListenAddress == "127.0.0.1" ? "127.0.0.1/32" : "0.0.0.0/0";
 
     /// <summary>Creates a data source for the superuser. It supports only basic types, so that connections open faster.</summary>
-    public NpgsqlDataSource CreateSuperuserDataSource(string database) => NpgsqlDataSource.Create(CreateSuperuserBuilder(database));
+    public NpgsqlDataSource CreateSuperuserDataSource(string database)
+    {
+        // Each reset repeats the same queries, whose planning takes longer than they do. None leaves state in its session.
+        var builder = CreateSuperuserBuilder(database);
+        builder.MaxAutoPrepare = 16;
+        builder.NoResetOnClose = true;
+        return NpgsqlDataSource.Create(builder);
+    }
 
     /// <summary>Opens a connection that reads and writes the baseline. It is not pooled, so that tests can drop the database.</summary>
     public async Task<NpgsqlConnection> OpenForResetAsync(string database, CancellationToken cancellationToken)

@@ -27,6 +27,18 @@ public sealed class KitImageTests : ContainerTest
         async database => Assert.Equal("PONG", await database.ExecuteAsync("PING")));
 
     [ContainerFact]
+    public async Task A_Redis_replica_in_a_container_has_the_keys_of_its_primary()
+    {
+        await using var system = new ReplicatedCache();
+        var replica = system.GetServer<RedisServer>("replica");
+
+        await system.GetServer<RedisServer>("primary").ExecuteAsync("SET", "key", "value");
+        await replica.WaitForCatchUpAsync();
+
+        Assert.Equal("value", await replica.ExecuteAsync("GET", "key"));
+    }
+
+    [ContainerFact]
     public async Task A_test_has_a_virtual_host_of_RabbitMQ_in_a_container()
     {
         const string Image = "armadillo-tests/rabbitmq:3";
@@ -85,4 +97,8 @@ public sealed class KitImageTests : ContainerTest
             await factory.ReleaseAsync(resource, TestOutcome.Passed);
         }
     }
+
+    private sealed class ReplicatedCache() : SystemFixture(
+        new RedisSpec { Name = "primary", Image = RedisImage, Arguments = ["--requirepass", "secret"] },
+        new RedisSpec { Name = "replica", Image = RedisImage, ReplicaOf = "primary" });
 }

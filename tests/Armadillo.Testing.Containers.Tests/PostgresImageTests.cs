@@ -30,6 +30,7 @@ public sealed class PostgresImageTests : ContainerTest
         copy() { for file; do directory=$(realpath "$(dirname "$file")"); mkdir -p "root$directory"; cp -L "$file" "root$directory/"; done; }
         server=$(ls -d /usr/lib/postgresql/*/bin | tail -1)
         programs="$(ls $server/postgres $server/initdb $server/pg_ctl $server/psql $server/pg_dump* $server/pg_restore) $(command -v pgbouncer || echo /usr/sbin/pgbouncer) /bin/bash /bin/sh /bin/sleep"
+        programs="$programs $server/pg_basebackup /bin/chmod"
         modules=$(ls ${server%bin}lib/*.so | grep -v llvmjit)
         copy $programs $modules $(ldd $programs $modules | grep -o '/[^ :]*\.so[^ :]*' | sort -u)
         for program in $server/*; do ln -sf "$program" root/usr/bin/; done
@@ -68,6 +69,30 @@ public sealed class PostgresImageTests : ContainerTest
             Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync("DELETE FROM t")));
             Assert.Matches(slowPath, await tests.RunAsync(() => tests.Fixture.RunAsync("DROP TABLE t")));
             await tests.RunAsync(async () => Assert.Equal(42, await tests.Fixture.RunAsync("SELECT id FROM t")));
+        }
+    }
+
+    [ContainerFact]
+    public async Task A_replica_in_a_container_follows_and_is_reset_with_any_engine()
+    {
+        await CreateImageAsync();
+        using var remote = EnginePort.Open();
+        (string?, string)[] cases = [(null, "slow reset of [^\n]*$"), ($"tcp://127.0.0.1:{remote.Port}", "fresh topology")];
+        foreach (var (engine, slowPath) in cases)
+        {
+            await using var tests = new TestSeries<InContainer>(() => new InContainer(engine, replicas: 1));
+            var system = tests.Fixture;
+
+            Assert.Equal("", await tests.RunAsync(async () =>
+            {
+                await system.RunAsync("UPDATE t SET id = 43");
+                await system.GetServer<PostgresServer>().WaitForReplicasAsync();
+                Assert.Equal(43, await system.RunAsync("SELECT id FROM t", "db-replica-1"));
+            }));
+            Assert.Matches(slowPath, await tests.RunAsync(() => system.GetServer<PostgresServer>().Replicas[0].PromoteAsync()));
+            Assert.Matches(engine is null ? "slow reset of db:" : slowPath, await tests.RunAsync(() => system.RunAsync("DROP TABLE t")));
+            await tests.RunAsync(async () =>
+                Assert.Equal(42, await system.RunAsync("SELECT id FROM t WHERE pg_is_in_recovery()", "db-replica-1")));
         }
     }
 
@@ -141,18 +166,19 @@ public sealed class PostgresImageTests : ContainerTest
         }
     }
 
-    private sealed class InContainer(string? engine) : SystemFixture(new PostgresSpec
+    private sealed class InContainer(string? engine, int replicas = 0) : SystemFixture(new PostgresSpec
     {
         Name = "db",
+        Replicas = replicas,
         Image = Image,
         StartTimeout = TimeSpan.FromMinutes(5),
         CacheMigrations = false,
         Migrations = [Migration.FromSql("CREATE TABLE t AS SELECT 42 AS id")],
     })
     {
-        public async Task<object?> RunAsync(string sql)
+        public async Task<object?> RunAsync(string sql, string server = "db")
         {
-            await using var source = NpgsqlDataSource.Create(this["db"].Access["connectionString"]);
+            await using var source = NpgsqlDataSource.Create(this[server].Access["connectionString"]);
             await using var command = source.CreateCommand(sql);
             return await command.ExecuteScalarAsync();
         }

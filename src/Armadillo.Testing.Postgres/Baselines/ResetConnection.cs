@@ -13,7 +13,8 @@ internal sealed class ResetConnection(PostgresAccess access, string database, Ca
     /// <summary>Whether the reset has asked for it.</summary>
     public bool IsUsed { get; private set; }
 
-    public void BeginOpening() => _opening ??= Task.Run(() => access.OpenForResetAsync(database, cancellationToken), CancellationToken.None);
+    public void BeginOpening() =>
+        _opening ??= Task.Run(() => access.OpenForResetAsync(database, cancellationToken), CancellationToken.None);
 
     public Task<NpgsqlConnection> GetAsync()
     {

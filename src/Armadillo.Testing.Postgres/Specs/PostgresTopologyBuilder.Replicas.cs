@@ -69,7 +69,9 @@ internal static partial class PostgresTopologyBuilder
             Program = installation is null ? "sh" : primary.Program,
             Arguments = plan =>
             [
-                .. installation is null ? ["-c", BaseBackup.ContainerScript, name, GetPrimaryConnectionString(plan)] : Array.Empty<string>(),
+                .. installation is null
+                    ? ["-c", BaseBackup.ContainerScript, name, GetPrimaryConnectionString(plan)]
+                    : Array.Empty<string>(),
                 .. primary.Arguments(plan),
 
                 // The copy has the value of the primary, with which commits after a promotion would wait forever.

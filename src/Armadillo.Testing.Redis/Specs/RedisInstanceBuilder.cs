@@ -30,7 +30,8 @@ internal static partial class RedisInstanceBuilder
         List<string> arguments = [.. GetReplicaArguments(spec), .. spec.Arguments];
         var password = ServerArguments.RemovePassword(arguments, "--requirepass");
         var isReplica = ServerArguments.FindReplicaOf(arguments) >= 0;
-        var mayHaveSecrets = password is not null || isReplica || ServerArguments.RemovePassword([.. arguments], PrimaryPassword) is not null;
+        var mayHaveSecrets = password is not null || isReplica
+            || ServerArguments.RemovePassword([.. arguments], PrimaryPassword) is not null;
 
         // The port is open earlier, while the data is read after a restart.
         var hasStarted = Condition.LogLine("Ready to accept connections");
@@ -47,8 +48,9 @@ internal static partial class RedisInstanceBuilder
         {
             Scheme = RedisInstances.Scheme,
             Questions = answers => answers.Count == 0 ? [new ProgramQuestion(executable, "--version")] : [],
-            Prepare = !mayHaveSecrets ? null : (plan, token) =>
-                Separate(plan).Secrets is { Length: > 0 } secrets ? SecretFile.WriteAsync(GetFile(plan), secrets, token) : Task.CompletedTask,
+            Prepare = !mayHaveSecrets ? null : (plan, token) => Separate(plan).Secrets is { Length: > 0 } secrets
+                ? SecretFile.WriteAsync(GetFile(plan), secrets, token)
+                : Task.CompletedTask,
             Arguments = plan =>
             [
                 .. Separate(plan).Secrets.Length == 0 ? Array.Empty<string>() : [GetFile(plan)],

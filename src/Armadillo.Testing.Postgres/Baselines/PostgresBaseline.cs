@@ -141,6 +141,8 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
         await Task.WhenAll(server.Replicas.Select(replica => replica.CopyPrimaryAsync(cancellationToken))).ConfigureAwait(false);
     }
 
+    public override void ClosePooledConnections() => CloseIdleConnections();
+
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
         using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
@@ -212,7 +214,6 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
             _terminatedSessions = count;
         }
 
-        await CloseLinkedConnectionsAsync().ConfigureAwait(false);
         await DeleteDatabasesOfTestAsync(cancellationToken).ConfigureAwait(false);
         var ids = _databases.Select(database => database.Id);
         var reason = await _transactions.SettleAsync(ids, OnTerminated, cancellationToken).ConfigureAwait(false)
@@ -356,26 +357,6 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
             {
                 return checksums;
             }
-        }
-    }
-
-    /// <summary>A link fault may have ended connections without a trace on the server.</summary>
-    private async Task CloseLinkedConnectionsAsync()
-    {
-        if (!Topology.Plan.Spec.AllowLinkFaults)
-        {
-            return;
-        }
-
-        foreach (var text in server.Replicas.Select(replica => replica.SuperuserConnectionString).Append(server.SuperuserConnectionString))
-        {
-            using var superuser = new NpgsqlConnection(text);
-            NpgsqlConnection.ClearPool(superuser);
-        }
-
-        foreach (var database in Databases)
-        {
-            await database.CloseConnectionsAsync(keepsDataSource: true).ConfigureAwait(false);
         }
     }
 

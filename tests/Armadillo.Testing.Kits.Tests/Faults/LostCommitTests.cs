@@ -58,6 +58,29 @@ public sealed class LostCommitTests
         }
     }
 
+    [Fact]
+    public async Task The_next_test_finds_no_broken_connection_in_a_pool()
+    {
+        await using var series = new TestSeries<Till>(static () => new Till());
+        var db = series.Fixture["db"];
+
+        await series.RunAsync(async () =>
+        {
+            await QueryAsync();
+            await series.Fixture.Topology.Faults.ResetConnectionsAsync(db);
+        });
+
+        await series.RunAsync(QueryAsync);
+
+        async Task QueryAsync()
+        {
+            await using var connection = new NpgsqlConnection($"{db.Access["connectionString"]};Application Name=till");
+            await connection.OpenAsync();
+            await using var command = new NpgsqlCommand("SELECT count(*) FROM sales", connection);
+            Assert.Equal(0L, await command.ExecuteScalarAsync());
+        }
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -32,7 +32,7 @@ internal static class LinkCleanup
 
         var actions = parts.Faults.DiscardLinkFaultsExcept(faultsToKeep).Select(fault => fault.ToString()).ToList();
         await links.WaitUntilSettledAsync(parts.Deadlines.Scale(_settleTimeout), cancellationToken).ConfigureAwait(false);
-        foreach (var server in turn.Baseline.Servers.Where(server => disturbed.Contains(server.Instance)))
+        foreach (var server in disturbed.Count > 0 ? turn.Baseline.Servers : [])
         {
             server.ClosePooledConnections();
         }

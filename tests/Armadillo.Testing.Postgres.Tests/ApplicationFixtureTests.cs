@@ -19,6 +19,16 @@ public sealed class ApplicationFixtureTests
     }
 
     [Fact]
+    public async Task The_connection_strings_are_those_of_the_settings_of_its_environment()
+    {
+        await using var till = new TestingTill();
+
+        var connectionString = await till.HttpClient.GetStringAsync("/setting/ConnectionStrings.OnlyForTesting");
+
+        Assert.Contains("Database=test_1;", connectionString, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_crash_is_reported_with_its_exception()
     {
         await using var program = new Plain();
@@ -31,6 +41,12 @@ public sealed class ApplicationFixtureTests
     }
 
     private sealed class Till() : ApplicationFixture<Settings>(Migration.FromSql("CREATE TABLE sales (id integer)"));
+
+    private sealed class TestingTill() : ApplicationFixture<Settings>(Migration.FromSql("CREATE TABLE sales (id integer)"))
+    {
+        protected override DotnetApplicationSpec Configure(DotnetApplicationSpec spec) =>
+            spec with { Environment = new Dictionary<string, string> { ["DOTNET_ENVIRONMENT"] = "Testing" } };
+    }
 
     private sealed class Plain : ApplicationFixture<Settings>;
 }

@@ -166,7 +166,8 @@ internal static partial class PostgresTopologyBuilder
         PostgresSpec spec, PlanContext plan, string primaryData, Dictionary<string, string> replicaSettings)
     {
         var settings = new Dictionary<string, string>(_fastSettings, StringComparer.Ordinal);
-        settings["default_text_search_config"] = spec.Image is null ? FindTextSearchConfiguration(primaryData) : DefaultTextSearchConfiguration;
+        settings["default_text_search_config"] =
+            spec.Image is null ? FindTextSearchConfiguration(primaryData) : DefaultTextSearchConfiguration;
         if (AllowsReplication(spec))
         {
             // Clients that follow the changes are such senders.

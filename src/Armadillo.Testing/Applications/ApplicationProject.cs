@@ -1,17 +1,15 @@
 using System.Reflection;
-using System.Text.Json;
 using Armadillo.Testing.Processes.Guarding;
 using Microsoft.Extensions.Configuration;
 
 namespace Armadillo.Testing.Applications;
 
 /// <summary>A .NET application to which the test project has a reference.</summary>
-internal sealed class ApplicationProject : IApplicationInfo
+internal sealed class ApplicationProject
 {
     /// <summary>Written into the runtime configuration of test projects: assembly names and project files.</summary>
     private const string ProjectsKey = "Armadillo.Testing.Projects";
 
-    private static readonly string[] _settingsFiles = ["appsettings.json", "appsettings.Development.json"];
     private readonly Dictionary<string, string> _projectFiles;
 
     /// <param name="assembly">The application's assembly.</param>
@@ -39,7 +37,7 @@ internal sealed class ApplicationProject : IApplicationInfo
     /// <summary>Name of the assembly.</summary>
     public string Name { get; }
 
-    /// <summary>The copy beside the test assembly, which tools for code coverage have prepared.</summary>
+    /// <summary>The copy beside the test assembly.</summary>
     public string AssemblyPath { get; }
 
     /// <summary>Whether it listens on a port.</summary>
@@ -48,27 +46,21 @@ internal sealed class ApplicationProject : IApplicationInfo
     /// <summary>Where its <c>appsettings.json</c> and <c>wwwroot</c> are: the project's directory, as for <c>dotnet run</c>.</summary>
     public string ContentDirectory { get; }
 
-    /// <inheritdoc/>
-    public IReadOnlyList<string> FindConnectionStrings(Func<string, bool> isForBackend)
+    /// <inheritdoc cref="IApplicationInfo.FindConnectionStrings"/>
+    public IReadOnlyList<string> FindConnectionStrings(IConfiguration settings, Func<string, bool> isForBackend)
     {
-        var configuration = new ConfigurationBuilder();
-        foreach (var file in _settingsFiles.Select(name => Path.Combine(ContentDirectory, name)).Where(File.Exists))
-        {
-            configuration.AddJsonFile(file);
-        }
-
-        Dictionary<string, string?> configured;
-        try
-        {
-            configured = configuration.Build().GetSection("ConnectionStrings").GetChildren().ToDictionary(section => section.Key, section => section.Value, StringComparer.OrdinalIgnoreCase);
-        }
-        catch (Exception e) when (e is InvalidDataException or JsonException)
-        {
-            // The application reports it better.
-            configured = [];
-        }
-
+        var configured = settings.GetSection("ConnectionStrings").GetChildren()
+            .ToDictionary(section => section.Key, section => section.Value, StringComparer.OrdinalIgnoreCase);
         var requested = _projectFiles.Keys.Append(Name).Distinct().Select(name => Path.Combine(AppContext.BaseDirectory, $"{name}.dll")).Where(File.Exists).SelectMany(ConnectionStringNames.Find);
         return [.. configured.Keys.Union(requested, StringComparer.OrdinalIgnoreCase).Where(name => string.IsNullOrWhiteSpace(configured.GetValueOrDefault(name)) || isForBackend(configured[name]!))];
     }
+}
+
+/// <summary>An application in the environment that its spec has chosen.</summary>
+internal sealed class ConfiguredApplication(ApplicationProject project, ApplicationSettings settings) : IApplicationInfo
+{
+    public string Name => project.Name;
+
+    public IReadOnlyList<string> FindConnectionStrings(Func<string, bool> isForBackend) =>
+        project.FindConnectionStrings(settings.Configuration, isForBackend);
 }

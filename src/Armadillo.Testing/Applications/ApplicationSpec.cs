@@ -39,16 +39,20 @@ public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
     {
         IReadOnlyList<string> texts = [.. Arguments, .. Environment.Values];
         var ports = Placeholders.FindPorts($"Application '{Name}'", texts);
-        var application = new DotnetApplicationSpec { Project = new ApplicationProject(typeof(TProgram).Assembly), Readiness = Readiness }.ToInstanceSpec(new Dictionary<string, string>());
-        return Adjust(application with
+        var application = new DotnetApplicationSpec
         {
-            Name = Name,
+            Project = new ApplicationProject(typeof(TProgram).Assembly),
+            Arguments = Arguments,
+            Environment = Environment,
+            Readiness = Readiness,
             RestartAfterEachTest = RestartAfterEachTest,
-            Ports = [.. application.Ports.Union(ports)],
-            References = Placeholders.FindReferences(texts),
-            Arguments = plan => application.Arguments(plan).Concat(Arguments.Select(argument => Placeholders.Fill(argument, plan))),
-            Environment = plan => application.Environment(plan).Where(variable => !Environment.ContainsKey(variable.Key))
-                .Concat(Environment.Select(variable => KeyValuePair.Create(variable.Key, Placeholders.Fill(variable.Value, plan)))),
-        });
+            Adjust = instance => Adjust(instance with
+            {
+                Name = Name,
+                Ports = [.. instance.Ports.Union(ports)],
+                References = Placeholders.FindReferences(texts),
+            }),
+        };
+        return application.ToInstanceSpec(new Dictionary<string, string>(), Placeholders.Fill);
     }
 }

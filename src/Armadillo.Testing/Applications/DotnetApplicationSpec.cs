@@ -1,4 +1,3 @@
-using System.Globalization;
 using Armadillo.Testing.Applications;
 using Armadillo.Testing.Identity;
 using Armadillo.Testing.Specs;
@@ -38,37 +37,41 @@ public sealed record DotnetApplicationSpec : ITopologySpec
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Project?.Name, Arguments.Count);
 
-    internal InstanceSpec ToInstanceSpec(IReadOnlyDictionary<string, string> serverVariables)
+    /// <summary>Describes the application for the kit of its servers.</summary>
+    internal IApplicationInfo ToApplicationInfo() => new ConfiguredApplication(Project!, ReadSettings(Project!));
+
+    internal InstanceSpec ToInstanceSpec(IReadOnlyDictionary<string, string> serverVariables) =>
+        ToInstanceSpec(serverVariables, Placeholders.FillReferences);
+
+    /// <param name="serverVariables">How it finds its servers.</param>
+    /// <param name="fill">Replaces the placeholders of an argument or variable.</param>
+    internal InstanceSpec ToInstanceSpec(IReadOnlyDictionary<string, string> serverVariables, Func<string, PlanContext, string> fill)
     {
-        var project = Project ?? throw new SpecException(nameof(DotnetApplicationSpec), [$"It has no program. Derive a fixture from ApplicationFixture<Program>."]);
-        return Adjust(new InstanceSpec
+        var project = Project ?? throw new SpecException(
+            nameof(DotnetApplicationSpec), ["It has no program. Derive a fixture from ApplicationFixture<Program>."]);
+        var settings = ReadSettings(project);
+        var endpoints = project.IsWebApplication ? new WebEndpoints(settings.Configuration) : null;
+        var instance = Adjust(new InstanceSpec
         {
             Name = project.Name.ToLowerInvariant(),
             Role = "application",
             RestartAfterEachTest = RestartAfterEachTest,
             Program = ApplicationProject.Host,
-            Arguments = plan => [project.AssemblyPath, .. Arguments.Select(argument => Placeholders.FillReferences(argument, plan))],
-            Environment = plan => GetVariables(project, plan).Concat(serverVariables)
-                .Where(variable => !Environment.ContainsKey(variable.Key))
-                .Concat(Environment.Select(pair => KeyValuePair.Create(pair.Key, Placeholders.FillReferences(pair.Value, plan)))),
-            Ports = project.IsWebApplication ? [PortSpec.Main] : [],
-            Scheme = project.IsWebApplication ? "http" : null,
+            Arguments = plan => [.. ApplicationOutput.GetArguments(project.AssemblyPath), .. Arguments.Select(text => fill(text, plan))],
+            Environment = plan => GetVariables(project).Concat(endpoints?.GetVariables(plan.Self) ?? []).Concat(serverVariables)
+                .Where(variable => !Environment.Keys.Contains(variable.Key, StringComparer.OrdinalIgnoreCase))
+                .Concat(Environment.Select(pair => KeyValuePair.Create(pair.Key, fill(pair.Value, plan)))),
+            Ports = endpoints?.Ports ?? [],
+            Scheme = endpoints?.Scheme,
             WorkingDirectory = project.ContentDirectory,
             Readiness = Readiness ?? (project.IsWebApplication ? Condition.Tcp() : Condition.Launched),
         });
+        return instance with { Environment = plan => settings.AddEnvironmentTo(instance.Environment(plan)) };
     }
 
-    private static IEnumerable<KeyValuePair<string, string>> GetVariables(ApplicationProject project, PlanContext plan)
-    {
-        // As for dotnet run.
-        yield return new("DOTNET_ENVIRONMENT", "Development");
-        yield return new("ASPNETCORE_ENVIRONMENT", "Development");
-        yield return new("DOTNET_CONTENTROOT", project.ContentDirectory);
-        yield return new("ASPNETCORE_CONTENTROOT", project.ContentDirectory);
-        if (project.IsWebApplication)
-        {
-            yield return new("ASPNETCORE_URLS", string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{plan.Self.Port}"));
-            yield return new("PORT", plan.Self.Port.ToString(CultureInfo.InvariantCulture));
-        }
-    }
+    /// <summary>As for <c>dotnet run</c>.</summary>
+    private static IEnumerable<KeyValuePair<string, string>> GetVariables(ApplicationProject project) =>
+        [new("DOTNET_CONTENTROOT", project.ContentDirectory), new("ASPNETCORE_CONTENTROOT", project.ContentDirectory)];
+
+    private ApplicationSettings ReadSettings(ApplicationProject project) => new(project.ContentDirectory, Arguments, Environment);
 }

@@ -57,7 +57,9 @@ public abstract class ApplicationFixture<TProgram> : TopologyFixture<DotnetAppli
         }
 
         var spec = (DotnetApplicationSpec)((ITopologyFixture)this).TestBed!.Spec;
-        var variables = await _backend.PrepareAsync(Services, spec.Project!, token => Application.RestartAsync(token), cancellationToken).ConfigureAwait(false);
+        var variables = await _backend
+            .PrepareAsync(Services, spec.ToApplicationInfo(), token => Application.RestartAsync(token), cancellationToken)
+            .ConfigureAwait(false);
         var application = await Topology.AddInstanceAsync(spec.ToInstanceSpec(variables), cancellationToken).ConfigureAwait(false);
         await Topology.Parts.Waits.WaitForDebuggerAsync([application], cancellationToken).ConfigureAwait(false);
     }

@@ -11,7 +11,7 @@ namespace Armadillo.Testing;
 /// <item><term><c>{port}</c></term><description>a free port to listen on; <c>{port:NAME}</c> is an additional one</description></item>
 /// <item><term><c>{data}</c></term><description>an empty directory for the server's data</description></item>
 /// <item><term><c>{temp}</c></term><description>a directory for temporary files</description></item>
-/// <item><term><c>{directory}</c></term><description>the working directory, in which <see cref="Files"/> are written</description></item>
+/// <item><term><c>{directory}</c></term><description>its own directory, in which <see cref="Files"/> are written</description></item>
 /// <item><term><c>{NAME:url}</c></term><description>a value of another server in the same topology; see <see cref="Instance.Access"/></description></item>
 /// <item><term><c>{NAME:url.PORT}</c></term><description>for a named port; also <c>port</c> and <c>address</c></description></item>
 /// <item><term><c>{self:url}</c></term><description>the address at which others reach this server, for it to advertise</description></item>
@@ -83,7 +83,14 @@ public sealed record ServerSpec : ITopologySpec
     /// <summary>Variables added to the environment, or replaced in it. Default: none.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Files written before the launch: content by path below the working directory. Default: none.</summary>
+    /// <summary>
+    /// Where the process runs, for example the folder with the <c>package.json</c> of <c>npm start</c>. A relative path starts at the
+    /// directory of the test assembly, or else at that of the test project. With <see cref="Container"/>: a path in the container.
+    /// Default: <c>{directory}</c>.
+    /// </summary>
+    public string? WorkingDirectory { get; init; }
+
+    /// <summary>Files written before the launch: content by path below <c>{directory}</c>. Default: none.</summary>
     public IReadOnlyDictionary<string, string> Files { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Log files that the program writes itself, for example <c>{data}/error.log</c>; see <see cref="InstanceSpec.LogFiles"/>. Default: none.</summary>
@@ -119,6 +126,8 @@ public sealed record ServerSpec : ITopologySpec
         IReadOnlyList<string> texts = [.. Arguments, .. Environment.Values, .. Files.Values];
         var placeholderPorts = Placeholders.FindPorts($"Server '{Name}'", [.. texts, .. LogFiles]);
         var ports = (Container?.Ports.Keys ?? []).Select(name => new PortSpec(name)).Union(placeholderPorts).OrderBy(port => port != PortSpec.Main).ToList();
+        var directory = WorkingDirectory is null || Container is not null ? WorkingDirectory : FindWorkingDirectory(WorkingDirectory);
+        var isRelativePath = Container is null && Path.GetDirectoryName(Program) is { Length: > 0 } && !Path.IsPathRooted(Program);
         return new InstanceSpec
         {
             Name = Name,
@@ -126,7 +135,8 @@ public sealed record ServerSpec : ITopologySpec
             IsInGroup = Role is not null,
             Leader = Leader,
             LeaderMayChange = LeaderMayChange,
-            Program = Program,
+            Program = directory is not null && isRelativePath ? Path.GetFullPath(Program, directory) : Program,
+            WorkingDirectory = directory,
             Container = Container,
             Ports = ports,
             Arguments = context => Arguments.Select(argument => Placeholders.Fill(argument, context)),
@@ -147,6 +157,17 @@ public sealed record ServerSpec : ITopologySpec
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Name, Program, Arguments.Count);
+
+    private string FindWorkingDirectory(string path)
+    {
+        // The build writes the directory of the project into the runtime configuration.
+        string?[] origins = [AppContext.BaseDirectory, AppContext.GetData("Armadillo.Testing.ProjectDirectory") as string];
+        var candidates = origins.OfType<string>().Where(Path.IsPathFullyQualified).Select(origin => Path.GetFullPath(path, origin))
+            .Distinct(StringComparer.Ordinal).ToList();
+        return candidates.Find(Directory.Exists) ?? throw new SpecException(
+            $"Server '{Name}'",
+            [$"{nameof(WorkingDirectory)} is '{path}', but there is no directory '{string.Join("' or '", candidates)}'."]);
+    }
 
     private IReadOnlyList<InstanceSpec> ToInstanceSpecs()
     {

@@ -1,0 +1,71 @@
+using System.Text.Json;
+using Microsoft.Extensions.Configuration;
+
+namespace Armadillo.Testing.Applications;
+
+/// <summary>The environment of a .NET application, and the settings files that it reads in it.</summary>
+internal sealed class ApplicationSettings
+{
+    private const string Default = "Development";
+
+    /// <summary>In the order of their priority in ASP.NET Core. Workers read only the first.</summary>
+    private static readonly string[] _environmentVariables = ["DOTNET_ENVIRONMENT", "ASPNETCORE_ENVIRONMENT"];
+
+    /// <param name="contentDirectory">Where its settings files are.</param>
+    /// <param name="arguments">The arguments of its spec.</param>
+    /// <param name="variables">The variables of its spec.</param>
+    public ApplicationSettings(string contentDirectory, IReadOnlyList<string> arguments, IEnumerable<KeyValuePair<string, string>> variables)
+    {
+        EnvironmentName = FindInArguments(arguments)
+            ?? FindEnvironment(variables)
+            ?? _environmentVariables.Select(Environment.GetEnvironmentVariable).FirstOrDefault(name => !string.IsNullOrEmpty(name))
+            ?? Default;
+        Configuration = Read(contentDirectory, EnvironmentName);
+    }
+
+    public string EnvironmentName { get; }
+
+    /// <summary>The content of its settings files; empty when one is invalid, which the application reports better.</summary>
+    public IConfiguration Configuration { get; }
+
+    /// <summary>Adds the variables for the environment that are missing, so that web applications and workers get the same one.</summary>
+    public IEnumerable<KeyValuePair<string, string>> AddEnvironmentTo(IEnumerable<KeyValuePair<string, string>> variables)
+    {
+        var own = variables.ToList();
+        var name = FindEnvironment(own) ?? EnvironmentName;
+        return [.. _environmentVariables.Select(variable => KeyValuePair.Create(variable, name)), .. own];
+    }
+
+    private static string? FindEnvironment(IEnumerable<KeyValuePair<string, string>> variables) => _environmentVariables
+        .Select(name => variables.LastOrDefault(variable => variable.Key.Equals(name, StringComparison.OrdinalIgnoreCase)).Value)
+        .FirstOrDefault(value => !string.IsNullOrEmpty(value));
+
+    private static string? FindInArguments(IReadOnlyList<string> arguments)
+    {
+        const string Option = "--environment";
+        return arguments.Select((argument, index) =>
+                argument.Equals(Option, StringComparison.OrdinalIgnoreCase) ? arguments.ElementAtOrDefault(index + 1)
+                : argument.StartsWith($"{Option}=", StringComparison.OrdinalIgnoreCase) ? argument[(Option.Length + 1)..]
+                : null)
+            .LastOrDefault(name => name is not null);
+    }
+
+    private static IConfigurationRoot Read(string directory, string environmentName)
+    {
+        var configuration = new ConfigurationBuilder();
+        string[] names = ["appsettings.json", $"appsettings.{environmentName}.json"];
+        foreach (var file in names.Select(name => Path.Combine(directory, name)).Where(File.Exists))
+        {
+            configuration.AddJsonFile(file);
+        }
+
+        try
+        {
+            return configuration.Build();
+        }
+        catch (Exception e) when (e is InvalidDataException or JsonException)
+        {
+            return new ConfigurationBuilder().Build();
+        }
+    }
+}

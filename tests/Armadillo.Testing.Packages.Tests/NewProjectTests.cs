@@ -65,6 +65,43 @@ public sealed class NewProjectTests(Installation installation)
     public async Task Containers_work_when_their_package_is_added() =>
         AssertPassed(1, await RunUserTestsAsync("ContainerTests", Containers));
 
+    [Theory]
+    [InlineData("xunit", "xunit=2.4.2", "Microsoft.Extensions.Configuration.Json=8.0.0", "Polly.Core=8.2.0")]
+    [InlineData("xunit3", "xunit.v3=3.0.0", "Microsoft.Extensions.Logging=8.0.0")]
+    public async Task The_oldest_versions_of_dependencies_work(string framework, params string[] packages)
+    {
+        var project = await installation.CreateProjectAsync($"Oldest_{framework}", "--framework", framework, "--server", "redis");
+        foreach (var package in packages.Select(package => package.Split('=')))
+        {
+            await project.CheckAsync("dotnet", "add", "package", package[0], "--version", package[1], "--no-restore");
+        }
+
+        AssertPassed(1, await project.CheckAsync("dotnet", "test"));
+    }
+
+    [Theory]
+    [InlineData("net10.0", "6.0.11", "ARMADILLO002: Armadillo.Testing.Postgres needs Npgsql 8.0 or later, and this project uses Npgsql 6")]
+    [InlineData("net8.0", "8.0.0", "supports: net10.0")]
+    public async Task A_project_that_is_too_old_gets_a_build_error_that_says_what_is_needed(string framework, string npgsql, string error)
+    {
+        var project = installation.CreateShell($"TooOld_{framework}");
+        await File.WriteAllTextAsync(
+            Path.Combine(project.Directory, "Old.csproj"),
+            $"""
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup><TargetFramework>{framework}</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
+              <ItemGroup>
+                <PackageReference Include="Armadillo.Testing.Postgres" Version="{installation.Version}" />
+                <PackageReference Include="Npgsql" Version="{npgsql}" />
+              </ItemGroup>
+            </Project>
+            """);
+
+        var output = await project.CheckAsync("sh", "-c", "! dotnet build");
+
+        Assert.Contains(error, output, StringComparison.Ordinal);
+    }
+
     /// <summary>Both test platforms also succeed when they find no test.</summary>
     private static void AssertPassed(int count, string output) =>
         Assert.True(Regex.IsMatch(output, $@"(Passed|succeeded): +{count}\b"), output);

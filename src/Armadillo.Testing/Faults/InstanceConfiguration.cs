@@ -33,7 +33,7 @@ internal sealed partial class InstanceConfiguration(InstancePlan plan)
     private List<string> ReadFiles()
     {
         var directories = plan.Allocation.Directories;
-        string[] written = [directories.Data, directories.Log, directories.Temporary];
+        string[] written = [directories.Data, directories.Disk, directories.Log, directories.Temporary];
         var root = new DirectoryInfo(directories.Root);
         var nested = root.EnumerateDirectories().Where(directory => !written.Contains(directory.FullName))
             .SelectMany(directory => directory.EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true }));

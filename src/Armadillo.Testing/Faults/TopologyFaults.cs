@@ -56,6 +56,14 @@ internal sealed class TopologyFaults : IFaults
         return Add("suspension", instance, suspension);
     }
 
+    public async Task<Fault> FillDiskAsync(Instance instance, CancellationToken cancellationToken)
+    {
+        _host.Check(instance, nameof(instance));
+        _host.InstanceHost.Use.ThrowIfShared($"Filling the disk of {instance.Name}");
+        var applied = await FullDiskFault.ApplyAsync(instance, cancellationToken).ConfigureAwait(false);
+        return Add(new Fault(_host, FullDiskFault.Kind, [instance], $"full disk of {instance.Name}", applied));
+    }
+
     public Task<Fault> PartitionAsync(IEnumerable<Instance> one, IEnumerable<Instance> other, CancellationToken cancellationToken)
     {
         var (left, right) = (CheckSide(one, nameof(one)), CheckSide(other, nameof(other)));

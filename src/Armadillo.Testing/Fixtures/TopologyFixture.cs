@@ -281,6 +281,11 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
             collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowLinkFaults = true);
         }
 
+        if (GetType().IsDefined(typeof(AllowDiskFaultsAttribute), inherit: true))
+        {
+            collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowDiskFaults = true);
+        }
+
         ConfigureKitServices(collection);
         ConfigureServices(collection);
         var registrations = new ServiceRegistrations(defaultServices, [.. collection]);

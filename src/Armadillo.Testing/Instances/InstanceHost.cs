@@ -1,3 +1,4 @@
+using Armadillo.Testing.Disks;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Readiness;
@@ -24,6 +25,8 @@ internal sealed record InstanceHost(string Topology, EventLog Events, Deadlines 
     public required IHangDiagnosis Hangs { get; init; }
 
     public required SanitizerFindings Sanitizers { get; init; }
+
+    public required TopologyDisks Disks { get; init; }
 
     /// <summary>Returns what starts an instance in a container.</summary>
     public required Func<IProcessLauncher> GetContainerLauncher { get; init; }

@@ -210,7 +210,8 @@ internal sealed class InstanceStart(InstanceParts parts)
                 Container = plan.Container,
             };
             var launcher = plan.Container is null ? services.Launcher : parts.Host.GetContainerLauncher();
-            process = await launcher.LaunchAsync(isHeld ? DebuggerWait.Hold(launch, directories.Root) : launch, cancellationToken).ConfigureAwait(false);
+            launch = parts.Host.Disks.Wrap(isHeld ? DebuggerWait.Hold(launch, directories.Root) : launch);
+            process = await launcher.LaunchAsync(launch, cancellationToken).ConfigureAwait(false);
         }
         catch
         {

@@ -40,6 +40,12 @@ public sealed class LifecycleOptions
     /// <summary>Turns on <see cref="TopologySpec.AllowLinkFaults"/> for every spec. Default: no.</summary>
     public bool AllowLinkFaults { get; set; }
 
+    /// <summary>
+    /// Whether the data directory of each server process is on a disk of its own, which a test can fill. The disk is a tmpfs, so the data
+    /// takes memory. Where that is not possible the servers start as usual, and tests that fill a disk are skipped. Default: no.
+    /// </summary>
+    public bool AllowDiskFaults { get; set; }
+
     /// <summary>Time between two measurements of memory and processors, for failure bundles, metrics and alerts. Default: 1 s.</summary>
     public TimeSpan MeasurementInterval { get; set; } = TimeSpan.FromSeconds(1);
 

@@ -89,6 +89,8 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
         spec.Instances.Any(instance => instance.External is not null) ? "the servers are run by others"
         : spec.AllowLinkFaults || services.Topologies.LifecycleOptions.AllowLinkFaults
             ? $"with {nameof(spec.AllowLinkFaults)} the servers communicate through the test process"
+        : services.Topologies.LifecycleOptions.AllowDiskFaults
+            ? $"with {nameof(LifecycleOptions.AllowDiskFaults)} the disks of the servers belong to the test process"
         : spec.Instances.Any(instance => instance.Container?.Network == ContainerNetwork.SharedNamespace)
             ? $"with {nameof(ContainerNetwork.SharedNamespace)} the servers communicate through the test process"
         : spec.Instances.SelectMany(instance => instance.Container?.Mounts ?? []).FirstOrDefault(IsSharedDirectory) is { } mount

@@ -30,13 +30,14 @@ internal sealed class InstanceChanges(TopologyParts parts) : IDisposable
         {
             parts.Links?.Add(TopologyParts.AsLinkEndpoint(instance));
             await parts.Containers.PrepareAsync([plan], line => parts.Events.Append(new Note(line)), cancellationToken).ConfigureAwait(false);
+            await parts.Disks.PrepareAsync([plan], cancellationToken).ConfigureAwait(false);
             await instance.Parts.Start.RunAsync(onLaunched: null, crashEndsWaits: false, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
             parts.Workspace.Keep($"the start of {instance.Name} failed");
             await instance.Parts.Stop.KillIfRunningAsync(CancellationToken.None).ConfigureAwait(false);
-            Forget(instance);
+            await ForgetAsync(instance).ConfigureAwait(false);
             throw;
         }
 
@@ -60,7 +61,7 @@ internal sealed class InstanceChanges(TopologyParts parts) : IDisposable
             parts.Workspace.Keep($"unclean stop, {stop}");
         }
 
-        Forget(instance);
+        await ForgetAsync(instance).ConfigureAwait(false);
         parts.Events.Append(new Note("removed") { Instance = instance.Name });
         return stop;
     }
@@ -78,7 +79,7 @@ internal sealed class InstanceChanges(TopologyParts parts) : IDisposable
         }
     }
 
-    private void Forget(Instance instance)
+    private Task ForgetAsync(Instance instance)
     {
         parts.Instances.Remove(instance);
         parts.Links?.Remove(instance.Name);
@@ -89,6 +90,7 @@ internal sealed class InstanceChanges(TopologyParts parts) : IDisposable
 
         // Only fixed ports: others may still send requests to the dynamic ones of the spec's servers, which must not reach another topology.
         parts.Plan.ReleasePorts(instance.Plan.Spec.Ports.Select(port => port.Number).OfType<int>());
+        return parts.Disks.ReleaseAsync(instance.Name);
     }
 
     private static void Release(IEnumerable<PortLease> leases)

@@ -33,6 +33,7 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
             // Before the start timeout begins: an image may have to be pulled.
             IReadOnlyList<InstancePlan> created = parts.Plan.IsContinued ? [] : parts.Plan.Instances;
             await parts.Containers.PrepareAsync(created, line => parts.Events.Append(new Note(line)), _abort.Token).ConfigureAwait(false);
+            await parts.Disks.PrepareAsync(created, _abort.Token).ConfigureAwait(false);
             parts.Deadlines.Start = parts.Deadlines.After(StartTimeout);
             parts.Monitors.WatchResources();
             parts.Links?.Listen();

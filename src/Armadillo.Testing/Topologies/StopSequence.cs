@@ -28,8 +28,9 @@ internal sealed class StopSequence(TopologyParts parts)
         parts.Use.IsShared = false;
         await parts.Monitors.StopAsync(_problems).ConfigureAwait(false);
 
-        // A graceful stop may need the other instances, so none may be cut off.
+        // A graceful stop may need the other instances, so none may be cut off, and it may need to write.
         await _problems.TryAsync(() => Task.FromResult(parts.Faults.DiscardLinkFaultsExcept([]))).ConfigureAwait(false);
+        await _problems.TryAsync(parts.Disks.FreeAllAsync).ConfigureAwait(false);
         await CollectDiagnosticsAsync(cancellationToken).ConfigureAwait(false);
         using var limit = parts.Deadlines.After(StopTimeout).CreateTokenSource(cancellationToken);
         try
@@ -49,7 +50,7 @@ internal sealed class StopSequence(TopologyParts parts)
         }
 
         Telemetry.RecordTopologyStop(parts.Name, parts.Services.Time.GetElapsedTime(startTimestamp));
-        return Finish();
+        return await FinishAsync().ConfigureAwait(false);
     }
 
     /// <summary>Kills everything after a failed start.</summary>
@@ -64,7 +65,7 @@ internal sealed class StopSequence(TopologyParts parts)
         await parts.Monitors.StopAsync(_problems).ConfigureAwait(false);
         await KillAllAsync().ConfigureAwait(false);
         _stops.AddRange(parts.Instances.Select(instance => new InstanceStopResult(instance.Name, instance.LastExit, false, true, TimeSpan.Zero)));
-        return Finish();
+        return await FinishAsync().ConfigureAwait(false);
     }
 
     /// <summary>Lets go of all instances, which keep running.</summary>
@@ -154,7 +155,7 @@ internal sealed class StopSequence(TopologyParts parts)
         await _problems.TryAsync(() => parts.Containers.DisposeAsync().AsTask()).ConfigureAwait(false);
     }
 
-    private TopologyStopResult Finish()
+    private async Task<TopologyStopResult> FinishAsync()
     {
         foreach (var unclean in _stops.Where(stop => !stop.IsClean))
         {
@@ -171,6 +172,7 @@ internal sealed class StopSequence(TopologyParts parts)
             parts.Workspace.Keep("the stop failed");
         }
 
+        await parts.Disks.ReleaseAllAsync(keepsData: parts.Workspace.IsToBeKept, _problems).ConfigureAwait(false);
         parts.SetState(TopologyState.Stopped);
         var (kept, reason) = ReleaseWorkspace();
         parts.Plan.ReleasePorts();

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Immutable;
 using System.Net;
+using Armadillo.Testing.Disks;
 using Armadillo.Testing.Faults;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Links;
@@ -28,6 +29,7 @@ internal sealed class TopologyParts : IDisposable
         _logSubscription = Events.Subscribe(new EventLogger(Name, services.LoggerFactory).Write);
         Use = new TestUse(Name);
         Containers = new TopologyContainers(Name, services.Provider, services.TakenOverContainers);
+        Disks = new TopologyDisks(services.LifecycleOptions.AllowDiskFaults);
         Hangs = new HangDiagnosis(this);
         Waits = new Waits(this);
         Crashes = new Crashes(this);
@@ -40,6 +42,7 @@ internal sealed class TopologyParts : IDisposable
             Crashes = Crashes,
             Hangs = Hangs,
             Sanitizers = Sanitizers,
+            Disks = Disks,
             GetContainerLauncher = () => Containers.Launcher,
             SetInstanceDown = (name, isDown) => Links?.SetInstanceDown(name, isDown),
             IsContinued = plan.IsContinued,
@@ -77,6 +80,8 @@ internal sealed class TopologyParts : IDisposable
     public TestUse Use { get; }
 
     public TopologyContainers Containers { get; }
+
+    public TopologyDisks Disks { get; }
 
     public HangDiagnosis Hangs { get; }
 

@@ -131,6 +131,9 @@ public sealed record InstanceDirectories(string Root)
 
     /// <summary>Files with secrets that the test author gave. They are deleted even when everything else is kept.</summary>
     internal string UserSecrets => Path.Combine(Root, "user-secrets");
+
+    /// <summary>Where the disk with the data is mounted when disk faults are allowed.</summary>
+    internal string Disk => Path.Combine(Root, ".disk");
 }
 
 /// <summary>What happens to a topology's directory after the stop.</summary>

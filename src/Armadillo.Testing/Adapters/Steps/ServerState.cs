@@ -1,3 +1,4 @@
+using Armadillo.Testing.Faults;
 using Armadillo.Testing.Identity;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -48,6 +49,12 @@ internal sealed class ServerState(Turn turn) : TestStep
         // Links and suspended instances first, because nothing else could get an answer; stopped instances last, because their
         // start may need what is undone before.
         var actions = await LinkCleanup.RunAsync(turn, _faults, cancellationToken).ConfigureAwait(false);
+        foreach (var fault in Topology.Faults.Active.Except(_faults).Where(fault => fault.Applied is FullDiskFault))
+        {
+            await fault.Applied.HealAsync(cancellationToken).ConfigureAwait(false);
+            actions.Add(fault.ToString());
+        }
+
         foreach (var instance in Topology.Instances.Except(_instances).ToList())
         {
             instance.Parts.Run?.MayLeave = true;
@@ -107,7 +114,7 @@ internal sealed class ServerState(Turn turn) : TestStep
     /// </summary>
     private async Task WaitUntilRecoveredFromTestAsync(CancellationToken cancellationToken)
     {
-        if (turn.TestBed.DiffersFromSpec || !Topology.Events.Events.Skip(_eventCount).Any(e => e is InstanceStateChanged or LinkFaultApplied))
+        if (turn.TestBed.DiffersFromSpec || !Topology.Events.Events.Skip(_eventCount).Any(IsDisturbance))
         {
             return;
         }
@@ -131,6 +138,9 @@ internal sealed class ServerState(Turn turn) : TestStep
             await cleanup.WaitUntilRecoveredAsync(cancellationToken).ConfigureAwait(false);
         }
     }
+
+    private static bool IsDisturbance(LifecycleEvent e) =>
+        e is InstanceStateChanged or LinkFaultApplied or FaultChanged { Fault: FullDiskFault.Kind };
 
     /// <summary>A test may have restored what it changed, with a new list of the same arguments.</summary>
     private static bool HasSameCommand(InstancePlan plan, InstancePlan other) =>

@@ -1,0 +1,14 @@
+namespace Armadillo.Testing;
+
+/// <summary>
+/// Puts the data directory of each server of a fixture on a disk of its own, which <see cref="DiskFaultExtensions.FillDiskAsync"/> can
+/// fill. See <see cref="LifecycleOptions.AllowDiskFaults"/>.
+/// </summary>
+/// <example>
+/// <code>
+/// [AllowDiskFaults]
+/// public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
+/// </code>
+/// </example>
+[AttributeUsage(AttributeTargets.Class)]
+public sealed class AllowDiskFaultsAttribute : Attribute;

@@ -140,7 +140,7 @@ internal sealed class DataDisk
         await UnmountAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Leaves little room, so that little memory is needed to fill it. A tmpfs refuses to become smaller than its content.</summary>
+    /// <summary>Leaves little room, so that little memory fills it. A tmpfs refuses to become smaller than its content.</summary>
     private async Task ShrinkAsync()
     {
         const long MaxRoom = 256 * 1024 * 1024;

@@ -93,7 +93,8 @@ internal sealed class MountNamespace : IDisposable
         FileName = _nsenter,
         Arguments =
         [
-            .. EnterArguments, .. AsCurrentUser(Path.GetFullPath(launch.WorkingDirectory)), ProgramFile.Resolve(launch), .. launch.Arguments,
+            .. EnterArguments, .. AsCurrentUser(Path.GetFullPath(launch.WorkingDirectory)),
+            ProgramFile.Resolve(launch), .. launch.Arguments,
         ],
     };
 

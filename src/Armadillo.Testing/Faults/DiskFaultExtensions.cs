@@ -16,7 +16,7 @@ public static class DiskFaultExtensions
     /// <param name="instance">The server. It need not run.</param>
     /// <param name="cancellationToken">Cancels the call before the disk is filled.</param>
     /// <exception cref="ArgumentException">It belongs to another topology.</exception>
-    /// <exception cref="TestSkippedException">It is external or in a container, or the system is not Linux or forbids namespaces.</exception>
+    /// <exception cref="TestSkippedException">It is external or in a container, or the system offers no mount namespaces.</exception>
     /// <exception cref="InvalidOperationException">The topology was started without disk faults, or the disk is already full.</exception>
     public static Task<Fault> FillDiskAsync(this IFaults faults, Instance instance, CancellationToken cancellationToken = default) =>
         TopologyFaults.From(faults).FillDiskAsync(instance, cancellationToken);

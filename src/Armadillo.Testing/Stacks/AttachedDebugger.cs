@@ -64,7 +64,10 @@ internal sealed class AttachedDebugger
                 "handle all nostop noprint pass", "handle SIGINT nostop noprint pass", "handle SIGSEGV SIGABRT SIGBUS SIGFPE SIGILL SIGSYS stop print pass",
                 $"shell rm {InstancePlan.Quote(holdFile)}", "continue", "thread", .. StackTool.GdbBacktraceCommands, "detach",
             ];
-            string[] arguments = [.. StackTool.GdbOptions, "-p", pidText, .. commands.SelectMany(command => new[] { "-ex", command })];
+            string[] arguments =
+            [
+                .. StackTool.GdbOptions, .. StackTool.GetGdbAttachOptions(pid), .. commands.SelectMany(command => new[] { "-ex", command }),
+            ];
             return await runner.RunAsync($"attached-{pidText}.gdb", gdb, arguments, Timeout.InfiniteTimeSpan, cancellationToken)
                 .ConfigureAwait(false);
         }

@@ -19,7 +19,7 @@ internal sealed class CoreWriter(IProcessLauncher launcher, TimeProvider time, s
         try
         {
             // gdb takes the rest of the line as the path; quotes would become part of it.
-            string[] arguments = [.. StackTool.GdbOptions, "-p", pidText, "-ex", $"generate-core-file {path}"];
+            string[] arguments = [.. StackTool.GdbOptions, .. StackTool.GetGdbAttachOptions(pid), "-ex", $"generate-core-file {path}"];
             var run = await new ToolRunner(launcher, time, directories.Log)
                 .RunAsync($"core-{pidText}.gdb", gdb, arguments, timeout, cancellationToken).ConfigureAwait(false);
             if (!run.ExitedInTime)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Stacks;
 
@@ -32,10 +33,24 @@ internal sealed record StackTool(string Name, Func<string?, string?, int, IEnume
     /// <summary>The selected thread comes first, so that its stack is available even if reading thousands of threads times out.</summary>
     internal static IReadOnlyList<string> GdbBacktraceCommands { get; } = [$"bt {MaxFrames}", $"thread apply all -ascending bt {MaxFrames}"];
 
+    /// <summary>
+    /// Returns the options that attach gdb to a process. gdb reads the files of a process in another mount namespace by entering that,
+    /// which only root may do. A container needs it; a server with a disk of its own has the same files as this process.
+    /// </summary>
+    internal static string[] GetGdbAttachOptions(int pid)
+    {
+        var pidText = pid.ToString(CultureInfo.InvariantCulture);
+        return HasSameFile("root") && HasSameFile("exe") ? ["-iex", "set sysroot /", "-p", pidText] : ["-p", pidText];
+
+        bool HasSameFile(string name) => HostPlatform.IsLinux && $"/proc/{pidText}/{name}" is var link
+            && FileIdentity.Of(link) is { } file && FileErrors.ReadOr(null, () => new FileInfo(link).LinkTarget) is { } path
+            && FileIdentity.Of(path) == file;
+    }
+
     private static IEnumerable<string> GdbArguments(string? program, string? core, int pid) =>
     [
         .. GdbOptions, .. GdbBacktraceCommands.SelectMany(command => new[] { "-ex", command }),
-        .. core is null ? ["-p", pid.ToString(CultureInfo.InvariantCulture)] : program is null ? new[] { "-c", core } : [program, core],
+        .. core is null ? GetGdbAttachOptions(pid) : program is null ? ["-c", core] : [program, core],
     ];
 
     private static IEnumerable<string> EuStackArguments(string? program, string? core, int pid) =>

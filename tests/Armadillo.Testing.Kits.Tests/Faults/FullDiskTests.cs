@@ -43,6 +43,7 @@ public sealed class FullDiskTests
         });
 
         Assert.Contains("full disk of db, healed", output, StringComparison.Ordinal);
+        Assert.Contains("slow reset of db", output, StringComparison.Ordinal);
         await series.RunAsync(() => QueryAsync(Insert));
         Assert.Same(db, till["db"]);
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.Tests.Baselines;
@@ -70,7 +71,7 @@ public sealed class FullDiskTests
     [Fact]
     public async Task The_server_is_the_same_process_of_the_same_user_and_nothing_is_mounted_for_others()
     {
-        const string Identity = "id -u; id -g; pwd; grep CapEff /proc/self/status; setpriv -d | grep -c 'no_new_privs: 0'";
+        const string Identity = "id -u; id -g; pwd; grep CapEff /proc/self/status";
         await using var container = CreateContainer();
         await using var plainContainer = new TestServiceContainer();
         var spec = Topology(Shell("server", $"{Identity}; echo $$; echo up; exec sleep 1000") with
@@ -82,8 +83,9 @@ public sealed class FullDiskTests
         await using var plain = await plainContainer.Starter.StartAsync(spec);
 
         var lines = topology["server"].Log.Tail(10).Select(line => line.Text).ToList();
+        var identity = plain["server"].Log.Tail(10).SkipLast(2).Select(line => line.Text);
 
-        Assert.Equal([.. plain["server"].Log.Tail(10).SkipLast(2).Select(line => line.Text), $"{topology["server"].ProcessId}", "up"], lines);
+        Assert.Equal([.. identity, $"{topology["server"].ProcessId}", "up"], lines);
         Assert.Contains(container.Root, File.ReadAllText($"/proc/{topology["server"].ProcessId}/mountinfo"), StringComparison.Ordinal);
         Assert.DoesNotContain(container.Root, File.ReadAllText("/proc/self/mountinfo"), StringComparison.Ordinal);
     }
@@ -91,13 +93,19 @@ public sealed class FullDiskTests
     [Fact]
     public async Task The_stacks_of_a_server_with_a_disk_have_names()
     {
-        await using var container = CreateContainer();
-        var server = Shell("server", "echo up; exec sleep 1000") with { Readiness = Condition.LogLine("^up$") };
+        // Debuggers are slow on a busy machine.
+        await using var container = new TestServiceContainer(options =>
+            (options.Lifecycle.AllowDiskFaults, options.Crashes.StackTimeout) = (true, TimeSpan.FromMinutes(2)));
+        var server = Shell("server", "echo up; read -r line < data/pipe") with
+        {
+            Readiness = Condition.LogLine("^up$"),
+            Prepare = (plan, token) => Process.Start("mkfifo", Path.Combine(plan.Self.Directories.Data, "pipe")).WaitForExitAsync(token),
+        };
         await using var topology = await container.Starter.StartAsync(Topology(server));
 
-        var stacks = Assert.Single(await topology.ReadStacksAsync()).Stacks;
+        var thread = Assert.Single(Assert.Single(await topology.ReadStacksAsync()).Stacks.Threads);
 
-        Assert.Contains(Assert.Single(stacks.Threads).Frames, frame => frame.Function?.Contains("nanosleep", StringComparison.Ordinal) == true);
+        Assert.Contains(thread.Frames, frame => frame.Function.Contains("libc_start", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -136,8 +136,11 @@ internal static class FailureBundle
         string.Join('-', string.Concat(title.ToLowerInvariant().Select(c => char.IsLetterOrDigit(c) ? c : ' ')).Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
     /// <summary>Recorded traffic, then core files, which are larger.</summary>
-    private static IEnumerable<FileInfo> FindTrafficAndCoreFiles(Topology topology) => Directory.GetDirectories(topology.Workspace.Directory, $"{Topology.TrafficRole}-*")
-        .SelectMany(directory => Directory.GetFiles(directory, "*.pcap*", SearchOption.AllDirectories))
+    private static IEnumerable<FileInfo> FindTrafficAndCoreFiles(Topology topology) =>
+        // The recorder of the option CaptureTraffic has no number.
+        Directory.GetDirectories(topology.Workspace.Directory, $"{Topology.TrafficRole}*")
+        .Select(root => new InstanceDirectories(root).Data).Where(Directory.Exists)
+        .SelectMany(directory => Directory.GetFiles(directory, "*.pcap*"))
         .Concat(topology.CrashReports.All.Select(report => report.CoreFile).OfType<string>().Where(File.Exists))
         .Select(path => new FileInfo(path));
 

@@ -89,15 +89,16 @@ public sealed class FailureBundleTests : IAsyncLifetime
     private static async Task HangAsync(Task end) => await end;
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Recorded_traffic_is_included_on_request_only(bool isFull)
+    [InlineData(false, "traffic-1")]
+    [InlineData(true, "traffic-1")]
+    [InlineData(true, "traffic")]
+    public async Task Recorded_traffic_is_included_on_request_only(bool isFull, string recorder)
     {
         await RunAsync(new FakeTest("records"), TestOutcome.Failed, options: options => options.FullBundles = isFull, during: topology =>
-            File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(topology.Workspace.Directory, "traffic-1", "data")).FullName, "traffic.pcap0"), "packets"));
+            File.WriteAllText(Path.Combine(topology.Workspace.CreateInstanceDirectories(recorder).Data, "traffic.pcap0"), "packets"));
 
         using var zip = ZipFile.OpenRead(Assert.Single(Directory.GetFiles(Bundles, "*.zip")));
-        Assert.Equal(isFull ? "packets" : null, zip.GetEntry("raw/traffic-1/data/traffic.pcap0") is { } entry ? Read(entry) : null);
+        Assert.Equal(isFull ? "packets" : null, zip.GetEntry($"raw/{recorder}/data/traffic.pcap0") is { } entry ? Read(entry) : null);
     }
 
     [Fact]

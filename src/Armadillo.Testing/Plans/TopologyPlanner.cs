@@ -61,11 +61,16 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
             ReferenceGraph.VerifyAddresses(spec, allocations);
             return new TopologyPlan(spec, workspace, plans, leases) { IsContinued = earlier is not null };
         }
-        catch
+        catch (Exception e)
         {
             leases.ForEach(lease => lease.Dispose());
             if (earlier is null)
             {
+                if (e.Message.Contains(workspace.Directory, StringComparison.Ordinal))
+                {
+                    workspace.Keep("the preparation failed");
+                }
+
                 // The cause of the failure matters more. A later run deletes the rest.
                 FileErrors.Ignore(() => workspace.DeleteUnlessKept());
             }

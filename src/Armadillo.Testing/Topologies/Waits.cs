@@ -50,6 +50,12 @@ internal sealed class Waits(TopologyParts parts) : IWaits
 
     private WaitTimeoutException CreateException(string purpose, Instance? target, ConditionOutcome outcome, InstanceStacks? stacks)
     {
+        if (parts.State == TopologyState.Running && parts.Events.CurrentTest is null && !parts.Use.IsShared)
+        {
+            // The message names the directory, and without an adapter nobody says whether a test fails with it.
+            parts.Workspace.Keep($"the {purpose} timed out");
+        }
+
         var linkFaults = parts.DescribeLinkFaults();
         var message = WaitExplanation.Compose(purpose, outcome, target, parts.Instances, linkFaults, stacks, parts.Workspace.Directory);
         return new WaitTimeoutException(parts.Secrets.Apply(message), outcome.LastObservation);

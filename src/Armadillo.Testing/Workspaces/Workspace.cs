@@ -139,7 +139,9 @@ public sealed record InstanceDirectories(string Root)
 /// <summary>What happens to a topology's directory after the stop.</summary>
 public enum Retention
 {
-    /// <summary>Deleted after a clean run; kept, and its path reported, after a crash, a failed start or an unclean stop.</summary>
+    /// <summary>
+    /// Deleted after a clean run; kept, and its path reported, after a failed test, a crash, a failed start or an unclean stop.
+    /// </summary>
     DeleteWhenClean,
 
     /// <summary>Kept after clean runs, too, up to <see cref="ArmadilloOptions.MaxKeptDirectories"/>.</summary>

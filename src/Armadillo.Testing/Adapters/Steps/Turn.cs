@@ -61,6 +61,12 @@ internal sealed class Turn(TestBed testBed, ITestRun run, bool isShared) : TestS
     {
         if (_hasBegun)
         {
+            if (end.Outcome == TestOutcome.Failed)
+            {
+                // Its messages name files there, and are read after the run. Only the last step knows every reason to fail.
+                Topology.Workspace.Keep($"{run.Test.DisplayName} failed");
+            }
+
             testBed.Leave();
         }
 

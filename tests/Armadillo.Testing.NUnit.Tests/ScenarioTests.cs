@@ -100,7 +100,7 @@ public sealed class ScenarioTests(NUnitRun run) : SharedScenarioTests(run), ICla
         Assert.Contains("failure point Some::where on single-1", _run["Plain.A_leaves_a_failure_point_set_without_the_library"].Message, StringComparison.Ordinal);
         Assert.Equal(["Passed"], _run.GetOutcomes("Given."));
         Assert.Single(_run.GetServerProcesses("Plain.").Concat(_run.GetServerProcesses("Given.")).Distinct());
-        Assert.Empty(_run.GetLeftoverDirectories("ServerOfTheNamespace"));
+        Assert.EndsWith("without_the_library failed", Assert.Single(_run.GetKeepReasons("ServerOfTheNamespace")), StringComparison.Ordinal);
     }
 
     [Fact]

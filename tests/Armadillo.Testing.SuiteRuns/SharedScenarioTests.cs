@@ -112,7 +112,9 @@ public abstract class SharedScenarioTests(SuiteRun run)
     public void Registered_services_are_injected_into_test_classes()
     {
         Assert.Equal(["Passed", "Passed"], run.GetOutcomes("Injecting."));
-        Assert.Empty(run.GetLeftoverDirectories("ScenarioAgency"));
+
+        // Another class with this fixture fails on purpose.
+        Assert.All(run.GetKeepReasons("ScenarioAgency"), reason => Assert.Matches("Fails_with_a_hint_to_register_it.* failed$", reason));
     }
 
     [Fact]

@@ -59,6 +59,10 @@ public abstract class SuiteRun(string project, params IReadOnlyList<string> argu
     /// <summary>The directories that a scenario's topologies left behind.</summary>
     public IReadOnlyList<string> GetLeftoverDirectories(string scenario) => Directory.GetDirectories(Path.Combine(Root, scenario));
 
+    /// <summary>Returns why each directory of a scenario was kept.</summary>
+    public IEnumerable<string> GetKeepReasons(string scenario) =>
+        GetLeftoverDirectories(scenario).Select(directory => File.ReadLines(Path.Combine(directory, ".owner")).Last());
+
     /// <summary>Command lines of the processes that belong to a run in that directory.</summary>
     public static IReadOnlyList<string> GetCommandLines(string root) =>
         [.. Directory.EnumerateDirectories("/proc").Select(p => ReadText(p, "cmdline")).Where(c => c.Contains(root, StringComparison.Ordinal))];

@@ -89,8 +89,9 @@ internal static class ServerLaunch
         var (password, address, port) = (SecretFile.ReadPassword(plan), plan.Self.Address, plan.Self.Port);
         return new()
         {
+            // MySql.Data knows "Disabled", but not "None" as MySqlConnector does.
             ["connectionString"] = $"Server={address};Port={port};User ID=root;Database={Database};Password={password};"
-                + "SSL Mode=None;Allow User Variables=true",
+                + "SSL Mode=Disabled;Allow User Variables=true",
             ["url"] = $"mysql://root:{password}@{address}:{port}/{Database}",
             ["user"] = "root",
             ["password"] = password,

@@ -22,7 +22,8 @@ internal static class FailureBundle
     private const long MaxTrafficAndCoreBytes = 1000L * 1000 * 1000;
     private const string PageResourceName = "Armadillo.Testing.Bundles.page.html";
 
-    private static readonly DateTime _startOfRun = TimeProvider.System.GetUtcNow().UtcDateTime;
+    /// <summary>File systems round times down, by up to 2 s, so the first bundle of this run may seem older than the run.</summary>
+    private static readonly DateTime _startOfRun = TimeProvider.System.GetUtcNow().UtcDateTime - TimeSpan.FromSeconds(2);
 
     /// <summary>Returns the path of a test's bundle. Deletes the oldest ones of earlier runs.</summary>
     public static string PreparePath(string? directory, string test, string topology)

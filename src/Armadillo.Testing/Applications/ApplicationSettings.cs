@@ -14,7 +14,8 @@ internal sealed class ApplicationSettings
     /// <param name="contentDirectory">Where its settings files are.</param>
     /// <param name="arguments">The arguments of its spec.</param>
     /// <param name="variables">The variables of its spec.</param>
-    public ApplicationSettings(string contentDirectory, IReadOnlyList<string> arguments, IEnumerable<KeyValuePair<string, string>> variables)
+    public ApplicationSettings(
+        string contentDirectory, IReadOnlyList<string> arguments, IEnumerable<KeyValuePair<string, string>> variables)
     {
         EnvironmentName = FindInArguments(arguments)
             ?? FindEnvironment(variables)

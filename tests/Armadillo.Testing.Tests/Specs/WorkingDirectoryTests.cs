@@ -27,6 +27,7 @@ public sealed class WorkingDirectoryTests
 
         Assert.True(File.Exists(Path.Combine(spec.ToInstanceSpec().WorkingDirectory!, $"{nameof(WorkingDirectoryTests)}.cs")));
         var failure = Assert.Throws<SpecException>(() => (spec with { WorkingDirectory = "nowhere" }).ToInstanceSpec());
-        Assert.Contains($"no directory '{Path.Combine(AppContext.BaseDirectory, "nowhere")}' or '", failure.Message, StringComparison.Ordinal);
+        var firstPlace = Path.Combine(AppContext.BaseDirectory, "nowhere");
+        Assert.Contains($"no directory '{firstPlace}' or '", failure.Message, StringComparison.Ordinal);
     }
 }

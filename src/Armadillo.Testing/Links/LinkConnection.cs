@@ -10,6 +10,7 @@ namespace Armadillo.Testing.Links;
 internal sealed class LinkConnection
 {
     private readonly LinkLoop _loop;
+    private readonly LinkTimers _timers;
     private readonly Action<LinkConnection> _onClosed;
     private readonly List<ConnectionFault> _faults = [];
 
@@ -21,13 +22,14 @@ internal sealed class LinkConnection
     private readonly LinkSocket _client;
     private LinkSocket? _server;
     private LinkCaller? _caller;
-    private ITimer? _timer;
+    private IDisposable? _timer;
     private TimeSpan? _timerDue;
     private Phase _phase;
 
-    public LinkConnection(Socket client, LinkTarget target, LinkLoop loop, Action<LinkConnection> onClosed)
+    public LinkConnection(Socket client, LinkTarget target, LinkLoop loop, LinkTimers timers, Action<LinkConnection> onClosed)
     {
         _loop = loop;
+        _timers = timers;
         _onClosed = onClosed;
         Target = target;
         CallerAddress = (IPEndPoint)client.RemoteEndPoint!;
@@ -338,13 +340,7 @@ internal sealed class LinkConnection
         {
             _timerDue = due;
             _timer?.Dispose();
-
-            // Timers ignore fractions of a millisecond.
-            _timer = due is not { } time ? null : _loop.Time.CreateTimer(
-                _ => _loop.Post(OnTimer),
-                state: null,
-                TimeSpan.FromMilliseconds(Math.Max(0, Math.Ceiling((time - _loop.Now).TotalMilliseconds))),
-                Timeout.InfiniteTimeSpan);
+            _timer = due is { } time ? _timers.Start(time - _loop.Now, () => _loop.Post(OnTimer)) : null;
         }
     }
 

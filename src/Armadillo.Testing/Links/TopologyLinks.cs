@@ -16,6 +16,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     private static readonly TimeSpan _settleInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly CancellationTokenSource _shutdown = new();
+    private readonly LinkTimers _timers = new(time);
 
     // Only the loop uses these.
     private readonly List<LinkListener> _listeners = [];
@@ -25,6 +26,10 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     /// <summary>With the number of each, because a seed must select the same connections in every run.</summary>
     private readonly Dictionary<LinkConnection, long> _connections = [];
 
+    /// <summary>The connections that wait for <see cref="_lastLookup"/> to begin.</summary>
+    private readonly HashSet<LinkConnection> _unidentified = [];
+
+    private Task _lastLookup = Task.CompletedTask;
     private long _connectionCount;
     private volatile IReadOnlyList<LinkFault> _publishedFaults = [];
     private volatile LinkLoop? _loop;
@@ -158,6 +163,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
             _faults.ToList().ForEach(fault => Remove(fault));
         });
         _loop?.Dispose();
+        _timers.Dispose();
         _shutdown.Dispose();
     }
 
@@ -204,7 +210,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     private void Accept(Socket socket, LinkTarget target)
     {
-        var connection = new LinkConnection(socket, target, _loop!, closed => _connections.Remove(closed));
+        var connection = new LinkConnection(socket, target, _loop!, _timers, closed => _connections.Remove(closed));
         _connections[connection] = _connectionCount++;
         connection.Open(_faults);
         if (connection.NeedsCaller)
@@ -213,21 +219,36 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         }
     }
 
-    /// <summary>Finds the callers that faults depend on. That reads files below /proc, which must not hold up the loop.</summary>
-    private async Task IdentifyAsync(List<LinkConnection> candidates)
+    /// <summary>
+    /// Finds the callers that faults depend on. That reads files below /proc, which must not hold up the loop, and must not wait for a
+    /// thread of the pool either: the callers may be blocking all of them. Connections that arrive during a lookup share the next one.
+    /// </summary>
+    private Task IdentifyAsync(List<LinkConnection> candidates)
     {
         var connections = candidates.FindAll(connection => connection.NeedsCaller);
         if (connections.Count == 0 || IsClosed)
         {
-            return;
+            return Task.CompletedTask;
         }
 
-        var token = _shutdown.Token;
+        if (_unidentified.Count == 0)
+        {
+            var token = _shutdown.Token;
+            _lastLookup = _lastLookup
+                .ContinueWith(_ => LookUpAsync(token), CancellationToken.None, TaskContinuationOptions.LongRunning, TaskScheduler.Default)
+                .Unwrap();
+        }
+
+        _unidentified.UnionWith(connections);
+        return _lastLookup;
+    }
+
+    private async Task LookUpAsync(CancellationToken cancellationToken)
+    {
         try
         {
-            // It must not continue on the loop, which would wait for itself.
-            var callers = await Task.Run(() => FindCallersAsync(connections, token), token)
-                .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            var connections = _loop?.Invoke(TakeUnidentified) ?? [];
+            var callers = await FindCallersAsync(connections, cancellationToken).ConfigureAwait(false);
             _loop?.Invoke(() =>
             {
                 foreach (var (connection, caller) in connections.Zip(callers))
@@ -240,6 +261,13 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         {
             // The links have closed.
         }
+    }
+
+    private List<LinkConnection> TakeUnidentified()
+    {
+        var connections = ListConnections().FindAll(_unidentified.Contains);
+        _unidentified.Clear();
+        return connections;
     }
 
     private async Task<IReadOnlyList<LinkCaller>> FindCallersAsync(List<LinkConnection> connections, CancellationToken cancellationToken) =>

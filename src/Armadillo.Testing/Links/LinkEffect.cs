@@ -11,6 +11,9 @@ internal abstract class LinkEffect
     /// <summary>Whether it has discarded data without ending the connection.</summary>
     public virtual bool HasLeftGap => false;
 
+    /// <summary>Maximum number of bytes of the next delivery.</summary>
+    public virtual int MaxDeliverySize => int.MaxValue;
+
     /// <summary>Sees what the sender has sent, and decides what goes on. Default: all data is affected, and everything goes on.</summary>
     /// <param name="kind">Data, or the end of the stream.</param>
     /// <param name="count">Number of bytes.</param>
@@ -21,8 +24,8 @@ internal abstract class LinkEffect
     /// <summary>Returns how long a chunk takes. The delays of all effects add up.</summary>
     public virtual TimeSpan GetDelay(LinkChunk chunk) => TimeSpan.Zero;
 
-    /// <summary>Postpones or shortens the next delivery.</summary>
-    public virtual void Limit(ref LinkDelivery delivery)
+    /// <summary>Postpones the next delivery, whose size is decided.</summary>
+    public virtual void Postpone(ref LinkDelivery delivery)
     {
     }
 

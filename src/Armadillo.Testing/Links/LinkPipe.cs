@@ -136,12 +136,16 @@ internal sealed class LinkPipe(LinkDirections direction, List<ConnectionFault> f
         var delivery = new LinkDelivery(chunk.Bytes.Length, chunk.ArrivedAt);
         foreach (var fault in faults)
         {
-            delivery.Due += fault.GetEffect(direction)?.GetDelay(chunk) ?? TimeSpan.Zero;
+            if (fault.GetEffect(direction) is { } effect)
+            {
+                delivery.Due += effect.GetDelay(chunk);
+                delivery.Count = Math.Min(delivery.Count, effect.MaxDeliverySize);
+            }
         }
 
         foreach (var fault in faults)
         {
-            fault.GetEffect(direction)?.Limit(ref delivery);
+            fault.GetEffect(direction)?.Postpone(ref delivery);
         }
 
         return delivery;

@@ -7,7 +7,7 @@ internal sealed class BlockEffect : LinkEffect
 
     public override long? OnArrival(LinkChunkKind kind, int count, ref LinkAdmission admission) => count;
 
-    public override void Limit(ref LinkDelivery delivery) => delivery.PostponeTo(TimeSpan.MaxValue);
+    public override void Postpone(ref LinkDelivery delivery) => delivery.PostponeTo(TimeSpan.MaxValue);
 }
 
 /// <summary>Delays everything. Each chunk has its own due time, so that a delay costs no throughput.</summary>
@@ -34,11 +34,12 @@ internal sealed class BandwidthEffect(long bytesPerSecond) : LinkEffect
 
     private TimeSpan _freeAt;
 
-    public override void Limit(ref LinkDelivery delivery)
+    public override int MaxDeliverySize => (int)Math.Clamp(bytesPerSecond / PartsPerSecond, 1, int.MaxValue);
+
+    public override void Postpone(ref LinkDelivery delivery)
     {
         if (delivery.Due != TimeSpan.MaxValue)
         {
-            delivery.Count = (int)Math.Min(delivery.Count, Math.Max(1, bytesPerSecond / PartsPerSecond));
             delivery.PostponeTo(_freeAt);
             delivery.Due += TimeSpan.FromSeconds((double)delivery.Count / bytesPerSecond);
         }
@@ -57,13 +58,11 @@ internal sealed class SliceEffect(int size, int variation, TimeSpan pause) : Lin
     private int? _nextSize;
     private TimeSpan _nextAt;
 
+    public override int MaxDeliverySize => _nextSize ?? size;
+
     public override long? OnArrival(LinkChunkKind kind, int count, ref LinkAdmission admission) => count > size - variation ? count : null;
 
-    public override void Limit(ref LinkDelivery delivery)
-    {
-        delivery.Count = Math.Min(delivery.Count, _nextSize ?? size);
-        delivery.PostponeTo(_nextAt);
-    }
+    public override void Postpone(ref LinkDelivery delivery) => delivery.PostponeTo(_nextAt);
 
     public override void OnDelivered(LinkDelivery delivery, TimeSpan now)
     {

@@ -156,6 +156,18 @@ public sealed class LinkEffectTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Slicing_does_not_lower_a_bandwidth_limit()
+    {
+        await _ends.ApplyAsync(() => new BandwidthEffect(1000));
+        await _ends.ApplyAsync(() => new SliceEffect(2, variation: 0, TimeSpan.Zero));
+        await SendAsync(_caller, new string('x', 100));
+
+        Advance(2);
+
+        await ExpectAsync(_callee, "xx");
+    }
+
+    [Fact]
     public async Task Slices_arrive_one_by_one()
     {
         await _ends.ApplyAsync(() => new SliceEffect(3, variation: 0, TimeSpan.FromMilliseconds(5)));

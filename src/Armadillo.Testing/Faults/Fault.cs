@@ -81,8 +81,8 @@ public sealed class Fault : IAsyncDisposable
 
     /// <summary>
     /// Ends the fault. After a kill or suspension it waits until the instance is ready again; when that needs a quorum, its killed and
-    /// suspended peers are brought back with it. Links deliver held data at once, and the instances may need more time to recover. Does
-    /// nothing when the fault has already ended.
+    /// suspended peers are brought back with it, and a partition that separates it from them ends. Links deliver held data at once, and
+    /// the instances may need more time to recover. Does nothing when the fault has already ended.
     /// </summary>
     /// <exception cref="IneffectiveFaultException">
     /// It has ended, but had no effect. During a test, that fails the test at its end.

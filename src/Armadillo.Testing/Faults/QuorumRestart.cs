@@ -5,14 +5,19 @@ namespace Armadillo.Testing.Faults;
 
 /// <summary>
 /// Starts killed instances again. The member of a quorum does not become ready while most of its peers are killed or suspended, and a
-/// test ends these faults only afterwards. So they are brought back together, once the member is seen to wait for them.
+/// test ends these faults only afterwards. So they are brought back together, once the member is seen to wait for them. If
+/// it still waits because a partition separates it from them, that ends too.
 /// </summary>
 /// <param name="host">The topology.</param>
 /// <param name="isDown">Returns whether a fault has killed or suspended an instance.</param>
-internal sealed class QuorumRestart(FaultHost host, Func<Instance, bool> isDown)
+/// <param name="findCuts">Returns the faults that cut a link between two instances.</param>
+internal sealed class QuorumRestart(FaultHost host, Func<Instance, bool> isDown, Func<Instance, Instance, List<Fault>> findCuts)
 {
     /// <summary>A server that needs nobody may be idle for a moment of its start.</summary>
     private static readonly TimeSpan _shortestWait = TimeSpan.FromSeconds(1);
+
+    /// <summary>Longer, because a restart during a partition is a scenario of its own for servers that get ready alone.</summary>
+    private static readonly TimeSpan _shortestWaitInPartition = TimeSpan.FromSeconds(3);
 
     /// <summary>One that waits by polling is never idle.</summary>
     private static readonly TimeSpan _longestWait = TimeSpan.FromSeconds(10);
@@ -22,15 +27,23 @@ internal sealed class QuorumRestart(FaultHost host, Func<Instance, bool> isDown)
     public async Task StartAsync(Instance instance, CancellationToken cancellationToken)
     {
         var start = BringBackAsync(instance, cancellationToken);
-        if (!await WaitsForOthersAsync(instance, start, cancellationToken).ConfigureAwait(false))
+        List<Task> starts = [start];
+        if (await WaitForObstaclesAsync(instance, start, FindMissing, _shortestWait, cancellationToken).ConfigureAwait(false)
+            is [_, ..] missing)
         {
-            await start.ConfigureAwait(false);
-            return;
+            instance.Parts.Note($"not ready without {FaultHost.JoinNames(missing)}; their faults end too");
+            starts.AddRange(missing.Select(other => BringBackAsync(other, cancellationToken)));
         }
 
-        var missing = FindMissing(instance);
-        instance.Parts.Note($"not ready without {FaultHost.JoinNames(missing)}; their faults end too");
-        await Task.WhenAll([start, .. missing.Select(other => BringBackAsync(other, cancellationToken))]).ConfigureAwait(false);
+        var cuts = await WaitForObstaclesAsync(instance, start, FindCuts, _shortestWaitInPartition, cancellationToken)
+            .ConfigureAwait(false);
+        foreach (var cut in cuts)
+        {
+            instance.Parts.Note($"not ready during the {cut}, which ends too");
+            starts.Add(cut.HealAsync(cancellationToken));
+        }
+
+        await Task.WhenAll(starts).ConfigureAwait(false);
     }
 
     /// <summary>Resumes or starts an instance; joins a start that the healing of another fault has begun.</summary>
@@ -49,37 +62,45 @@ internal sealed class QuorumRestart(FaultHost host, Func<Instance, bool> isDown)
         }
     }
 
-    private async Task<bool> WaitsForOthersAsync(Instance instance, Task start, CancellationToken cancellationToken)
+    /// <summary>Returns what keeps an instance from getting ready, once it is seen to wait; nothing if it gets ready anyway.</summary>
+    private async Task<List<T>> WaitForObstaclesAsync<T>(
+        Instance instance, Task start, Func<Instance, List<T>> find, TimeSpan shortestWait, CancellationToken cancellationToken)
     {
-        if (FindMissing(instance).Count == 0)
+        if (start.IsCompleted || find(instance).Count == 0)
         {
-            return false;
+            return [];
         }
 
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await Task.WhenAny(start, WaitUntilIdleAsync(waiting.Token)).ConfigureAwait(false);
         await waiting.CancelAsync().ConfigureAwait(false);
-        return !start.IsCompleted && !cancellationToken.IsCancellationRequested && FindMissing(instance).Count > 0;
+        return start.IsCompleted || cancellationToken.IsCancellationRequested ? [] : find(instance);
 
         async Task WaitUntilIdleAsync(CancellationToken token)
         {
             var deadlines = host.InstanceHost.Deadlines;
-            await Task.Delay(deadlines.Scale(_shortestWait), TimeProvider.System, token).ConfigureAwait(false);
+            await Task.Delay(deadlines.Scale(shortestWait), TimeProvider.System, token).ConfigureAwait(false);
             await IdleWait.WaitAsync(instance, deadlines.Scale(_longestWait), token).ConfigureAwait(false);
         }
     }
 
-    /// <summary>
-    /// Returns the faulty members of the groups that the instance needs and that have no majority: its own, and those it uses.
-    /// </summary>
+    /// <summary>Returns the killed and suspended instances that the instance needs.</summary>
     private List<Instance> FindMissing(Instance instance)
     {
         var faulty = host.Instances.Where(other => other != instance && other.State != InstanceState.Starting && isDown(other)).ToList();
-        if (faulty.Count == 0)
-        {
-            return [];
-        }
+        return faulty.Count == 0 ? [] : [.. FindGroupsWithoutMajority(instance).Intersect(faulty)];
+    }
 
+    /// <summary>Returns the faults that separate the instance from those that it needs.</summary>
+    private List<Fault> FindCuts(Instance instance) => host.Instances.Any(other => findCuts(instance, other).Count > 0)
+        ? [.. FindGroupsWithoutMajority(instance).SelectMany(member => findCuts(instance, member)).Distinct()]
+        : [];
+
+    /// <summary>
+    /// Returns the members of the groups that the instance needs and of which it reaches no majority: its own, and those it uses.
+    /// </summary>
+    private List<Instance> FindGroupsWithoutMajority(Instance instance)
+    {
         var configurations = host.Instances.ToDictionary(other => other, other => new InstanceConfiguration(other.Plan));
         var dependencies = host.Spec.Instances.Where(spec => spec.Name == instance.Name)
             .SelectMany(spec => DependencyGraph.GetDependencies(host.Spec, spec)).ToHashSet(StringComparer.Ordinal);
@@ -87,8 +108,8 @@ internal sealed class QuorumRestart(FaultHost host, Func<Instance, bool> isDown)
         [
             .. host.Instances.Where(other => other == instance || dependencies.Contains(other.Name))
                 .Select(member => host.Instances.Where(other => other == member || ArePeers(member, other)).ToList())
-                .Where(group => 2 * group.Count(member => member == instance || IsUp(member)) <= group.Count)
-                .SelectMany(group => group).Intersect(faulty),
+                .Where(group => 2 * group.Count(member => member == instance || IsReachable(member)) <= group.Count)
+                .SelectMany(group => group),
         ];
 
         // Specs that build their command lines in code declare no peers.
@@ -97,6 +118,7 @@ internal sealed class QuorumRestart(FaultHost host, Func<Instance, bool> isDown)
         bool Knows(Instance one, Instance other) =>
             configurations[one].FindPort(other.Plan.Allocation.Ports.Concat(other.Plan.Allocation.PeerPorts)) is not null;
 
-        static bool IsUp(Instance member) => member.State is InstanceState.Starting or InstanceState.Running;
+        bool IsReachable(Instance member) =>
+            member.State is InstanceState.Starting or InstanceState.Running && findCuts(instance, member).Count == 0;
     }
 }

@@ -22,7 +22,7 @@ internal sealed class TopologyFaults : IFaults
     {
         _host = host;
         _links = links;
-        _restarts = new QuorumRestart(host, instance => Active.Any(fault => IsProcessFault(fault, instance)));
+        _restarts = new QuorumRestart(host, instance => Active.Any(fault => IsProcessFault(fault, instance)), FindCuts);
     }
 
     public IReadOnlyList<Fault> Active => _active.RemoveAll(fault => fault.IsHealed);
@@ -159,6 +159,14 @@ internal sealed class TopologyFaults : IFaults
 
     private static Task ResumeAsync(Instance instance, CancellationToken cancellationToken) =>
         instance.State == InstanceState.Suspended ? instance.ResumeAsync(cancellationToken) : Task.CompletedTask;
+
+    private List<Fault> FindCuts(Instance one, Instance other) =>
+    [
+        .. Active.Where(fault => fault.Applied is AppliedLinkFault { IsBetweenInstances: true, LinkFault: var link }
+            && link.CreateEffect().HoldsNewConnection
+            && (link.Scope.Routes.Contains(new LinkRoute(new LinkCaller(one.Name), other.Name))
+                || link.Scope.Routes.Contains(new LinkRoute(new LinkCaller(other.Name), one.Name)))),
+    ];
 
     private TopologyLinks GetLinks(LinkFaultRequest request)
     {

@@ -79,6 +79,26 @@ public sealed class HealingTests
         Assert.Equal(InstanceState.Running, topology["slow"].State);
     }
 
+    [Fact]
+    public async Task Healing_a_kill_ends_only_the_partition_that_keeps_the_server_from_getting_ready()
+    {
+        await using var series = new TestSeries<Ordering>(static () => new Ordering());
+        var system = series.Fixture;
+
+        await series.RunAsync(async () =>
+        {
+            var faults = system.Topology.Faults;
+            await faults.PartitionAsync([system["app"]], [system["echo"]]);
+            var unrelated = await faults.PartitionAsync([system["files"]], [system["echo"]]);
+            var kill = await faults.KillAsync(system["app"]);
+
+            await kill.HealAsync();
+
+            Assert.Equal([unrelated], faults.Active);
+            Assert.Equal(InstanceState.Running, system["app"].State);
+        });
+    }
+
     private sealed class Fragile() : SystemFixture(
         new ServerSpec("sh", "-c", "rm hang-once || echo up; exec sleep 1000") { Name = "fragile", Readiness = Condition.LogLine("^up$") })
     {

@@ -2,14 +2,20 @@ using Armadillo.Testing.Faults;
 
 namespace Armadillo.Testing.Adapters.Steps;
 
-/// <summary>Fails a test whose faults had no effect, were bypassed, or could not be healed.</summary>
+/// <summary>
+/// Fails a test whose faults had no effect, were bypassed, or could not be healed. The next test gets a fresh topology
+/// when this one has ended a fault of the fixture.
+/// </summary>
 internal sealed class FaultResults(Turn turn) : TestStep
 {
+    private IReadOnlyList<Fault> _faultsOfFixture = [];
+
     private TopologyFaults Faults => turn.Topology.Parts.Faults;
 
     public override Task BeginAsync()
     {
         Faults.BeginTest();
+        _faultsOfFixture = turn.IsShared ? [] : Faults.Active;
         return Task.CompletedTask;
     }
 
@@ -33,6 +39,12 @@ internal sealed class FaultResults(Turn turn) : TestStep
             {
                 turn.Run.WriteOutput($"[{turn.Topology.Name}] {text}");
             }
+        }
+
+        if (!turn.TestBed.DiffersFromSpec && _faultsOfFixture.FirstOrDefault(fault => fault.IsHealed) is { } ended)
+        {
+            turn.TestBed.DiffersFromSpec = true;
+            turn.Run.WriteOutput($"[{turn.Topology.Name}] a fault of the fixture has ended ({ended}); the next test gets a fresh topology");
         }
 
         return Task.CompletedTask;

@@ -61,6 +61,9 @@ internal sealed class LinkConnection
     /// <summary>Whether it waits for the server to close, after <see cref="DiscardHeldData"/>.</summary>
     public bool IsDraining => _phase == Phase.Draining;
 
+    /// <summary>When the oldest request that it still holds has arrived, on the clock of the loop; null when there is none.</summary>
+    public TimeSpan? HoldsRequestSince => _faults.Count > 0 ? _requests.HoldsBytesSince : null;
+
     /// <summary>When a request that a fault had held was last delivered, as a timestamp of the system; null for never.</summary>
     public long? LastLateRequest => _requests.LastLateDelivery;
 

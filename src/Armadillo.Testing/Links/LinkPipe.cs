@@ -40,6 +40,9 @@ internal sealed class LinkPipe(LinkDirections direction, List<ConnectionFault> f
     /// <summary>Whether something has arrived and was not delivered yet.</summary>
     public bool HoldsData => _chunks.Count > 0;
 
+    /// <summary>When the oldest bytes that were not delivered yet have arrived; null when there are none.</summary>
+    public TimeSpan? HoldsBytesSince => _chunks.TryPeek(out var chunk) && chunk.Kind == LinkChunkKind.Data ? chunk.ArrivedAt : null;
+
     public bool WantsToRead => !HasSenderEnded && !IsRefused && (_chunks.Count == 0 || (faults.Count > 0 && _size < Capacity));
 
     /// <summary>Whether data is due, and waits for the receiver.</summary>

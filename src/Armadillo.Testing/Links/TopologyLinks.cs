@@ -125,12 +125,33 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     });
 
     /// <summary>
+    /// Gives the requests that the tests have sent so far some time to pass the active faults, and ends the connections of those that do
+    /// not. Waiting comes first, because a client of the fixture may need its connection in the next test.
+    /// </summary>
+    /// <param name="timeout">The time, on the system's clock.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task FlushRequestsOfTestsAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var deadline = Deadline.After(timeout, TimeProvider.System);
+        var now = _loop?.Invoke(() => _loop.Now);
+        while (!deadline.HasPassed && _loop?.Invoke(() => _connections.Keys.Any(HoldsRequest)) == true)
+        {
+            await Task.Delay(_settleInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+        }
+
+        _loop?.Invoke(() => ListConnections().FindAll(HoldsRequest).ForEach(connection => connection.DiscardHeldData(_faults)));
+
+        bool HoldsRequest(LinkConnection connection) => connection.Target.IsForTests && connection.HoldsRequestSince <= now;
+    }
+
+    /// <summary>
     /// Waits until the servers have finished the requests that faults have delivered late. Nothing shows that for a request that needs no
     /// response, so each is given a limited time. On the system's clock, because servers do not follow an injected one.
     /// </summary>
     /// <param name="timeout">Time for a request, from its delivery.</param>
+    /// <param name="includesInstances">Whether it also waits for the requests of instances, and not only for those of the tests.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public async Task WaitUntilSettledAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task WaitUntilSettledAsync(TimeSpan timeout, bool includesInstances, CancellationToken cancellationToken)
     {
         var deadline = Deadline.After(timeout, TimeProvider.System);
         while (!deadline.HasPassed && _loop?.Invoke(() => _connections.Keys.Any(IsUnsettled)) == true)
@@ -141,7 +162,8 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         _loop?.Invoke(() => ListConnections().FindAll(connection => connection.IsDraining).ForEach(one => one.Close(reset: true)));
 
         bool IsUnsettled(LinkConnection connection) => connection.IsDraining
-            || (connection.LastLateRequest is { } request && TimeProvider.System.GetElapsedTime(request) < timeout
+            || ((includesInstances || connection.Target.IsForTests)
+                && connection.LastLateRequest is { } request && TimeProvider.System.GetElapsedTime(request) < timeout
                 && !(connection.LastResponse is { } response && response > request
                     && TimeProvider.System.GetElapsedTime(response) >= _quietTime));
     }

@@ -242,7 +242,7 @@ public sealed class LinkEffectTests : IAsyncLifetime
         _ends.Links.Heal(fault);
         await ExpectAsync(_callee, "late");
 
-        var settled = _ends.Links.WaitUntilSettledAsync(TimeSpan.FromMinutes(10), Workbench.TimeoutToken);
+        var settled = _ends.Links.WaitUntilSettledAsync(TimeSpan.FromMinutes(10), includesInstances: true, Workbench.TimeoutToken);
         Assert.False(settled.IsCompleted);
         await SendAsync(_callee, "done");
 

@@ -16,7 +16,7 @@ internal static class LinkCleanup
     {
         var parts = turn.Topology.Parts;
         var faults = parts.Faults.OfTest.Select(fault => fault.Applied).OfType<AppliedLinkFault>().ToList();
-        if (parts.Links is not { } links || faults.Count == 0)
+        if (parts.Links is not { } links || (faults.Count == 0 && links.Faults.Count == 0))
         {
             return [];
         }
@@ -31,7 +31,11 @@ internal static class LinkCleanup
             .ConfigureAwait(false);
 
         var actions = parts.Faults.DiscardLinkFaultsExcept(faultsToKeep).Select(fault => fault.ToString()).ToList();
-        await links.WaitUntilSettledAsync(parts.Deadlines.Scale(_settleTimeout), cancellationToken).ConfigureAwait(false);
+
+        // The faults of the fixture go on. Instances that they delay may never be silent, so those alone are no reason to wait.
+        var timeout = parts.Deadlines.Scale(_settleTimeout);
+        await links.FlushRequestsOfTestsAsync(timeout, cancellationToken).ConfigureAwait(false);
+        await links.WaitUntilSettledAsync(timeout, includesInstances: faults.Count > 0, cancellationToken).ConfigureAwait(false);
         foreach (var server in disturbed.Count > 0 ? turn.Baseline.Servers : [])
         {
             server.ClosePooledConnections();

@@ -164,7 +164,7 @@ public sealed class Instance : IInstanceInfo
     public Task KillAsync(CancellationToken cancellationToken = default) => _parts.Faults.KillAsync(cancellationToken);
 
     /// <summary>
-    /// Suspends the process with SIGSTOP, on Linux with all its descendants, and waits until the process table shows them stopped. Does
+    /// Suspends the process and all its descendants with SIGSTOP. On Linux it waits until the process table shows them stopped. Does
     /// nothing when it is already suspended.
     /// </summary>
     /// <exception cref="InstanceStateException">It is not running.</exception>

@@ -10,6 +10,7 @@ internal sealed class PortableServerProcess : IServerProcess
     private static readonly TimeSpan _outputTimeout = TimeSpan.FromSeconds(1);
     private readonly Process _process;
     private readonly TimeProvider _timeProvider;
+    private PortableTreeSuspension? _descendants;
 
     internal PortableServerProcess(Process process, ProcessLaunch launch, TimeProvider timeProvider)
     {
@@ -67,15 +68,24 @@ internal sealed class PortableServerProcess : IServerProcess
     /// <inheritdoc/>
     public async ValueTask SuspendAsync(CancellationToken cancellationToken)
     {
-        if (await SignalAsync(ProcessSignal.Stop, cancellationToken).ConfigureAwait(false) && HostPlatform.IsLinux)
+        if (!await SignalAsync(ProcessSignal.Stop, cancellationToken).ConfigureAwait(false) || !HostPlatform.IsPosix)
+        {
+            return;
+        }
+
+        if (HostPlatform.IsLinux)
         {
             await ThreadStates.WaitAsync(Identity.Pid, stopped: true, Exited, cancellationToken).ConfigureAwait(false);
         }
+
+        _descendants ??= new PortableTreeSuspension(Identity.Pid);
+        await _descendants.SuspendAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     public async ValueTask ResumeAsync(CancellationToken cancellationToken)
     {
+        ResumeDescendants();
         if (await SignalAsync(ProcessSignal.Continue, cancellationToken).ConfigureAwait(false) && HostPlatform.IsLinux)
         {
             await ThreadStates.WaitAsync(Identity.Pid, stopped: false, Exited, cancellationToken).ConfigureAwait(false);
@@ -95,6 +105,14 @@ internal sealed class PortableServerProcess : IServerProcess
         }
     }
 
+    private void ResumeDescendants()
+    {
+        if (HostPlatform.IsPosix)
+        {
+            _descendants?.Resume();
+        }
+    }
+
     private async Task ReleaseAsync(Task pump)
     {
         _ = await Exited.ConfigureAwait(false);
@@ -105,6 +123,9 @@ internal sealed class PortableServerProcess : IServerProcess
     private async Task<ProcessExit> AwaitExitAsync(Task pump)
     {
         await _process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
+
+        // When only the server was killed, nothing could find them any more, and they would never notice.
+        ResumeDescendants();
 
         // The log must be complete. But a descendant may keep the streams open, also while the clock of a test stands still.
         await Task.WhenAny(pump, Task.Delay(_outputTimeout, TimeProvider.System)).ConfigureAwait(false);

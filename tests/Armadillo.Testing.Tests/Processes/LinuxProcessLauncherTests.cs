@@ -83,19 +83,6 @@ public sealed class LinuxProcessLauncherTests() : LocalProcessLauncherTests(Proc
     }
 
     [Fact]
-    public async Task Suspending_a_server_suspends_its_descendants()
-    {
-        var process = await Bench.StartAsync("sh", "-c", "sh -c 'sleep 1000 & echo $!; wait' & wait");
-        var grandchild = await ReadDaemonAsync();
-
-        await process.SuspendAsync(Workbench.TimeoutToken);
-        Assert.True(ProcessTable.IsSuspended(grandchild.Pid, grandchild.StartTicks));
-
-        await process.ResumeAsync(Workbench.TimeoutToken);
-        Assert.False(ProcessTable.IsSuspended(grandchild.Pid, grandchild.StartTicks));
-    }
-
-    [Fact]
     public async Task Killing_one_tree_leaves_the_others_alone()
     {
         var victim = await Bench.StartAsync("sh", "-c", "(setsid sleep 1000 &); sleep 1000");
@@ -115,12 +102,5 @@ public sealed class LinuxProcessLauncherTests() : LocalProcessLauncherTests(Proc
         await finished.KillTreeAsync(Workbench.TimeoutToken);
         await finished.SuspendAsync(Workbench.TimeoutToken);
         await finished.ResumeAsync(Workbench.TimeoutToken);
-    }
-
-    private async Task<ProcessIdentity> ReadDaemonAsync()
-    {
-        var pid = int.Parse(await Workbench.WaitForTextAsync(Bench.OutputPath, "\n"), CultureInfo.InvariantCulture);
-        Assert.True(ProcStat.TryRead(pid, out var stat));
-        return new ProcessIdentity(pid, stat.StartTicks);
     }
 }

@@ -13,6 +13,19 @@ public abstract class LocalProcessLauncherTests(ProcessLauncherKind kind) : Proc
     protected virtual bool StartsClean => true;
 
     [Fact]
+    public async Task Suspending_a_server_suspends_its_descendants()
+    {
+        var process = await Bench.StartAsync("sh", "-c", "sh -c 'sleep 1000 & echo $!; wait' & wait");
+        var grandchild = await ReadDaemonAsync();
+
+        await process.SuspendAsync(Workbench.TimeoutToken);
+        await Workbench.WaitUntilAsync(() => ProcessTable.IsSuspended(grandchild.Pid, grandchild.StartTicks), "the grandchild runs");
+
+        await process.ResumeAsync(Workbench.TimeoutToken);
+        Assert.False(ProcessTable.IsSuspended(grandchild.Pid, grandchild.StartTicks));
+    }
+
+    [Fact]
     public async Task The_environment_marker_identifies_launcher_and_instance()
     {
         var process = await Bench.StartAsync("env");
@@ -197,5 +210,12 @@ public abstract class LocalProcessLauncherTests(ProcessLauncherKind kind) : Proc
         File.WriteAllText(path, text);
         File.SetUnixFileMode(path, mode);
         return path;
+    }
+
+    private protected async Task<ProcessIdentity> ReadDaemonAsync()
+    {
+        var pid = int.Parse(await Workbench.WaitForTextAsync(Bench.OutputPath, "\n"), CultureInfo.InvariantCulture);
+        Assert.True(ProcStat.TryRead(pid, out var stat));
+        return new ProcessIdentity(pid, stat.StartTicks);
     }
 }

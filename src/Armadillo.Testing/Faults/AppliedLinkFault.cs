@@ -26,7 +26,8 @@ internal sealed class AppliedLinkFault(LinkFault fault, TopologyLinks links, Byp
     public override string NoEffectHint => IsBetweenInstances
         ? "The instances sent nothing to each other meanwhile; WaitForEffectAsync waits until they do."
         : "Check that the code under test uses the server while the fault lasts, and that it connects with the server's connection "
-            + "string, Address, HttpClient or ClientEndpoint. Endpoint goes around the link.";
+            + "string, Address, HttpClient or ClientEndpoint. Endpoint goes around the link."
+            + (fault.Scope.RequestText.IsEmpty ? "" : " The text of StartingAt is case-sensitive, and is not found with TLS.");
 
     public override (int Connections, long Bytes) CountAffected() => (fault.AffectedConnections, fault.AffectedBytes);
 

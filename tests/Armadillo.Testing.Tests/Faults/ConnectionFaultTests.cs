@@ -145,6 +145,18 @@ public sealed class ConnectionFaultTests : IAsyncLifetime
         await Assert.ThrowsAsync<IneffectiveFaultException>(() => fault.WaitForEffectAsync());
     });
 
+    [Fact]
+    public Task A_text_that_is_never_sent_is_named_as_a_reason_for_no_effect() => _series.RunAsync(async () =>
+    {
+        var fault = (await Faults.DropAsync(Echo.Connections.StartingAt("X"))).AllowNoEffect();
+        Assert.True(await EchoClient.WorksAsync(Echo.ClientEndpoint));
+        await fault.HealAsync();
+
+        var failure = await Assert.ThrowsAsync<IneffectiveFaultException>(() => fault.WaitForEffectAsync());
+
+        Assert.Contains("case-sensitive", failure.Message, StringComparison.Ordinal);
+    });
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

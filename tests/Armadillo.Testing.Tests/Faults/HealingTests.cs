@@ -50,6 +50,23 @@ public sealed class HealingTests
         Assert.Equal((InstanceState.Running, process), (system["app"].State, system["app"].LastProcess));
     }
 
+    [Theory]
+    [InlineData("app")]
+    [InlineData("echo")]
+    public async Task An_application_does_not_work_off_what_a_suspension_has_held_after_the_reset(string suspended)
+    {
+        await using var series = new TestSeries<Ordering>(static () => new Ordering());
+        var app = series.Fixture["app"];
+        var process = app.LastProcess;
+
+        var output = await series.RunAsync(() => series.Fixture[suspended].SuspendAsync());
+        Assert.NotEqual(process, process = app.LastProcess);
+        await series.RunAsync(static () => { });
+
+        Assert.Contains("app stopped after a suspension", output, StringComparison.Ordinal);
+        Assert.Equal((InstanceState.Running, process), (app.State, app.LastProcess));
+    }
+
     [Fact]
     public async Task A_suspension_reports_the_requests_that_wait_for_it()
     {

@@ -2,7 +2,9 @@ using Armadillo.Testing.Faults;
 
 namespace Armadillo.Testing.Adapters.Steps;
 
-/// <summary>Ends the link faults of a test in such a way that nothing that they have held back reaches a server after the reset.</summary>
+/// <summary>
+/// Ends the link faults of a test in such a way that nothing that they or a suspension have held back reaches a server after the reset.
+/// </summary>
 internal static class LinkCleanup
 {
     /// <summary>Time that a server gets for a request that arrives late.</summary>
@@ -16,19 +18,18 @@ internal static class LinkCleanup
     {
         var parts = turn.Topology.Parts;
         var faults = parts.Faults.OfTest.Select(fault => fault.Applied).OfType<AppliedLinkFault>().ToList();
-        if (parts.Links is not { } links || (faults.Count == 0 && links.Faults.Count == 0))
-        {
-            return [];
-        }
-
         faults.FindAll(fault => !fault.IsOver).ForEach(fault => fault.SearchBypass());
 
         // They would repeat or continue the work of this test, and their pools may hold broken connections. A graceful stop would let them
         // do so, too. The reset starts them again.
         var disturbed = faults.SelectMany(fault => FindDisturbed(turn.Topology, fault)).ToHashSet();
-        var applications = turn.Baseline!.GetApplications().Where(disturbed.Contains).ToList();
-        await Task.WhenAll(applications.Select(application => application.Parts.Stop.KillIfRunningAsync(cancellationToken)))
-            .ConfigureAwait(false);
+        var stops = await KillApplicationsAsync(turn, disturbed, "a fault of its connections", cancellationToken).ConfigureAwait(false);
+        var stalled = FindStalled(turn.Topology).Except(disturbed).ToHashSet();
+        stops.AddRange(await KillApplicationsAsync(turn, stalled, "a suspension", cancellationToken).ConfigureAwait(false));
+        if (parts.Links is not { } links || (faults.Count == 0 && links.Faults.Count == 0))
+        {
+            return stops;
+        }
 
         var actions = parts.Faults.DiscardLinkFaultsExcept(faultsToKeep).Select(fault => fault.ToString()).ToList();
 
@@ -36,12 +37,32 @@ internal static class LinkCleanup
         var timeout = parts.Deadlines.Scale(_settleTimeout);
         await links.FlushRequestsOfTestsAsync(timeout, cancellationToken).ConfigureAwait(false);
         await links.WaitUntilSettledAsync(timeout, includesInstances: faults.Count > 0, cancellationToken).ConfigureAwait(false);
-        foreach (var server in disturbed.Count > 0 ? turn.Baseline.Servers : [])
+        foreach (var server in disturbed.Count > 0 ? turn.Baseline!.Servers : [])
         {
             server.ClosePooledConnections();
         }
 
-        return [.. actions, .. applications.Select(application => $"{application.Name} stopped after a fault of its connections")];
+        return [.. actions, .. stops];
+    }
+
+    private static async Task<List<string>> KillApplicationsAsync(
+        Turn turn, HashSet<Instance> among, string reason, CancellationToken cancellationToken)
+    {
+        List<Instance> applications = among.Count == 0 ? [] : [.. turn.Baseline!.GetApplications().Where(among.Contains)];
+        await Task.WhenAll(applications.Select(application => application.Parts.Stop.KillIfRunningAsync(cancellationToken)))
+            .ConfigureAwait(false);
+        return applications.ConvertAll(application => $"{application.Name} stopped after {reason}");
+    }
+
+    /// <summary>Returns the instances that the test has suspended, and those that use them. Requests may have piled up there.</summary>
+    private static List<Instance> FindStalled(Topology topology)
+    {
+        // Only the suspensions of this library have a reason.
+        var names = topology.Events.Events.Reverse().TakeWhile(e => e is not TestStarted)
+            .Where(e => e is InstanceStateChanged { To: nameof(InstanceState.Suspended), Reason: null })
+            .Select(e => e.Instance).ToHashSet();
+        var suspended = topology.Instances.Where(instance => names.Contains(instance.Name)).ToList();
+        return suspended.Count == 0 ? [] : [.. suspended, .. Dependents.Find(topology, suspended)];
     }
 
     private static List<Instance> FindDisturbed(Topology topology, AppliedLinkFault fault)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Specs;
 
@@ -24,6 +25,9 @@ internal sealed class QuorumRestart(FaultHost host, Func<Instance, bool> isDown,
 
     private readonly Dictionary<Instance, Task> _starts = [];
 
+    /// <summary>Sentences about faults that it has ended before the test did, which changes what the test shows.</summary>
+    public ConcurrentQueue<string> EarlyEnds { get; } = new();
+
     public async Task StartAsync(Instance instance, CancellationToken cancellationToken)
     {
         var start = BringBackAsync(instance, cancellationToken);
@@ -31,7 +35,7 @@ internal sealed class QuorumRestart(FaultHost host, Func<Instance, bool> isDown,
         if (await WaitForObstaclesAsync(instance, start, FindMissing, _shortestWait, cancellationToken).ConfigureAwait(false)
             is [_, ..] missing)
         {
-            instance.Parts.Note($"not ready without {FaultHost.JoinNames(missing)}; their faults end too");
+            Report(instance, $"not ready without {FaultHost.JoinNames(missing)}; their faults end too");
             starts.AddRange(missing.Select(other => BringBackAsync(other, cancellationToken)));
         }
 
@@ -39,11 +43,17 @@ internal sealed class QuorumRestart(FaultHost host, Func<Instance, bool> isDown,
             .ConfigureAwait(false);
         foreach (var cut in cuts)
         {
-            instance.Parts.Note($"not ready during the {cut}, which ends too");
+            Report(instance, $"not ready during the {cut}, which ends too");
             starts.Add(cut.HealAsync(cancellationToken));
         }
 
         await Task.WhenAll(starts).ConfigureAwait(false);
+    }
+
+    private void Report(Instance instance, string text)
+    {
+        instance.Parts.Note(text);
+        EarlyEnds.Enqueue($"{instance.Name} was {text}");
     }
 
     /// <summary>Resumes or starts an instance; joins a start that the healing of another fault has begun.</summary>

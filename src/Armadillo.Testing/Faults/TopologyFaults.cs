@@ -30,6 +30,9 @@ internal sealed class TopologyFaults : IFaults
     /// <summary>The faults that the running test has created, also those that have ended.</summary>
     public IReadOnlyList<Fault> OfTest => _ofTest;
 
+    /// <inheritdoc cref="QuorumRestart.EarlyEnds"/>
+    public IEnumerable<string> EarlyEnds => _restarts.EarlyEnds;
+
     /// <summary>Returns the implementation behind the interface, for the faults that are extension methods.</summary>
     public static TopologyFaults From(IFaults faults)
     {
@@ -38,7 +41,11 @@ internal sealed class TopologyFaults : IFaults
             ?? throw new NotSupportedException($"This fault needs the {nameof(IFaults)} of a topology, not a {faults.GetType().Name}.");
     }
 
-    public void BeginTest() => _ofTest = [];
+    public void BeginTest()
+    {
+        _ofTest = [];
+        _restarts.EarlyEnds.Clear();
+    }
 
     public async Task<Fault> KillAsync(Instance instance, CancellationToken cancellationToken)
     {

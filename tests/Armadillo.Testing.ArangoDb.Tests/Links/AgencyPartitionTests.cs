@@ -36,7 +36,11 @@ public sealed class AgencyPartitionTests : IAsyncLifetime
         Assert.Equal("1", (await arango.Agency.ReadAsync("testing/before"))?.ToJsonString());
         Assert.Equal("1", (await arango.Agency.ReadAsync("testing/during"))?.ToJsonString());
         Assert.Null(await arango.Agency.ReadAsync("testing/lost"));
-        Assert.True((await arango.StopAsync()).IsClean);
+        var stop = await arango.StopAsync();
+        var errors = arango.Agents.SelectMany(agent => agent.Instance.Log.Tail(15)).Select(line => line.Text);
+        Assert.True(
+            stop.IsClean,
+            string.Join('\n', [.. stop.Instances.Select(one => $"{one}"), .. stop.Problems.Select(e => $"{e}"), .. errors]));
     }
 
     [Fact]

@@ -116,6 +116,34 @@ public sealed class HealingTests
         });
     }
 
+    [Fact]
+    public async Task Healing_a_member_that_waits_for_its_peer_heals_that_too_and_says_so()
+    {
+        await using var series = new TestSeries<Pair>(static () => new Pair());
+
+        var output = await series.RunAsync(async () =>
+        {
+            var (faults, members) = (series.Fixture.Topology.Faults, series.Fixture.Topology.Instances);
+            var (first, second) = (await faults.KillAsync(members[0]), await faults.KillAsync(members[1]));
+            Array.ForEach(Directory.GetFiles(series.Fixture.Topology.Workspace.Directory, "*.up"), File.Delete);
+
+            await first.HealAsync();
+
+            Assert.True(second.IsHealed);
+        });
+
+        Assert.Contains("node-1 was not ready without node-2; their faults end too", output, StringComparison.Ordinal);
+    }
+
+    private sealed class Pair() : SystemFixture(
+        new ServerSpec("sh", "-c", Script, "{name}", "{port}", "{each node:{port}}") { Name = "node", Count = 2, Readiness = _ready })
+    {
+        private const string Script =
+            "touch ../$0.up; until [ -e ../node-1.up -a -e ../node-2.up ]; do sleep 0.2; done; echo up; sleep 1000";
+
+        private static readonly Condition _ready = Condition.LogLine("^up$");
+    }
+
     private sealed class Fragile() : SystemFixture(
         new ServerSpec("sh", "-c", "rm hang-once || echo up; exec sleep 1000") { Name = "fragile", Readiness = Condition.LogLine("^up$") })
     {

@@ -41,6 +41,11 @@ internal sealed class FaultResults(Turn turn) : TestStep
             }
         }
 
+        foreach (var text in Faults.EarlyEnds)
+        {
+            turn.Run.WriteOutput($"[{turn.Topology.Name}] {text}");
+        }
+
         if (!turn.TestBed.DiffersFromSpec && _faultsOfFixture.FirstOrDefault(fault => fault.IsHealed) is { } ended)
         {
             turn.TestBed.DiffersFromSpec = true;

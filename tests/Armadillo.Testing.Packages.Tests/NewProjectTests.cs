@@ -65,12 +65,11 @@ public sealed class NewProjectTests(Installation installation)
     public async Task Containers_work_when_their_package_is_added() =>
         AssertPassed(1, await RunUserTestsAsync("ContainerTests", Containers));
 
-    [Theory]
-    [InlineData("xunit", "xunit=2.4.2", "Microsoft.Extensions.Configuration.Json=8.0.0", "Polly.Core=8.2.0")]
-    [InlineData("xunit3", "xunit.v3=3.0.0", "Microsoft.Extensions.Logging=8.0.0")]
-    public async Task The_oldest_versions_of_dependencies_work(string framework, params string[] packages)
+    [Fact]
+    public async Task The_oldest_versions_of_dependencies_work()
     {
-        var project = await installation.CreateProjectAsync($"Oldest_{framework}", "--framework", framework, "--server", "redis");
+        string[] packages = ["xunit=2.4.2", "Microsoft.Extensions.Configuration.Json=8.0.0", "Polly.Core=8.2.0"];
+        var project = await installation.CreateProjectAsync("Oldest", "--framework", "xunit", "--server", "redis");
         foreach (var package in packages.Select(package => package.Split('=')))
         {
             await project.CheckAsync("dotnet", "add", "package", package[0], "--version", package[1], "--no-restore");

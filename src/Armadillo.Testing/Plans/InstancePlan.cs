@@ -28,6 +28,11 @@ public sealed record InstancePlan
     /// <summary>The values of <see cref="Access"/> for the work of kits, which link faults must not disturb.</summary>
     public IReadOnlyDictionary<string, string> DirectAccess { get => field ?? Access; init; }
 
+    /// <summary>The result of <see cref="InstanceSpec.AcquireLease"/>; <see langword="null"/> without one.</summary>
+    public IServerLease? Lease => HeldLease?.Lease;
+
+    internal HeldLease? HeldLease { get; init; }
+
     /// <summary>The container that it runs in; <see langword="null"/> for a process.</summary>
     internal ContainerLaunch? Container { get; init; }
 
@@ -59,6 +64,9 @@ public sealed record InstancePlan
 
     /// <summary>Tells a mask the secrets in its arguments, its variables and what it offers.</summary>
     internal void AddSecretsTo(SecretMask mask) => mask.AddInstance(Arguments, Environment.Concat(Access), [Spec.Name, Spec.Role]);
+
+    /// <summary>Removes what was created on a server that others run. Does nothing the second time.</summary>
+    internal Task ReleaseLeaseAsync() => HeldLease?.ReleaseAsync() ?? Task.CompletedTask;
 
     private Uri? CreateEndpoint(Func<InstanceAllocation, int> getPort) =>
         Allocation.Ports.Count == 0 ? null : new UriBuilder(Spec.Scheme ?? (Spec.Readiness.UsesHttp ? "http" : "tcp"), Allocation.Address, getPort(Allocation)).Uri;

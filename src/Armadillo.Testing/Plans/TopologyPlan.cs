@@ -65,6 +65,7 @@ public sealed class TopologyPlan : IDisposable
     {
         ReleasePorts();
         Workspace.DeleteUnlessKept();
+        Task.WhenAll(Instances.Select(instance => instance.ReleaseLeaseAsync())).GetAwaiter().GetResult();
     }
 
     private static string DescribePeerAddress(InstancePlan instance) =>

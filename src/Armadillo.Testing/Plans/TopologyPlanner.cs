@@ -64,6 +64,7 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
         catch (Exception e)
         {
             leases.ForEach(lease => lease.Dispose());
+            await callbacks.ReleaseLeasesAsync().ConfigureAwait(false);
             if (earlier is null)
             {
                 if (e.Message.Contains(workspace.Directory, StringComparison.Ordinal))
@@ -98,16 +99,18 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
         }
 
         var leases = new List<PortLease>();
+        var callbacks = new SpecCallbacks(spec.Name, deadline, cancellationToken);
         try
         {
             var allocation = _allocator.Allocate(spec, [instance], workspace, leases, await IsHostNetworkLocalAsync([instance]).ConfigureAwait(false))[0];
             allocation = Complete(allocation, instance, others);
             var context = new PlanContext(allocation, [.. others, allocation], workspace.Directory) { Parts = spec.Parts };
-            return (await PlanInstanceAsync(instance, context, programs, new SpecCallbacks(spec.Name, deadline, cancellationToken)).ConfigureAwait(false), leases);
+            return (await PlanInstanceAsync(instance, context, programs, callbacks).ConfigureAwait(false), leases);
         }
         catch
         {
             leases.ForEach(lease => lease.Dispose());
+            await callbacks.ReleaseLeasesAsync().ConfigureAwait(false);
             throw;
         }
     }
@@ -154,6 +157,8 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
         {
             Spec = instance,
             Allocation = context.Self,
+            HeldLease = await callbacks.AcquireLeaseAsync(instance, context, services.GetRequiredService<TimeProvider>())
+                .ConfigureAwait(false),
             Program = instance.External is not null ? "" : instance.Container is not null ? instance.Program : programs[instance.Program],
             Arguments = await callbacks.RunAsync($"Arguments of '{instance.Name}'", () => instance.Arguments(context).ToList()).ConfigureAwait(false),
             Environment = await callbacks.RunAsync($"Environment of '{instance.Name}'", () => BuildEnvironment(instance, context)).ConfigureAwait(false),
@@ -260,6 +265,24 @@ internal sealed class SpecCallbacks(string topology, Deadline deadline, Cancella
     /// <summary>The error number ENOSPC, which .NET puts into HResult unchanged.</summary>
     private const int DiskFull = 28;
 
+    private readonly List<HeldLease> _leases = [];
+
+    /// <summary>Returns the lease of an instance; null when it needs none.</summary>
+    public async Task<HeldLease?> AcquireLeaseAsync(InstanceSpec instance, PlanContext context, TimeProvider time)
+    {
+        if (instance.AcquireLease is not { } acquire)
+        {
+            return null;
+        }
+
+        var name = $"The connection to '{instance.Name}' at {instance.External?.Endpoint.Authority ?? "its address"}";
+        _leases.Add(new HeldLease(instance.Name, await RunAsync(name, token => acquire(context, token)).ConfigureAwait(false), time));
+        return _leases[^1];
+    }
+
+    /// <summary>Releases the leases of a plan that has failed. Its failure matters more than theirs.</summary>
+    public Task ReleaseLeasesAsync() => Task.WhenAny(Task.WhenAll(_leases.Select(lease => lease.ReleaseAsync())));
+
     public Task<T> RunAsync<T>(string name, Func<T> code) => RunAsync(name, _ => Task.FromResult(code()));
 
     public Task RunAsync(string name, Func<CancellationToken, Task> code) => RunAsync(name, Callback.WithResult(code));
@@ -306,7 +329,7 @@ internal static class ServerAccess
         }
 
         var self = context.Self with { Ports = ports, PeerPorts = ports, ClientPorts = ports };
-        foreach (var (name, value) in plan.Spec.Access(context with { Self = self }))
+        foreach (var (name, value) in plan.Spec.Access(context with { Self = self }).Concat(plan.Lease?.Access.AsEnumerable() ?? []))
         {
             values[name] = value;
         }

@@ -140,6 +140,13 @@ public sealed record InstanceSpec
     /// <summary>A server that already runs, instead of a program to start. Default: none. See <see cref="ForExternal"/>.</summary>
     internal ExternalServer? External { get; init; }
 
+    /// <summary>
+    /// Creates or reserves what the topology uses on a server that already runs; see <see cref="ForExternal"/>. Called when the instance is
+    /// planned. The lease is disposed when the topology ends, after its other instances, also when the start fails. Default: nothing.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Func<PlanContext, CancellationToken, Task<IServerLease>>? AcquireLease { get; init; }
+
     /// <summary>How it is stopped.</summary>
     public StopSpec Stop { get; init; } = new();
 

@@ -90,7 +90,7 @@ internal sealed class InstanceChanges(TopologyParts parts) : IDisposable
 
         // Only fixed ports: others may still send requests to the dynamic ones of the spec's servers, which must not reach another topology.
         parts.Plan.ReleasePorts(instance.Plan.Spec.Ports.Select(port => port.Number).OfType<int>());
-        return parts.Disks.ReleaseAsync(instance.Name);
+        return Task.WhenAll(parts.Disks.ReleaseAsync(instance.Name), instance.Plan.ReleaseLeaseAsync());
     }
 
     private static void Release(IEnumerable<PortLease> leases)

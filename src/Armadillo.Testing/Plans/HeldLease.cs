@@ -1,0 +1,22 @@
+using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Specs;
+
+namespace Armadillo.Testing.Plans;
+
+/// <summary>The lease of a planned instance. It is released once, by whatever ends the plan or the instance first.</summary>
+internal sealed class HeldLease(string instance, IServerLease lease, TimeProvider time)
+{
+    private static readonly TimeSpan _releaseTimeout = TimeSpan.FromSeconds(60);
+
+    private int _isReleased;
+
+    public IServerLease Lease => lease;
+
+    public Task ReleaseAsync() => Interlocked.Exchange(ref _isReleased, 1) == 1
+        ? Task.CompletedTask
+        : Callback.RunAsync(
+            $"The removal of the test data from '{instance}'",
+            _ => lease.DisposeAsync().AsTask(),
+            Deadline.After(_releaseTimeout, time),
+            CancellationToken.None);
+}

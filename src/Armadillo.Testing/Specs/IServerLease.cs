@@ -1,0 +1,11 @@
+namespace Armadillo.Testing.Specs;
+
+/// <summary>
+/// What a kit has created or reserved for one topology on a server that others run, such as a database and its user. Disposing it removes
+/// all of that, and nothing else. See <see cref="InstanceSpec.AcquireLease"/>.
+/// </summary>
+public interface IServerLease : IAsyncDisposable
+{
+    /// <summary>What tests and other servers get, for example a <c>connectionString</c>. See <see cref="InstanceSpec.Access"/>.</summary>
+    IReadOnlyDictionary<string, string> Access { get; }
+}

@@ -10,7 +10,7 @@ public static class FixtureExtensions
     public static Task StartAsync(this ITopologyFixture fixture)
     {
         ArgumentNullException.ThrowIfNull(fixture);
-        return TestTree.StartForCurrentTestAsync(fixture);
+        return TestTree.StartForCurrentTestAsync(fixture, CancellationToken.None);
     }
 
     /// <summary>Stops the topology. Does nothing when it was never started.</summary>

@@ -179,7 +179,9 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
 
     /// <summary>Clients that ask for the addresses of coordinators must not get those meant for other instances.</summary>
     private StartupOptions AddAdvertisedEndpoint(InstanceAllocation self, StartupOptions options) =>
-        self.PeerPort == self.Port ? options : options.With("cluster.my-advertised-endpoint", FormatEndpoint(self.Port, self.Address));
+        self.PeerPort == self.Port && self.AdvertisedAddress == self.Address
+            ? options
+            : options.With("cluster.my-advertised-endpoint", FormatEndpoint(self.Port, self.AdvertisedAddress));
 
     private StartupOptions AddJavaScriptOptions(PlanContext context, StartupOptions options) => _files.Value.AddTo(options)
         .With("javascript.app-path", Path.Combine(context.Self.Directories.Root, "apps"))

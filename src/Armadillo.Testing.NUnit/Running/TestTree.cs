@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Adapters;
 using NUnit.Framework.Interfaces;
@@ -23,15 +24,20 @@ internal static class TestTree
     public static IEnumerable<ITopologyFixture> GetEnclosingFixtures(ITest? test) => EnumerateNodes(test).SelectMany(n => n.Fixtures).Where(f => f.IsRunning);
 
     /// <summary>Starts a fixture for the suite or test that NUnit is running, including all tests in that suite.</summary>
-    public static Task StartForCurrentTestAsync(ITopologyFixture fixture)
+    public static Task StartForCurrentTestAsync(ITopologyFixture fixture, CancellationToken cancellationToken)
     {
         var currentTest = TestExecutionContext.CurrentContext.CurrentTest;
         _nodes.GetOrCreateValue(currentTest).Add(fixture);
         using (GetRun(currentTest)?.Enter())
         {
-            return fixture.StartAsync();
+            return fixture.StartForCallerAsync(cancellationToken);
         }
     }
+
+    /// <summary>Runs when NUnit reads the first attribute of this adapter, and so before any set-up method.</summary>
+    [ModuleInitializer]
+    [SuppressMessage("Usage", "CA2255", Justification = "NUnit has no hook that precedes the set-up methods of every project.")]
+    internal static void InterceptStarts() => FixtureStarts.Interceptor = StartForCurrentTestAsync;
 
     private static IEnumerable<Node> EnumerateNodes(ITest? test)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Reflection;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.ContinuousIntegration;
 using Armadillo.Testing.Logs;
@@ -24,6 +25,7 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     private readonly ServiceProvider _services;
     private readonly HeldFixtures _heldFixtures = new();
+    private readonly ConcurrentDictionary<Assembly, IReadOnlyCollection<Type>> _assemblyFixtureTypes = [];
 
     /// <summary>All fixtures that were created during the run and have not been stopped.</summary>
     private ImmutableList<ITopologyFixture> _fixtures = [];
@@ -51,7 +53,12 @@ public sealed class AssemblyRun : IAsyncDisposable
 
         _services = collection.BuildServiceProvider();
         Admission = new StartAdmission(_services.GetRequiredService<TimeProvider>(), static () => AvailableMemory.Read(), () => SharedTestBeds!.StopIdleAsync());
-        CiReport = new CiReport(Environment.GetEnvironmentVariable, ConsoleLine.Write, _services.GetRequiredService<TimeProvider>());
+
+        // CI services recognize a command only at the beginning of a line, and the runner may be in the middle of one.
+        CiReport = new CiReport(
+            Environment.GetEnvironmentVariable,
+            static line => ConsoleLine.WriteAlways(Environment.NewLine + line),
+            _services.GetRequiredService<TimeProvider>());
         SharedFixtures = new FixtureCache(_services);
     }
 
@@ -120,7 +127,9 @@ public sealed class AssemblyRun : IAsyncDisposable
         IReadOnlyList<ITopologyFixture> fixtures;
         try
         {
+            await StartAssemblyFixturesAsync(testClass).ConfigureAwait(false);
             fixtures = await StartFixturesAsync(testClass, arguments).ConfigureAwait(false);
+            await _heldFixtures.StartApplicationsAsync(testClass, arguments).ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -149,6 +158,13 @@ public sealed class AssemblyRun : IAsyncDisposable
     internal void Add(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Add(fixture));
 
     internal void Remove(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Remove(fixture));
+
+    /// <summary>
+    /// Starts the fixtures that the framework has created for the whole assembly. A test that does not ask for one may still depend on it.
+    /// </summary>
+    private Task StartAssemblyFixturesAsync(Type testClass) => Task.WhenAll(_assemblyFixtureTypes
+        .GetOrAdd(testClass.Assembly, static (_, type) => TestClasses.GetFixturesDeclaredByAssembly(type), testClass)
+        .Select(type => _fixtures.Find(fixture => fixture.GetType() == type)?.StartForAssemblyAsync() ?? Task.CompletedTask));
 
     /// <summary>Starts the fixtures of the test class: those that the framework has created, and those that it does not know.</summary>
     private async Task<IReadOnlyList<ITopologyFixture>> StartFixturesAsync(Type testClass, IReadOnlyList<object?> arguments)

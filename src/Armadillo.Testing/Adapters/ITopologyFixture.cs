@@ -21,6 +21,13 @@ public interface ITopologyFixture
     /// <summary>Stops the topology. Does nothing when it was never started.</summary>
     Task StopAsync();
 
+    /// <summary>Starts the topology of a fixture that serves the whole assembly.</summary>
+    internal Task StartForAssemblyAsync();
+
+    /// <summary>Starts the topology for code that holds the fixture itself; see <c>TopologyFixture.StartAsync</c>.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    Task StartForCallerAsync(CancellationToken cancellationToken);
+
     /// <summary>Notes that a test with exclusive access is about to use the fixture, so the set-up of its class is complete.</summary>
     internal void EndSetUp();
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters.Steps;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Adapters;
@@ -9,8 +10,8 @@ namespace Armadillo.Testing.Adapters;
 /// </summary>
 /// <param name="assemblyRun">The run that the fixtures must belong to.</param>
 /// <param name="run">The test.</param>
-/// <param name="held">The topologies on which the test has its turn from the beginning.</param>
-internal sealed class LateTurns(AssemblyRun assemblyRun, ITestRun run, IReadOnlyList<TestBed> held)
+/// <param name="held">The turns that the test has from the beginning.</param>
+internal sealed class LateTurns(AssemblyRun assemblyRun, ITestRun run, IReadOnlyList<Turn> held)
 {
     private static readonly AsyncLocal<LateTurns?> _current = new();
 
@@ -20,12 +21,22 @@ internal sealed class LateTurns(AssemblyRun assemblyRun, ITestRun run, IReadOnly
     private bool _hasEnded;
 
     /// <summary>Returns those of the test that the calling code belongs to; null outside of the tests of a run.</summary>
-    public static LateTurns? Find(AssemblyRun? assemblyRun) => _current.Value is { } turns && turns.Run == assemblyRun ? turns : null;
+    public static LateTurns? Find(AssemblyRun? assemblyRun) =>
+        _current.Value is { _hasEnded: false } turns && turns.Run == assemblyRun ? turns : null;
 
     private AssemblyRun Run => assemblyRun;
 
     /// <summary>Makes these the turns of everything that the caller calls.</summary>
     public void Enter() => _current.Value = this;
+
+    /// <summary>Returns the turn that the test has on a topology; null when it has none.</summary>
+    public Turn? FindTurn(TestBed testBed)
+    {
+        lock (_lock)
+        {
+            return held.FirstOrDefault(turn => turn.TestBed == testBed) ?? _turns.GetValueOrDefault(testBed)?.Turn;
+        }
+    }
 
     /// <summary>Blocks until the test has its turn on a topology.</summary>
     public void Take(TestBed testBed)
@@ -33,16 +44,17 @@ internal sealed class LateTurns(AssemblyRun assemblyRun, ITestRun run, IReadOnly
         LateTurn? turn;
         lock (_lock)
         {
-            if (_hasEnded || held.Contains(testBed))
+            if (_hasEnded || held.Any(other => other.TestBed == testBed))
             {
                 return;
             }
 
             if (!_turns.TryGetValue(testBed, out turn))
             {
-                var mayDeadlock = held.Concat(_turns.Keys).Any(other => other.Order > testBed.Order);
+                var mayDeadlock = held.Select(other => other.TestBed).Concat(_turns.Keys).Any(other => other.Order > testBed.Order);
+                var first = new Turn(testBed, run, isShared: false) { WaitTimeout = mayDeadlock ? testBed.Options.CleanupTimeout : null };
                 var steps = new Stack<TestStep>();
-                turn = _turns[testBed] = new LateTurn(steps, Task.Run(() => BeginAsync(testBed, steps, mayDeadlock)));
+                turn = _turns[testBed] = new LateTurn(first, steps, Task.Run(() => BeginAsync(first, steps)));
             }
         }
 
@@ -84,11 +96,11 @@ internal sealed class LateTurns(AssemblyRun assemblyRun, ITestRun run, IReadOnly
         }
     }
 
-    private async Task BeginAsync(TestBed testBed, Stack<TestStep> begunSteps, bool mayDeadlock)
+    private static async Task BeginAsync(Turn turn, Stack<TestStep> begunSteps)
     {
         // A fresh topology calls OnStartedAsync, which uses the fixture.
         _current.Value = null;
-        var turn = new Turn(testBed, run, isShared: false) { WaitTimeout = mayDeadlock ? testBed.Options.CleanupTimeout : null };
+        LibraryWork.Enter();
         TestStep[] steps =
         [
             turn,
@@ -107,7 +119,7 @@ internal sealed class LateTurns(AssemblyRun assemblyRun, ITestRun run, IReadOnly
         }
     }
 
-    private sealed record LateTurn(Stack<TestStep> Steps, Task Begun)
+    private sealed record LateTurn(Turn Turn, Stack<TestStep> Steps, Task Begun)
     {
         public async Task EndAsync(TestEnd end)
         {

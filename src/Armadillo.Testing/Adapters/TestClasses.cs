@@ -29,7 +29,9 @@ internal static class TestClasses
     /// <summary>Returns the fixtures that its assembly declares to the framework.</summary>
     public static IReadOnlyCollection<Type> GetFixturesDeclaredByAssembly(Type testClass) =>
     [
-        .. testClass.Assembly.GetCustomAttributesData().SelectMany(a => a.ConstructorArguments).Select(a => a.Value).OfType<Type>()
+        .. testClass.Assembly.GetCustomAttributesData()
+            .SelectMany(a => a.ConstructorArguments.Select(argument => argument.Value).OfType<Type>()
+                .Concat(a.AttributeType.GenericTypeArguments))
             .Where(t => t.IsAssignableTo(typeof(ITopologyFixture))),
     ];
 

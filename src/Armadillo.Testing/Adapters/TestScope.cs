@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Reflection;
 using Armadillo.Testing.Adapters.Steps;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -34,7 +35,7 @@ public sealed class TestScope
             .. fixtures.Concat(held).Select(fixture => fixture.TestBed!).Distinct().OrderBy(testBed => testBed.Order)
                 .Select(testBed => new Turn(testBed, run, TestResources.CanShare(testClass, testBed, fixtures))),
         ];
-        _lateTurns = new LateTurns(assemblyRun, run, [.. _turns.Select(turn => turn.TestBed)]);
+        _lateTurns = new LateTurns(assemblyRun, run, _turns);
         _owner = ResourceOwner.ForTest(run.Test.DisplayName);
         foreach (var fixture in fixtures.Concat(held).Where(one => _turns.Any(turn => turn.TestBed == one.TestBed && !turn.IsShared)))
         {
@@ -132,6 +133,7 @@ public sealed class TestScope
         IReadOnlyList<RequirementAttribute> requirements)
     {
         var scope = new TestScope(assemblyRun, run, testClass, fixtures, [.. heldFixtures]);
+        LibraryWork.Enter();
         try
         {
             foreach (var step in scope.GetSteps(requirements))

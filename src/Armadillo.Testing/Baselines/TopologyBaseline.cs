@@ -27,6 +27,15 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
     /// <summary>Whether there is anything to do after a test.</summary>
     public bool IsEmpty => servers.Count == 0 && !topology.Instances.Any(instance => instance.Plan.Spec.RestartAfterEachTest);
 
+    /// <summary>
+    /// Whether it was captured when a fixture was started, only in case code asks for a reset. Applications may have started since, so the
+    /// first test replaces it.
+    /// </summary>
+    public bool IsProvisional { get; set; }
+
+    /// <summary>Whether there is something to return to.</summary>
+    public bool HasBeenCaptured { get; private set; }
+
     private IEnumerable<ServerBaseline> Captured => servers.Where(_captured.Contains);
 
     /// <summary>Returns the instances that the reset starts when a test has left them stopped, because they need the data first.</summary>
@@ -34,6 +43,13 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
     {
         List<Instance> instances = [.. Captured.Select(server => server.Instance)];
         return [.. Dependents.Find(topology, instances).Except(instances)];
+    }
+
+    /// <summary>Lets the next <see cref="CaptureAsync"/> capture all servers again.</summary>
+    public void Discard()
+    {
+        _captured.Clear();
+        (IsProvisional, HasBeenCaptured) = (false, false);
     }
 
     /// <summary>Captures the baselines that are missing or outdated. A server that the fixture has stopped has none.</summary>
@@ -57,10 +73,8 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
             _captured.Add(server);
         }
 
-        foreach (var server in servers)
-        {
-            _runs[server] = server.Instance.GetLastRun();
-        }
+        NoteRuns();
+        HasBeenCaptured = true;
     }
 
     /// <summary>Returns to the baseline.</summary>
@@ -80,6 +94,7 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         try
         {
             await ResetAsync(report, running, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+            NoteRuns();
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested && topology.CrashReports.FirstUnaccepted is null)
         {
@@ -199,6 +214,14 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         await restarts.StopAsync([.. instances, .. dependents], cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(directories.Select(server => server.CaptureAsync(cancellationToken))).ConfigureAwait(false);
         await restarts.StartAsync([], cancellationToken).ConfigureAwait(false);
+    }
+
+    private void NoteRuns()
+    {
+        foreach (var server in servers)
+        {
+            _runs[server] = server.Instance.GetLastRun();
+        }
     }
 
     private bool WasRestarted(ServerBaseline server) => _runs[server] != server.Instance.GetLastRun();

@@ -33,10 +33,8 @@ internal static class SystemSettings
         Servers = [.. system.Servers.Select(server => ApplyToServer(services, server))],
     };
 
-    private static void AddSectionsOf<TSpec>(IServiceCollection services)
-        where TSpec : ITopologySpec => TSpec.AddConfigurationSections(services);
-
-    private static ITopologySpec ApplyToServer(IServiceProvider services, ITopologySpec server)
+    /// <summary>Returns a spec with the configured values wherever the code has set none.</summary>
+    public static ITopologySpec ApplyToServer(IServiceProvider services, ITopologySpec server)
     {
         if (server is SystemSpec inner)
         {
@@ -53,6 +51,9 @@ internal static class SystemSettings
         configuration.Bind(configured);
         return (ITopologySpec)Merge(server, constructor.Invoke(null), configured);
     }
+
+    private static void AddSectionsOf<TSpec>(IServiceCollection services)
+        where TSpec : ITopologySpec => TSpec.AddConfigurationSections(services);
 
     /// <summary>Returns a copy of an object from code, with the configured value of each property that the code has left alone.</summary>
     private static object Merge(object fromCode, object defaults, object configured)

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Fixtures;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Logs;
@@ -17,7 +18,7 @@ namespace Armadillo.Testing;
 /// </summary>
 /// <typeparam name="TSpec">The spec.</typeparam>
 [FingerprintIgnore]
-public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposable, IDisposable
+public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposable, IDisposable
     where TSpec : ITopologySpec, new()
 {
     private static readonly AsyncLocal<object?> _startingFixture = new();
@@ -28,6 +29,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     private SharedTestBeds? _sharedTestBeds;
     private Task? _start;
     private bool _stopped;
+    private ITopologySpec? _initialSpec;
+    private bool _isInitialSpecUnused;
     private ResourceOwner _setUp = ResourceOwner.ForSetUp();
 
     /// <summary>Whether code has asked for the servers themselves, and not only for isolated resources on them.</summary>
@@ -38,6 +41,15 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     {
         ThreadPoolMinimum.Raise();
         RegisterWith(AssemblyRun.Current);
+    }
+
+    /// <summary>
+    /// The spec of a fixture that you create yourself, as in <c>new PostgresFixture { Spec = new() { Database = "shop" } }</c>. Configured
+    /// settings apply to what it leaves out. Default: the configured spec.
+    /// </summary>
+    public TSpec Spec
+    {
+        init => (_initialSpec, _isInitialSpecUnused) = (value, true);
     }
 
     /// <summary>The running topology: instances, events, crashes, directory. After a crash another one may take its place.</summary>
@@ -77,7 +89,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
             {
                 // Without the assembly attribute the first use starts the fixture, and another test may be doing that. It runs on the thread pool, where no
                 // synchronization context of a test framework can block the start.
-                Task.Run(StartAsync).GetAwaiter().GetResult();
+                _needsOwnServers |= _start is null && _areServersUsed && LateTurns.Find(_assemblyRun ?? AssemblyRun.Current) is null;
+                Task.Run(EnsureStartedAsync).GetAwaiter().GetResult();
             }
 
             if (ResourceOwner.Current is null or { IsSettingUp: true })
@@ -91,7 +104,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
                 turns.Take(testBed);
             }
 
-            return _testBed ?? throw new ObjectDisposedException(GetType().Name, $"{GetType().Name} was disposed; its topology is stopped.");
+            return _testBed ?? throw CreateDisposedException();
         }
     }
 
@@ -152,7 +165,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         Task.Run(() => DisposeAsync().AsTask()).GetAwaiter().GetResult();
     }
 
-    Task ITopologyFixture.StartAsync() => StartAsync();
+    Task ITopologyFixture.StartAsync() => EnsureStartedAsync();
 
     Task ITopologyFixture.StopAsync() => StopAsync();
 
@@ -169,7 +182,11 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     }
 
     /// <summary>Creates the spec that <see cref="Configure"/> gets. For fixtures of kits.</summary>
-    protected virtual TSpec CreateSpec(IServiceProvider services) => services.GetConfiguredSpec<TSpec>();
+    protected virtual TSpec CreateSpec(IServiceProvider services)
+    {
+        _isInitialSpecUnused = false;
+        return _initialSpec is null ? services.GetConfiguredSpec<TSpec>() : (TSpec)SystemSettings.ApplyToServer(services, _initialSpec);
+    }
 
     /// <summary>Adds what a kit's fixture needs, before <see cref="ConfigureServices"/>.</summary>
     protected virtual void ConfigureKitServices(IServiceCollection services)
@@ -203,7 +220,10 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         }
     }
 
-    private Task StartAsync()
+    private ObjectDisposedException CreateDisposedException() =>
+        new(GetType().Name, $"{GetType().Name} was disposed; its topology is stopped.");
+
+    private Task EnsureStartedAsync()
     {
         lock (_lock)
         {
@@ -269,7 +289,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         var collection = new ServiceCollection().AddArmadillo();
         TSpec.AddConfigurationSections(collection);
         new TSpec().AddServices(collection);
-        if (_assemblyRun is not null && TSpec.SharesEqualServers)
+        if (_assemblyRun is not null && TSpec.SharesEqualServers && !_needsOwnServers)
         {
             // Inserted first, so that configuration and code can override it.
             collection.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<TestOptions>>(new ConfigureOptions<TestOptions>(static options => options.Sharing = TopologySharing.EqualSpecs)));
@@ -301,6 +321,12 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         {
             var reports = new TestBedReports(services.GetRequiredService<IOptions<TestOptions>>().Value, writeProgress, _assemblyRun?.CiReport);
             var candidate = new TestBed(GetType(), services, Configure(CreateSpec(services)), _assemblyRun?.Admission, reports);
+            if (_isInitialSpecUnused)
+            {
+                throw new InvalidOperationException(
+                    $"{nameof(Spec)} has no effect on {GetType().Name}, which creates its spec itself. Override {nameof(Configure)}.");
+            }
+
             var isShared = _assemblyRun is not null && candidate.Options.Sharing == TopologySharing.EqualSpecs;
             identity = isShared ? new FixtureIdentity(this, candidate, registrations, CreatesData, IsReset) : null;
             return candidate;

@@ -30,7 +30,7 @@ internal static class DebuggerWait
     internal static void WriteAttachInstructions(string topology, InstancePlan plan, int pid, SecretMask secrets)
     {
         var removeCommand = $"rm {InstancePlan.Quote(GetHoldFilePath(plan.Allocation.Directories.Root))}";
-        ConsoleLine.Write(string.Create(CultureInfo.InvariantCulture, $"""
+        ConsoleLine.WriteAlways(string.Create(CultureInfo.InvariantCulture, $"""
             [{topology}] {plan.Spec.Name} (pid {pid}) waits before its first instruction: {secrets.Apply(plan.CommandLine)}
               debug it:  gdb -p {pid} -ex 'catch exec' -ex {InstancePlan.Quote($"shell {removeCommand}")} -ex continue
               continue:  {removeCommand}
@@ -50,7 +50,7 @@ internal static class DebuggerWait
             text.Append(CultureInfo.InvariantCulture, $"  debug it:  {DescribeAttach(instance.ProcessId!.Value)}");
         }
 
-        ConsoleLine.Write(text.AppendLine().Append(CultureInfo.InvariantCulture, $"  continue:  rm {InstancePlan.Quote(file)}").ToString());
+        ConsoleLine.WriteAlways(text.AppendLine().Append(CultureInfo.InvariantCulture, $"  continue:  rm {InstancePlan.Quote(file)}").ToString());
         events.Append(new Note($"waits for a debugger until {file} is deleted"));
         var schedule = default(PollSchedule);
         while (File.Exists(file))

@@ -7,4 +7,9 @@ public sealed class TopologyUnusableException : Exception
         : base($"Topology '{topology}' became unusable earlier: {reason}. To give later tests a fresh topology, set Tests:AfterCrash to FreshTopology (ARMADILLO_TESTS__AFTER_CRASH=FreshTopology).")
     {
     }
+
+    internal TopologyUnusableException(string message)
+        : base(message)
+    {
+    }
 }

@@ -11,13 +11,18 @@ internal static class ConsoleLine
 
     private static readonly Lock WriteLock = new();
 
+    /// <summary>Writes a line that the project may have chosen to hide.</summary>
     public static void Write(string line)
     {
-        if (AppContext.TryGetSwitch(ShowOutputSwitch, out var isShown) && !isShown)
+        if (!AppContext.TryGetSwitch(ShowOutputSwitch, out var isShown) || isShown)
         {
-            return;
+            WriteAlways(line);
         }
+    }
 
+    /// <summary>Writes a line that somebody has asked for or must act on, such as a prompt.</summary>
+    public static void WriteAlways(string line)
+    {
         // In one piece: several instances may write at the same time.
         var bytes = Encoding.UTF8.GetBytes(line + Environment.NewLine);
         lock (WriteLock)

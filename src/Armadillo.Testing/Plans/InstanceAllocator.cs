@@ -24,6 +24,7 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 Ports = servers.Ports[instance.Name],
                 IsInContainer = instance.Container is not null,
                 ListenAddress = GetListenAddress(spec, instance, hasHostNetwork),
+                AdvertisedAddress = GetAdvertisedAddress(spec, instance, hasHostNetwork),
             }),
         ];
     }
@@ -83,6 +84,7 @@ internal sealed class InstanceAllocator(PortLeases ports)
                 IsInContainer = instance.Container is not null,
                 FixedPorts = [.. instance.Ports.Select(port => port.Number).OfType<int>()],
                 ListenAddress = GetListenAddress(spec, instance, hasHostNetwork),
+                AdvertisedAddress = GetAdvertisedAddress(spec, instance, hasHostNetwork),
             });
         }
 
@@ -94,6 +96,12 @@ internal sealed class InstanceAllocator(PortLeases ports)
         leases.Add(ports.LeaseAny());
         return leases[^1].Port;
     }
+
+    /// <summary>The engine publishes the ports of a container with a network of its own at 127.0.0.1 only.</summary>
+    private static string GetAdvertisedAddress(TopologySpec spec, InstanceSpec instance, bool hasHostNetwork) =>
+        instance.Container is null || ContainerPlanner.IsOnHostNetwork(instance.Container, hasHostNetwork)
+            ? MachineAddress.Find(spec.ListenAddress)
+            : "127.0.0.1";
 
     private static string GetListenAddress(TopologySpec spec, InstanceSpec instance, bool hasHostNetwork) =>
         instance.Container is null || ContainerPlanner.IsOnHostNetwork(instance.Container, hasHostNetwork) ? spec.ListenAddress : "0.0.0.0";

@@ -326,6 +326,12 @@ internal static class ServerAccess
 
             // Nobody knows what the server speaks; of those that clients address by a URL, nearly all speak HTTP.
             values["url"] = (endpoint.Scheme == "tcp" ? new UriBuilder(endpoint) { Scheme = "http" }.Uri : endpoint).ToString().TrimEnd('/');
+            if (plan.Spec.External is null && context.Self.AdvertisedAddress != context.Self.Address)
+            {
+                var advertised = new UriBuilder(values["url"]) { Host = context.Self.AdvertisedAddress }.Uri;
+                values["advertisedAddress"] = advertised.Authority;
+                values["advertisedUrl"] = advertised.ToString().TrimEnd('/');
+            }
         }
 
         var self = context.Self with { Ports = ports, PeerPorts = ports, ClientPorts = ports };

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Readiness;
@@ -151,6 +152,7 @@ internal sealed class ConditionWait : IDisposable
 
     private async Task<(Observation Observation, bool WasCutOff)> CheckAsync(Deadline deadline, CancellationToken cancellationToken)
     {
+        LibraryWork.Enter();
         using var source = GetCheckLimit(deadline, _time).CreateTokenSource(cancellationToken);
         var observation = await _probe.CheckAsync(_condition, source.Token).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();

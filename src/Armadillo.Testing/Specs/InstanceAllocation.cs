@@ -44,6 +44,12 @@ public sealed record InstanceAllocation
     };
 
     /// <summary>
+    /// The address that it gives to clients on other machines: <see cref="Address"/>, or that of this machine in its network when
+    /// <see cref="TopologySpec.ListenAddress"/> stands for all interfaces.
+    /// </summary>
+    public string AdvertisedAddress { get => field ?? Address; init; }
+
+    /// <summary>
     /// What it offers to other instances: <c>host</c>, <c>port</c>, <c>address</c>, <c>url</c>, and what its kit adds. Empty until the instance is planned, which
     /// happens after those that it depends on.
     /// </summary>

@@ -34,6 +34,8 @@ internal sealed class ProgressWriter(Action<string> write) : IDisposable
         WatchNewLogs(topology);
     }
 
+    public void Write(string text) => write(text);
+
     /// <summary>Also watches the logs of instances that were added since the last call.</summary>
     private void WatchNewLogs(Topology topology)
     {

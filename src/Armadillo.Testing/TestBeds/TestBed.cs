@@ -47,6 +47,9 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Whether a test has removed or changed a server, so that the next one needs a fresh topology.</summary>
     public bool DiffersFromSpec { get; set; }
 
+    /// <summary>Why a fresh topology cannot take the place of this one; null when it can.</summary>
+    public string? ReplacementObstacle { get; set; }
+
     /// <summary>The topology whose state the kits have remembered.</summary>
     public Topology? RememberedTopology { get; set; }
 
@@ -166,6 +169,15 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Forgets a fixture that no longer uses the topology.</summary>
     public void Release(object fixture) => _preparations.Remove(fixture);
 
+    /// <summary>Creates the exception for a topology that must be replaced and cannot be.</summary>
+    public TopologyUnusableException CreateReplacementException(string obstacle)
+    {
+        var note = Topology.Events.Events.OfType<Note>().Select(note => note.Describe())
+            .LastOrDefault(text => text.Contains("fresh topology", StringComparison.Ordinal));
+        var cause = UnusableReason ?? note?.Split("fresh topology: ")[^1] ?? "a test has changed its servers or needs fresh ones";
+        return new TopologyUnusableException($"Topology '{Topology.Name}' cannot be reset: {cause}. {obstacle}");
+    }
+
     /// <summary>Stops everything.</summary>
     /// <exception cref="InstanceCrashedException">An instance crashed and no test accepted it.</exception>
     /// <exception cref="TopologyStopException">An instance did not stop cleanly.</exception>
@@ -217,7 +229,8 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 
     private bool MustBeReplaced() => UnusableReason is { } reason && Options is { AfterCrash: CrashBehavior.FailFast, Sharing: not TopologySharing.Test }
         ? throw new TopologyUnusableException(Topology.Name, reason)
-        : UnusableReason is not null || DiffersFromSpec || (Options.Sharing == TopologySharing.Test && TestCount > 0);
+        : (UnusableReason is not null || DiffersFromSpec || (Options.Sharing == TopologySharing.Test && TestCount > 0))
+            && (ReplacementObstacle is null ? true : throw CreateReplacementException(ReplacementObstacle));
 
     /// <summary>Stops the topology and starts a fresh one from the same spec, with the same services.</summary>
     private async Task ReplaceAsync(CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing.Bundles;
@@ -10,6 +11,7 @@ namespace Armadillo.Testing.TestBeds;
 internal sealed class TestBedReports(TestOptions options, Action<string> writeProgress, CiReport? ciReport) : IDisposable
 {
     private readonly List<ProgressWriter> _forwards = [];
+    private ImmutableList<ITestRun> _tests = [];
     private ProgressWriter? _progress;
     private Topology? _startingTopology;
 
@@ -26,6 +28,29 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
         }
 
         writer.Watch(topology);
+    }
+
+    /// <summary>Notes that a test begins to use the topology.</summary>
+    public void AddTest(ITestRun test) => ImmutableInterlocked.Update(ref _tests, all => all.Add(test));
+
+    public void RemoveTest(ITestRun test) => ImmutableInterlocked.Update(ref _tests, all => all.Remove(test));
+
+    /// <summary>Writes to the tests that are using the topology, or else to the writers that watch it.</summary>
+    public void WriteToTests(string text)
+    {
+        if (_tests is [_, ..] tests)
+        {
+            tests.ForEach(test => test.WriteOutput(text));
+            return;
+        }
+
+        List<ProgressWriter> forwards;
+        lock (_forwards)
+        {
+            forwards = _forwards.FindAll(forward => !forward.IsDisposed);
+        }
+
+        forwards.ForEach(forward => forward.Write(text));
     }
 
     /// <summary>Follows a topology that is about to start. Another one may take its place when the start must be repeated.</summary>
@@ -60,7 +85,7 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
         if (options.LivePage != LivePageMode.Never)
         {
             Page = TopologyPage.Serve(topology, belongsToTests: true);
-            ConsoleLine.Write($"[{topology.Name}] page: {Page.Address}");
+            ConsoleLine.WriteAlways($"[{topology.Name}] page: {Page.Address}");
         }
 
         var duration = Stopwatch.GetElapsedTime(startTimestamp);

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
+using System.Text.Json.Serialization;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.Topologies;
 
@@ -65,7 +67,8 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
                 401 => $"401, sent {RequestCredentials.Describe(activity)}",
                 var status => status?.ToString() ?? error ?? "ok",
             },
-            error is not null || activity.Status == ActivityStatusCode.Error));
+            error is not null || activity.Status == ActivityStatusCode.Error)
+        { IsOwn = LibraryWork.IsCurrent });
         if (_requests.Count > MaxRequests)
         {
             _requests.TryDequeue(out _);
@@ -88,7 +91,12 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
 /// <param name="Text">Method and path, or the SQL command.</param>
 /// <param name="Result">Status code or kind of error.</param>
 /// <param name="HasFailed">Whether the result is an error.</param>
-internal sealed record ServerRequest(DateTimeOffset Time, TimeSpan Duration, string Instance, string Text, string Result, bool HasFailed);
+internal sealed record ServerRequest(DateTimeOffset Time, TimeSpan Duration, string Instance, string Text, string Result, bool HasFailed)
+{
+    /// <summary>Whether this library has sent it for its own purposes, for example as a health check.</summary>
+    [JsonIgnore]
+    public bool IsOwn { get; init; }
+}
 
 /// <summary>Remembers how each HTTP request of this process authenticates, which its activity does not say.</summary>
 internal static class RequestCredentials

@@ -12,9 +12,15 @@ internal sealed class BaselineReset(Turn turn) : TestStep
     {
         if (turn.Baseline is { IsEmpty: false } baseline)
         {
+            if (baseline.IsProvisional)
+            {
+                baseline.Discard();
+            }
+
             await turn.Topology.CancelOnCrashAsync(baseline.CaptureAsync, turn.Run.CancellationToken).ConfigureAwait(false);
             _runningInstances = [.. turn.Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
             _baseline = baseline;
+            turn.AddReset(EndAsync);
         }
     }
 

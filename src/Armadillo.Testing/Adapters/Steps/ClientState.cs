@@ -14,6 +14,7 @@ internal sealed class ClientState(Turn turn) : TestStep
             instance.Parts.Clients.Remember();
         }
 
+        turn.AddReset(EndAsync);
         return Task.CompletedTask;
     }
 

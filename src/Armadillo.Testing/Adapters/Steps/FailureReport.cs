@@ -14,6 +14,7 @@ internal sealed class FailureReport(Turn turn) : TestStep
     private DateTimeOffset _startTime;
     private string? _logText;
     private string? _usageText;
+    private List<BundleSection>? _sections;
 
     private Topology Topology => turn.Topology;
 
@@ -50,6 +51,12 @@ internal sealed class FailureReport(Turn turn) : TestStep
             ReportStoppedServers();
             ReportFailedRequest();
         }
+
+        if (Options.FailureBundles && end.Outcome == TestOutcome.Failed)
+        {
+            // The cleanup removes the data that they show.
+            _sections = await FailureSections.CollectAsync(turn, end).ConfigureAwait(false);
+        }
     }
 
     public override async Task EndAsync(TestEnd end)
@@ -74,7 +81,8 @@ internal sealed class FailureReport(Turn turn) : TestStep
     {
         if (Options.LivePage == LivePageMode.PauseOnFailure && turn.TestBed.Reports.Page is { } page)
         {
-            ConsoleLine.Write($"[{Topology.Name}] {turn.Run.Test.DisplayName} failed and waits. Look at {page.Address}, then run: armadillo continue");
+            ConsoleLine.WriteAlways(
+                $"[{Topology.Name}] {turn.Run.Test.DisplayName} failed and waits. Look at {page.Address}, then run: armadillo continue");
             await page.WaitForContinueAsync(_holdTimeout).ConfigureAwait(false);
         }
     }
@@ -99,7 +107,8 @@ internal sealed class FailureReport(Turn turn) : TestStep
     /// <summary>Exceptions of clients often name neither the request nor the server.</summary>
     private void ReportFailedRequest()
     {
-        if (!turn.IsShared && Topology.Parts.Requests.Requests.LastOrDefault(request => request.HasFailed && request.Time >= _startTime) is { } request)
+        var failed = Topology.Parts.Requests.Requests.Where(request => request is { HasFailed: true, IsOwn: false });
+        if (!turn.IsShared && failed.LastOrDefault(request => request.Time >= _startTime) is { } request)
         {
             turn.Run.WriteOutput($"[{Topology.Name}] the last request that failed: {request.Text} at {request.Instance}: {request.Result}");
         }
@@ -109,7 +118,7 @@ internal sealed class FailureReport(Turn turn) : TestStep
     {
         try
         {
-            var sections = await FailureSections.CollectAsync(turn, end).ConfigureAwait(false);
+            var sections = _sections ?? await FailureSections.CollectAsync(turn, end).ConfigureAwait(false);
             if ((_usageText ?? await DescribeUsageAsync().ConfigureAwait(false)) is { } usage)
             {
                 sections.Add(new BundleSection("Usage", usage));

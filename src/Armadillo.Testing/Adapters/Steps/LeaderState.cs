@@ -29,6 +29,7 @@ internal sealed class LeaderState(Turn turn) : TestStep
             _groups = await Topology
                 .CancelOnCrashAsync(token => Task.WhenAll(groups.Select(group => RememberAsync(group, token))), turn.Run.CancellationToken)
                 .ConfigureAwait(false);
+            turn.AddReset(EndAsync);
         }
     }
 

@@ -14,20 +14,37 @@ internal sealed class Leftovers(Turn turn) : TestStep
         if (!turn.IsShared && !hasExternalInstances && turn.TestBed.Options.Leftovers != LeftoverMode.Ignore)
         {
             _itemsBefore = await ListAsync(turn.TestBed.Services.GetServices<ILeftoverCheck>(), turn.Run.CancellationToken).ConfigureAwait(false);
+            turn.AddReset(end => turn.CleanUpAsync(end, RemoveOnRequestAsync));
         }
     }
 
     public override Task EndAsync(TestEnd end) => turn.CleanUpAsync(end, async cancellationToken =>
     {
-        var itemsNow = await ListAsync(_itemsBefore.Select(part => part.Check), cancellationToken).ConfigureAwait(false);
-        var leftovers = itemsNow.Zip(_itemsBefore)
-            .SelectMany(pair => pair.First.Items.Except(pair.Second.Items, StringComparer.Ordinal).Select(item => new Leftover(pair.First.Check, item)))
-            .ToList();
-        if (leftovers.Count > 0)
+        if (await FindAsync(cancellationToken).ConfigureAwait(false) is [_, ..] leftovers)
         {
             await ReportAsync(leftovers, end, cancellationToken).ConfigureAwait(false);
         }
     });
+
+    private async Task<List<Leftover>> FindAsync(CancellationToken cancellationToken)
+    {
+        var itemsNow = await ListAsync(_itemsBefore.Select(part => part.Check), cancellationToken).ConfigureAwait(false);
+        return
+        [
+            .. itemsNow.Zip(_itemsBefore).SelectMany(pair =>
+                pair.First.Items.Except(pair.Second.Items, StringComparer.Ordinal).Select(item => new Leftover(pair.First.Check, item))),
+        ];
+    }
+
+    /// <summary>Code that asks for a reset has forgotten nothing, so there is nothing to report.</summary>
+    private async Task RemoveOnRequestAsync(CancellationToken cancellationToken)
+    {
+        var leftovers = await FindAsync(cancellationToken).ConfigureAwait(false);
+        if (await RemoveAsync(leftovers, cancellationToken).ConfigureAwait(false) is [_, ..] notRemoved)
+        {
+            throw new InvalidOperationException($"these items could not be removed: {string.Join("; ", notRemoved)}");
+        }
+    }
 
     private static async Task<IReadOnlyList<(ILeftoverCheck Check, IReadOnlyCollection<string> Items)>> ListAsync(
         IEnumerable<ILeftoverCheck> checks, CancellationToken cancellationToken) =>

@@ -25,6 +25,7 @@ internal sealed class ServerState(Turn turn) : TestStep
         _plans = [.. _instances.Select(instance => instance.Plan)];
         _runningInstances = [.. _instances.Where(instance => instance.State == InstanceState.Running)];
         _faults = Topology.Faults.Active;
+        turn.AddReset(EndAsync);
         return Task.CompletedTask;
     }
 

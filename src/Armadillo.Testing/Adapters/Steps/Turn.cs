@@ -10,6 +10,7 @@ namespace Armadillo.Testing.Adapters.Steps;
 /// <param name="isShared">Whether other tests may use it at the same time.</param>
 internal sealed class Turn(TestBed testBed, ITestRun run, bool isShared) : TestStep
 {
+    private readonly Stack<Func<TestEnd, Task>> _resets = [];
     private Deadline? _cleanupDeadline;
     private CrashReport? _crashDuringCleanup;
     private bool _hasCleanupFailed;
@@ -55,6 +56,34 @@ internal sealed class Turn(TestBed testBed, ITestRun run, bool isShared) : TestS
 
         Topology = testBed.Topology;
         _hasBegun = true;
+        testBed.Reports.AddTest(run);
+    }
+
+    /// <summary>Begins the turn for a caller that has entered the topology itself, and that will leave it.</summary>
+    public void BeginEntered() => Topology = testBed.Topology;
+
+    /// <summary>Adds a part of the cleanup to <see cref="ResetAsync"/>. The last one that is added runs first.</summary>
+    public void AddReset(Func<TestEnd, Task> resetAsync) => _resets.Push(resetAsync);
+
+    /// <summary>Returns the servers to the state that they had when the turn began. The turn goes on.</summary>
+    /// <exception cref="InstanceCrashedException">A server has crashed.</exception>
+    /// <exception cref="TestCleanupException">The reset failed.</exception>
+    public async Task ResetAsync()
+    {
+        Topology.Parts.Use.ThrowIfShared("A reset");
+        var end = new TestEnd(TestOutcome.Passed, failure: null);
+        foreach (var resetAsync in _resets)
+        {
+            await resetAsync(end).ConfigureAwait(false);
+        }
+
+        _cleanupDeadline = null;
+        if (Crash is { } crash)
+        {
+            throw new InstanceCrashedException(crash);
+        }
+
+        end.Problems.ThrowIfAny();
     }
 
     public override Task EndAsync(TestEnd end)
@@ -67,6 +96,7 @@ internal sealed class Turn(TestBed testBed, ITestRun run, bool isShared) : TestS
                 Topology.Workspace.Keep($"{run.Test.DisplayName} failed");
             }
 
+            testBed.Reports.RemoveTest(run);
             testBed.Leave();
         }
 

@@ -1,0 +1,157 @@
+using Armadillo.Testing.Adapters.Steps;
+using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Logs;
+using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.Adapters;
+
+/// <summary>
+/// Captures the baseline of a topology and returns to it when code asks for that. Outside of the tests of an adapter, the time from the
+/// capture on counts as one long test, whose cleanup each reset repeats.
+/// </summary>
+/// <param name="testBed">The topology.</param>
+/// <param name="fixture">Name of the fixture, for messages.</param>
+internal sealed class RequestedResets(TestBed testBed, string fixture)
+{
+    private Turn? _turn;
+
+    /// <summary>The number of tests that had used the topology at the capture. Later ones may have changed what the baseline is.</summary>
+    private int _testCount;
+
+    /// <summary>Whether the next reset is the first one to the state at the start of the fixture.</summary>
+    private bool _isFirstReset;
+
+    /// <summary>Whether a reset has something to return to.</summary>
+    public bool HasBaseline => _turn is not null || Baseline.HasBeenCaptured;
+
+    private TopologyBaseline Baseline => testBed.Services.GetRequiredService<BaselineStore>().Get(testBed.Topology);
+
+    /// <summary>Captures a baseline unless there is one. The first test of an adapter replaces it, unless a reset has used it.</summary>
+    public Task CaptureProvisionallyAsync(CancellationToken cancellationToken) => HasBaseline ? Task.CompletedTask : RunAloneAsync(
+        async () =>
+        {
+            if (!HasBaseline)
+            {
+                await BeginAsync(cancellationToken).ConfigureAwait(false);
+                Baseline.IsProvisional = true;
+                testBed.RememberedTopology = null;
+            }
+        },
+        cancellationToken);
+
+    /// <summary>Makes the present state the baseline.</summary>
+    public Task CaptureAsync(CancellationToken cancellationToken) => RunAloneAsync(
+        async () =>
+        {
+            Baseline.Discard();
+            testBed.RememberedTopology = null;
+            await BeginAsync(cancellationToken).ConfigureAwait(false);
+            ForbidReplacement();
+        },
+        cancellationToken);
+
+    /// <summary>Makes the present state the baseline, for a test that has the topology.</summary>
+    public async Task CaptureAsync(Turn turn, CancellationToken cancellationToken)
+    {
+        turn.Topology.Parts.Use.ThrowIfShared("Capturing the baseline");
+        Baseline.Discard();
+        await turn.Topology.CancelOnCrashAsync(Baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
+        ForbidReplacement();
+    }
+
+    /// <summary>Makes the provisional baseline the final one, because tests may have run since without an adapter's knowledge.</summary>
+    public void KeepBaseline()
+    {
+        if (Baseline.IsProvisional)
+        {
+            (Baseline.IsProvisional, _isFirstReset) = (false, true);
+            testBed.RememberedTopology = testBed.Topology;
+        }
+    }
+
+    public async Task ResetAsync(CancellationToken cancellationToken)
+    {
+        var topology = testBed.Topology;
+        await RunAloneAsync(ResetEnteredAsync, cancellationToken).ConfigureAwait(false);
+        if (testBed.DiffersFromSpec)
+        {
+            // Entering replaces the topology.
+            await RunAloneAsync(() => BeginAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+        }
+
+        if (testBed.Topology != topology)
+        {
+            ConsoleLine.WriteAlways($"[{topology.Name}] was replaced by a fresh topology; read its connection strings again");
+        }
+
+        async Task ResetEnteredAsync()
+        {
+            if (_turn?.Topology != testBed.Topology || _testCount != testBed.TestCount)
+            {
+                await BeginAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            await _turn!.ResetAsync().ConfigureAwait(false);
+            if (Interlocked.Exchange(ref _isFirstReset, false) && Baseline.LastReport is { WasSlow: true })
+            {
+                ConsoleLine.WriteAlways($"[{topology.Name}] is back at its state after {fixture}.StartAsync. "
+                    + "To keep what an application has created since, call CaptureBaselineAsync when it has started.");
+            }
+
+            // The next reset must not take the faults and suspensions before this one for new ones.
+            testBed.Topology.Parts.Faults.BeginTest();
+            testBed.Topology.Events.Append(new TestStarted { Test = $"the next test of {fixture}" });
+        }
+    }
+
+    private void ForbidReplacement() =>
+        testBed.ReplacementObstacle = $"Fresh servers would lack what {fixture}.CaptureBaselineAsync has captured.";
+
+    private async Task BeginAsync(CancellationToken cancellationToken)
+    {
+        _turn = null;
+        var turn = new Turn(testBed, new ConsoleRun(fixture, cancellationToken), isShared: false);
+        turn.BeginEntered();
+        TestStep[] steps =
+        [
+            new RememberedState(turn),
+            new Leftovers(turn),
+            new LeaderState(turn),
+            new BaselineReset(turn),
+            new ClientState(turn),
+            new ServerState(turn),
+        ];
+        foreach (var step in steps)
+        {
+            await step.BeginAsync().ConfigureAwait(false);
+        }
+
+        (_turn, _testCount) = (turn, testBed.TestCount);
+    }
+
+    private async Task RunAloneAsync(Func<Task> workAsync, CancellationToken cancellationToken)
+    {
+        await testBed.EnterAsync(isShared: false, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await workAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            testBed.Leave();
+        }
+    }
+
+    /// <summary>Stands for the tests, of which nothing is known. What a reset has to say goes to the console.</summary>
+    private sealed class ConsoleRun(string fixture, CancellationToken cancellationToken) : ITestRun
+    {
+        public TestIdentity Test { get; } = new(fixture, $"a test of {fixture}");
+
+        public CancellationToken CancellationToken => cancellationToken;
+
+        public void WriteOutput(string text) => ConsoleLine.Write(text);
+
+        public void Attach(string name, string path) => ConsoleLine.Write($"{name}: {path}");
+    }
+}

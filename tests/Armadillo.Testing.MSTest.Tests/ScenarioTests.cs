@@ -2,17 +2,7 @@ using Armadillo.Testing.SuiteRuns;
 
 namespace Armadillo.Testing.MSTest.Tests;
 
-/// <summary>Runs the scenarios, as on GitHub Actions.</summary>
-public sealed class MSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios")
-{
-    public string SummaryPath => Path.Combine(Root, "summary.md");
-
-    protected override IReadOnlyDictionary<string, string> Variables => new Dictionary<string, string>
-    {
-        ["GITHUB_ACTIONS"] = "true",
-        ["GITHUB_STEP_SUMMARY"] = SummaryPath,
-    };
-}
+public sealed class MSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios");
 
 public sealed class MSTestInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.MSTest.Scenarios");
 
@@ -46,11 +36,4 @@ public sealed class ScenarioTests(MSTestRun run) : SharedScenarioTests(run), ICl
 
     [Fact]
     public void A_class_without_servers_runs_as_usual() => Assert.Equal(["Passed"], _run.GetOutcomes("WithoutServers."));
-
-    [Fact]
-    public void GitHub_shows_a_crash_at_the_line_that_waited_and_the_slowest_starts()
-    {
-        Assert.Matches(@"(?m)^::error file=[^,]*/Scenarios/Crashing\.cs,line=\d+,title=A server crashed::single-1 .*killed by SIGKILL", _run.Output);
-        Assert.Matches(@"\| single \| the arangod emulator.* \| \d+\.\d\d s \|", File.ReadAllText(_run.SummaryPath));
-    }
 }

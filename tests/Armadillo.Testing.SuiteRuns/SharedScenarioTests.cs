@@ -4,6 +4,13 @@ namespace Armadillo.Testing.SuiteRuns;
 public abstract class SharedScenarioTests(SuiteRun run)
 {
     [Fact]
+    public void GitHub_shows_a_crash_at_the_line_that_waited_and_the_slowest_starts()
+    {
+        Assert.Matches(@"(?m)^::error file=[^,]*/Scenarios/Crashing\.cs,line=\d+,title=A server crashed::single-1 .*SIGKILL", run.Output);
+        Assert.Matches(@"\| single \| the arangod emulator.* \| \d+\.\d\d s \|", File.ReadAllText(run.SummaryPath));
+    }
+
+    [Fact]
     public void Only_tests_with_leftovers_fail_and_the_message_lists_them()
     {
         Assert.Equal(["Failed", "Passed", "Failed", "Passed", "Passed", "Passed", "Failed", "Passed", "Passed"], run.GetOutcomes("Leaving."));

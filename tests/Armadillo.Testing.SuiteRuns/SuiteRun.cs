@@ -8,6 +8,9 @@ public abstract class SuiteRun(string project, params IReadOnlyList<string> argu
     /// <summary>Contains a root directory for each scenario, named after it.</summary>
     public string Root { get; } = Directory.CreateTempSubdirectory("armadillo-suite-").FullName;
 
+    /// <summary>The summary of the run, which runs as on GitHub Actions.</summary>
+    public string SummaryPath => Path.Combine(Root, "summary.md");
+
     /// <summary>What runs the tests. Default: <c>dotnet test</c>.</summary>
     public virtual TestPlatform Platform => TestPlatform.VSTest;
 
@@ -29,7 +32,9 @@ public abstract class SuiteRun(string project, params IReadOnlyList<string> argu
     public async Task InitializeAsync()
     {
         string[] filter = Filter is null ? [] : ["--filter", Filter];
-        using var command = TestCommand.Start(Platform, project, Root, [.. Platform.Report, .. filter, .. arguments], Variables.Select(v => (v.Key, v.Value)));
+        (string, string)[] variables =
+            [("GITHUB_ACTIONS", "true"), ("GITHUB_STEP_SUMMARY", SummaryPath), .. Variables.Select(v => (v.Key, v.Value))];
+        using var command = TestCommand.Start(Platform, project, Root, [.. Platform.Report, .. filter, .. arguments], variables);
         (ExitCode, Output) = await command.WaitAsync(RunTimeout);
         Results = TrxFile.Read(Path.Combine(Root, "run.trx"));
     }

@@ -40,7 +40,23 @@ public sealed class DeclaredOnly(IFailurePoints failurePoints) : IClassFixture<D
     public async Task Has_the_services_of_its_fixture() => Check.True(await failurePoints.AreAvailableAsync());
 }
 
-public sealed class AssemblyServer : ScenarioServer;
+public sealed class AssemblyServer : ScenarioServer
+{
+    public static Uri? Address { get; private set; }
+
+    protected override async Task OnStartedAsync(CancellationToken cancellationToken)
+    {
+        await base.OnStartedAsync(cancellationToken);
+        Address = Server.Instance.Endpoint;
+    }
+}
+
+/// <summary>Knows the fixture of the assembly only by a static address.</summary>
+public sealed class BehindAStaticAddress
+{
+    [Fact]
+    public void Test() => Assert.NotNull(AssemblyServer.Address);
+}
 
 /// <summary>Uses a fixture that xUnit creates for the whole assembly.</summary>
 public sealed class OfTheAssembly(AssemblyServer fixture, IFailurePoints failurePoints)

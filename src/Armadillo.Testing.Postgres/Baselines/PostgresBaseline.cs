@@ -10,7 +10,7 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// The baseline of a whole server. The fast path puts back rows and sequences in all databases, once the write-ahead log and the
 /// catalogs have shown that nothing else changed. The slow path restores the data directory.
 /// </summary>
-internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(server.Topology, server.Instance)
+internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.Topology, server.Instance)
 {
     /// <summary>A replica that needs longer is copied again sooner than it would catch up.</summary>
     private static readonly TimeSpan _catchUpTimeout = TimeSpan.FromSeconds(10);
@@ -44,9 +44,20 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
     public override bool IsOutdated =>
         !server.Instances.All.SequenceEqual(_instances) || server.GetCreatedDatabases(test: null).Except(server.KeptDatabases).Any();
 
-    private SuperuserClient Client => server.SuperuserClient;
+    protected PostgresServer Server => server;
 
-    private string TestDatabaseIds => SelectTestDatabases(server, "oid");
+    protected SuperuserClient Client => server.SuperuserClient;
+
+    /// <summary>The databases that have a fast path.</summary>
+    protected IReadOnlyList<DatabaseBaseline> OpenDatabases => _databases;
+
+    /// <summary>A condition on <c>pg_database</c> that holds for those of the topology.</summary>
+    protected virtual string OwnDatabases => "true";
+
+    protected string TestDatabaseIds => SelectTestDatabases(server, "oid");
+
+    /// <summary>Identifies the launch of the server. An existing server has only one.</summary>
+    private object CurrentRun => Instance.GetLastRun() ?? Instance;
 
     private IEnumerable<PostgresDatabase> Databases =>
         _instances.Concat<PostgresDatabase>(server.KeptDatabases).Append(server.Queue.MainDatabase);
@@ -55,7 +66,8 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
     public static string SelectTestDatabases(PostgresServer server, string column) => string.Create(
         CultureInfo.InvariantCulture,
         $$"""
-        SELECT {{column}} FROM pg_database, CAST(substring(datname FROM '^test_([1-9][0-9]{0,8})$') AS integer) number
+        SELECT {{column}}
+        FROM pg_database, CAST(substring(datname FROM '^{{server.Access.Names.Prefix}}_([1-9][0-9]{0,8})$') AS integer) number
         WHERE number BETWEEN 2 AND {{server.Queue.LastNumber}}
             AND number <> ALL (ARRAY[{{string.Join(", ", server.KeptDatabases.Select(database => database.Number))}}]::integer[])
         """);
@@ -83,21 +95,18 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
         CloseIdleConnections();
         _transactions = new OpenTransactions(Client, IsTestConnection, PgBouncerBaseline.Of(server));
         await _transactions.CaptureAsync(cancellationToken).ConfigureAwait(false);
-        _run = Instance.GetLastRun();
-        _wal = await WalReader.StartAsync(Client, cancellationToken).ConfigureAwait(false);
-
-        // After a checkpoint, the next step of each sequence is logged; otherwise only every 32nd is.
-        await Client.ExecuteAsync(["CHECKPOINT"], cancellationToken).ConfigureAwait(false);
+        _run = CurrentRun;
+        _wal = await FollowLogAsync(cancellationToken).ConfigureAwait(false);
         _catalogs = await SystemCatalogs.ListAsync(Client, cancellationToken).ConfigureAwait(false);
         _sharedChecksums = await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false);
-        _unloggedState = await UnloggedState.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
+        _unloggedState = await ReadServerStateAsync(cancellationToken).ConfigureAwait(false);
         await CaptureDatabasesAsync(cancellationToken).ConfigureAwait(false);
         _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
 
         // This also flushes the log, so that the snapshot has everything that was just read.
         await _wal.ReadAsync(cancellationToken).ConfigureAwait(false);
         _walOfSnapshot = _wal.Copy();
-        await SaveDataDirectoryAsync(["postmaster.pid"], cancellationToken).ConfigureAwait(false);
+        await SaveSnapshotAsync(cancellationToken).ConfigureAwait(false);
         _replicas = [.. server.Replicas.Where(replica => replica.Instance.State == InstanceState.Running)];
         await server.WaitForFollowersAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -123,7 +132,8 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
                 await RememberBlockSequencesAsync(database, cancellationToken).ConfigureAwait(false);
             }
 
-            await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+            await RestoreSnapshotAsync(cancellationToken).ConfigureAwait(false);
+            _run = null;
             await server.Queue.DiscardAsync(cancellationToken).ConfigureAwait(false);
         }
 
@@ -134,14 +144,18 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
         // The snapshot is what a crash leaves: unlogged tables are empty, and applications must not start like that.
         if (await TryResetDataAsync(cancellationToken).ConfigureAwait(false) is { } reason)
         {
-            throw new InvalidOperationException($"the data directory of {Instance.Name} was restored, but {reason}");
+            throw new InvalidOperationException($"the data of {Instance.Name} was restored, but {reason}");
         }
 
         // The replicas have replayed a log that no longer exists. As dependents, they are stopped now and started afterwards.
         await Task.WhenAll(server.Replicas.Select(replica => replica.CopyPrimaryAsync(cancellationToken))).ConfigureAwait(false);
     }
 
-    public override void ClosePooledConnections() => CloseIdleConnections();
+    public override void ClosePooledConnections()
+    {
+        CloseIdleConnections();
+        NpgsqlVersions.ClearPoolsOf([server.Port, server.PooledPort ?? server.Port, .. server.Replicas.Select(replica => replica.Port)]);
+    }
 
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
@@ -150,6 +164,25 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
         return await PostgresDump.ReadAsync(server, replica: null, SelectTestDatabases(server, "datname::text"), file, cancellationToken)
             .ConfigureAwait(false);
     }
+
+    protected virtual async Task<WalReader> FollowLogAsync(CancellationToken cancellationToken)
+    {
+        var wal = await WalReader.StartAsync(Client, cancellationToken).ConfigureAwait(false);
+
+        // After a checkpoint, the next step of each sequence is logged; otherwise only every 32nd is.
+        await Client.ExecuteAsync(["CHECKPOINT"], cancellationToken).ConfigureAwait(false);
+        return wal;
+    }
+
+    /// <summary>Reads what the fast path cannot undo and <see cref="HashSharedCatalogsAsync"/> does not cover.</summary>
+    protected virtual Task<List<(string Kind, string Item)>> ReadServerStateAsync(CancellationToken cancellationToken) =>
+        UnloggedState.ReadAsync(Client, cancellationToken);
+
+    protected virtual Task SaveSnapshotAsync(CancellationToken cancellationToken) =>
+        SaveDataDirectoryAsync(["postmaster.pid"], cancellationToken);
+
+    /// <summary>Brings back all databases with their OIDs and files. It ends their sessions.</summary>
+    protected virtual Task RestoreSnapshotAsync(CancellationToken cancellationToken) => base.RestoreAsync(cancellationToken);
 
     private static async Task RememberBlockSequencesAsync(DatabaseBaseline database, CancellationToken cancellationToken)
     {
@@ -196,11 +229,11 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
     /// <returns>Why the slow path is needed; null when it is not.</returns>
     private async Task<string?> PrepareResetAsync(CancellationToken cancellationToken)
     {
-        var mustRecount = _run != Instance.GetLastRun();
+        var mustRecount = _run != CurrentRun;
         if (mustRecount)
         {
-            _run = Instance.GetLastRun();
-            CloseIdleConnections();
+            _run = CurrentRun;
+            ClosePooledConnections();
             _databases.ForEach(database => database.OnRestarted(_wal));
         }
         else if (await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false) is var count && count != _terminatedSessions)
@@ -255,7 +288,8 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
         _databases.Clear();
         _closedDatabases.Clear();
         var databases = await Client.QueryAsync(
-            $"SELECT oid, datname::text, datallowconn, datistemplate FROM pg_database WHERE oid NOT IN ({TestDatabaseIds})",
+            $"SELECT oid, datname::text, datallowconn, datistemplate FROM pg_database "
+                + $"WHERE {OwnDatabases} AND oid NOT IN ({TestDatabaseIds})",
             row => (Id: row.GetFieldValue<uint>(0), Name: row.GetString(1), IsOpen: row.GetBoolean(2), IsTemplate: row.GetBoolean(3)),
             cancellationToken).ConfigureAwait(false);
         foreach (var (id, name, isOpen, isTemplate) in databases)
@@ -315,7 +349,7 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
     /// <summary>Looks for changes outside of the databases that have a fast path.</summary>
     private async Task<string?> FindServerChangeAsync(CancellationToken cancellationToken)
     {
-        var unloggedState = await UnloggedState.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
+        var unloggedState = await ReadServerStateAsync(cancellationToken).ConfigureAwait(false);
         if (UnloggedState.FindChangedKind(_unloggedState, unloggedState) is { } kind)
         {
             return $"the test changed {kind}";
@@ -346,7 +380,7 @@ internal sealed class PostgresBaseline(PostgresServer server) : ServerBaseline(s
         return names.Find(server.Queue.IsReady) is { } ready ? $"the test wrote to database {ready} of another test" : null;
     }
 
-    private async Task<Dictionary<string, string>> HashSharedCatalogsAsync(CancellationToken cancellationToken)
+    protected virtual async Task<Dictionary<string, string>> HashSharedCatalogsAsync(CancellationToken cancellationToken)
     {
         while (true)
         {

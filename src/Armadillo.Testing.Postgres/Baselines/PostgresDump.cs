@@ -21,7 +21,7 @@ internal static partial class PostgresDump
         var access = client.Access;
         var excludedDatabases = await client.QueryAsync(testDatabaseQuery, row => row.GetString(0), cancellationToken)
             .ConfigureAwait(false);
-        var superuser = new PostgresDatabase("postgres", PostgresAccess.Superuser, access.SuperuserPassword, access.Port, pooledPort: null);
+        var superuser = access.GetSuperuserDatabase(access.Port);
         string[] options = ["--no-sync", "--encoding=UTF8", .. excludedDatabases.Select(name => $"--exclude-database={name}")];
         await new ClientPrograms(server.Installation, client.Server).RunAsync(
             client.Server.Name,
@@ -31,17 +31,42 @@ internal static partial class PostgresDump
             file,
             writesFile: true,
             cancellationToken).ConfigureAwait(false);
-        var entries = Parse(await File.ReadAllLinesAsync(file, cancellationToken).ConfigureAwait(false)).ToList();
+        var lines = await ReadFileAsync(file, database: "", access, replica is not null, cancellationToken).ConfigureAwait(false);
+
+        // The dump lacks what is outside of the catalogs.
+        var unlogged = await UnloggedState.ReadAsync(client, cancellationToken).ConfigureAwait(false);
+        return [.. lines, .. unlogged.Select(entry => $"{entry.Kind}: {entry.Item}")];
+    }
+
+    /// <summary>Returns the state of one database, according to <c>pg_dump</c>.</summary>
+    public static async Task<IReadOnlyList<string>> ReadDatabaseAsync(
+        PostgresServer server, string database, string file, CancellationToken cancellationToken)
+    {
+        await server.Programs.RunAsync(
+            server.Instance.Name,
+            "pg_dump",
+            static (path, connection) => ["--no-sync", "--encoding=UTF8", "--create", $"--file={path}", $"--dbname={connection}"],
+            server.Access.GetSuperuserDatabase(server.Access.Port, database),
+            file,
+            writesFile: true,
+            cancellationToken).ConfigureAwait(false);
+        return await ReadFileAsync(file, database, server.Access, isReplica: false, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<List<string>> ReadFileAsync(
+        string file, string database, PostgresAccess access, bool isReplica, CancellationToken cancellationToken)
+    {
+        var entries = Parse(await File.ReadAllLinesAsync(file, cancellationToken).ConfigureAwait(false), database).ToList();
         File.Delete(file);
 
         // The position of a block sequence is not reset. A replica knows no exact positions, because they are logged in advance.
         var blockSequences = entries.Where(entry => entry.Type == "SEQUENCE" && BlockIncrement().IsMatch(entry.Text))
             .Select(entry => (entry.Database, entry.Name)).ToHashSet();
         var lines = entries
-            .Where(entry => entry.Type != "SEQUENCE SET" || (replica is null && !blockSequences.Contains((entry.Database, entry.Name))))
+            .Where(entry => entry.Type != "SEQUENCE SET" || (!isReplica && !blockSequences.Contains((entry.Database, entry.Name))))
             .Select(entry => entry.ToString()).ToList();
 
-        // The dump has neither the rows of materialized views nor what is outside of the catalogs.
+        // The dump lacks the rows of materialized views.
         var views = entries.Where(entry => entry.Type == "MATERIALIZED VIEW DATA");
         foreach (var view in views.Where(entry => entry.Text.StartsWith(Refresh, StringComparison.Ordinal)))
         {
@@ -52,13 +77,12 @@ internal static partial class PostgresDump
             lines.AddRange(rows.Select(row => (view with { Text = row }).ToString()));
         }
 
-        var unlogged = await UnloggedState.ReadAsync(client, cancellationToken).ConfigureAwait(false);
-        return [.. lines, .. unlogged.Select(entry => $"{entry.Kind}: {entry.Item}")];
+        return lines;
     }
 
-    private static IEnumerable<Entry> Parse(IEnumerable<string> lines)
+    private static IEnumerable<Entry> Parse(IEnumerable<string> lines, string firstDatabase)
     {
-        var current = new Entry("", "", "", "");
+        var current = new Entry(firstDatabase, "", "", "");
         var isInRows = false;
         foreach (var line in lines)
         {

@@ -34,6 +34,9 @@ internal sealed class WalReader
     /// <summary>The databases with changes that have not been taken.</summary>
     public IReadOnlyList<uint> ChangedDatabases => [.. _changedFiles.Keys];
 
+    /// <summary>Returns a reader that follows nothing, for a server on which no extension may be created.</summary>
+    public static WalReader CreateUnavailable(SuperuserClient client) => new(client);
+
     /// <summary>Begins to follow the log at its current end.</summary>
     public static async Task<WalReader> StartAsync(SuperuserClient client, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Programs;
 
 namespace Armadillo.Testing.Postgres.Data;
@@ -10,10 +11,16 @@ namespace Armadillo.Testing.Postgres.Data;
 /// <param name="installation">The server's programs; <see langword="null"/> when an image has them and fills an empty directory itself.</param>
 /// <param name="user">The user that it runs as.</param>
 /// <param name="locale">Locale of all databases.</param>
+/// <param name="superuser">Name of the superuser.</param>
 /// <param name="cacheDirectory">Directory of the cache. Default: in the user's cache directory.</param>
 /// <param name="migrationInputs">Everything else on which the result of the migrations depends; <see langword="null"/> when it must not be kept.</param>
 internal sealed class DataDirectory(
-    PostgresInstallation? installation, SystemUser? user, string locale, string? cacheDirectory, IReadOnlyList<string>? migrationInputs)
+    PostgresInstallation? installation,
+    SystemUser? user,
+    string locale,
+    string superuser,
+    string? cacheDirectory,
+    IReadOnlyList<string>? migrationInputs)
 {
     /// <summary>Must be incremented when this library changes how it prepares the data.</summary>
     private const string FormatVersion = "6";
@@ -38,6 +45,7 @@ internal sealed class DataDirectory(
         if ((installation?.Fingerprint ?? instance.ImageId) is { } serverFingerprint)
         {
             string[] commonInputs = [FormatVersion, serverFingerprint, locale, user?.Name ?? Environment.UserName];
+            commonInputs = superuser == PostgresNames.Default.Superuser ? commonInputs : [.. commonInputs, superuser];
             _unmigratedKey = Migration.Hash(commonInputs);
             _migratedKey = migrationInputs is null ? null : Migration.Hash([.. commonInputs, "migrated", .. migrationInputs]);
         }
@@ -66,7 +74,8 @@ internal sealed class DataDirectory(
         await SecretFile.WriteAsync(passwordFile, password, cancellationToken).ConfigureAwait(false);
         await (user?.TakeOwnershipAsync(passwordFile, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
         var (program, arguments) = SystemUser.Wrap(user, programs.GetPath("initdb"), [
-            "--no-sync", "--wal-segsize=1", "--encoding=UTF8", $"--locale={locale}", "--auth=scram-sha-256", $"--username={PostgresAccess.Superuser}", $"--pwfile={passwordFile}", "-D", directories.Data]);
+            "--no-sync", "--wal-segsize=1", "--encoding=UTF8", $"--locale={locale}", "--auth=scram-sha-256",
+            $"--username={superuser}", $"--pwfile={passwordFile}", "-D", directories.Data]);
         var (exitCode, output) = await CommandRunner.RunAsync(program, arguments, cancellationToken).ConfigureAwait(false);
         if (exitCode != 0 && output.Contains("could not look up effective user ID", StringComparison.Ordinal))
         {

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Migrations;
 using Armadillo.Testing.Postgres.Programs;
 using Npgsql;
@@ -9,20 +10,8 @@ namespace Armadillo.Testing.Postgres.Data;
 /// <summary>The database that holds the result of the migrations and is copied for each test.</summary>
 internal static partial class TemplateDatabase
 {
-    /// <summary>Lets tests use <c>SET ROLE</c> with the roles that the migrations created. Members of the test user's role cannot be granted to it.</summary>
-    private const string GrantRoles = $"""
-        DO $$
-        DECLARE role name;
-        BEGIN
-            FOR role IN SELECT rolname FROM pg_roles WHERE rolname !~ '^pg_' AND NOT rolsuper AND NOT pg_has_role(oid, '{PostgresAccess.TestUser}', 'MEMBER') LOOP
-                EXECUTE format('GRANT %I TO {PostgresAccess.TestUser}', role);
-            END LOOP;
-        END $$
-        """;
-
     /// <summary>Creates it in a new data directory, and caches the directory for later runs.</summary>
-    public static async Task CreateAsync(
-        IReadOnlyList<string> extensions, IReadOnlyList<Migration> migrations, Func<string, NpgsqlDataSource> createDataSource, ClientPrograms programs, DataDirectory data, Instance server, CancellationToken cancellationToken)
+    public static async Task CreateAsync(MigrationPlan plan, DataDirectory data, Instance server, CancellationToken cancellationToken)
     {
         if (data.IsMigrated)
         {
@@ -31,42 +20,18 @@ internal static partial class TemplateDatabase
             return;
         }
 
+        // The cached data has neither the name of the main database nor the password that the spec asks for.
         var access = PostgresAccess.FromInstance(server);
-        await access.ExecuteAsync("postgres", cancellationToken,
+        access = access with { Names = PostgresNames.Create(database: null, access.Names.User), TestPassword = access.DerivedPassword };
+        var user = PostgresAccess.Quote(access.Names.User);
+        await access.AdministerAsync(
+            cancellationToken,
 
             // As in most containers for development, migrations may create roles and extensions. Tests may create databases, as EnsureCreated() does.
-            $"CREATE ROLE {PostgresAccess.TestUser} LOGIN SUPERUSER CREATEDB PASSWORD '{access.TestPassword}'",
-            $"CREATE DATABASE {PostgresAccess.Template} OWNER {PostgresAccess.TestUser}").ConfigureAwait(false);
-        try
-        {
-            await access.ExecuteAsync(PostgresAccess.Template, cancellationToken, [.. extensions.Select(name => $"CREATE EXTENSION IF NOT EXISTS \"{name}\" CASCADE")]).ConfigureAwait(false);
-        }
-        catch (PostgresException e)
-        {
-            throw new MigrationException($"An extension could not be created: {e.MessageText}. {e.Hint ?? e.Detail}", e);
-        }
-
-        foreach (var migration in migrations)
-        {
-            // A new one for each, so that its data source knows the types of earlier migrations.
-            var database = new PostgresDatabase(PostgresAccess.Template, PostgresAccess.TestUser, access.TestPassword, access.Port, pooledPort: null, createDataSource) { CommandTimeout = 0 };
-            await (migration.Code is null
-                ? RunAsync(migration, programs, database, server, cancellationToken)
-                : RunCodeAsync(migration, database, cancellationToken)).ConfigureAwait(false);
-            await database.CloseConnectionsAsync().ConfigureAwait(false);
-        }
-
-        // With statistics, Npgsql reads the types of each copy faster.
-        await access.ExecuteAsync(PostgresAccess.Template, cancellationToken, "ANALYZE", $"ALTER ROLE {PostgresAccess.TestUser} NOSUPERUSER", GrantRoles).ConfigureAwait(false);
-        await access.ExecuteAsync("postgres", cancellationToken, $"ALTER DATABASE {PostgresAccess.Template} WITH ALLOW_CONNECTIONS false IS_TEMPLATE true").ConfigureAwait(false);
-        await ThrowIfInUseAsync(access, cancellationToken).ConfigureAwait(false);
-
-        // Migrations may leave idle connections in a pool, with which the template could not be copied.
-        await access.ExecuteAsync("postgres", cancellationToken,
-            $"SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = '{PostgresAccess.Template}'",
-            PostgresAccess.BuildCloneStatement(1, "file_copy"),
-            PostgresAccess.BuildCopyPrivilegesStatement(PostgresAccess.GetTestDatabaseName(1)),
-            PostgresAccess.BuildCopySettingsStatement(PostgresAccess.Template, PostgresAccess.GetTestDatabaseName(1))).ConfigureAwait(false);
+            $"CREATE ROLE {user} LOGIN SUPERUSER CREATEDB PASSWORD '{access.TestPassword}'",
+            $"CREATE DATABASE {access.Names.Template} OWNER {user}").ConfigureAwait(false);
+        await MigrateAsync(plan, access, server, cancellationToken).ConfigureAwait(false);
+        await CompleteAsync(access, grantedRoles: "rolname !~ '^pg_'", "file_copy", cancellationToken).ConfigureAwait(false);
         if (!data.CanStore)
         {
             return;
@@ -81,14 +46,78 @@ internal static partial class TemplateDatabase
         await server.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Fills the empty template. Its owner is a superuser meanwhile.</summary>
+    public static async Task MigrateAsync(MigrationPlan plan, PostgresAccess access, Instance server, CancellationToken cancellationToken)
+    {
+        var names = access.Names;
+        try
+        {
+            string[] statements = [.. plan.Extensions.Select(name => $"CREATE EXTENSION IF NOT EXISTS \"{name}\" CASCADE")];
+            await access.ExecuteAsync(names.Template, cancellationToken, statements).ConfigureAwait(false);
+        }
+        catch (PostgresException e)
+        {
+            throw new MigrationException($"An extension could not be created: {e.MessageText}. {e.Hint ?? e.Detail}", e);
+        }
+
+        foreach (var migration in plan.Migrations)
+        {
+            // A new one for each, so that its data source knows the types of earlier migrations.
+            var database = new PostgresDatabase(names.Template, names.User, access.TestPassword, access.Port, null, plan.CreateDataSource)
+            {
+                Address = access.Address,
+                CommandTimeout = 0,
+            };
+            await (migration.Code is null
+                ? RunAsync(migration, new ClientPrograms(plan.GetInstallation(), server), database, server, cancellationToken)
+                : RunCodeAsync(migration, database, cancellationToken)).ConfigureAwait(false);
+            await database.CloseConnectionsAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Closes the migrated template, and creates its first copy.</summary>
+    /// <param name="access">The server.</param>
+    /// <param name="grantedRoles">A condition on <c>pg_roles</c> that holds for those that the migrations have created.</param>
+    /// <param name="strategy">How the template is copied.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public static async Task CompleteAsync(PostgresAccess access, string grantedRoles, string strategy, CancellationToken cancellationToken)
+    {
+        var (template, user) = (access.Names.Template, SqlText.Literal(access.Names.User));
+
+        // Lets tests use SET ROLE. Members of the test user's role cannot be granted to it.
+        var grantRoles = "DO " + SqlText.Literal($"""
+            DECLARE role name;
+            BEGIN
+                FOR role IN SELECT rolname FROM pg_roles
+                    WHERE {grantedRoles} AND NOT rolsuper AND NOT pg_has_role(oid, {user}, 'MEMBER')
+                LOOP
+                    EXECUTE format('GRANT %I TO %I', role, {user});
+                END LOOP;
+            END
+            """);
+
+        // With statistics, Npgsql reads the types of each copy faster.
+        await access.ExecuteAsync(
+            template, cancellationToken, "ANALYZE", $"ALTER ROLE {PostgresAccess.Quote(access.Names.User)} NOSUPERUSER", grantRoles)
+            .ConfigureAwait(false);
+        await access.AdministerAsync(cancellationToken, $"ALTER DATABASE {template} WITH ALLOW_CONNECTIONS false IS_TEMPLATE true")
+            .ConfigureAwait(false);
+        await ThrowIfInUseAsync(access, cancellationToken).ConfigureAwait(false);
+
+        // Migrations may leave idle connections in a pool, with which the template could not be copied.
+        var terminate = $"SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = '{template}'";
+        await access.AdministerAsync(cancellationToken, [terminate, .. access.BuildCloneStatements(1, strategy)]).ConfigureAwait(false);
+    }
+
     /// <exception cref="MigrationException">Something that a migration has begun has not ended, so its result would be missing.</exception>
     private static async Task ThrowIfInUseAsync(PostgresAccess access, CancellationToken cancellationToken)
     {
-        var dataSource = access.CreateSuperuserDataSource("postgres");
+        var dataSource = access.CreateSuperuserDataSource(access.Names.MaintenanceDatabase);
         await using (dataSource.ConfigureAwait(false))
         {
             using var command = dataSource.CreateCommand(
-                $"SELECT string_agg(state || ': ' || query, '; ') FROM pg_stat_activity WHERE datname = '{PostgresAccess.Template}' AND backend_type = 'client backend' AND state <> 'idle'");
+                $"SELECT string_agg(state || ': ' || query, '; ') FROM pg_stat_activity "
+                + $"WHERE datname = '{access.Names.Template}' AND backend_type = 'client backend' AND state <> 'idle'");
             if (await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is string sessions)
             {
                 throw new MigrationException($"A migration has returned before its work was done or committed ({sessions}). Await everything, and commit transactions.");
@@ -145,3 +174,14 @@ internal static partial class TemplateDatabase
     [GeneratedRegex("role \"[^\"]+\" does not exist|must be (member of|able to SET ROLE|owner of extension)")]
     private static partial Regex OwnerError();
 }
+
+/// <summary>What the template is filled with.</summary>
+/// <param name="Extensions">Created first.</param>
+/// <param name="Migrations">The migrations.</param>
+/// <param name="CreateDataSource">Creates the data sources of migrations that are code.</param>
+/// <param name="GetInstallation">Returns the programs that run SQL; null for those of the server's container.</param>
+internal sealed record MigrationPlan(
+    IReadOnlyList<string> Extensions,
+    IReadOnlyList<Migration> Migrations,
+    Func<string, NpgsqlDataSource> CreateDataSource,
+    Func<PostgresInstallation?> GetInstallation);

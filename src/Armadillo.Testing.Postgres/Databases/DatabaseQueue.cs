@@ -28,7 +28,10 @@ internal sealed class DatabaseQueue(
     private readonly Lock _lock = new();
 
     /// <summary>Without fsync, copying files is twice as fast as logging their pages; with fsync, half as fast.</summary>
-    private readonly string _strategy = settings.GetValueOrDefault("fsync") is "on" or "true" or "1" ? "wal_log" : "file_copy";
+    private readonly string _strategy =
+        settings.GetValueOrDefault("fsync") is "on" or "true" or "1" || superuserClient.Server.Plan.Lease is not null
+            ? "wal_log"
+            : "file_copy";
 
     private readonly DropListener _dropListener = new();
     private readonly CancellationTokenSource _shutdownTokenSource = new();
@@ -58,6 +61,8 @@ internal sealed class DatabaseQueue(
 
     /// <summary>The highest number that a database has got.</summary>
     public int LastNumber => Volatile.Read(ref _lastNumber);
+
+    private PostgresNames Names => superuserClient.Access.Names;
 
     /// <summary>Starts to create the first databases.</summary>
     public void Start()
@@ -255,20 +260,20 @@ internal sealed class DatabaseQueue(
         {
             var reusedDatabase = TakeReusableDatabase();
             var number = reusedDatabase?.Number ?? Interlocked.Increment(ref _lastNumber);
-            var name = PostgresAccess.GetTestDatabaseName(number);
+            var name = Names.GetCopy(number);
             string[] statements =
             [
                 .. reusedDatabase is null ? Array.Empty<string>() : [$"DROP DATABASE IF EXISTS {name} WITH (FORCE)"],
-                PostgresAccess.BuildCloneStatement(number, _strategy),
-                PostgresAccess.BuildCopySettingsStatement(PostgresAccess.Template, name),
-                PostgresAccess.BuildCopyPrivilegesStatement(name),
+                .. superuserClient.Access.BuildCloneStatements(number, _strategy),
             ];
             await superuserClient.ExecuteAsync(statements, _shutdownTokenSource.Token).ConfigureAwait(false);
             var database = await OpenAsync(number, reusedDatabase).ConfigureAwait(false);
             if (number > 2)
             {
                 // Not for the first database, so that the first test does not wait for this query.
-                _databaseSize ??= (await superuserClient.QueryAsync($"SELECT pg_database_size('{PostgresAccess.Template}')", row => row.GetInt64(0), _shutdownTokenSource.Token).ConfigureAwait(false))[0];
+                _databaseSize ??= (await superuserClient
+                    .QueryAsync($"SELECT pg_database_size('{Names.Template}')", row => row.GetInt64(0), _shutdownTokenSource.Token)
+                    .ConfigureAwait(false))[0];
             }
 
             lock (_lock)
@@ -312,7 +317,7 @@ internal sealed class DatabaseQueue(
     }
 
     private TestDatabase CreateHandle(int number, Func<string, NpgsqlDataSource> getDataSource) =>
-        new(number, superuserClient.Access.TestPassword, clientPort, pooledPort, getDataSource, ReturnAsync) { Replication = replicas };
+        new(number, superuserClient.Access, clientPort, pooledPort, getDataSource, ReturnAsync) { Replication = replicas };
 
     private TestDatabase? TakeReusableDatabase()
     {

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 using Npgsql;
 
@@ -25,6 +26,30 @@ internal static class NpgsqlVersions
 
     /// <summary>Closes the idle connections of a data source. The method is public since Npgsql 9.</summary>
     public static void ClearPool(this NpgsqlDataSource dataSource) => _clear?.Invoke(dataSource, null);
+
+    /// <summary>
+    /// Closes the idle connections of all data sources of this process that use one of the ports, including those that an application or
+    /// Entity Framework Core has created for itself. Npgsql lists them only for its metrics; a version without that list is left alone.
+    /// </summary>
+    public static void ClearPoolsOf(IReadOnlyCollection<int> ports)
+    {
+        const BindingFlags Private = BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
+        var type = typeof(NpgsqlDataSource).Assembly.GetType("Npgsql.MetricsReporter");
+        if (type?.GetField("Reporters", Private)?.GetValue(null) is not IList reporters
+            || type.GetField("_dataSource", Private) is not { } source)
+        {
+            return;
+        }
+
+        List<NpgsqlDataSource> dataSources;
+        lock (reporters)
+        {
+            dataSources = [.. reporters.Cast<object>().Select(source.GetValue).OfType<NpgsqlDataSource>()];
+        }
+
+        dataSources.RemoveAll(dataSource => !ports.Contains(new NpgsqlConnectionStringBuilder(dataSource.ConnectionString).Port));
+        dataSources.ForEach(ClearPool);
+    }
 
     /// <summary>Begins <c>COPY … TO STDOUT</c> in text format.</summary>
     public static Task<StreamReader> BeginExportAsync(this NpgsqlConnection connection, string sql, CancellationToken cancellationToken) =>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Specs;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres;
@@ -11,13 +12,6 @@ namespace Armadillo.Testing.Postgres;
 /// <param name="SuperuserPassword">Password of the superuser.</param>
 internal sealed record PostgresAccess(int Port, string SuperuserPassword)
 {
-    public const string Superuser = "postgres";
-
-    /// <summary>Owns the template and its copies, so that tests own their tables.</summary>
-    public const string TestUser = "tester";
-
-    public const string Template = "template_tests";
-
     /// <summary>Marks the connections of this library in <c>pg_stat_activity</c>.</summary>
     public const string ApplicationName = "Armadillo.Testing";
 
@@ -29,54 +23,63 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
     private const string ResetOptions = "-c session_replication_role=replica -c role=none -c lock_timeout=10s -c extra_float_digits=3 "
         + "-c datestyle=ISO -c intervalstyle=postgres -c xmloption=content -c array_nulls=on";
 
-    /// <summary>Reads the password that the server was prepared with.</summary>
-    public static PostgresAccess FromInstance(Instance server) => new(server.Endpoint!.Port, File.ReadAllText(GetPasswordFile(server.Directories)));
+    public PostgresNames Names { get; init; } = PostgresNames.Default;
+
+    public PostgresAddress Address { get; init; } = PostgresAddress.Loopback;
+
+    /// <summary>The password of the user of the tests.</summary>
+    public string TestPassword { get => field ?? DerivedPassword; init; }
+
+    /// <summary>The default of that. Derived from the superuser's password, so that it stays valid when the data is reused.</summary>
+    public string DerivedPassword =>
+        Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(SuperuserPassword), "tester"u8))[..32];
+
+    /// <summary>Reads what the server was prepared with.</summary>
+    public static PostgresAccess FromInstance(Instance server) => (server.Plan.Lease as IPostgresLease)?.Credentials
+        ?? FromFiles(
+            server.Endpoint!.Port, server.Directories, server.Access["database"], server.Access["user"], server.Access["password"]);
+
+    /// <summary>Returns the access to a server that this library has prepared. What is null has its default.</summary>
+    public static PostgresAccess FromFiles(int port, InstanceDirectories directories, string? database, string? user, string? password) =>
+        new(port, File.ReadAllText(GetPasswordFile(directories)))
+        {
+            Names = PostgresNames.Create(database, user),
+            TestPassword = password!,
+        };
 
     /// <summary>What applications need to use the main database, which is the first copy of the template.</summary>
-    /// <param name="server">The PostgreSQL server.</param>
     /// <param name="port">The port to connect to.</param>
     /// <param name="isPooled">Whether PgBouncer listens there.</param>
-    public static IEnumerable<KeyValuePair<string, string>> Describe(InstanceAllocation server, int port, bool isPooled)
+    public Dictionary<string, string> Describe(int port, bool isPooled)
     {
-        var access = new PostgresAccess(server.Port, File.ReadAllText(GetPasswordFile(server.Directories)));
-        var database = new PostgresDatabase(GetTestDatabaseName(1), TestUser, access.TestPassword, isPooled ? server.Port : port, isPooled ? port : null);
-        yield return new("connectionString", isPooled ? database.PooledConnectionString : database.ConnectionString);
-        yield return new("url", isPooled ? database.PooledUrl : database.Url);
-        yield return new("database", database.Name);
-        yield return new("user", database.User);
-        yield return new("password", database.Password);
+        var database = new PostgresDatabase(Names.MainDatabase, Names.User, TestPassword, isPooled ? Port : port, isPooled ? port : null)
+        {
+            Address = Address,
+        };
+        var values = new Dictionary<string, string>(StringComparer.Ordinal)
+        {
+            ["connectionString"] = isPooled ? database.PooledConnectionString : database.ConnectionString,
+            ["url"] = isPooled ? database.PooledUrl : database.Url,
+            ["database"] = database.Name,
+            ["user"] = database.User,
+            ["password"] = database.Password,
+        };
         if (!isPooled)
         {
-            yield return new("superuserUrl", new PostgresDatabase(Superuser, Superuser, access.SuperuserPassword, port, pooledPort: null).Url);
+            values["superuserUrl"] = GetSuperuserDatabase(port).Url;
         }
+
+        return values;
     }
+
+    /// <summary>Returns a database with the superuser as its user.</summary>
+    /// <param name="port">The port to connect to.</param>
+    /// <param name="name">Default: the maintenance database.</param>
+    public PostgresDatabase GetSuperuserDatabase(int port, string? name = null) =>
+        new(name ?? Names.MaintenanceDatabase, Names.Superuser, SuperuserPassword, port, pooledPort: null) { Address = Address };
 
     /// <summary>The file with the superuser's password.</summary>
     public static string GetPasswordFile(InstanceDirectories directories) => Path.Combine(directories.Root, "password");
-
-    /// <summary>Derived from the superuser's password, so that it stays valid when the data is reused.</summary>
-    public string TestPassword => Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(SuperuserPassword), "tester"u8))[..32];
-
-    /// <summary>A connection string; encryption and Kerberos only cost time on loopback.</summary>
-    public static NpgsqlConnectionStringBuilder CreateConnectionStringBuilder(int port, string database, string user, string password)
-    {
-        var builder = new NpgsqlConnectionStringBuilder
-        {
-            Host = "127.0.0.1",
-            Port = port,
-            Database = database,
-            Username = user,
-            Password = password,
-            SslMode = SslMode.Disable,
-            MaxPoolSize = 20,
-        };
-        if (NpgsqlVersions.HasGssEncryption)
-        {
-            builder["GSS Encryption Mode"] = "Disable";
-        }
-
-        return builder;
-    }
 
     /// <summary>Returns a connection string that names more ports of this machine after its own.</summary>
     public static string AddHosts(string connectionString, IEnumerable<int> ports)
@@ -91,39 +94,41 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
         return builder.ConnectionString;
     }
 
-    /// <summary>Name of a test's database. The first one is part of the cached data.</summary>
-    public static string GetTestDatabaseName(int number) => string.Create(CultureInfo.InvariantCulture, $"test_{number}");
-
-    /// <summary>The statement that creates a test's database.</summary>
-    public static string BuildCloneStatement(int number, string strategy, string template = Template) => $"CREATE DATABASE {GetTestDatabaseName(number)} TEMPLATE {template} OWNER {TestUser} STRATEGY {strategy}";
+    /// <summary>The statements that create a copy of the template, with its settings and privileges.</summary>
+    public string[] BuildCloneStatements(int number, string strategy) =>
+    [
+        $"CREATE DATABASE {Names.GetCopy(number)} TEMPLATE {Names.Template} OWNER {Quote(Names.User)} STRATEGY {strategy}",
+        BuildCopySettingsStatement(Names.Template, Names.GetCopy(number)),
+        BuildCopyPrivilegesStatement(Names.Template, Names.GetCopy(number)),
+    ];
 
     /// <summary>The statement that gives a copy what <c>ALTER DATABASE … SET</c> has set for its source. CREATE DATABASE does not copy it.</summary>
     public static string BuildCopySettingsStatement(string source, string copy) =>
         $"""
         INSERT INTO pg_db_role_setting SELECT copy.oid, setting.setrole, setting.setconfig FROM pg_db_role_setting setting, pg_database source, pg_database copy
-        WHERE setting.setdatabase = source.oid AND source.datname = '{source}' AND copy.datname = '{copy}'
+        WHERE setting.setdatabase = source.oid AND source.datname = {SqlText.Literal(source)} AND copy.datname = {SqlText.Literal(copy)}
         """;
 
-    /// <summary>The statement that gives a test's database the privileges and the comment of the template, which are not copied.</summary>
-    public static string BuildCopyPrivilegesStatement(string copy) =>
+    /// <summary>The statement that gives a copy the privileges and the comment of its source, which are not copied.</summary>
+    public string BuildCopyPrivilegesStatement(string source, string copy) => "DO " + SqlText.Literal(
         $"""
-        DO $$
-        DECLARE acl aclitem[]; remark text; item record;
+        DECLARE acl aclitem[]; remark text; item record; target text := {SqlText.Literal(copy)};
         BEGIN
-            SELECT datacl, shobj_description(oid, 'pg_database') INTO acl, remark FROM pg_database WHERE datname = '{Template}';
+            SELECT datacl, shobj_description(oid, 'pg_database') INTO acl, remark
+            FROM pg_database WHERE datname = {SqlText.Literal(source)};
             IF acl IS NOT NULL THEN
-                REVOKE ALL ON DATABASE {copy} FROM PUBLIC, {TestUser};
+                REVOKE ALL ON DATABASE {Quote(copy)} FROM PUBLIC, {Quote(Names.User)};
             END IF;
             FOR item IN SELECT * FROM aclexplode(acl) LOOP
-                EXECUTE format('GRANT %s ON DATABASE {copy} TO %s %s', item.privilege_type,
+                EXECUTE format('GRANT %s ON DATABASE %I TO %s %s', item.privilege_type, target,
                     CASE item.grantee WHEN 0 THEN 'PUBLIC' ELSE item.grantee::regrole::text END,
                     CASE WHEN item.is_grantable THEN 'WITH GRANT OPTION' END);
             END LOOP;
             IF remark IS NOT NULL THEN
-                EXECUTE format('COMMENT ON DATABASE {copy} IS %L', remark);
+                EXECUTE format('COMMENT ON DATABASE %I IS %L', target, remark);
             END IF;
-        END $$
-        """;
+        END
+        """);
 
     /// <summary>Quotes an SQL identifier.</summary>
     public static string Quote(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
@@ -167,9 +172,13 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
         }
     }
 
-    private NpgsqlConnectionStringBuilder CreateSuperuserBuilder(string database)
+    /// <summary>Runs statements as the superuser in the maintenance database.</summary>
+    public Task AdministerAsync(CancellationToken cancellationToken, params string[] statements) =>
+        ExecuteAsync(Names.MaintenanceDatabase, cancellationToken, statements);
+
+    public NpgsqlConnectionStringBuilder CreateSuperuserBuilder(string database)
     {
-        var builder = CreateConnectionStringBuilder(Port, database, Superuser, SuperuserPassword);
+        var builder = Address.CreateBuilder(Port, database, Names.Superuser, SuperuserPassword);
 
         // Copying a large template takes longer than Npgsql's 30 s.
         builder.CommandTimeout = 600;
@@ -178,4 +187,10 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
         builder.ServerCompatibilityMode = ServerCompatibilityMode.NoTypeLoading;
         return builder;
     }
+}
+
+/// <summary>What the kit has created on a server that others run.</summary>
+internal interface IPostgresLease : IServerLease
+{
+    PostgresAccess Credentials { get; }
 }

@@ -30,8 +30,8 @@ public class PostgresDatabase
     /// <summary>Password of the user.</summary>
     public string Password { get; }
 
-    /// <summary>Where the server listens, always <c>127.0.0.1</c>.</summary>
-    public string Host { get; } = "127.0.0.1";
+    /// <summary>Where the server listens: <c>127.0.0.1</c>, unless it is an existing server.</summary>
+    public string Host => Address.Host;
 
     /// <summary>Port through which tests reach the server.</summary>
     public int Port { get; }
@@ -41,11 +41,13 @@ public class PostgresDatabase
     {
         get
         {
-            var builder = PostgresAccess.CreateConnectionStringBuilder(Port, Name, User, Password);
+            var builder = Address.CreateBuilder(Port, Name, User, Password);
             builder.CommandTimeout = CommandTimeout ?? builder.CommandTimeout;
             return builder.ConnectionString;
         }
     }
+
+    internal PostgresAddress Address { get; init; } = PostgresAddress.Loopback;
 
     /// <summary>Limit for each command in seconds, 0 for none. Default: that of Npgsql.</summary>
     internal int? CommandTimeout { get; init; }
@@ -59,7 +61,7 @@ public class PostgresDatabase
     {
         get
         {
-            var builder = PostgresAccess.CreateConnectionStringBuilder(PooledPort, Name, User, Password);
+            var builder = Address.CreateBuilder(PooledPort, Name, User, Password);
             builder.NoResetOnClose = true;
             builder.MaxAutoPrepare = 0;
             return builder.ConnectionString;
@@ -160,7 +162,7 @@ public class PostgresDatabase
     public override string ToString() => $"{Name} on {Host}:{Port}";
 
     /// <summary>Returns the same database behind other ports of the server and of PgBouncer.</summary>
-    internal PostgresDatabase WithPorts(int port, int? pooledPort) => new(Name, User, Password, port, pooledPort);
+    internal PostgresDatabase WithPorts(int port, int? pooledPort) => new(Name, User, Password, port, pooledPort) { Address = Address };
 
     /// <summary>Closes the connections of this object, and those of Npgsql's pools with the same connection string.</summary>
     /// <param name="keepsDataSource">Whether another database of this name will use the data source.</param>
@@ -212,8 +214,7 @@ public class PostgresDatabase
         return command;
     }
 
-    private string ComposeUrl(int port) =>
-        $"postgresql://{Uri.EscapeDataString(User)}:{Uri.EscapeDataString(Password)}@{Host}:{port}/{Uri.EscapeDataString(Name)}";
+    private string ComposeUrl(int port) => Address.ComposeUrl(port, Name, User, Password);
 }
 
 /// <summary>
@@ -225,10 +226,11 @@ public sealed class TestDatabase : PostgresDatabase, IAsyncDisposable
     private int _isReturned;
 
     internal TestDatabase(
-        int number, string password, int port, int? pooledPort, Func<string, NpgsqlDataSource> createDataSource,
+        int number, PostgresAccess access, int port, int? pooledPort, Func<string, NpgsqlDataSource> createDataSource,
         Func<TestDatabase, Task> returnAsync)
-        : base(PostgresAccess.GetTestDatabaseName(number), PostgresAccess.TestUser, password, port, pooledPort, createDataSource)
+        : base(access.Names.GetDatabase(number), access.Names.User, access.TestPassword, port, pooledPort, createDataSource)
     {
+        Address = access.Address;
         Number = number;
         _returnAsync = returnAsync;
     }

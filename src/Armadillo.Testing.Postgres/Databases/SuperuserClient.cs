@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Postgres.Databases;
 /// <summary>Runs statements as the superuser. Reconnects after a restart of the server.</summary>
 internal sealed class SuperuserClient(Instance server, PostgresAccess access) : IAsyncDisposable
 {
-    private readonly NpgsqlDataSource _dataSource = access.CreateSuperuserDataSource("postgres");
+    private readonly NpgsqlDataSource _dataSource = access.CreateSuperuserDataSource(access.Names.MaintenanceDatabase);
     private object? _connectedRun = server.GetLastRun();
 
     public Instance Server => server;

@@ -18,7 +18,8 @@ public static class PostgresServiceCollectionExtensions
         services.TryAddSingleton<IPostgresStarter, PostgresStarter>();
         services
             .AddKit<PostgresSpec, PostgresServer>(static (topology, spec) => new PostgresServer(topology, spec), static server => new ValueTask(server.CloseConnectionsAsync()))
-            .WithBaseline(static server => new PostgresBaseline(server))
+            .WithBaseline(static server =>
+                server.Instance.Plan.Lease is null ? new PostgresBaseline(server) : new ExistingServerBaseline(server))
             .WithBaselines(static server => server.Replicas.Select(replica => new ReplicaBaseline(server, replica)))
             .WithBaseline(PgBouncerBaseline.Of)
             .WithTestResource(static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database));

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -28,8 +29,15 @@ public class PostgresFixture : TopologyFixture<PostgresSpec>
     /// <param name="migrations">What a new test database contains.</param>
     protected PostgresFixture(params IReadOnlyList<Migration> migrations) => _migrations = migrations;
 
+    /// <inheritdoc cref="PostgresFixture(IReadOnlyList{Migration})"/>
+    [OverloadResolutionPriority(-1)]
+    protected PostgresFixture(params IReadOnlyList<SqlMigration> migrations) => _migrations = [.. migrations];
+
     /// <summary>The running server.</summary>
     public PostgresServer Server => GetServer<PostgresServer>();
+
+    /// <inheritdoc cref="PostgresServer.ConnectionString"/>
+    public string ConnectionString => Server.ConnectionString;
 
     /// <inheritdoc cref="PostgresServer.CreateDatabaseAsync"/>
     public Task<TestDatabase> CreateDatabaseAsync(CancellationToken cancellationToken = default) =>
@@ -37,7 +45,11 @@ public class PostgresFixture : TopologyFixture<PostgresSpec>
         Services.GetRequiredService<KitServers<PostgresServer>>().Only.CreateDatabaseAsync(cancellationToken);
 
     /// <inheritdoc/>
-    protected sealed override PostgresSpec CreateSpec(IServiceProvider services) => base.CreateSpec(services) with { Migrations = _migrations };
+    protected sealed override PostgresSpec CreateSpec(IServiceProvider services)
+    {
+        var spec = base.CreateSpec(services);
+        return spec with { Migrations = [.. _migrations, .. spec.Migrations] };
+    }
 
     /// <inheritdoc/>
     protected override object? FindConstructorArgument(Type type) => type == typeof(PostgresServer) ? Server : base.FindConstructorArgument(type);

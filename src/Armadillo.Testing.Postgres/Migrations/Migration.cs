@@ -89,6 +89,18 @@ public sealed partial class Migration : IEquatable<Migration>
         return new Migration(name, path: null, $"{name}\n{_buildFingerprint.Value}\n{CacheRules.Today}", migrateAsync);
     }
 
+    /// <summary>Converts a migration that any SQL kit takes.</summary>
+    public static implicit operator Migration(SqlMigration migration) => FromSqlMigration(migration);
+
+    /// <summary>Converts a migration that any SQL kit takes.</summary>
+    public static Migration FromSqlMigration(SqlMigration migration)
+    {
+        ArgumentNullException.ThrowIfNull(migration);
+        return migration.Code is { } code ? FromCode(migration.Name, (database, token) => code(database.ConnectionString, token))
+            : migration.FilePath is { } path ? FromFile(path)
+            : FromSql(migration.Sql!);
+    }
+
     /// <inheritdoc/>
     public bool Equals(Migration? other) => SpecEquality.AreEqual(this, other);
 

@@ -15,7 +15,13 @@ internal static class PgBouncerBuilder
     /// <summary>The name of the instance in front of a server.</summary>
     public static string GetName(string serverName) => serverName == DefaultServerName ? Role : $"{serverName}-{Role}";
 
-    public static InstanceSpec Build(SystemUser? systemUser, string serverName, string? image, IReadOnlyDictionary<string, string> poolerSettings, TimeSpan startTimeout)
+    public static InstanceSpec Build(
+        SystemUser? systemUser,
+        string serverName,
+        Func<InstanceAllocation, PostgresAccess> getAccess,
+        string? image,
+        IReadOnlyDictionary<string, string> poolerSettings,
+        TimeSpan startTimeout)
     {
         var (program, leadingArguments) = image is null ? SystemUser.WrapServer(systemUser, InstalledProgram.Find(Role, Role)) : ("pgbouncer", []);
         return new InstanceSpec
@@ -27,18 +33,22 @@ internal static class PgBouncerBuilder
             Container = image is null ? null : new ContainerSpec(image) { User = systemUser?.ToContainerUser() },
             Arguments = plan => [.. leadingArguments, GetPath(plan, "pgbouncer.ini")],
             WithheldVariables = ShellVariables.Names,
-            Access = plan => PostgresAccess.Describe(plan.Instances.Single(instance => instance.Name == serverName), plan.Self.Port, isPooled: true),
+            Access = plan => getAccess(plan.Instances.Single(instance => instance.Name == serverName))
+                .Describe(plan.Self.Port, isPooled: true),
             DependsOn = [Dependency.OnInstance(serverName)],
             Prepare = async (plan, token) =>
             {
                 var server = plan.Instances.Single(instance => instance.Name == serverName);
-                var password = await File.ReadAllTextAsync(PostgresAccess.GetPasswordFile(server.Directories), token).ConfigureAwait(false);
-                await File.WriteAllTextAsync(GetPath(plan, "pgbouncer.ini"), ComposeConfiguration(plan, server, poolerSettings), token).ConfigureAwait(false);
+                var access = getAccess(server);
+                var (superuser, addresses) = (access.Names.Superuser, PostgresAccess.GetClientAddresses(plan));
+                var configuration = ComposeConfiguration(plan, server, superuser, poolerSettings);
+                await File.WriteAllTextAsync(GetPath(plan, "pgbouncer.ini"), configuration, token).ConfigureAwait(false);
                 await File.WriteAllTextAsync(
                     GetPath(plan, "pgbouncer-hba.conf"),
-                    $"host pgbouncer {PostgresAccess.Superuser} {PostgresAccess.GetClientAddresses(plan)} password\nhost all all {PostgresAccess.GetClientAddresses(plan)} scram-sha-256\n",
+                    $"host pgbouncer {superuser} {addresses} password\nhost all all {addresses} scram-sha-256\n",
                     token).ConfigureAwait(false);
-                await SecretFile.WriteAsync(GetPath(plan, "users"), $"\"{PostgresAccess.Superuser}\" \"{password}\"\n", token).ConfigureAwait(false);
+                await SecretFile.WriteAsync(GetPath(plan, "users"), $"\"{superuser}\" \"{access.SuperuserPassword}\"\n", token)
+                    .ConfigureAwait(false);
                 await SystemUser.GrantAccessAsync(systemUser, plan, token).ConfigureAwait(false);
             },
             Readiness = Condition.LogLine("process up").Then(Condition.Tcp()),
@@ -67,7 +77,8 @@ internal static class PgBouncerBuilder
 
     private static string GetPath(PlanContext plan, string file) => Path.Combine(plan.Self.Directories.Root, file);
 
-    private static string ComposeConfiguration(PlanContext plan, InstanceAllocation server, IReadOnlyDictionary<string, string> changedSettings)
+    private static string ComposeConfiguration(
+        PlanContext plan, InstanceAllocation server, string superuser, IReadOnlyDictionary<string, string> changedSettings)
     {
         var settings = new Dictionary<string, string>(StringComparer.Ordinal)
         {
@@ -77,9 +88,9 @@ internal static class PgBouncerBuilder
             ["auth_type"] = "hba",
             ["auth_hba_file"] = GetPath(plan, "pgbouncer-hba.conf"),
             ["auth_file"] = GetPath(plan, "users"),
-            ["auth_user"] = PostgresAccess.Superuser,
+            ["auth_user"] = superuser,
             ["auth_query"] = "SELECT usename, passwd FROM pg_shadow WHERE usename=$1",
-            ["admin_users"] = PostgresAccess.Superuser,
+            ["admin_users"] = superuser,
             ["pool_mode"] = "transaction",
             ["max_client_conn"] = "1000",
             ["server_login_retry"] = "0.05",

@@ -17,12 +17,14 @@ public sealed class PgBouncerConsole
     private const int MaxMessageLength = 16 * 1024 * 1024;
 
     private readonly int _port;
+    private readonly string _user;
     private readonly string _password;
     private string? _waitTimeout;
 
-    internal PgBouncerConsole(int port, string password)
+    internal PgBouncerConsole(int port, string user, string password)
     {
         _port = port;
+        _user = user;
         _password = password;
     }
 
@@ -44,7 +46,9 @@ public sealed class PgBouncerConsole
         using var client = new TcpClient { NoDelay = true };
         await client.ConnectAsync(IPAddress.Loopback, _port, cancellationToken).ConfigureAwait(false);
         var stream = client.GetStream();
-        await SendAsync(stream, null, [.. EncodeInt32(ProtocolVersion), .. EncodeText("user"), .. EncodeText(PostgresAccess.Superuser), .. EncodeText("database"), .. EncodeText("pgbouncer"), 0], cancellationToken).ConfigureAwait(false);
+        string[] parameters = ["user", _user, "database", "pgbouncer"];
+        await SendAsync(stream, null, [.. EncodeInt32(ProtocolVersion), .. parameters.SelectMany(EncodeText), 0], cancellationToken)
+            .ConfigureAwait(false);
         await ReadUntilReadyAsync(stream, cancellationToken).ConfigureAwait(false);
         await SendAsync(stream, 'Q', EncodeText(command), cancellationToken).ConfigureAwait(false);
         return await ReadUntilReadyAsync(stream, cancellationToken).ConfigureAwait(false);
@@ -91,8 +95,11 @@ public sealed class PgBouncerConsole
     private static TimeSpan GetLongestWait(IReadOnlyDictionary<string, string?> pool) =>
         TimeSpan.FromSeconds(long.Parse(pool["maxwait"]!, CultureInfo.InvariantCulture)) + TimeSpan.FromMicroseconds(long.Parse(pool["maxwait_us"]!, CultureInfo.InvariantCulture));
 
-    internal static PgBouncerConsole FromInstance(Instance instance) =>
-        new(instance.Endpoint!.Port, File.ReadLines(Path.Combine(instance.Directories.Root, "users")).First().Split('"')[3]);
+    internal static PgBouncerConsole FromInstance(Instance instance)
+    {
+        var fields = File.ReadLines(Path.Combine(instance.Directories.Root, "users")).First().Split('"');
+        return new(instance.Endpoint!.Port, fields[1], fields[3]);
+    }
 
     internal async Task ShutDownAsync(CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Databases;
 
 namespace Armadillo.Testing.Postgres.Programs;
 
@@ -20,12 +21,13 @@ internal sealed class ClientPrograms(PostgresInstallation? installation, Instanc
     /// <param name="workingDirectory">Where a program of this machine runs. Default: the current directory.</param>
     public async Task<(int ExitCode, string Output)> RunAsync(string program, Func<string, string, string[]> getArguments, PostgresDatabase database, string file, bool writesFile, CancellationToken cancellationToken, string workingDirectory = "")
     {
-        var connectionOptions = $"port={server.Endpoint!.Port} user={database.User} dbname={database.Name}";
+        var connectionOptions = $"port={server.Endpoint!.Port} "
+            + $"user={SqlText.QuoteForLibpq(database.User)} dbname={SqlText.QuoteForLibpq(database.Name)}";
         if (installation is not null)
         {
             return await CommandRunner.RunAsync(
                 installation.GetPath(program),
-                getArguments(Path.GetFullPath(file), $"host={database.Host} {connectionOptions} sslmode=disable gssencmode=disable"),
+                getArguments(Path.GetFullPath(file), $"{database.Address.ComposeLibpqOptions()} {connectionOptions}"),
                 cancellationToken,
                 new Dictionary<string, string> { ["PGPASSWORD"] = database.Password, ["PGCLIENTENCODING"] = "UTF8" },
                 workingDirectory).ConfigureAwait(false);

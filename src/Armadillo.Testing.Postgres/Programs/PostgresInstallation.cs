@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Postgres.Programs;
 
@@ -58,6 +59,16 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
 
         static SpecException CreateException(string problem) => new("Postgres", [$"{problem} To use an installation in another directory, set {nameof(PostgresSpec.ProgramDirectory)}."]);
     }
+
+    /// <summary>Finds the client programs for a server that others run. They may be installed without a server.</summary>
+    /// <exception cref="SpecException">They are not installed.</exception>
+    public static PostgresInstallation FindClients(string? programDirectory) => programDirectory is not null
+        ? new(Path.GetFullPath(programDirectory))
+        : FindAll().FirstOrDefault() ?? new(Path.GetDirectoryName(InstalledProgram.Find("psql", "postgresql-client"))!);
+
+    /// <summary>Returns the directory of the server's executable, which is a path or a name on PATH.</summary>
+    public static string GetDirectoryOf(string executable) => Path.GetDirectoryName(
+        Path.GetFileName(executable) == executable ? InstalledProgram.Find(executable, "postgresql") : Path.GetFullPath(executable))!;
 
     /// <summary>Returns all complete installations, newest first; one on PATH comes before others of its version.</summary>
     private static List<PostgresInstallation> FindAll() =>

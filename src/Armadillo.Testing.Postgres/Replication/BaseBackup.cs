@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Programs;
 
 namespace Armadillo.Testing.Postgres.Replication;
@@ -31,13 +32,12 @@ internal static class BaseBackup
     public static string GetPasswordFile(InstanceDirectories replica) => Path.Combine(replica.Root, "pgpass");
 
     /// <summary>Returns the connection string with which a replica reaches its primary at a port.</summary>
-    public static string GetConnectionString(InstanceDirectories replica, int port)
+    public static string GetConnectionString(InstanceDirectories replica, int port, string superuser)
     {
-        var passwordFile = GetPasswordFile(replica).Replace("\\", @"\\", StringComparison.Ordinal)
-            .Replace("'", @"\'", StringComparison.Ordinal);
+        var passwordFile = SqlText.QuoteForLibpq(GetPasswordFile(replica));
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"host=127.0.0.1 port={port} user={PostgresAccess.Superuser} passfile='{passwordFile}' sslmode=disable gssencmode=disable");
+            $"host=127.0.0.1 port={port} user={superuser} passfile={passwordFile} sslmode=disable gssencmode=disable");
     }
 
     /// <summary>Replaces the data of a replica that is not running.</summary>
@@ -63,7 +63,8 @@ internal static class BaseBackup
             data.UnixFileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
         }
 
-        var connectionString = GetConnectionString(replica.Directories, primary.Endpoint!.Port);
+        var access = PostgresAccess.FromInstance(primary);
+        var connectionString = GetConnectionString(replica.Directories, access.Port, access.Names.Superuser);
         var (program, arguments) = SystemUser.Wrap(
             SystemUser.Find(),
             installation.GetPath("pg_basebackup"),

@@ -34,6 +34,12 @@ public sealed class PostgresInstances
             throw new ArgumentException($"'{shown}' is not a valid name: it must have 1 to {MaxNameLength} letters, digits, hyphens and underscores.", nameof(name));
         }
 
+        if (_server.Instance.Plan.Lease is not null)
+        {
+            throw new TestSkippedException(
+                $"{_server.Instance.Name} is an existing server, on which named databases could belong to others.");
+        }
+
         // On a shared server nothing would delete it: the cleanup knows only databases of tests that have the server to themselves.
         _server.Topology.ThrowIfShared("An instance with a name");
         var instance = new PostgresInstance(name, RandomNumberGenerator.GetHexString(24, lowercase: true), _server) { Test = _server.Topology.Events.CurrentTest };
@@ -44,14 +50,15 @@ public sealed class PostgresInstances
 
         try
         {
+            var names = _server.Access.Names;
             var (database, user) = (PostgresAccess.Quote(instance.Name), PostgresAccess.Quote(instance.User));
             await _server.SuperuserClient.ExecuteAsync(
                 [
                     // The tables of the migrations belong to another user, whose rights this one gets.
-                    $"CREATE ROLE {user} LOGIN CREATEDB PASSWORD '{instance.Password}' IN ROLE {PostgresAccess.TestUser}",
-                    $"CREATE DATABASE {database} TEMPLATE {PostgresAccess.Template} OWNER {user} STRATEGY file_copy",
+                    $"CREATE ROLE {user} LOGIN CREATEDB PASSWORD '{instance.Password}' IN ROLE {PostgresAccess.Quote(names.User)}",
+                    $"CREATE DATABASE {database} TEMPLATE {names.Template} OWNER {user} STRATEGY file_copy",
                     BuildRevokeStatement(instance.Name),
-                    PostgresAccess.BuildCopySettingsStatement(PostgresAccess.Template, instance.Name),
+                    PostgresAccess.BuildCopySettingsStatement(names.Template, instance.Name),
                 ],
                 cancellationToken).ConfigureAwait(false);
             await _server.WaitForFollowersAsync(cancellationToken).ConfigureAwait(false);

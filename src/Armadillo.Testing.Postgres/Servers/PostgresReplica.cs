@@ -33,8 +33,7 @@ public sealed class PostgresReplica
     public string ConnectionString => _primary.Queue.MainDatabase.Replicas[_index].ConnectionString;
 
     /// <summary>Connection string of the superuser, to the database <c>postgres</c>.</summary>
-    public string SuperuserConnectionString => PostgresAccess
-        .CreateConnectionStringBuilder(Port, "postgres", PostgresAccess.Superuser, Client.Access.SuperuserPassword).ConnectionString;
+    public string SuperuserConnectionString => Client.Access.GetSuperuserDatabase(Port).ConnectionString;
 
     internal SuperuserClient Client { get; }
 

@@ -52,17 +52,19 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>Named databases, each with its own user; not the server processes, which <see cref="Topology"/> has.</summary>
     public PostgresInstances Instances { get; }
 
-    /// <summary>Port on 127.0.0.1 through which tests reach the server.</summary>
+    /// <summary>Port through which tests reach the server.</summary>
     public int Port => Instance.ClientEndpoint!.Port;
 
     /// <summary>Connection string of the superuser, to the database <c>postgres</c>.</summary>
-    public string SuperuserConnectionString => PostgresAccess.CreateConnectionStringBuilder(Port, "postgres", PostgresAccess.Superuser, Access.SuperuserPassword).ConnectionString;
+    public string SuperuserConnectionString => Access.GetSuperuserDatabase(Port).ConnectionString;
+
+    /// <summary>Connection string of the main database, which applications use. It is reset after each test.</summary>
+    public string ConnectionString => Queue.MainDatabase.ConnectionString;
 
     internal PostgresSpec Spec { get; }
 
     /// <summary>The programs of this machine; <see langword="null"/> for a server in a container.</summary>
-    internal PostgresInstallation? Installation =>
-        field ??= Spec.Image is null ? PostgresInstallation.Find(Spec.Version, Spec.ProgramDirectory) : null;
+    internal PostgresInstallation? Installation => field ??= Spec.FindInstallation();
 
     internal ClientPrograms Programs => field ??= new ClientPrograms(Installation, Instance);
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Postgres.Replication;
 using Armadillo.Testing.Postgres.Specs;
@@ -24,6 +25,32 @@ public sealed record PostgresSpec : ITopologySpec
 
     /// <summary>Extensions that the migrations need, for example <c>pg_trgm</c>; created before them. Default: none.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
+
+    /// <summary>Name of the main database, which applications use. Default: <c>test_1</c>; on an existing server, a unique name.</summary>
+    public string? Database { get; init => field = Assign(value); }
+
+    /// <summary>Name of the user that owns all databases of tests. Default: <c>tester</c>; on an existing server, a unique name.</summary>
+    public string? User { get; init => field = Assign(value); }
+
+    /// <summary>Password of that user. Default: a random one.</summary>
+    public string? Password { get; init => field = Assign(value); }
+
+    /// <summary>
+    /// Whether that user is a superuser in tests, as Respawn and <c>CREATE ROLE</c> need. In migrations it always is, and so is a
+    /// user named <c>postgres</c>. Default: no.
+    /// </summary>
+    public bool Superuser { get; init => field = Assign(value); }
+
+    /// <summary>
+    /// Uses a server that already runs, such as a service container in CI, instead of <see cref="Image"/> or an installed one: the
+    /// connection string or the URL of a superuser. The library creates a user and databases there, and removes them. Default: none.
+    /// </summary>
+    public string? ExistingServer { get; init => field = Assign(value); }
+
+    /// <summary>
+    /// The server's executable: a path, or a name on PATH. Its directory is the <see cref="ProgramDirectory"/>. Default: none.
+    /// </summary>
+    public string? Executable { get; init => field = Assign(value); }
 
     /// <summary>Major version, 15 or later. Default: the newest that is installed.</summary>
     public int? Version { get; init => field = Assign(value); }
@@ -86,6 +113,10 @@ public sealed record PostgresSpec : ITopologySpec
     /// <summary>Changes the resulting topology: limits, link faults, more instances. Default: unchanged.</summary>
     public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
 
+    internal bool IsSuperuser => Superuser || User == "postgres";
+
+    internal PostgresNames Names => PostgresNames.Create(Database, User);
+
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
@@ -98,6 +129,9 @@ public sealed record PostgresSpec : ITopologySpec
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Migrations.Count, Extensions.Count, Settings.Count, Version, PgBouncer, Locale);
+
+    /// <summary>Names the server. Unlike the text that a record has by default, it contains no password.</summary>
+    public override string ToString() => $"{nameof(PostgresSpec)} {Name}";
 
     static bool ITopologySpec.SharesEqualServers => true;
 
@@ -116,6 +150,15 @@ public sealed record PostgresSpec : ITopologySpec
         return builder.Build();
     }
 
+    /// <summary>Returns the programs of this machine; null for a server in a container.</summary>
+    internal PostgresInstallation? FindInstallation()
+    {
+        var directory = Executable is null ? ProgramDirectory : PostgresInstallation.GetDirectoryOf(Executable);
+        return ExistingServer is not null ? PostgresInstallation.FindClients(directory)
+            : Image is null ? PostgresInstallation.Find(Version, directory)
+            : null;
+    }
+
     private T Assign<T>(T value, [CallerMemberName] string property = "")
     {
         _assignedProperties = _assignedProperties.Add(property);
@@ -129,9 +172,25 @@ public sealed record PostgresSpec : ITopologySpec
             yield return string.Create(CultureInfo.InvariantCulture, $"Version is {Version}; it must be 15 or later.");
         }
 
-        if (Image is not null && (Version is not null || ProgramDirectory is not null))
+        if (Image is not null && ExistingServer is null && (Version is not null || (ProgramDirectory ?? Executable) is not null))
         {
-            yield return $"Image is '{Image}', which determines the version and the programs; leave out Version and ProgramDirectory.";
+            var others = Executable is null ? "Version and ProgramDirectory" : "Version, ProgramDirectory and Executable";
+            yield return $"Image is '{Image}', which determines the version and the programs; leave out {others}.";
+        }
+
+        if (Executable is not null && (ProgramDirectory is not null || Path.GetFileNameWithoutExtension(Executable) != "postgres"))
+        {
+            yield return $"Executable is '{Executable}'; it must be named postgres, and ProgramDirectory must be left out.";
+        }
+
+        if (Password is not null && (Password.Length == 0 || Password.Any(char.IsControl)))
+        {
+            yield return "Password must have at least one character, and no control characters.";
+        }
+
+        foreach (var problem in PostgresNames.FindProblems(Database, User))
+        {
+            yield return problem;
         }
 
         foreach (var name in Extensions.Where(name => name.Length == 0 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-')))

@@ -35,7 +35,7 @@ internal static partial class PostgresTopologyBuilder
         {
             Instances =
             [
-                primary with { Access = plan => [.. primary.Access(plan), DescribeAllHosts(plan, names)] },
+                primary with { Access = plan => [.. primary.Access(plan), DescribeAllHosts(spec, plan, names)] },
                 .. topology.Instances.Skip(1),
                 .. names.Select((name, index) => BuildReplica(primary, name, index, spec, installation, user)),
             ],
@@ -103,16 +103,16 @@ internal static partial class PostgresTopologyBuilder
         InstanceAllocation GetPrimary(PlanContext plan) => plan.Instances.Single(instance => instance.Name == spec.Name);
 
         string GetPrimaryConnectionString(PlanContext plan) =>
-            BaseBackup.GetConnectionString(plan.Self.Directories, GetPrimary(plan).PeerPort);
+            BaseBackup.GetConnectionString(plan.Self.Directories, GetPrimary(plan).PeerPort, spec.Names.Superuser);
     }
 
     /// <summary>The core asks once for each kind of port, and only those of the primary show which kind it means.</summary>
-    private static KeyValuePair<string, string> DescribeAllHosts(PlanContext plan, IReadOnlyList<string> replicas)
+    private static KeyValuePair<string, string> DescribeAllHosts(PostgresSpec spec, PlanContext plan, IReadOnlyList<string> replicas)
     {
         var primary = plan.Instances.Single(instance => instance.Name == plan.Self.Name);
         var ports = plan.Instances.Where(instance => replicas.Contains(instance.Name)).Select(replica =>
             plan.Self.Port == primary.Port ? replica.Port : plan.Self.Port == primary.PeerPort ? replica.PeerPort : replica.ClientPort);
-        var connectionString = PostgresAccess.Describe(plan.Self, plan.Self.Port, isPooled: false).ToDictionary()["connectionString"];
+        var connectionString = GetAccess(spec, plan.Self).Describe(plan.Self.Port, isPooled: false)["connectionString"];
         return new("multiHostConnectionString", PostgresAccess.AddHosts(connectionString, ports));
     }
 
@@ -129,7 +129,7 @@ internal static partial class PostgresTopologyBuilder
             statements.Add("SELECT pg_reload_conf()");
         }
 
-        await PostgresAccess.FromInstance(primary).ExecuteAsync("postgres", token, [.. statements]).ConfigureAwait(false);
+        await PostgresAccess.FromInstance(primary).AdministerAsync(token, [.. statements]).ConfigureAwait(false);
         await Task.WhenAll(replicas.Select(replica => BaseBackup.ReplaceAsync(installation, primary, replica, token)))
             .ConfigureAwait(false);
     }

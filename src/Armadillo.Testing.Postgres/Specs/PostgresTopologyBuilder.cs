@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Data;
+using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Postgres.Pooling;
 
@@ -48,44 +49,80 @@ internal static partial class PostgresTopologyBuilder
     /// <summary>The entry point of an image first starts a temporary server without a port, which logs that it is ready. The next one accepts connections before it serves them.</summary>
     private static readonly Condition _takesClients = Condition.When("the server takes clients", static async (context, token) =>
     {
-        var access = new PostgresAccess(context.Target.Endpoint!.Port, await File.ReadAllTextAsync(PostgresAccess.GetPasswordFile(context.Target.Directories), token).ConfigureAwait(false));
-        await access.ExecuteAsync("postgres", token, "SELECT 1").ConfigureAwait(false);
+        // This database exists before and after the renames of the start.
+        await PostgresAccess.FromInstance((Instance)context.Target).ExecuteAsync("postgres", token, "SELECT 1").ConfigureAwait(false);
         return (true, "connected");
     });
 
     public static TopologySpec Build(PostgresSpec spec)
     {
         ShellVariables.HideFromNpgsql();
-        var installation = spec.Image is null ? PostgresInstallation.Find(spec.Version, spec.ProgramDirectory) : null;
+        if (spec.ExistingServer is not null)
+        {
+            return BuildExisting(spec, spec.ExistingServer);
+        }
+
+        var installation = spec.FindInstallation();
         var user = SystemUser.Find();
         var migrationInputs = spec.CacheMigrations && Migration.FindInputs(spec.Migrations) is { } inputs
             ? [.. spec.Settings.Select(setting => $"{setting.Key}={setting.Value}").Order(StringComparer.Ordinal), .. spec.Extensions, .. inputs]
             : (IReadOnlyList<string>?)null;
-        var data = new DataDirectory(installation, user, spec.Locale, spec.CacheDirectory, migrationInputs);
+        if (migrationInputs is not null && spec.Names.User != PostgresNames.Default.User)
+        {
+            migrationInputs = [$"user {spec.Names.User}", .. migrationInputs];
+        }
+
+        var data = new DataDirectory(installation, user, spec.Locale, spec.Names.Superuser, spec.CacheDirectory, migrationInputs);
         var server = BuildServer(spec, installation, user, data);
         var topology = new TopologySpec
         {
             Name = spec.Name,
             ServerDescription = installation is null ? spec.Image : string.Create(CultureInfo.InvariantCulture, $"PostgreSQL {installation.Version}"),
-            Instances = spec.PgBouncer ? [server, PgBouncerBuilder.Build(user, spec.Name, spec.PgBouncerImage, spec.PgBouncerSettings, spec.StartTimeout)] : [server],
+            Instances = spec.PgBouncer ? [server, BuildPgBouncer()] : [server],
             Seeds = [new SeedStep("migrations", (instances, token) => SeedAsync((Instance)instances[0], token))],
             StartTimeout = spec.StartTimeout,
         };
         return spec.Replicas == 0 ? topology : AddReplicas(topology, spec, installation, user);
 
+        InstanceSpec BuildPgBouncer() => PgBouncerBuilder.Build(
+            user, spec.Name, allocation => GetAccess(spec, allocation), spec.PgBouncerImage, spec.PgBouncerSettings, spec.StartTimeout);
+
         async Task SeedAsync(Instance instance, CancellationToken token)
         {
-            var programs = new ClientPrograms(installation, instance);
-            await TemplateDatabase.CreateAsync(spec.Extensions, spec.Migrations, spec.CreateDataSource, programs, data, instance, token)
-                .ConfigureAwait(false);
-            if (AllowsReplication(spec))
-            {
-                // At each start and not in the cached data, so that the caches of earlier releases stay valid.
-                await PostgresAccess.FromInstance(instance)
-                    .ExecuteAsync("postgres", token, $"ALTER ROLE {PostgresAccess.TestUser} REPLICATION").ConfigureAwait(false);
-            }
+            var plan = new MigrationPlan(spec.Extensions, spec.Migrations, spec.CreateDataSource, () => installation);
+            await TemplateDatabase.CreateAsync(plan, data, instance, token).ConfigureAwait(false);
+            await ApplyChoicesAsync(spec, PostgresAccess.FromInstance(instance), token).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Runs at each start, so that the cached data serves other specs too, and has no chosen password.</summary>
+    private static async Task ApplyChoicesAsync(PostgresSpec spec, PostgresAccess access, CancellationToken cancellationToken)
+    {
+        var names = access.Names;
+        string?[] attributes =
+        [
+            AllowsReplication(spec) ? "REPLICATION" : null,
+            spec.IsSuperuser ? "SUPERUSER" : null,
+            spec.Password is null ? null : SqlText.PasswordClause(spec.Password),
+        ];
+        if (names.MaintenanceDatabase != PostgresNames.Default.MaintenanceDatabase)
+        {
+            await access.ExecuteAsync("template1", cancellationToken, $"ALTER DATABASE postgres RENAME TO {names.MaintenanceDatabase}")
+                .ConfigureAwait(false);
+        }
+
+        string?[] statements =
+        [
+            string.Join(' ', attributes).Trim() is { Length: > 0 } text ? $"ALTER ROLE {PostgresAccess.Quote(names.User)} {text}" : null,
+            names.MainDatabase == names.GetCopy(1)
+                ? null
+                : $"ALTER DATABASE {names.GetCopy(1)} RENAME TO {PostgresAccess.Quote(names.MainDatabase)}",
+        ];
+        await access.AdministerAsync(cancellationToken, [.. statements.OfType<string>()]).ConfigureAwait(false);
+    }
+
+    private static PostgresAccess GetAccess(PostgresSpec spec, InstanceAllocation server) =>
+        PostgresAccess.FromFiles(server.Port, server.Directories, spec.Database, spec.User, spec.Password);
 
     private static bool AllowsReplication(PostgresSpec spec) => spec.Settings.GetValueOrDefault("wal_level", "minimal") != "minimal";
 
@@ -102,7 +139,7 @@ internal static partial class PostgresTopologyBuilder
             Container = spec.Image is null ? null : new ContainerSpec(spec.Image) { User = user?.ToContainerUser() },
             Arguments = plan => [.. leadingArguments, .. installation is null ? Array.Empty<string>() : ["-D", plan.Self.Directories.Data], "-c", $"config_file={GetConfigurationPath(plan)}"],
             WithheldVariables = ShellVariables.Names,
-            Access = plan => PostgresAccess.Describe(plan.Self, plan.Self.Port, isPooled: false),
+            Access = plan => GetAccess(spec, plan.Self).Describe(plan.Self.Port, isPooled: false),
             Environment = plan => installation is null ? GetContainerEnvironment(spec, plan) : [],
             Prepare = async (plan, token) =>
             {
@@ -126,6 +163,8 @@ internal static partial class PostgresTopologyBuilder
     private static IEnumerable<KeyValuePair<string, string>> GetContainerEnvironment(PostgresSpec spec, PlanContext plan) =>
     [
         new("PGDATA", plan.Self.Directories.Data),
+        new("POSTGRES_USER", spec.Names.Superuser),
+        new("POSTGRES_DB", PostgresNames.Default.MaintenanceDatabase),
         new("POSTGRES_PASSWORD", File.ReadAllText(PostgresAccess.GetPasswordFile(plan.Self.Directories))),
         new("POSTGRES_INITDB_ARGS", $"--no-sync --encoding=UTF8 --locale={spec.Locale}"),
     ];

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Armadillo.Testing.Adapters;
 
-/// <summary>Lets an adapter take part when code calls <c>StartAsync</c> of a fixture in a set-up method that the adapter does not run.</summary>
+/// <summary>Lets an adapter take part when code calls <c>StartAsync</c> of a fixture in a set-up method that it does not run.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FixtureStarts
 {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.IO.Compression;
 using System.Text;
@@ -22,14 +23,18 @@ internal static class FailureBundle
     private const long MaxTrafficAndCoreBytes = 1000L * 1000 * 1000;
     private const string PageResourceName = "Armadillo.Testing.Bundles.page.html";
 
-    /// <summary>File systems round times down, by up to 2 s, so the first bundle of this run may seem older than the run.</summary>
+    /// <summary>File systems round times down, by up to 2 s, so a bundle of a parallel test process may seem older than it is.</summary>
     private static readonly DateTime _startOfRun = TimeProvider.System.GetUtcNow().UtcDateTime - TimeSpan.FromSeconds(2);
+
+    /// <summary>The bundles of this process, which stay whatever time the file system gives them.</summary>
+    private static readonly ConcurrentDictionary<string, bool> _ownPaths = [];
 
     /// <summary>Returns the path of a test's bundle. Deletes the oldest ones of earlier runs.</summary>
     public static string PreparePath(string? directory, string test, string topology)
     {
         var parent = Directory.CreateDirectory(Path.GetFullPath(directory ?? DefaultDirectory, AppContext.BaseDirectory));
-        foreach (var oldBundle in parent.GetFiles("*" + Extension).OrderByDescending(file => file.LastWriteTimeUtc).Skip(MaxBundles - 1).Where(file => file.LastWriteTimeUtc < _startOfRun))
+        foreach (var oldBundle in parent.GetFiles("*" + Extension).OrderByDescending(file => file.LastWriteTimeUtc)
+            .Skip(MaxBundles - 1).Where(file => file.LastWriteTimeUtc < _startOfRun && !_ownPaths.ContainsKey(file.FullName)))
         {
             oldBundle.Delete();
         }
@@ -39,6 +44,11 @@ internal static class FailureBundle
         for (var number = 1; ; number++)
         {
             var file = new FileInfo(Path.Combine(parent.FullName, (number == 1 ? name : string.Create(CultureInfo.InvariantCulture, $"{name}-{number}")) + Extension));
+            if (!_ownPaths.TryAdd(file.FullName, true))
+            {
+                continue;
+            }
+
             if (file.Exists && file.LastWriteTimeUtc < _startOfRun)
             {
                 file.Delete();

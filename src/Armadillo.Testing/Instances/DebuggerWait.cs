@@ -50,7 +50,8 @@ internal static class DebuggerWait
             text.Append(CultureInfo.InvariantCulture, $"  debug it:  {DescribeAttach(instance.ProcessId!.Value)}");
         }
 
-        ConsoleLine.WriteAlways(text.AppendLine().Append(CultureInfo.InvariantCulture, $"  continue:  rm {InstancePlan.Quote(file)}").ToString());
+        ConsoleLine.WriteAlways(
+            text.AppendLine().Append(CultureInfo.InvariantCulture, $"  continue:  rm {InstancePlan.Quote(file)}").ToString());
         events.Append(new Note($"waits for a debugger until {file} is deleted"));
         var schedule = default(PollSchedule);
         while (File.Exists(file))

@@ -141,7 +141,8 @@ public abstract class ServerBaseline
         }
 
         // A link or a published port hides the real client.
-        return Instance.Plan.Container is null && !Topology.Plan.Spec.AllowLinkFaults && Instance.Endpoint is { } endpoint
+        return Instance.Plan is { Container: null, Spec.External: null } && !Topology.Plan.Spec.AllowLinkFaults
+            && Instance.Endpoint is { } endpoint
             ? OwnConnections.Contains(endpoint, clientPort)
             : null;
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.NetworkInformation;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Programs;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
@@ -192,6 +193,15 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
         Assert.Contains($"--server.endpoint=tcp://0.0.0.0:{coordinator.Allocation.Port}", coordinator.Arguments);
         Assert.Contains($"--cluster.my-address=tcp://127.0.0.1:{coordinator.Allocation.Port}", coordinator.Arguments);
         Assert.Equal("127.0.0.1", coordinator.Endpoint!.Host);
+
+        // Nothing connects there. A machine without a network has no other address than that of loopback.
+        var advertised = coordinator.Access.GetValueOrDefault("advertisedAddress");
+        var hasNetwork = NetworkInterface.GetAllNetworkInterfaces().Where(adapter => adapter.OperationalStatus == OperationalStatus.Up)
+            .SelectMany(adapter => adapter.GetIPProperties().UnicastAddresses)
+            .Any(unicast => unicast.Address.GetAddressBytes() is [not (127 or 169), _, _, _]);
+        Assert.True(advertised is not null || !hasNetwork);
+        Assert.Equal(advertised is not null, coordinator.Arguments.Contains($"--cluster.my-advertised-endpoint=tcp://{advertised}"));
+        Assert.DoesNotMatch(@"^(0|127)\.", advertised ?? "");
     }
 
     [Fact]

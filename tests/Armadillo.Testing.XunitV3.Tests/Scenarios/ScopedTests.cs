@@ -47,6 +47,10 @@ public abstract class ScopedTests(SuiteRun run) : SharedScenarioTests(run)
         Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("OfTheAssembly."));
 
     [Fact]
+    public void An_assembly_fixture_is_ready_for_tests_that_do_not_ask_for_it() =>
+        Assert.Equal(["Passed"], _run.GetOutcomes("BehindAStaticAddress."));
+
+    [Fact]
     public void A_crash_cancels_the_token_of_the_running_test()
     {
         var ended = _run["Ending.A_crash_ends_a_body_that_observes_its_token"];

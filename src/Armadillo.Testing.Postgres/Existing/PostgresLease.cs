@@ -1,0 +1,222 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Armadillo.Testing.Postgres.Data;
+using Armadillo.Testing.Postgres.Databases;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Existing;
+
+/// <summary>The user, the template and its copies that one topology has on a server that others run.</summary>
+internal sealed class PostgresLease : IPostgresLease
+{
+    private const int MinVersion = 15;
+
+    private readonly LeaseRequest _request;
+
+    /// <summary>Shows other runs that this one is alive.</summary>
+    private readonly NpgsqlConnection _session;
+
+    private PostgresLease(PostgresAccess credentials, LeaseRequest request)
+    {
+        (Credentials, _request) = (credentials, request);
+        var builder = credentials.CreateSuperuserBuilder(Names.MaintenanceDatabase);
+        (builder.ApplicationName, builder.Pooling, builder.Enlist, builder.TcpKeepAlive) = (Mark, false, false, true);
+        _session = new NpgsqlConnection(builder.ConnectionString);
+    }
+
+    public PostgresAccess Credentials { get; }
+
+    public IReadOnlyDictionary<string, string> Access => Credentials.Describe(Credentials.Port, isPooled: false);
+
+    private PostgresNames Names => Credentials.Names;
+
+    private string Mark => RunObjects.GetMark(Names.Prefix);
+
+    private string User => PostgresAccess.Quote(Names.User);
+
+    /// <summary>Creates the user and the empty template.</summary>
+    /// <exception cref="SpecException">The server does not fit the spec.</exception>
+    public static async Task<PostgresLease> AcquireAsync(
+        NpgsqlConnectionStringBuilder administrator, LeaseRequest request, CancellationToken cancellationToken)
+    {
+        var prefix = $"armadillo_{RandomNumberGenerator.GetHexString(12, lowercase: true)}";
+        var credentials = new PostgresAccess(administrator.Port, administrator.Password ?? "")
+        {
+            Address = PostgresAddress.From(administrator),
+            TestPassword = request.Password ?? RandomNumberGenerator.GetHexString(32, lowercase: true),
+            Names = new PostgresNames
+            {
+                Superuser = administrator.Username!,
+                MaintenanceDatabase = administrator.Database!,
+                Prefix = prefix,
+                Template = $"{prefix}_template",
+                User = request.User ?? prefix,
+                MainDatabase = request.Database ?? $"{prefix}_1",
+            },
+        };
+        var lease = new PostgresLease(credentials, request);
+        try
+        {
+            await lease._session.OpenAsync(cancellationToken).ConfigureAwait(false);
+            await lease.CheckServerAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            await lease._session.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+
+        try
+        {
+            await lease.CreateAsync(cancellationToken).ConfigureAwait(false);
+            return lease;
+        }
+        catch
+        {
+            // The cause matters more. A later run removes the rest.
+            await Task.WhenAny(lease.DisposeAsync().AsTask()).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Runs the migrations and creates the main database.</summary>
+    public async Task MigrateAsync(MigrationPlan plan, Instance server, CancellationToken cancellationToken)
+    {
+        var earlierRoles = await QueryAsync("SELECT oid::text FROM pg_roles", cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await TemplateDatabase.MigrateAsync(plan, Credentials, server, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            await MarkRolesOfMigrationsAsync(earlierRoles).ConfigureAwait(false);
+        }
+
+        var ofMigrations = $"oid IN ({RunObjects.SelectRoles(Names.Prefix)}) OR oid IN ({SelectRolesOfTemplate()}) AND "
+            + $"starts_with(shobj_description(oid, 'pg_authid'), '{RunObjects.GetMark("")}')";
+        await TemplateDatabase.CompleteAsync(Credentials, $"({ofMigrations})", "wal_log", cancellationToken).ConfigureAwait(false);
+        string?[] statements =
+        [
+            _request.IsSuperuser ? $"ALTER ROLE {User} SUPERUSER" : null,
+            _request.Database is null ? null : $"ALTER DATABASE {Names.GetCopy(1)} RENAME TO {PostgresAccess.Quote(_request.Database)}",
+        ];
+        await Credentials.AdministerAsync(cancellationToken, [.. statements.OfType<string>()]).ConfigureAwait(false);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        // With another connection, because a test may have ended the session. That stays open, so that no other run does the same work.
+        await using var closesSession = _session.ConfigureAwait(false);
+        var builder = Credentials.CreateSuperuserBuilder(Names.MaintenanceDatabase);
+        (builder.Pooling, builder.Enlist) = (false, false);
+        var connection = new NpgsqlConnection(builder.ConnectionString);
+        await using var closesConnection = connection.ConfigureAwait(false);
+        await connection.OpenAsync().ConfigureAwait(false);
+        await RunObjects.RemoveAsync(connection, Names.Prefix, Names.User, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    private SpecException CreateException(string problem) => new(
+        "Postgres", [string.Create(CultureInfo.InvariantCulture, $"The existing server at {_session.Host}:{Credentials.Port} {problem}")]);
+
+    private async Task CheckServerAsync(CancellationToken cancellationToken)
+    {
+        var version = _session.PostgreSqlVersion.Major;
+        if (version < MinVersion || (_request.Version ?? version) != version)
+        {
+            throw CreateException($"has version {version}; {_request.Version?.ToString(CultureInfo.InvariantCulture) ?? "15 or later"} is needed.");
+        }
+
+        if (await QueryAsync("SELECT current_setting('is_superuser')", cancellationToken).ConfigureAwait(false) is not ["on"])
+        {
+            throw CreateException($"does not know '{Names.Superuser}' as a superuser. Migrations and the reset need one.");
+        }
+
+        await RunObjects.RemoveAbandonedAsync(_session, cancellationToken).ConfigureAwait(false);
+        var taken = await QueryAsync(
+            $"""
+            SELECT 'User' FROM pg_roles WHERE rolname = {SqlText.Literal(Names.User)}
+            UNION ALL SELECT 'Database' FROM pg_database WHERE datname = {SqlText.Literal(Names.MainDatabase)}
+            """,
+            cancellationToken).ConfigureAwait(false);
+        if (taken is [var property, ..])
+        {
+            throw CreateException($"has the {(property == "User" ? $"user '{Names.User}'" : $"database '{Names.MainDatabase}'")} already, "
+                + $"and this library uses only what it has created. Leave out {property} in the spec to get a unique name.");
+        }
+    }
+
+    private async Task CreateAsync(CancellationToken cancellationToken)
+    {
+        // In one transaction, so that the role never exists without its mark.
+        await _session.ExecuteAsync(
+            [
+                $"CREATE ROLE {User} LOGIN SUPERUSER CREATEDB {SqlText.PasswordClause(Credentials.TestPassword)}",
+                $"COMMENT ON ROLE {User} IS '{Mark}'",
+            ],
+            cancellationToken).ConfigureAwait(false);
+        foreach (var (name, value) in _request.Settings)
+        {
+            await ApplySettingAsync(name, value, cancellationToken).ConfigureAwait(false);
+        }
+
+        await _session.ExecuteAsync(
+            [
+                $"CREATE DATABASE {Names.Template} OWNER {User} TEMPLATE template0 ENCODING 'UTF8' "
+                    + $"LOCALE_PROVIDER libc LOCALE {SqlText.Literal(_request.Locale)}",
+            ],
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Sets it for the sessions of the user. A setting of the whole server must have the value already.</summary>
+    private async Task ApplySettingAsync(string name, string value, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // Unlike a literal in ALTER ROLE, set_config takes a list such as a search path as the configuration file does.
+            await _session.ExecuteAsync(
+                [$"SELECT set_config('{name}', {SqlText.Literal(value)}, true)", $"ALTER ROLE {User} SET {name} FROM CURRENT"], cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.CantChangeRuntimeParam)
+        {
+            var current = (await QueryAsync($"SELECT current_setting('{name}')", cancellationToken).ConfigureAwait(false))[0];
+            if (!current.Equals(value, StringComparison.OrdinalIgnoreCase))
+            {
+                throw CreateException($"has another value of the setting '{name}' than the spec, and only its operator can change it.");
+            }
+        }
+    }
+
+    /// <summary>A new role is provably that of a migration only if it has objects or privileges in the template.</summary>
+    private async Task MarkRolesOfMigrationsAsync(List<string> earlierRoles)
+    {
+        var roles = await QueryAsync(
+            $"""
+            SELECT rolname::text FROM pg_roles
+            WHERE oid NOT IN ({string.Join(", ", earlierRoles)}) AND shobj_description(oid, 'pg_authid') IS NULL
+                AND oid IN ({SelectRolesOfTemplate()})
+            """,
+            CancellationToken.None).ConfigureAwait(false);
+        await _session.ExecuteAsync(roles.Select(role => $"COMMENT ON ROLE {PostgresAccess.Quote(role)} IS '{Mark}'"), CancellationToken.None)
+            .ConfigureAwait(false);
+    }
+
+    private string SelectRolesOfTemplate() =>
+        $"""
+        SELECT refobjid FROM pg_shdepend, pg_database template
+        WHERE datname = '{Names.Template}' AND (dbid = template.oid OR (classid, objid) = ('pg_database'::regclass, template.oid))
+        """;
+
+    private Task<List<string>> QueryAsync(string query, CancellationToken cancellationToken) =>
+        _session.QueryAsync(query, row => row.GetString(0), cancellationToken);
+}
+
+/// <summary>What a spec asks of an existing server. What is null gets a unique or random value, or is not checked.</summary>
+internal sealed record LeaseRequest(
+    string? Database,
+    string? User,
+    string? Password,
+    bool IsSuperuser,
+    int? Version,
+    string Locale,
+    IReadOnlyDictionary<string, string> Settings);

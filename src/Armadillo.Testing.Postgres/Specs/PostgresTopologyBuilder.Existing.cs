@@ -1,0 +1,35 @@
+using Armadillo.Testing.Postgres.Data;
+using Armadillo.Testing.Postgres.Existing;
+
+namespace Armadillo.Testing.Postgres.Specs;
+
+/// <content>Uses a server that others run.</content>
+internal static partial class PostgresTopologyBuilder
+{
+    private static TopologySpec BuildExisting(PostgresSpec spec, string address)
+    {
+        var administrator = ExistingServerAddress.Parse(address);
+        var endpoint = new UriBuilder("postgresql", administrator.Host, administrator.Port).Uri;
+        var request = new LeaseRequest(
+            spec.Database, spec.User, spec.Password, spec.IsSuperuser, spec.Version, spec.Locale, spec.Settings);
+        var plan = new MigrationPlan(spec.Extensions, spec.Migrations, spec.CreateDataSource, spec.FindInstallation);
+        return new TopologySpec
+        {
+            Name = spec.Name,
+            ServerDescription = $"the existing PostgreSQL at {endpoint.Authority}",
+            Instances =
+            [
+                InstanceSpec.ForExternal(spec.Name, Role, endpoint) with
+                {
+                    AcquireLease = async (_, token) => spec is { PgBouncer: false, Replicas: 0 }
+                        ? await PostgresLease.AcquireAsync(administrator, request, token).ConfigureAwait(false)
+                        : throw new TestSkippedException($"{spec.Name} is an existing server, to which no PgBouncer or replica can be added."),
+                },
+            ],
+            Seeds = [new SeedStep("migrations", (instances, token) => SeedAsync((Instance)instances[0], token))],
+            StartTimeout = spec.StartTimeout,
+        };
+
+        Task SeedAsync(Instance server, CancellationToken token) => ((PostgresLease)server.Plan.Lease!).MigrateAsync(plan, server, token);
+    }
+}

@@ -1,0 +1,192 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Postgres.Existing;
+using Armadillo.Testing.Postgres.Programs;
+using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
+using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
+
+namespace Armadillo.Testing.Postgres.Tests;
+
+/// <summary>Stands for a server that others run, with their users and data.</summary>
+public sealed partial class ForeignServer : IAsyncLifetime
+{
+    private readonly ServiceProvider _services = new ServiceCollection().AddArmadillo().AddPostgres().BuildServiceProvider();
+    private PostgresServer _server = null!;
+
+    public string ConnectionString => _server.SuperuserConnectionString;
+
+    public IReadOnlyDictionary<string, string> Access => _server.Instance.Access;
+
+    public async Task InitializeAsync() => _server = await _services.GetRequiredService<IPostgresStarter>().StartAsync(
+        new PostgresSpec { Migrations = [Migration.FromSql("CREATE ROLE accountant; CREATE TABLE invoices AS SELECT 42 AS amount")] });
+
+    public async Task DisposeAsync()
+    {
+        await _server.DisposeAsync();
+        await _services.DisposeAsync();
+    }
+
+    public async Task<string> DumpAsync()
+    {
+        using var pause = await _server.Queue.PauseAsync();
+        var (exitCode, dump) = await CommandRunner.RunAsync(
+            _server.Installation!.GetPath("pg_dumpall"),
+            ["--no-sync", $"--dbname={Access["superuserUrl"]}"],
+            default,
+            new Dictionary<string, string> { ["PGPASSWORD"] = _server.Access.SuperuserPassword });
+        Assert.True(exitCode == 0, dump);
+        return RandomKey().Replace(dump, "");
+    }
+
+    [GeneratedRegex(@"^\\(un)?restrict .*$", RegexOptions.Multiline)]
+    private static partial Regex RandomKey();
+}
+
+public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<ForeignServer>, IAsyncLifetime
+{
+    private const string Count = "SELECT count(*) FROM notes";
+
+    private readonly PostgresSpec _spec = new()
+    {
+        ExistingServer = foreign.ConnectionString,
+        Image = "not used",
+        Migrations =
+        [
+            SqlMigration.FromSql("CREATE TABLE notes (id serial, text text); INSERT INTO notes (text) VALUES ('welcome')"),
+            SqlMigration.FromCode("settings", (connectionString, _) => QueryAsync(
+                connectionString, "DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET work_mem = 77', current_database()); END $$")),
+        ],
+    };
+
+    private string _dump = "";
+
+    public async Task InitializeAsync() => _dump = await foreign.DumpAsync();
+
+    public async Task DisposeAsync() => Assert.Equal(_dump, await foreign.DumpAsync());
+
+    [Fact]
+    public async Task Tests_get_databases_and_a_reset()
+    {
+        var spec = _spec with { ExistingServer = foreign.Access["superuserUrl"], Database = "sh'op", Password = "chosen one" };
+        await using var tests = new TestSeries<VerifiedFixture>(() => new VerifiedFixture { Spec = spec });
+        (string Change, string Output)[] changes =
+        [
+            ("INSERT INTO notes (text) VALUES ('left')", "^$"),
+            ("ALTER TABLE notes ADD author text", "slow reset of postgres: the test changed the schema[^\n]*$"),
+            ("CREATE DATABASE of_the_test", "slow reset of postgres: the test changed databases$"),
+            ("ALTER DATABASE \"sh'op\" SET work_mem = 99", "slow reset of postgres: the test changed settings[^\n]*$"),
+            ("ALTER ROLE CURRENT_USER SET lock_timeout = 99", "the next test gets a fresh topology"),
+            ("DELETE FROM notes", "^$"),
+        ];
+        foreach (var (change, expected) in changes)
+        {
+            Assert.Matches(expected, await tests.RunAsync(async () =>
+            {
+                var state = "SELECT concat_ws(' ', count(*), nextval('notes_id_seq'), current_setting('work_mem')) FROM notes";
+                Assert.Equal("1 2 77kB", await QueryAsync(tests.Fixture.ConnectionString, state));
+                var copy = await tests.Fixture.CreateDatabaseAsync();
+                Assert.Equal("1 2 77kB", await copy.ExecuteScalarAsync<string>(state));
+                await QueryAsync(tests.Fixture.ConnectionString, change);
+            }));
+        }
+    }
+
+    [Fact]
+    public async Task Two_runs_use_the_server_at_once_and_what_needs_a_server_of_its_own_is_skipped()
+    {
+        var spec = _spec with
+        {
+            Settings = new Dictionary<string, string> { ["search_path"] = "public, \"x y\"", ["max_connections"] = "300" },
+            Migrations =
+            [
+                .. _spec.Migrations,
+                Migration.FromSql("DO $$ BEGIN CREATE ROLE reader; EXCEPTION WHEN duplicate_object THEN END $$"),
+                Migration.FromSql("GRANT ALL ON notes TO reader"),
+            ],
+        };
+        await using (var first = new PostgresFixture { Spec = spec })
+        await using (var second = new PostgresFixture { Spec = spec })
+        {
+            await first.StartAsync();
+            await QueryAsync(first.ConnectionString, "DELETE FROM notes");
+            await second.StartAsync();
+            await second.ResetAsync();
+
+            Assert.Equal(0L, await QueryAsync(first.ConnectionString, Count));
+            Assert.Equal(1L, await QueryAsync(second.ConnectionString, $"SET ROLE reader; {Count}"));
+            Assert.Equal("public, \"x y\"", await QueryAsync(second.ConnectionString, "SHOW search_path"));
+            await Assert.ThrowsAsync<PostgresException>(() => QueryAsync(first.ConnectionString, "SET ROLE accountant"));
+            await Assert.ThrowsAsync<TestSkippedException>(() => first.Server.Instance.KillAsync());
+            await Assert.ThrowsAsync<TestSkippedException>(
+                () => first.Topology.Faults.RefuseConnectionsAsync(first.Server.Instance.Connections));
+            await Assert.ThrowsAsync<TestSkippedException>(() => first.Server.Instances.CreateAsync("blog"));
+        }
+
+        await using var pooled = new PostgresFixture { Spec = _spec with { PgBouncer = true } };
+        await Assert.ThrowsAsync<TestSkippedException>(() => pooled.StartAsync());
+    }
+
+    [Fact]
+    public async Task The_next_run_removes_what_a_killed_one_has_left()
+    {
+        await using var killed = new PostgresFixture { Spec = _spec with { Database = "shop", User = "clerk" } };
+        await killed.StartAsync();
+        await QueryAsync(
+            foreign.ConnectionString,
+            "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE application_name LIKE 'Armadillo.Testing run %'");
+
+        await using var next = new PostgresFixture { Spec = _spec };
+        await next.StartAsync();
+
+        var left = "SELECT (SELECT count(*) FROM pg_database WHERE datname = 'shop') + count(*) FROM pg_roles WHERE rolname = 'clerk'";
+        Assert.Equal(0L, await QueryAsync(foreign.ConnectionString, left));
+    }
+
+    [Fact]
+    public async Task A_start_that_fails_says_why_and_leaves_nothing()
+    {
+        var wrongPassword = new NpgsqlConnectionStringBuilder(foreign.ConnectionString) { Password = "not-the-password" }.ConnectionString;
+        (PostgresSpec Spec, string Message)[] cases =
+        [
+            (_spec with { Migrations = [Migration.FromSql("CREATE TABLE broken (")] }, "syntax error"),
+            (_spec with { Database = "test_1" }, "has the database 'test_1' already"),
+            (_spec with { User = "accountant" }, "has the user 'accountant' already"),
+            (_spec with { Version = 99 }, "99 is needed"),
+            (_spec with { Settings = new Dictionary<string, string> { ["max_connections"] = "301" } }, "only its operator can change it"),
+            (_spec with { ExistingServer = foreign.Access["url"] }, "does not know 'tester' as a superuser"),
+            (_spec with { ExistingServer = wrongPassword }, "password authentication failed"),
+        ];
+        foreach (var (spec, message) in cases)
+        {
+            await using var fixture = new PostgresFixture { Spec = spec };
+            var failure = await Assert.ThrowsAnyAsync<Exception>(() => fixture.StartAsync());
+            Assert.Contains(message, failure.Message, StringComparison.Ordinal);
+            Assert.DoesNotContain("not-the-password", failure.ToString(), StringComparison.Ordinal);
+        }
+    }
+}
+
+public sealed class ExistingServerAddressTests
+{
+    [Theory]
+    [InlineData("postgres://ci:p%40ss%3A@db.example:6543/main?sslmode=verify-full", "db.example 6543 main ci p@ss: VerifyFull")]
+    [InlineData(" POSTGRESQL://[::1]\r\n", "::1 5432 postgres postgres  Prefer")]
+    [InlineData("Server=localhost;User Id=ci;Password='a;b'", "localhost 5432 postgres ci a;b Prefer")]
+    public void It_is_a_URL_or_a_connection_string(string text, string expected)
+    {
+        var parsed = ExistingServerAddress.Parse(text);
+
+        Assert.Equal(expected, $"{parsed.Host} {parsed.Port} {parsed.Database} {parsed.Username} {parsed.Password} {parsed.SslMode}");
+    }
+
+    [Theory]
+    [InlineData("postgres://ci:top/secret@localhost")]
+    [InlineData("postgres://ci:secret@localhost?options=x")]
+    [InlineData("mysql://ci:secret@localhost")]
+    [InlineData("Host=a,b;Password=secret")]
+    [InlineData("Host=/var/run/postgresql;Password=secret")]
+    [InlineData("Password=secret")]
+    public void Anything_else_is_refused_without_its_password(string text) => Assert.DoesNotContain(
+        "secret", Assert.Throws<SpecException>(() => ExistingServerAddress.Parse(text)).ToString(), StringComparison.Ordinal);
+}

@@ -97,6 +97,8 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
     {
         var spec = _spec with
         {
+            Database = "shop",
+            User = "accountant",
             Settings = new Dictionary<string, string> { ["search_path"] = "public, \"x y\"", ["max_connections"] = "300" },
             Migrations =
             [
@@ -113,6 +115,9 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
             await second.StartAsync();
             await second.ResetAsync();
 
+            Assert.Equal("shop", await QueryAsync(first.ConnectionString, "SELECT current_database()::text"));
+            var notes = second.Topology.Events.Events.OfType<Note>();
+            Assert.Contains(notes, note => note.Text.Contains("'shop' belongs", StringComparison.Ordinal));
             Assert.Equal(0L, await QueryAsync(first.ConnectionString, Count));
             Assert.Equal(1L, await QueryAsync(second.ConnectionString, $"SET ROLE reader; {Count}"));
             Assert.Equal("public, \"x y\"", await QueryAsync(second.ConnectionString, "SHOW search_path"));
@@ -150,8 +155,6 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
         (PostgresSpec Spec, string Message)[] cases =
         [
             (_spec with { Migrations = [Migration.FromSql("CREATE TABLE broken (")] }, "syntax error"),
-            (_spec with { Database = "test_1" }, "has the database 'test_1' already"),
-            (_spec with { User = "accountant" }, "has the user 'accountant' already"),
             (_spec with { Version = 99 }, "99 is needed"),
             (_spec with { Settings = new Dictionary<string, string> { ["max_connections"] = "301" } }, "only its operator can change it"),
             (_spec with { ExistingServer = foreign.Access["url"] }, "does not know 'tester' as a superuser"),

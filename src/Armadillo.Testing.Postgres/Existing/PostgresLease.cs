@@ -12,6 +12,7 @@ internal sealed class PostgresLease : IPostgresLease
     private const int MinVersion = 15;
 
     private readonly LeaseRequest _request;
+    private readonly List<string> _notes = [];
 
     /// <summary>Shows other runs that this one is alive.</summary>
     private readonly NpgsqlConnection _session;
@@ -24,9 +25,11 @@ internal sealed class PostgresLease : IPostgresLease
         _session = new NpgsqlConnection(builder.ConnectionString);
     }
 
-    public PostgresAccess Credentials { get; }
+    public PostgresAccess Credentials { get; private set; }
 
     public IReadOnlyDictionary<string, string> Access => Credentials.Describe(Credentials.Port, isPooled: false);
+
+    public IReadOnlyList<string> Notes => _notes;
 
     private PostgresNames Names => Credentials.Names;
 
@@ -50,8 +53,7 @@ internal sealed class PostgresLease : IPostgresLease
                 MaintenanceDatabase = administrator.Database!,
                 Prefix = prefix,
                 Template = $"{prefix}_template",
-                User = request.User ?? prefix,
-                MainDatabase = request.Database ?? $"{prefix}_1",
+                User = prefix,
             },
         };
         var lease = new PostgresLease(credentials, request);
@@ -59,6 +61,7 @@ internal sealed class PostgresLease : IPostgresLease
         {
             await lease._session.OpenAsync(cancellationToken).ConfigureAwait(false);
             await lease.CheckServerAsync(cancellationToken).ConfigureAwait(false);
+            await lease.ChooseNamesAsync(cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -98,7 +101,9 @@ internal sealed class PostgresLease : IPostgresLease
         string?[] statements =
         [
             _request.IsSuperuser ? $"ALTER ROLE {User} SUPERUSER" : null,
-            _request.Database is null ? null : $"ALTER DATABASE {Names.GetCopy(1)} RENAME TO {PostgresAccess.Quote(_request.Database)}",
+            Names.MainDatabase == Names.GetCopy(1)
+                ? null
+                : $"ALTER DATABASE {Names.GetCopy(1)} RENAME TO {PostgresAccess.Quote(Names.MainDatabase)}",
         ];
         await Credentials.AdministerAsync(cancellationToken, [.. statements.OfType<string>()]).ConfigureAwait(false);
     }
@@ -123,25 +128,48 @@ internal sealed class PostgresLease : IPostgresLease
         var version = _session.PostgreSqlVersion.Major;
         if (version < MinVersion || (_request.Version ?? version) != version)
         {
-            throw CreateException($"has version {version}; {_request.Version?.ToString(CultureInfo.InvariantCulture) ?? "15 or later"} is needed.");
+            var needed = _request.Version?.ToString(CultureInfo.InvariantCulture) ?? $"{MinVersion} or later";
+            throw CreateException($"has version {version}; {needed} is needed.");
         }
 
         if (await QueryAsync("SELECT current_setting('is_superuser')", cancellationToken).ConfigureAwait(false) is not ["on"])
         {
             throw CreateException($"does not know '{Names.Superuser}' as a superuser. Migrations and the reset need one.");
         }
+    }
 
+    /// <summary>Takes the names that the spec asks for, unless others have them: parallel fixtures and the server's own users do.</summary>
+    private async Task ChooseNamesAsync(CancellationToken cancellationToken)
+    {
         await RunObjects.RemoveAbandonedAsync(_session, cancellationToken).ConfigureAwait(false);
-        var taken = await QueryAsync(
-            $"""
-            SELECT 'User' FROM pg_roles WHERE rolname = {SqlText.Literal(Names.User)}
-            UNION ALL SELECT 'Database' FROM pg_database WHERE datname = {SqlText.Literal(Names.MainDatabase)}
-            """,
-            cancellationToken).ConfigureAwait(false);
-        if (taken is [var property, ..])
+        Credentials = Credentials with
         {
-            throw CreateException($"has the {(property == "User" ? $"user '{Names.User}'" : $"database '{Names.MainDatabase}'")} already, "
-                + $"and this library uses only what it has created. Leave out {property} in the spec to get a unique name.");
+            Names = Names with
+            {
+                User = await ClaimAsync("user", _request.User, "SELECT rolname FROM pg_roles").ConfigureAwait(false) ?? Names.User,
+                MainDatabase = await ClaimAsync("database", _request.Database, "SELECT datname FROM pg_database").ConfigureAwait(false)
+                    ?? Names.MainDatabase,
+            },
+        };
+
+        async Task<string?> ClaimAsync(string kind, string? name, string takenNames)
+        {
+            if (name is null)
+            {
+                return null;
+            }
+
+            // The lock keeps other runs from the name until it is in the catalog.
+            var literal = SqlText.Literal(name);
+            var query = $"SELECT (pg_try_advisory_lock(hashtext('Armadillo.Testing {kind}'), hashtext({literal})) "
+                + $"AND {literal} NOT IN ({takenNames}))::text";
+            if (await QueryAsync(query, cancellationToken).ConfigureAwait(false) is ["true"])
+            {
+                return name;
+            }
+
+            _notes.Add($"the {kind} '{name}' belongs to others on this server, so the tests get one with a unique name");
+            return null;
         }
     }
 

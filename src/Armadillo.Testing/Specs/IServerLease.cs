@@ -8,4 +8,7 @@ public interface IServerLease : IAsyncDisposable
 {
     /// <summary>What tests and other servers get, for example a <c>connectionString</c>. See <see cref="InstanceSpec.Access"/>.</summary>
     IReadOnlyDictionary<string, string> Access { get; }
+
+    /// <summary>Where it differs from the spec, for the output of the test run. Default: nowhere.</summary>
+    IReadOnlyList<string> Notes => [];
 }

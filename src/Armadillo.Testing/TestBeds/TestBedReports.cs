@@ -88,6 +88,15 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
             ConsoleLine.WriteAlways($"[{topology.Name}] page: {Page.Address}");
         }
 
+        foreach (var instance in topology.Instances)
+        {
+            foreach (var note in instance.Plan.Lease?.Notes ?? [])
+            {
+                topology.Events.Append(new Note(note) { Instance = instance.Name });
+                ConsoleLine.Write($"[{topology.Name}] {instance.Name}: {note}");
+            }
+        }
+
         var duration = Stopwatch.GetElapsedTime(startTimestamp);
         ciReport?.AddStart(topology.Name, topology.ServerDescription, duration);
         ConsoleLine.Write(string.Create(

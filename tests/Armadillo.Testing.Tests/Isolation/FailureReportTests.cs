@@ -34,7 +34,7 @@ public sealed class FailureReportTests : IDisposable
             using var probe = await web.HttpClient.GetAsync("/probe", token);
             return (!probe.IsSuccessStatusCode, "it has");
         });
-        await system.Topology.WaitAsync(condition, web);
+        await system.Topology.WaitAsync(condition, TimeSpan.FromMinutes(1));
         await scope.EndAsync(TestOutcome.Failed, new InvalidOperationException("on purpose"));
 
         Assert.Contains("the last request that failed: GET /orders at web: 500", test.Output, StringComparison.Ordinal);

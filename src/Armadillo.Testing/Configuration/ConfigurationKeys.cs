@@ -15,10 +15,13 @@ internal sealed record ConfigurationKey(string Path, PropertyInfo Property)
     public Type Type => Nullable.GetUnderlyingType(Property.PropertyType) ?? Property.PropertyType;
 
     /// <summary>Whether any names may follow below the key, as for startup options and environment variables.</summary>
-    public bool AllowsChildKeys => IsDictionary || TypeDescriptor.GetConverter(Type).CanConvertFrom(typeof(JsonObject));
+    public bool AllowsChildKeys => IsDictionary || IsList || TypeDescriptor.GetConverter(Type).CanConvertFrom(typeof(JsonObject));
 
     /// <summary>Whether the value is a dictionary, which the binder reads name by name.</summary>
     public bool IsDictionary => Type.IsAssignableTo(typeof(IReadOnlyDictionary<string, string>));
+
+    /// <summary>Whether the value is a list of strings, which the binder reads item by item.</summary>
+    public bool IsList => Property.IsDefined(typeof(ListSettingAttribute), inherit: true);
 
     /// <summary>Whether the value is not a setting itself, but an object whose properties are.</summary>
     public bool IsGroup => !AllowsChildKeys && !TypeDescriptor.GetConverter(Type).CanConvertFrom(typeof(string));

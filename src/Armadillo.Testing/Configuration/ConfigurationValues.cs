@@ -10,6 +10,7 @@ internal sealed class ConfigurationValues(ConfigurationKeys keys)
 {
     private readonly Dictionary<ConfigurationKey, (string Value, string SettingDescription)> _values = [];
     private readonly Dictionary<ConfigurationKey, SortedDictionary<string, List<string>>> _valuesByName = [];
+    private readonly Dictionary<ConfigurationKey, List<string>> _lists = [];
 
     public List<string> Problems { get; } = [];
 
@@ -71,6 +72,14 @@ internal sealed class ConfigurationValues(ConfigurationKeys keys)
             result[key.Path] = ConvertValue(key, value, settingDescription);
         }
 
+        foreach (var (key, items) in _lists)
+        {
+            foreach (var (index, item) in items.Index())
+            {
+                result[ConfigurationPath.Combine(key.Path, index.ToString(CultureInfo.InvariantCulture))] = item;
+            }
+        }
+
         foreach (var (key, names) in _valuesByName)
         {
             if (key.IsDictionary)
@@ -95,6 +104,20 @@ internal sealed class ConfigurationValues(ConfigurationKeys keys)
         if (!key.AllowsChildKeys)
         {
             _values[key] = (value, settingDescription);
+            return;
+        }
+
+        if (key.IsList)
+        {
+            if (!subpath.All(char.IsAsciiDigit))
+            {
+                Problems.Add($"{settingDescription} is not a setting. '{key.Path}' is a list: an array, or items separated by semicolons.");
+                return;
+            }
+
+            var items = replacedNames.Add((key, "")) ? _lists[key] = [] : _lists[key];
+            const StringSplitOptions WithoutBlanks = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
+            items.AddRange(subpath.Length > 0 ? [value] : value.Split(';', WithoutBlanks));
             return;
         }
 

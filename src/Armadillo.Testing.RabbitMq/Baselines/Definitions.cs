@@ -55,20 +55,20 @@ internal static class Definitions
     /// <summary>Returns what the server exports. That has neither exclusive queues nor their bindings.</summary>
     public static async Task<List<Definition>> ExportAsync(ManagementApi api, CancellationToken cancellationToken) =>
     [
-        .. from section in (await api.GetAsync(["definitions"], cancellationToken).ConfigureAwait(false)).AsObject()
+        .. from section in (await api.GetAsync(api.GetScopedPath("definitions"), cancellationToken).ConfigureAwait(false)).AsObject()
            where section.Value is JsonArray
            from item in section.Value!.AsArray()
 
            // It is made anew with the data directory, and cannot be imported.
            where section.Key != "global_parameters" || (string?)item!["name"] != "internal_cluster_id"
-           select new Definition(section.Key, item!),
+           select new Definition(section.Key, AddScope(item!, api)),
     ];
 
     /// <summary>Returns the export with all bindings, each with the key by which it can be deleted.</summary>
     public static async Task<List<Definition>> ReadAsync(ManagementApi api, CancellationToken cancellationToken)
     {
         var exported = await ExportAsync(api, cancellationToken).ConfigureAwait(false);
-        var bindings = await api.ListAsync(["bindings"], cancellationToken).ConfigureAwait(false);
+        var bindings = await api.ListAsync(api.GetScopedPath("bindings"), cancellationToken).ConfigureAwait(false);
         return
         [
             .. exported.Where(definition => definition.Section != "bindings"),
@@ -87,6 +87,17 @@ internal static class Definitions
     {
         var sections = definitions.GroupBy(definition => definition.Section).Select(section =>
             KeyValuePair.Create<string, JsonNode?>(section.Key, new JsonArray([.. section.Select(item => item.Json.DeepClone())])));
-        return api.PostAsync(["definitions"], new JsonObject(sections), cancellationToken);
+        return api.PostAsync(api.GetScopedPath("definitions"), new JsonObject(sections), cancellationToken);
+    }
+
+    /// <summary>The export of one virtual host leaves out its name.</summary>
+    private static JsonNode AddScope(JsonNode item, ManagementApi api)
+    {
+        if (api.Scope is not null)
+        {
+            item["vhost"] = api.Scope;
+        }
+
+        return item;
     }
 }

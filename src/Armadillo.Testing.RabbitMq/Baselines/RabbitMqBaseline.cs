@@ -42,7 +42,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         _hasFixtureConnections = queues.Exists(IsInUse) && _connections.Exists(IsOfTests);
         _definitions = new StoredDefinitions(api, await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false));
         await _messages.CaptureAsync(queues, _definitions, cancellationToken).ConfigureAwait(false);
-        _streamBytes = Streams.Any() ? StreamFiles.Measure(Instance) : 0;
+        _streamBytes = !Streams.Any() ? 0 : api.Scope is null ? StreamFiles.Measure(Instance) : null;
     }
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
@@ -83,6 +83,11 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         if (await TryRestoreWithNewStreamsAsync(cancellationToken).ConfigureAwait(false))
         {
             return;
+        }
+
+        if (api.Scope is not null)
+        {
+            throw new InvalidOperationException($"{Instance.Name} is an existing server, which cannot be restarted");
         }
 
         if (_hasFixtureConnections)
@@ -229,7 +234,11 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         && IsTestConnection(int.Parse(match.Groups["port"].ValueSpan, CultureInfo.InvariantCulture)) == true;
 
     private async Task<List<string>> ListConnectionsAsync(CancellationToken cancellationToken) =>
-        (await api.ListAsync(["connections"], cancellationToken).ConfigureAwait(false)).ConvertAll(item => (string)item["name"]!);
+    [
+        .. from connection in await api.ListAsync(["connections"], cancellationToken).ConfigureAwait(false)
+           where api.Scope is null || (string?)connection["vhost"] == api.Scope
+           select (string)connection["name"]!,
+    ];
 
     private Task<List<QueueStatus>> WaitAsync(Func<List<QueueStatus>, bool> isMet, CancellationToken cancellationToken) =>
         QueuePolling.WaitAsync(Instance, api, isMet, ClientTimeout, cancellationToken);

@@ -92,7 +92,8 @@ internal sealed class StoredMessages(Instance server, ManagementApi api)
             else
             {
                 // The second listing must have a report that was made after the first.
-                var pause = hasQuorumConsumers && emptyListings == 1 ? QueueStatus.ReportInterval * 1.5 : TimeSpan.Zero;
+                var reportInterval = api.Scope is null ? QueueStatus.ReportInterval : QueueStatus.DefaultReportInterval;
+                var pause = hasQuorumConsumers && emptyListings == 1 ? reportInterval * 1.5 : TimeSpan.Zero;
                 await Task.Delay(pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
                 acknowledgementDeadline = Deadline.After(timeout, TimeProvider.System);
             }

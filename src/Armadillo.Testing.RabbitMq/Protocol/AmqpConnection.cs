@@ -57,7 +57,7 @@ internal sealed class AmqpConnection : IAsyncDisposable
         var user = server.Access["user"];
         try
         {
-            return await OpenAsync(server, virtualHost, revokeAsync: null, cancellationToken).ConfigureAwait(false);
+            return await OpenAsync(Login.Of(server), virtualHost, revokeAsync: null, cancellationToken).ConfigureAwait(false);
         }
         catch (InvalidOperationException)
         {
@@ -69,9 +69,23 @@ internal sealed class AmqpConnection : IAsyncDisposable
         }
 
         await api.GrantAllAsync(virtualHost, user, cancellationToken).ConfigureAwait(false);
-        return await OpenAsync(server, virtualHost, RevokeAsync, cancellationToken).ConfigureAwait(false);
+        return await OpenAsync(Login.Of(server), virtualHost, RevokeAsync, cancellationToken).ConfigureAwait(false);
 
         Task RevokeAsync() => api.DeleteAsync(["permissions", virtualHost, user], cancellationToken);
+    }
+
+    /// <summary>Connects to a virtual host in which the user has permissions.</summary>
+    public static Task<AmqpConnection> OpenAsync(Login login, string virtualHost, CancellationToken cancellationToken) =>
+        OpenAsync(login, virtualHost, revokeAsync: null, cancellationToken);
+
+    /// <summary>Declares a queue that either ends with this connection or is durable.</summary>
+    /// <exception cref="InvalidOperationException">Another connection has it as its exclusive queue.</exception>
+    public Task DeclareAsync(string queue, bool isExclusive, CancellationToken cancellationToken)
+    {
+        const byte Durable = 2;
+        const byte Exclusive = 4;
+        byte[] request = [.. Short(0), .. ShortString(queue), isExclusive ? Exclusive : Durable, .. Long(0)];
+        return CallAsync(Method.QueueDeclare, request, cancellationToken);
     }
 
     /// <summary>Returns the numbers of ready messages and of consumers; zeros when the queue is gone.</summary>
@@ -152,7 +166,7 @@ internal sealed class AmqpConnection : IAsyncDisposable
     }
 
     private static async Task<AmqpConnection> OpenAsync(
-        Instance server, string virtualHost, Func<Task>? revokeAsync, CancellationToken cancellationToken)
+        Login server, string virtualHost, Func<Task>? revokeAsync, CancellationToken cancellationToken)
     {
         var connection = new AmqpConnection { _revokeAsync = revokeAsync };
         try
@@ -168,12 +182,12 @@ internal sealed class AmqpConnection : IAsyncDisposable
         }
     }
 
-    private async Task ConnectAsync(Instance server, string virtualHost, CancellationToken cancellationToken)
+    private async Task ConnectAsync(Login server, string virtualHost, CancellationToken cancellationToken)
     {
-        await _client.ConnectAsync(server.Endpoint!.Host, server.Endpoint.Port, cancellationToken).ConfigureAwait(false);
+        await _client.ConnectAsync(server.Endpoint.IdnHost, server.Endpoint.Port, cancellationToken).ConfigureAwait(false);
         await _client.GetStream().WriteAsync((byte[])[.. "AMQP"u8, 0, 0, 9, 1], cancellationToken).ConfigureAwait(false);
         await ReadFrameAsync(cancellationToken).ConfigureAwait(false);
-        var credentials = LongString($"\0{server.Access["user"]}\0{server.Access["password"]}");
+        var credentials = LongString($"\0{server.User}\0{server.Password}");
         byte[] login = [.. Long(0), .. ShortString("PLAIN"), .. credentials, .. ShortString("en_US")];
         var (_, tuning) = (await CallAsync(Method.ConnectionStartOk, login, cancellationToken).ConfigureAwait(false))!.Value;
         var maxChannel = tuning.ReadShort();

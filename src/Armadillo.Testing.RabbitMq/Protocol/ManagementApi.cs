@@ -14,13 +14,19 @@ internal sealed class ManagementApi : IDisposable
 
     private readonly HttpClient _http = LoopbackHttp.CreateClient();
 
-    public ManagementApi(Instance server)
+    public ManagementApi(Login login)
     {
-        var credentials = Encoding.UTF8.GetBytes($"{server.Access["user"]}:{server.Access["password"]}");
-        _http.BaseAddress = new Uri(server.Plan.DirectAccess["managementUrl"]);
+        var credentials = Encoding.UTF8.GetBytes($"{login.User}:{login.Password}");
+        _http.BaseAddress = new Uri($"{login.ManagementUrl.AbsoluteUri.TrimEnd('/')}/");
         _http.Timeout = TimeSpan.FromSeconds(100);
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(credentials));
     }
+
+    /// <summary>On a server that others run, the only virtual host that the reset may see and change. Null: the whole server.</summary>
+    public string? Scope { get; init; }
+
+    /// <summary>Returns the path of a list or of the definitions, within the scope.</summary>
+    public string[] GetScopedPath(string section) => Scope is null ? [section] : [section, Scope];
 
     public async Task<JsonNode> GetAsync(IReadOnlyList<string> path, CancellationToken cancellationToken) =>
         JsonNode.Parse((await SendAsync(HttpMethod.Get, path, content: null, cancellationToken).ConfigureAwait(false))!)!;
@@ -30,6 +36,11 @@ internal sealed class ManagementApi : IDisposable
 
     public Task PutAsync(IReadOnlyList<string> path, JsonObject content, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Put, path, content, cancellationToken);
+
+    /// <summary>Creates an object, but never changes one that exists.</summary>
+    /// <returns>Whether it is new.</returns>
+    public async Task<bool> TryCreateAsync(IReadOnlyList<string> path, JsonObject content, CancellationToken cancellationToken) =>
+        await SendAsync(HttpMethod.Put, path, content, cancellationToken, mustBeNew: true).ConfigureAwait(false) is not null;
 
     public Task PostAsync(IReadOnlyList<string> path, JsonObject content, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Post, path, content, cancellationToken);
@@ -43,17 +54,24 @@ internal sealed class ManagementApi : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    private async Task<string?> SendAsync(HttpMethod method, IReadOnlyList<string> path, JsonObject? content, CancellationToken token)
+    private async Task<string?> SendAsync(
+        HttpMethod method, IReadOnlyList<string> path, JsonObject? content, CancellationToken token, bool mustBeNew = false)
     {
-        var address = $"/api/{string.Join('/', path.Select(Uri.EscapeDataString))}";
+        var address = $"api/{string.Join('/', path.Select(Uri.EscapeDataString))}";
 
         // Not for the definitions, from which version 3.10 then leaves out all queues.
         using var request = new HttpRequestMessage(method, path[0] is "queues" or "connections" ? address + WithoutStatistics : address);
         request.Content = content is null ? null : JsonContent.Create(content);
+        if (mustBeNew)
+        {
+            request.Headers.IfNoneMatch.Add(EntityTagHeaderValue.Any);
+        }
+
         using var response = await _http.SendAsync(request, token).ConfigureAwait(false);
         var body = await response.Content.ReadAsStringAsync(token).ConfigureAwait(false);
         return response.IsSuccessStatusCode ? body
             : method == HttpMethod.Delete && response.StatusCode == HttpStatusCode.NotFound ? null
-            : throw new InvalidOperationException($"RabbitMQ refused {method} {address} with status {(int)response.StatusCode}: {body}");
+            : mustBeNew && response.StatusCode == HttpStatusCode.PreconditionFailed ? null
+            : throw new InvalidOperationException($"RabbitMQ refused {method} /{address} with status {(int)response.StatusCode}: {body}");
     }
 }

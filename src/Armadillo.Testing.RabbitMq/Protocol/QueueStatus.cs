@@ -22,23 +22,26 @@ internal sealed record QueueStatus(Address Address, string Type, bool IsExclusiv
     /// </summary>
     public static TimeSpan ReportInterval { get; } = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>The same for a server that this library has not configured.</summary>
+    public static TimeSpan DefaultReportInterval { get; } = TimeSpan.FromSeconds(5);
+
     public bool IsStream => Type == "stream";
 
     public bool IsQuorum => Type == "quorum";
 
     public int Length => IsQuorum ? Ready : Ready + Unacknowledged;
 
-    /// <summary>Lists the queues of all virtual hosts.</summary>
+    /// <summary>Lists the queues of all virtual hosts within the scope of the API.</summary>
     public static Task<List<QueueStatus>> ListAsync(Instance server, ManagementApi api, CancellationToken cancellationToken) =>
-        ListAsync(server, api, ["queues"], withConsumers: true, cancellationToken);
+        ListAsync(server, api, api.GetScopedPath("queues"), withConsumers: true, cancellationToken);
 
     /// <summary>
     /// Lists the queues of one virtual host, or of all, without counting consumers. That count is a use of a classic queue, so one with
     /// <c>x-expires</c> would never expire while a test waits for it.
     /// </summary>
     public static Task<List<QueueStatus>> ListLengthsAsync(
-        Instance server, ManagementApi api, string? virtualHost, CancellationToken cancellationToken) =>
-        ListAsync(server, api, virtualHost is null ? ["queues"] : ["queues", virtualHost], withConsumers: false, cancellationToken);
+        Instance server, ManagementApi api, string? virtualHost, CancellationToken cancellationToken) => ListAsync(
+        server, api, virtualHost is null ? api.GetScopedPath("queues") : ["queues", virtualHost], withConsumers: false, cancellationToken);
 
     private static async Task<List<QueueStatus>> ListAsync(
         Instance server, ManagementApi api, string[] path, bool withConsumers, CancellationToken cancellationToken)

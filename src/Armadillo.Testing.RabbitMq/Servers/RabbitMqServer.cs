@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.RabbitMq.Leases;
 using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq;
@@ -7,13 +8,17 @@ namespace Armadillo.Testing.RabbitMq;
 [ExclusiveAccess]
 public sealed class RabbitMqServer : IDisposable
 {
+    /// <summary>Null when this library has started the server.</summary>
+    private readonly RabbitMqLease? _lease;
+
     private int _lastNumber;
 
     internal RabbitMqServer(Topology topology, Instance instance)
     {
         Topology = topology;
         Instance = instance;
-        Api = new ManagementApi(instance);
+        _lease = instance.Plan.Lease as RabbitMqLease;
+        Api = _lease?.Api ?? new ManagementApi(Login.Of(instance));
     }
 
     /// <summary>The process: kill it, suspend it, read its log.</summary>
@@ -34,12 +39,29 @@ public sealed class RabbitMqServer : IDisposable
         GetQueueLengthsAsync(Uri.UnescapeDataString(new Uri(ConnectionString).AbsolutePath[1..]), cancellationToken);
 
     /// <inheritdoc/>
-    public void Dispose() => Api.Dispose();
+    public void Dispose()
+    {
+        // A lease still needs its API to remove what it has created.
+        if (_lease is null)
+        {
+            Api.Dispose();
+        }
+    }
 
     internal async Task<TestVirtualHost> CreateVirtualHostAsync(CancellationToken cancellationToken)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"test_{Interlocked.Increment(ref _lastNumber)}");
-        await Api.PutAsync(["vhosts", name], [], cancellationToken).ConfigureAwait(false);
+        if (_lease is not null)
+        {
+            return new TestVirtualHost(this, await _lease.CreateTestHostAsync(name, cancellationToken).ConfigureAwait(false));
+        }
+
+        // The spec or its definitions may have chosen such a name.
+        if (!await Api.TryCreateAsync(["vhosts", name], [], cancellationToken).ConfigureAwait(false))
+        {
+            return await CreateVirtualHostAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         await Api.GrantAllAsync(name, Instance.Access["user"], cancellationToken).ConfigureAwait(false);
         return new TestVirtualHost(this, name);
     }
@@ -50,7 +72,26 @@ public sealed class RabbitMqServer : IDisposable
         (await QueueStatus.ListLengthsAsync(Instance, Api, virtualHost, cancellationToken).ConfigureAwait(false))
             .OrderBy(queue => queue.Address.Name, StringComparer.Ordinal).ToDictionary(queue => queue.Address.Name, queue => queue.Length);
 
-    internal async Task<IReadOnlyList<string>> DescribeQueuesAsync(CancellationToken cancellationToken) =>
-        (await QueueStatus.ListLengthsAsync(Instance, Api, virtualHost: null, cancellationToken).ConfigureAwait(false))
-            .ConvertAll(queue => $"virtual host {queue.Address.VirtualHost}, {queue.Length} messages in {queue.Address.Name}");
+    internal async Task<IReadOnlyList<string>> DescribeQueuesAsync(CancellationToken cancellationToken)
+    {
+        var lines = new List<string>();
+        List<string?> virtualHosts = _lease is null
+            ? [null]
+            : [.. await _lease.ListVirtualHostsAsync(cancellationToken).ConfigureAwait(false)];
+        foreach (var virtualHost in virtualHosts)
+        {
+            try
+            {
+                lines.AddRange((await QueueStatus.ListLengthsAsync(Instance, Api, virtualHost, cancellationToken).ConfigureAwait(false))
+                    .Select(queue => $"virtual host {queue.Address.VirtualHost}, {queue.Length} messages in {queue.Address.Name}"));
+            }
+            catch (InvalidOperationException e) when (virtualHost is not null)
+            {
+                // For example that of another test, which has just ended.
+                lines.Add($"virtual host {virtualHost}: {e.Message}");
+            }
+        }
+
+        return lines;
+    }
 }

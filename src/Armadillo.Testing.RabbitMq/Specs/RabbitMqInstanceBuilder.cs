@@ -1,16 +1,18 @@
 using System.Globalization;
+using System.Text;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.RabbitMq.Leases;
 using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq.Specs;
 
 /// <summary>Builds the instance of a spec, with its environment and configuration files.</summary>
-internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec)
+internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSettings settings, StartupDefinitions? definitions)
 {
     private const string Management = "management";
     private const string Distribution = "distribution";
     private const string PortMapper = "epmd";
-    private const string PasswordSetting = "default_pass";
+    private const string Role = "rabbitmq";
     private const string ExecutableName = "rabbitmq-server";
 
     /// <summary>Where Debian keeps the executable. What it puts on PATH starts that as another user, and only for root.</summary>
@@ -18,17 +20,61 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec)
 
     private static readonly string[] _debianWrappers = ["/usr/sbin/rabbitmq-server", "/sbin/rabbitmq-server"];
 
-    public InstanceSpec Build() => new()
+    private readonly PluginSet _plugins = new(spec.Plugins);
+
+    private string User => definitions?.User ?? settings.User ?? "guest";
+
+    private string VirtualHost => definitions?.VirtualHost ?? settings.VirtualHost ?? "/";
+
+    /// <summary>The password that the test author gave; null when the kit makes one.</summary>
+    private string? UserPassword => definitions?.Password ?? settings.Password;
+
+    /// <summary>Whether the login has characters that <c>rabbitmq.conf</c> of some version reads as syntax, or cannot read.</summary>
+    private bool NeedsErlangTerms => new[] { User, VirtualHost, UserPassword ?? "" }
+        .Any(text => text != text.Trim() || text.Any(c => c is < ' ' or > '~' or '#' or '\'' or '$'));
+
+    /// <exception cref="SpecException">The spec is invalid.</exception>
+    public static InstanceSpec Build(RabbitMqSpec spec)
+    {
+        var settings = new RabbitMqSettings(spec);
+        if (settings.FindProblems().ToList() is [_, ..] problems)
+        {
+            throw new SpecException("RabbitMQ", problems);
+        }
+
+        var definitions = settings.DefinitionsPath is { } path ? new StartupDefinitions(DefinitionFiles.Read(path), settings) : null;
+        if (spec.ExistingServer is null)
+        {
+            definitions?.CheckPassword();
+            return new RabbitMqInstanceBuilder(spec, settings, definitions).BuildServer();
+        }
+
+        var request = new LeaseRequest
+        {
+            Administrator = ExistingAddress.Parse(spec.ExistingServer),
+            User = settings.User,
+            Password = settings.Password,
+            VirtualHost = settings.VirtualHost,
+            Plugins = spec.Plugins,
+            Definitions = definitions?.ForOneVirtualHost(),
+        };
+        return InstanceSpec.ForExternal(spec.Name, Role, request.Administrator.Endpoint) with
+        {
+            AcquireLease = (_, token) => RabbitMqLease.AcquireAsync(request, token),
+        };
+    }
+
+    private InstanceSpec BuildServer() => new()
     {
         Name = spec.Name,
-        Role = "rabbitmq",
+        Role = Role,
 
         // In an image it replaces the entry point, which would run it as a user without access to the directory.
         Program = spec.Executable ?? (spec.Image is null ? FindExecutable() : ExecutableName),
         Container = spec.Image is null ? null : new ContainerSpec(spec.Image),
-        Ports = [PortSpec.Main, new(Management), new(Distribution), new(PortMapper)],
+        Ports = [PortSpec.Main, new(Management), new(Distribution), new(PortMapper), .. _plugins.Ports],
         Scheme = "amqp",
-        Environment = GetEnvironment,
+        Environment = plan => GetEnvironment(plan).Concat(GetLoginEnvironment(plan)),
 
         // Those of the user's shell are for another server.
         WithheldVariables =
@@ -40,7 +86,7 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec)
         Access = Describe,
 
         // The port is open before the plugins are.
-        Readiness = Condition.LogLine("Server startup complete"),
+        Readiness = _plugins.AddCheck(Condition.LogLine("Server startup complete")),
         IsImportantLogLine = static line => line.Contains(" [error] ", StringComparison.Ordinal),
         Stop = new StopSpec { IsSignalExitClean = true },
     };
@@ -53,25 +99,25 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec)
 
     private static string GetPath(PlanContext plan, string file) => Path.Combine(plan.Self.Directories.Root, file);
 
+    /// <summary>Below the directory whose files have their words hidden in reports: those would be the names of all queues.</summary>
+    private static string GetDefinitionsPath(PlanContext plan) =>
+        SecretFile.GetUserSecretPath(plan, Path.Combine("definitions", "definitions.json"));
+
+    /// <summary>As bytes, so that no character means anything to the parser of the file.</summary>
+    private static string FormatTerm(string key, string value) => $"{{{key}, <<{string.Join(", ", Encoding.UTF8.GetBytes(value))}>>}}";
+
     /// <summary>A file in a directory of its own. Its words are hidden in reports, unlike those of the other settings.</summary>
-    private string GetPasswordPath(PlanContext plan) => FindSetting(PasswordSetting) is null
+    private string GetPasswordPath(PlanContext plan) => UserPassword is null
         ? GetPath(plan, "secret-settings/password.conf")
         : SecretFile.GetUserSecretPath(plan, "password.conf");
 
-    private Dictionary<string, string> Describe(PlanContext plan)
-    {
-        var (user, password) = (FindSetting("default_user") ?? "guest", FindSetting(PasswordSetting) ?? SecretFile.ReadPassword(plan));
-        var userInfo = $"{Uri.EscapeDataString(user)}:{Uri.EscapeDataString(password)}";
-        var url = $"amqp://{userInfo}@{plan.Self.Address}:{plan.Self.Port}/{Uri.EscapeDataString(FindSetting("default_vhost") ?? "/")}";
-        return new()
-        {
-            ["connectionString"] = url,
-            ["url"] = url,
-            ["managementUrl"] = $"http://{plan.Self.Address}:{plan.Self.GetPort(Management)}",
-            ["user"] = user,
-            ["password"] = password,
-        };
-    }
+    private string GetTermsPath(PlanContext plan) => Path.Combine(Path.GetDirectoryName(GetPasswordPath(plan))!, "advanced.config");
+
+    private Dictionary<string, string> Describe(PlanContext plan) => new Login(
+        new UriBuilder("amqp", plan.Self.Address, plan.Self.Port).Uri,
+        new UriBuilder("http", plan.Self.Address, plan.Self.GetPort(Management)).Uri,
+        User,
+        UserPassword ?? SecretFile.ReadPassword(plan)).Describe(VirtualHost);
 
     private Dictionary<string, string> GetEnvironment(PlanContext plan) => new()
     {
@@ -86,7 +132,7 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec)
         ["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "-kernel inet_dist_use_interface {127,0,0,1} "
             + $"-rabbit quorum_tick_interval {Format((int)QueueStatus.ReportInterval.TotalMilliseconds)}",
         ["RABBITMQ_CONFIG_FILE"] = GetPath(plan, "rabbitmq.conf"),
-        ["RABBITMQ_CONFIG_FILES"] = Path.GetDirectoryName(GetPasswordPath(plan))!,
+        ["RABBITMQ_CONFIG_FILES"] = GetPasswordPath(plan),
         ["RABBITMQ_ENABLED_PLUGINS_FILE"] = GetPath(plan, "enabled_plugins"),
         ["RABBITMQ_CONF_ENV_FILE"] = GetPath(plan, "none"),
         ["RABBITMQ_MNESIA_BASE"] = plan.Self.Directories.Data,
@@ -97,23 +143,62 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec)
         ["RUNNING_UNDER_SYSTEMD"] = "true",
     };
 
-    private string? FindSetting(string name) =>
-        spec.Settings.Select(line => line.Split('=', 2)).LastOrDefault(parts => parts.Length == 2 && parts[0].Trim() == name)?[1].Trim();
+    private IEnumerable<KeyValuePair<string, string>> GetLoginEnvironment(PlanContext plan)
+    {
+        if (NeedsErlangTerms)
+        {
+            yield return new("RABBITMQ_ADVANCED_CONFIG_FILE", GetTermsPath(plan));
+        }
+
+        if (UserPassword is not null || definitions is not null)
+        {
+            // Erlang's crash dump has the memory of the server, and would stay in the kept directory.
+            yield return new("ERL_CRASH_DUMP_SECONDS", "0");
+        }
+    }
 
     private static string Format(int number) => number.ToString(CultureInfo.InvariantCulture);
 
     private async Task WriteFilesAsync(PlanContext plan, CancellationToken cancellationToken)
     {
-        await File.WriteAllTextAsync(GetPath(plan, "enabled_plugins"), "[rabbitmq_management].\n", cancellationToken).ConfigureAwait(false);
-        string[] lines =
-        [
-            $"management.tcp.ip = {plan.Self.ListenAddress}",
-            $"management.tcp.port = {Format(plan.Self.GetPort(Management))}",
-            "loopback_users = none",
-            .. spec.Settings.Where(line => line.Split('=')[0].Trim() != PasswordSetting),
-        ];
-        await File.WriteAllLinesAsync(GetPath(plan, "rabbitmq.conf"), lines, cancellationToken).ConfigureAwait(false);
-        var password = FindSetting(PasswordSetting) ?? await SecretFile.CreatePasswordAsync(plan, cancellationToken).ConfigureAwait(false);
-        await SecretFile.WriteAsync(GetPasswordPath(plan), $"{PasswordSetting} = {password}\n", cancellationToken).ConfigureAwait(false);
+        await File.WriteAllTextAsync(GetPath(plan, "enabled_plugins"), _plugins.FileContent, cancellationToken).ConfigureAwait(false);
+        await File.WriteAllLinesAsync(GetPath(plan, "rabbitmq.conf"), GetLines(plan), cancellationToken).ConfigureAwait(false);
+        var password = UserPassword ?? await SecretFile.CreatePasswordAsync(plan, cancellationToken).ConfigureAwait(false);
+        var line = NeedsErlangTerms ? "# The login is in advanced.config." : $"{RabbitMqSettings.PasswordKey} = {password}";
+        await SecretFile.WriteAsync(GetPasswordPath(plan), $"{line}\n", cancellationToken).ConfigureAwait(false);
+        if (NeedsErlangTerms)
+        {
+            var terms = string.Join(
+                ", ",
+                FormatTerm(RabbitMqSettings.UserKey, User),
+                FormatTerm(RabbitMqSettings.PasswordKey, password),
+                FormatTerm(RabbitMqSettings.VirtualHostKey, VirtualHost));
+            await SecretFile.WriteAsync(GetTermsPath(plan), $"[{{rabbit, [{terms}]}}].\n", cancellationToken).ConfigureAwait(false);
+        }
+
+        if (definitions is not null)
+        {
+            await SecretFile.WriteAsync(GetDefinitionsPath(plan), definitions.Complete(password).ToJsonString(), cancellationToken)
+                .ConfigureAwait(false);
+        }
     }
+
+    private IEnumerable<string> GetLines(PlanContext plan) =>
+    [
+        $"management.tcp.ip = {plan.Self.ListenAddress}",
+        $"management.tcp.port = {Format(plan.Self.GetPort(Management))}",
+        "loopback_users = none",
+        .. NeedsErlangTerms
+            ? Array.Empty<string>()
+            : [$"{RabbitMqSettings.UserKey} = {User}", $"{RabbitMqSettings.VirtualHostKey} = {VirtualHost}"],
+        .. _plugins.GetLines(plan.Self, settings.OtherLines),
+        .. GetImportLines(plan),
+        .. settings.OtherLines,
+    ];
+
+    /// <summary>The older key works in more versions, but not together with the options of the newer one.</summary>
+    private string[] GetImportLines(PlanContext plan) => definitions is null ? []
+        : settings.OtherLines.Any(line => RabbitMqSettings.GetKey(line).StartsWith("definitions.", StringComparison.Ordinal))
+            ? ["definitions.import_backend = local_filesystem", $"definitions.local.path = {GetDefinitionsPath(plan)}"]
+            : [$"load_definitions = {GetDefinitionsPath(plan)}"];
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Baselines;
 using Armadillo.Testing.RabbitMq.Specs;
@@ -25,12 +26,42 @@ public sealed record RabbitMqSpec : ITopologySpec
     public string? Executable { get; init => field = Assign(value); }
 
     /// <summary>
-    /// Lines of <c>rabbitmq.conf</c>, for example <c>default_user = shop</c>. They override those of this library. Default: none.
+    /// Uses a server that others run: <c>amqp://user:password@host:port</c> of an administrator, with <c>?management=PORT_OR_URL</c> unless
+    /// the management API is on port 15672. Tests get a new user and new virtual hosts there. It wins over <see cref="Image"/> and
+    /// <see cref="Executable"/>. Default: none.
     /// </summary>
+    public string? ExistingServer { get; init => field = Assign(value); }
+
+    /// <summary>The user of connection strings, without a colon. Default: <c>guest</c>; on an existing server a unique name.</summary>
+    public string? User { get; init => field = Assign(value); }
+
+    /// <summary>The password of <see cref="User"/>. Default: a random one.</summary>
+    public string? Password { get; init => field = Assign(value); }
+
+    /// <summary>The virtual host of the server's connection string. Default: <c>/</c>; on an existing server a unique name.</summary>
+    public string? VirtualHost { get; init => field = Assign(value); }
+
+    /// <summary>
+    /// Plugins to enable besides <c>rabbitmq_management</c>, for example <c>rabbitmq_consistent_hash_exchange</c>. Those that listen get
+    /// free ports. Default: none.
+    /// </summary>
+    [ListSetting]
+    public IReadOnlyList<string> Plugins { get; init => field = Assign(value); } = [];
+
+    /// <summary>
+    /// A JSON file with exported definitions, or a directory of such files, which the server imports at its start. A relative path starts
+    /// at the directory of the test assembly. Default: none.
+    /// </summary>
+    public string? DefinitionsFile { get; init => field = Assign(value); }
+
+    /// <summary>
+    /// Lines of <c>rabbitmq.conf</c>, for example <c>consumer_timeout = 60000</c>. They override those of this library. Default: none.
+    /// </summary>
+    [ListSetting]
     public IReadOnlyList<string> Settings { get; init => field = Assign(value); } = [];
 
     /// <inheritdoc/>
-    public TopologySpec ToTopologySpec() => new() { Name = Name, Source = this, Instances = [new RabbitMqInstanceBuilder(this).Build()] };
+    public TopologySpec ToTopologySpec() => new() { Name = Name, Source = this, Instances = [RabbitMqInstanceBuilder.Build(this)] };
 
     /// <summary>Whether both describe the same server, so that fixtures can share it.</summary>
     public bool Equals(RabbitMqSpec? other) => SpecEquality.AreEqual(this, other);
@@ -41,6 +72,8 @@ public sealed record RabbitMqSpec : ITopologySpec
     static bool ITopologySpec.SharesEqualServers => true;
 
     IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
+
+    IReadOnlyList<string> ITopologySpec.FindInputFiles() => DefinitionFiles.Find(new RabbitMqSettings(this).DefinitionsPath);
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<RabbitMqSpec, RabbitMqServer>(static (topology, spec) => new RabbitMqServer(topology, topology[spec.Name]))
@@ -53,6 +86,13 @@ public sealed record RabbitMqSpec : ITopologySpec
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) =>
         services.AddArmadilloSection<RabbitMqSpec>("RabbitMq");
+
+    /// <summary>Most other properties can contain a password.</summary>
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append("Name = ").Append(Name).Append(", Image = ").Append(Image).Append(", Executable = ").Append(Executable);
+        return true;
+    }
 
     private T Assign<T>(T value, [CallerMemberName] string property = "")
     {

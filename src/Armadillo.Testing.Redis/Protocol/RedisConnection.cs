@@ -16,16 +16,22 @@ internal sealed class RedisConnection : IDisposable
     }
 
     /// <summary>Connects and logs in.</summary>
-    public static async Task<RedisConnection> OpenAsync(Instance server, CancellationToken cancellationToken)
+    public static Task<RedisConnection> OpenAsync(Instance server, CancellationToken cancellationToken) => OpenAsync(
+        new RedisAddress(server.Endpoint!, server.Access.GetValueOrDefault("user"), server.Access.GetValueOrDefault("password")),
+        cancellationToken);
+
+    /// <summary>Connects and logs in.</summary>
+    public static async Task<RedisConnection> OpenAsync(RedisAddress server, CancellationToken cancellationToken)
     {
         var connection = new RedisConnection();
         try
         {
-            await connection._client.ConnectAsync(server.Endpoint!.Host, server.Endpoint.Port, cancellationToken).ConfigureAwait(false);
+            await connection._client.ConnectAsync(server.Endpoint.IdnHost, server.Endpoint.Port, cancellationToken).ConfigureAwait(false);
             connection._input = new BufferedStream(connection._client.GetStream());
-            if (server.Access.TryGetValue("password", out var password))
+            if ((server.User ?? server.Password) is not null)
             {
-                await connection.ExecuteAsync(new Command("AUTH", password), cancellationToken).ConfigureAwait(false);
+                Command login = server.User is null ? new("AUTH", server.Password!) : new("AUTH", server.User, server.Password ?? "");
+                await connection.ExecuteAsync(login, cancellationToken).ConfigureAwait(false);
             }
 
             return connection;

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Redis.Leases;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Redis.Replication;
 
@@ -19,6 +20,9 @@ public sealed class RedisServer
         """;
 
     private static readonly TimeSpan _catchUpTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>For another test to give back a database of an existing server.</summary>
+    private static readonly TimeSpan _databaseTimeout = TimeSpan.FromMinutes(2);
 
     private readonly Func<IReadOnlyList<RedisServer>> _getServers;
     private readonly SortedSet<int> _freeDatabases = [];
@@ -45,13 +49,15 @@ public sealed class RedisServer
     /// <summary>Whether the reset is going to restart it, so that its primary does not have to wait for it.</summary>
     internal bool NeedsRestart { get; set; }
 
-    internal string? Password => Instance.Access.GetValueOrDefault("password");
+    /// <summary>The databases that it may use on an existing server; null when this library has started the server.</summary>
+    internal RedisLease? Lease => Instance.Plan.Lease as RedisLease;
 
     /// <summary>Runs a command, for example <c>ExecuteAsync("SET", "key", "value")</c>.</summary>
     /// <param name="command">The command and its arguments.</param>
     /// <returns>The reply as text, a list line by line; <see langword="null"/> when there is none.</returns>
     /// <exception cref="InvalidOperationException">Redis refused it; the message contains its error.</exception>
-    public Task<string?> ExecuteAsync(params IReadOnlyList<string> command) => ExecuteAsync(0, command, CancellationToken.None);
+    public Task<string?> ExecuteAsync(params IReadOnlyList<string> command) =>
+        ExecuteAsync(Lease?.Database.Number ?? 0, command, CancellationToken.None);
 
     /// <summary>Waits until this replica has applied everything that its current primary had done before the call.</summary>
     /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
@@ -85,8 +91,17 @@ public sealed class RedisServer
         return (await connection.ExecuteAsync(new Command(command), cancellationToken).ConfigureAwait(false)).Text;
     }
 
-    internal TestRedis TakeDatabase()
+    internal Dictionary<string, string> DescribeAccess(int database) => Lease?.Server.Describe(database)
+        ?? RedisAddress.Describe(Instance.Address, database, Instance.Access.GetValueOrDefault("password"));
+
+    internal async Task<TestRedis> TakeDatabaseAsync(CancellationToken cancellationToken)
     {
+        if (Lease is { } lease)
+        {
+            var claimed = await lease.ClaimAsync(_databaseTimeout * Topology.TimeoutMultiplier, cancellationToken).ConfigureAwait(false);
+            return new TestRedis(this, claimed.Number);
+        }
+
         lock (_freeDatabases)
         {
             var number = _freeDatabases.Count > 0 ? _freeDatabases.Min : _nextDatabase++;
@@ -97,6 +112,12 @@ public sealed class RedisServer
 
     internal async Task ReturnDatabaseAsync(TestRedis database)
     {
+        if (Lease is { } lease)
+        {
+            await lease.ReleaseAsync(database.Number).ConfigureAwait(false);
+            return;
+        }
+
         await database.ExecuteAsync("FLUSHDB").ConfigureAwait(false);
         lock (_freeDatabases)
         {
@@ -106,6 +127,11 @@ public sealed class RedisServer
 
     internal async Task<IReadOnlyList<string>> DescribeKeysAsync(CancellationToken cancellationToken)
     {
+        if (Lease is { } lease)
+        {
+            return await lease.DescribeKeysAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         using var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);
         var lines = new List<string>();
         foreach (var (number, summary) in (await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Databases)

@@ -12,7 +12,7 @@ public sealed class TestRedis
     {
         _server = server;
         Number = number;
-        Access = RedisAccess.Describe(server.Instance.Address, number, server.Password).ToDictionary();
+        Access = server.DescribeAccess(number);
     }
 
     /// <summary>Number of the database.</summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Redis.Leases;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Redis.Replication;
 
@@ -11,6 +12,7 @@ namespace Armadillo.Testing.Redis.Specs;
 internal static partial class RedisInstanceBuilder
 {
     private const string PrimaryPassword = "--masterauth";
+    private const string SettingsFile = "settings.conf";
 
     /// <summary>Data survives a kill of the server, as in production, but nobody waits for the disk.</summary>
     private static readonly string[] _defaults =
@@ -25,20 +27,45 @@ internal static partial class RedisInstanceBuilder
     /// </summary>
     private static readonly string[] _version7Defaults = ["--enable-debug-command", "yes", "--shutdown-on-sigterm", "force"];
 
+    /// <exception cref="SpecException">The spec is invalid.</exception>
     public static InstanceSpec Build(RedisSpec spec)
     {
+        var settings = new RedisSettings(spec);
+        if (settings.FindProblems().ToList() is [_, ..] problems)
+        {
+            throw new SpecException("Redis", problems);
+        }
+
+        if (spec.ExistingServer is null)
+        {
+            return BuildServer(spec, settings);
+        }
+
+        var address = ExistingAddress.Parse(spec.ExistingServer, settings.Password);
+        return InstanceSpec.ForExternal(spec.Name, spec.Name, address.Endpoint) with
+        {
+            AcquireLease = (_, token) => RedisLease.AcquireAsync(address, token),
+        };
+    }
+
+    private static InstanceSpec BuildServer(RedisSpec spec, RedisSettings settings)
+    {
         List<string> arguments = [.. GetReplicaArguments(spec), .. spec.Arguments];
-        var password = ServerArguments.RemovePassword(arguments, "--requirepass");
+        ServerArguments.RemovePassword(arguments, "--requirepass");
+        var password = settings.Password;
         var isReplica = ServerArguments.FindReplicaOf(arguments) >= 0;
-        var mayHaveSecrets = password is not null || isReplica
+        var mayHaveFiles = password is not null || isReplica || spec.Settings.Count > 0
             || ServerArguments.RemovePassword([.. arguments], PrimaryPassword) is not null;
 
         // The port is open earlier, while the data is read after a restart.
         var hasStarted = Condition.LogLine("Ready to accept connections");
 
+        // Between the defaults and the arguments, because the last value of a directive wins.
+        string[] includes = settings.PublicLines.Length == 0 ? [] : ["--include", $"{{directory}}/{SettingsFile}"];
+
         // In an image, the executable replaces the entry point, which would run it as a user without access to the directory.
         var executable = spec.Executable ?? "redis-server";
-        var instance = new ServerSpec(executable, [.. _defaults, .. _replicationDefaults, .. arguments])
+        var instance = new ServerSpec(executable, [.. _defaults, .. _replicationDefaults, .. includes, .. arguments])
         {
             Name = spec.Name,
             Container = spec.Image is null ? null : new ContainerSpec(spec.Image),
@@ -47,10 +74,10 @@ internal static partial class RedisInstanceBuilder
         return instance with
         {
             Scheme = RedisInstances.Scheme,
-            Questions = answers => answers.Count == 0 ? [new ProgramQuestion(executable, "--version")] : [],
-            Prepare = !mayHaveSecrets ? null : (plan, token) => Separate(plan).Secrets is { Length: > 0 } secrets
-                ? SecretFile.WriteAsync(GetFile(plan), secrets, token)
-                : Task.CompletedTask,
+            Questions = answers => answers.Count > 0 ? []
+                : spec.Image is null ? [new ProgramQuestion(executable, "--version")]
+                : [new ProgramQuestion(executable, "--version"), ImageModules.Question],
+            Prepare = mayHaveFiles ? WriteFilesAsync : null,
             Arguments = plan =>
             [
                 .. Separate(plan).Secrets.Length == 0 ? Array.Empty<string>() : [GetFile(plan)],
@@ -59,10 +86,25 @@ internal static partial class RedisInstanceBuilder
 
                 // Sentinel and clients connect to what a replica announces, and every primary can become one.
                 .. plan.Self.PeerPort == plan.Self.Port ? Array.Empty<string>() : ["--replica-announce-port", $"{plan.Self.PeerPort}"],
+                .. plan.Answers is [_, var modules] ? ImageModules.GetArguments(modules, [.. arguments, .. spec.Settings.Values]) : [],
                 .. Separate(plan).Arguments,
             ],
-            Access = plan => RedisAccess.Describe($"{plan.Self.Address}:{plan.Self.Port}", 0, password),
+            Access = plan => RedisAddress.Describe($"{plan.Self.Address}:{plan.Self.Port}", 0, password),
         };
+
+        async Task WriteFilesAsync(PlanContext plan, CancellationToken cancellationToken)
+        {
+            if (includes.Length > 0)
+            {
+                var path = Path.Combine(plan.Self.Directories.Root, SettingsFile);
+                await File.WriteAllTextAsync(path, settings.PublicLines, cancellationToken).ConfigureAwait(false);
+            }
+
+            if (Separate(plan).Secrets is { Length: > 0 } secrets)
+            {
+                await SecretFile.WriteAsync(GetFile(plan), secrets, cancellationToken).ConfigureAwait(false);
+            }
+        }
 
         // Only now, because the password of the primary may be a placeholder.
         (List<string> Arguments, string Secrets) Separate(PlanContext plan)
@@ -71,14 +113,14 @@ internal static partial class RedisInstanceBuilder
             var primary = FindPrimary(spec, plan, filled);
 
             // After a failover, a primary follows a server that has the same password as itself.
-            var primaryPassword = ServerArguments.RemovePassword(filled, PrimaryPassword)
+            var primaryPassword = ServerArguments.RemovePassword(filled, PrimaryPassword) ?? settings.PrimaryPassword
                 ?? (primary is null ? password : primary.Access.GetValueOrDefault("password"));
-            return (filled, FormatSetting("requirepass", password) + FormatSetting("masterauth", primaryPassword));
+            return (filled, FormatSetting("requirepass", password) + FormatSetting("masterauth", primaryPassword) + settings.SecretLines);
         }
     }
 
     private static bool IsVersion7OrLater(PlanContext plan) =>
-        plan.Answers is [var answer] && MajorVersion().Match(answer.Output) is { Success: true } match
+        plan.Answers is [var answer, ..] && MajorVersion().Match(answer.Output) is { Success: true } match
         && int.Parse(match.Groups["major"].ValueSpan, CultureInfo.InvariantCulture) >= 7;
 
     private static string GetFile(PlanContext plan) => SecretFile.GetUserSecretPath(plan, "password.conf");
@@ -106,6 +148,12 @@ internal static partial class RedisInstanceBuilder
     {
         var port = ServerArguments.FindPrimaryPort(arguments);
         var primary = plan.Instances.FirstOrDefault(instance => ReplicationState.HasPort(instance, port));
+        if (primary is null && plan.Instances.Any(instance => instance.Name.Equals(spec.ReplicaOf, StringComparison.OrdinalIgnoreCase)))
+        {
+            throw new SpecException("Redis", [
+                $"ReplicaOf of '{spec.Name}' is '{spec.ReplicaOf}', an existing server; a replica would copy the data of others."]);
+        }
+
         return primary is not null || spec.ReplicaOf is null ? primary : throw new SpecException("Redis", [
             $"ReplicaOf of '{spec.Name}' is '{spec.ReplicaOf}', but no server has that name. "
             + $"There are: {string.Join(", ", plan.Instances.Select(instance => instance.Name))}."]);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Baselines;
 using Armadillo.Testing.Redis.Specs;
@@ -18,15 +19,33 @@ public sealed record RedisSpec : ITopologySpec
     /// <summary>Name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>redis</c>.</summary>
     public string Name { get; init; } = "redis";
 
-    /// <summary>Runs the server from an image, for example <c>redis:7</c> or <c>valkey/valkey:8</c>. Default: none.</summary>
+    /// <summary>
+    /// Runs the server from an image, for example <c>redis:8</c> or <c>valkey/valkey:8</c>, with the modules that the official images load.
+    /// Default: none.
+    /// </summary>
     public string? Image { get; init => field = Assign(value); }
 
     /// <summary>The executable: a path, or a name on PATH, for example <c>valkey-server</c>. Default: <c>redis-server</c>.</summary>
     public string? Executable { get; init => field = Assign(value); }
 
     /// <summary>
-    /// More arguments of the server, for example <c>--requirepass secret</c> as two; connection strings then have the password.
-    /// Default: none.
+    /// Uses a server that others run: <c>redis://[user:password@]host:port</c>, or a connection string of StackExchange.Redis. Only empty
+    /// databases are used there. It wins over <see cref="Image"/> and <see cref="Executable"/>. Default: none.
+    /// </summary>
+    public string? ExistingServer { get; init => field = Assign(value); }
+
+    /// <summary>The password that clients need; connection strings have it. It cannot contain a comma. Default: none.</summary>
+    public string? Password { get; init => field = Assign(value); }
+
+    /// <summary>
+    /// Directives of <c>redis.conf</c> with their values as written there, for example <c>maxmemory-policy</c> and <c>allkeys-lru</c>. They
+    /// override those of this library. Default: none.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> Settings { get; init => field = Assign(value); } = new Dictionary<string, string>();
+
+    /// <summary>
+    /// More arguments of the server, which override <see cref="Settings"/> and may contain placeholders. <c>--requirepass secret</c> as two
+    /// is the same as <see cref="Password"/>. Default: none.
     /// </summary>
     public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
 
@@ -53,11 +72,19 @@ public sealed record RedisSpec : ITopologySpec
         .AddKit<RedisSpec, RedisServer>(static (provider, topology, spec) =>
             new RedisServer(topology, topology[spec.Name], () => provider.GetRequiredService<KitServers<RedisServer>>().All))
         .WithTestResource(
-            static (server, _) => Task.FromResult(server.TakeDatabase()), static (server, database) => server.ReturnDatabaseAsync(database))
-        .WithBaseline(static server => new RedisBaseline(server))
+            static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database))
+        .WithBaseline(static server =>
+            server.Lease is { } lease ? new ClaimedDatabaseBaseline(server, lease.Database) : new RedisBaseline(server))
         .WithBundleSection("Redis keys", static server => server.Instance, static (server, token) => server.DescribeKeysAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<RedisSpec>("Redis");
+
+    /// <summary>Most other properties can contain a password.</summary>
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append("Name = ").Append(Name).Append(", Image = ").Append(Image).Append(", Executable = ").Append(Executable);
+        return true;
+    }
 
     private T Assign<T>(T value, [CallerMemberName] string property = "")
     {

@@ -1,0 +1,155 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Armadillo.Testing.RabbitMq.Protocol;
+using Armadillo.Testing.Specs;
+
+namespace Armadillo.Testing.RabbitMq.Leases;
+
+/// <summary>What a spec asks of an existing server. Names and the password are null unless the spec has chosen them.</summary>
+internal sealed class LeaseRequest
+{
+    public required Login Administrator { get; init; }
+
+    public required string? User { get; init; }
+
+    public required string? Password { get; init; }
+
+    public required string? VirtualHost { get; init; }
+
+    public required IReadOnlyList<string> Plugins { get; init; }
+
+    /// <summary>The definitions for the virtual host; null for none.</summary>
+    public required JsonObject? Definitions { get; init; }
+}
+
+/// <summary>The user and the virtual hosts that one topology has created on an existing server.</summary>
+internal sealed class RabbitMqLease : IServerLease
+{
+    private readonly LeaseName _name = LeaseName.Create();
+    private readonly Login _user;
+    private readonly string _virtualHost;
+    private AmqpConnection? _lock;
+
+    private RabbitMqLease(LeaseRequest request)
+    {
+        var password = request.Password ?? RandomNumberGenerator.GetHexString(32, lowercase: true);
+        _user = new Login(request.Administrator.Endpoint, request.Administrator.ManagementUrl, request.User ?? _name.Text, password);
+        _virtualHost = request.VirtualHost ?? _name.Text;
+        Api = new ManagementApi(request.Administrator) { Scope = _virtualHost };
+    }
+
+    public IReadOnlyDictionary<string, string> Access => _user.Describe(_virtualHost);
+
+    /// <summary>The API as the administrator, with the scope of the default virtual host.</summary>
+    public ManagementApi Api { get; }
+
+    public static async Task<IServerLease> AcquireAsync(LeaseRequest request, CancellationToken cancellationToken)
+    {
+        var lease = new RabbitMqLease(request);
+        var hasBegun = false;
+        try
+        {
+            await lease.CheckServerAsync(request, cancellationToken).ConfigureAwait(false);
+            await LeaseLock.RemoveAbandonedAsync(request.Administrator, lease.Api, cancellationToken).ConfigureAwait(false);
+            hasBegun = true;
+            await lease.CreateAsync(request, cancellationToken).ConfigureAwait(false);
+            return lease;
+        }
+        catch
+        {
+            // The first failure says more than that of the cleanup.
+            await (hasBegun ? lease.DisposeAsync().AsTask() : Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            lease.Api.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Creates the virtual host of a test, and returns its name.</summary>
+    public async Task<string> CreateTestHostAsync(string suffix, CancellationToken cancellationToken)
+    {
+        var name = $"{_name.Text}-{suffix}";
+        await CreateVirtualHostAsync(name, cancellationToken).ConfigureAwait(false);
+        return name;
+    }
+
+    public Task<List<string>> ListVirtualHostsAsync(CancellationToken cancellationToken) =>
+        _name.ListVirtualHostsAsync(Api, cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            await _name.DeleteAllAsync(Api, CancellationToken.None).ConfigureAwait(false);
+        }
+        finally
+        {
+            Api.Dispose();
+            if (_lock is not null)
+            {
+                await _lock.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static InvalidOperationException Exists(string kind, string name, string property) => new(
+        $"The {kind} '{name}' exists already, and belongs to somebody else or to another fixture. "
+        + $"Leave out {property} to get a unique name.");
+
+    private async Task CheckServerAsync(LeaseRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Api.ListAsync(["users"], cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is HttpRequestException or JsonException or InvalidOperationException)
+        {
+            throw new InvalidOperationException(
+                $"The management API at {request.Administrator.ManagementUrl} cannot be used: {e.Message.TrimEnd('.')}. The kit needs the "
+                + "plugin rabbitmq_management and a user with the tag administrator; ?management=PORT_OR_URL names another address.",
+                e);
+        }
+
+        if (request.Plugins.Count == 0)
+        {
+            return;
+        }
+
+        // Unlike the list of enabled plugins, that of the running applications has those that others depend on.
+        var nodes = await Api.ListAsync(["nodes"], cancellationToken).ConfigureAwait(false);
+        var enabled = nodes.SelectMany(node => (node["enabled_plugins"] as JsonArray ?? []).Select(plugin => (string?)plugin)
+            .Concat((node["applications"] as JsonArray ?? []).Select(application => (string?)application?["name"])));
+        if (request.Plugins.Except(enabled).ToList() is [_, ..] missing)
+        {
+            throw new InvalidOperationException(
+                $"The server does not report these Plugins as enabled: {string.Join(", ", missing)}. "
+                + "Enable them there; the kit does not change the configuration of an existing server.");
+        }
+    }
+
+    private async Task CreateAsync(LeaseRequest request, CancellationToken cancellationToken)
+    {
+        _lock = await LeaseLock.TakeAsync(_name, request.Administrator, Api, cancellationToken).ConfigureAwait(false);
+        if (!await _name.TryCreateUserAsync(Api, _user, cancellationToken).ConfigureAwait(false))
+        {
+            throw Exists("user", _user.User, nameof(request.User));
+        }
+
+        await CreateVirtualHostAsync(_virtualHost, cancellationToken).ConfigureAwait(false);
+        await Api.GrantAllAsync(_virtualHost, request.Administrator.User, cancellationToken).ConfigureAwait(false);
+        if (request.Definitions is { } definitions)
+        {
+            await Api.PostAsync(Api.GetScopedPath("definitions"), definitions, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CreateVirtualHostAsync(string name, CancellationToken cancellationToken)
+    {
+        if (!await _name.TryCreateVirtualHostAsync(Api, name, cancellationToken).ConfigureAwait(false))
+        {
+            throw Exists("virtual host", name, nameof(LeaseRequest.VirtualHost));
+        }
+
+        await Api.GrantAllAsync(name, _user.User, cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,32 @@
+namespace Armadillo.Testing.RabbitMq.Protocol;
+
+/// <summary>Where a server is and how to log in. Not a record, which would print the password.</summary>
+internal sealed class Login(Uri endpoint, Uri managementUrl, string user, string password)
+{
+    public Uri Endpoint => endpoint;
+
+    public Uri ManagementUrl => managementUrl;
+
+    public string User => user;
+
+    public string Password => password;
+
+    /// <summary>Returns the login of tests, with addresses that no link fault disturbs.</summary>
+    public static Login Of(Instance server) =>
+        new(server.Endpoint!, new Uri(server.Plan.DirectAccess["managementUrl"]), server.Access["user"], server.Access["password"]);
+
+    /// <summary>Returns what tests and other servers get.</summary>
+    public Dictionary<string, string> Describe(string virtualHost)
+    {
+        var userInfo = $"{Uri.EscapeDataString(user)}:{Uri.EscapeDataString(password)}";
+        var url = $"amqp://{userInfo}@{endpoint.Authority}/{Uri.EscapeDataString(virtualHost)}";
+        return new()
+        {
+            ["connectionString"] = url,
+            ["url"] = url,
+            ["managementUrl"] = managementUrl.AbsoluteUri.TrimEnd('/'),
+            ["user"] = user,
+            ["password"] = password,
+        };
+    }
+}

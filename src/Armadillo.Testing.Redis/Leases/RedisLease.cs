@@ -1,0 +1,129 @@
+using System.Collections.Concurrent;
+using Armadillo.Testing.Redis.Protocol;
+using Armadillo.Testing.Specs;
+
+namespace Armadillo.Testing.Redis.Leases;
+
+/// <summary>
+/// The databases that one topology uses on an existing server. Database 0 is never among them, because every client that names none
+/// writes there. Keys in an unclaimed database are never deleted: nothing proves that a killed test process wrote them all.
+/// </summary>
+internal sealed class RedisLease : IServerLease
+{
+    private const int MaxDatabases = 1 << 16;
+
+    /// <summary>Shorter than the limit of a start, so that the failure has the cause.</summary>
+    private static readonly TimeSpan _startTimeout = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan _firstInterval = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan _maxInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrentDictionary<int, ClaimedDatabase> _claimed = [];
+    private readonly int _databaseCount;
+
+    private RedisLease(RedisAddress server, int databaseCount) => (Server, _databaseCount) = (server, databaseCount);
+
+    public RedisAddress Server { get; }
+
+    /// <summary>The database of applications, and of tests that ask for the server.</summary>
+    public ClaimedDatabase Database { get; private set; } = null!;
+
+    public IReadOnlyDictionary<string, string> Access => Server.Describe(Database.Number);
+
+    public static async Task<IServerLease> AcquireAsync(RedisAddress server, CancellationToken cancellationToken)
+    {
+        using var connection = await RedisConnection.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        await connection.ExecuteAsync(new Command("SELECT", 0), cancellationToken).ConfigureAwait(false);
+        var role = await connection.SendAsync([new Command("ROLE")], cancellationToken).ConfigureAwait(false);
+        if (role[0].Items is [{ Text: "slave" }, ..])
+        {
+            throw new InvalidOperationException("The server is a replica. Give the address of its primary.");
+        }
+
+        var lease = new RedisLease(server, await CountDatabasesAsync(connection, cancellationToken).ConfigureAwait(false));
+        lease.Database = await lease.ClaimAsync(_startTimeout, cancellationToken).ConfigureAwait(false);
+        return lease;
+    }
+
+    /// <summary>Claims the free database with the highest number. Waits while other tests have some that they will give back.</summary>
+    /// <exception cref="InvalidOperationException">None is free.</exception>
+    public async Task<ClaimedDatabase> ClaimAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var connection = await RedisConnection.OpenAsync(Server, cancellationToken).ConfigureAwait(false);
+        var deadline = Deadline.After(timeout, TimeProvider.System);
+        var wasHopeless = false;
+        for (var interval = _firstInterval; ; interval = interval * 2 < _maxInterval ? interval * 2 : _maxInterval)
+        {
+            var (claimed, filled) = (new List<int>(), new List<int>());
+            for (var number = _databaseCount - 1; number > 0; number--)
+            {
+                var state = _claimed.ContainsKey(number)
+                    ? (Claims: 1, IsEmpty: false)
+                    : await ClaimedDatabase.InspectAsync(connection, number, cancellationToken).ConfigureAwait(false);
+                if (state is (0, true)
+                    && await ClaimedDatabase.TryClaimAsync(Server, connection, number, cancellationToken).ConfigureAwait(false) is { } free)
+                {
+                    return _claimed[number] = free;
+                }
+
+                (state is (0, false) ? filled : claimed).Insert(0, number);
+            }
+
+            // Twice, because another process may have claimed and filled a database between the two questions about it.
+            var isHopeless = claimed.TrueForAll(number => number == Database?.Number);
+            if ((isHopeless && wasHopeless) || deadline.Remaining <= TimeSpan.Zero)
+            {
+                throw new InvalidOperationException(
+                    $"The Redis server at {Server.Endpoint.Authority} has no free database. Database 0 is never used; "
+                    + $"claimed by tests: {Format(claimed)}; not empty: {Format(filled)}. "
+                    + "Empty those that killed test runs have left, or start the server with more, for example --databases 64.");
+            }
+
+            wasHopeless = isHopeless;
+
+            // At random, so that two that have backed off from the same database do not meet again.
+            await Task.Delay(interval * (0.5 + (Random.Shared.NextDouble() / 2)), TimeProvider.System, cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        static string Format(List<int> numbers) => numbers.Count == 0 ? "none" : string.Join(", ", numbers);
+    }
+
+    public Task ReleaseAsync(int number) =>
+        _claimed.TryRemove(number, out var database) ? database.DisposeAsync().AsTask() : Task.CompletedTask;
+
+    /// <summary>Lists the first keys of the claimed databases, and nothing of the others.</summary>
+    public async Task<IReadOnlyList<string>> DescribeKeysAsync(CancellationToken cancellationToken)
+    {
+        var lines = new List<string>();
+        foreach (var database in _claimed.Values.OrderBy(database => database.Number))
+        {
+            using var connection = await database.OpenAsync(cancellationToken).ConfigureAwait(false);
+            var keys = await ClaimedDatabase.ListKeysAsync(connection, cancellationToken).ConfigureAwait(false);
+            var questions = keys.Take(200).SelectMany(key => new Command[] { new("TYPE", key), new("TTL", key) });
+            var replies = await connection.SendAsync([.. questions], cancellationToken).ConfigureAwait(false);
+            lines.AddRange(keys.Count == 0 ? [] : [$"database {database.Number}: keys={keys.Count}"]);
+            lines.AddRange(keys.Zip(
+                replies.Chunk(2), (key, facts) => $"{facts[0].Text} {new Reply(key).Text} (expires in {facts[1].Text} s)"));
+        }
+
+        return lines;
+    }
+
+    public ValueTask DisposeAsync() => new(Task.WhenAll(_claimed.Keys.Select(ReleaseAsync)));
+
+    /// <summary>By trying, because shared servers often disable CONFIG.</summary>
+    private static async Task<int> CountDatabasesAsync(RedisConnection connection, CancellationToken cancellationToken)
+    {
+        var (existing, missing) = (0, MaxDatabases);
+        while (missing - existing > 1)
+        {
+            var middle = (existing + missing) / 2;
+            var replies = await connection.SendAsync([new Command("SELECT", middle)], cancellationToken).ConfigureAwait(false);
+            (existing, missing) = replies[0].Error is null ? (middle, missing) : (existing, middle);
+        }
+
+        return missing > 1 ? missing : throw new InvalidOperationException(
+            "The server has only database 0, as in cluster mode. The kit needs numbered databases to keep its keys apart from others.");
+    }
+}

@@ -12,6 +12,33 @@ namespace Armadillo.Testing.Containers.Tests;
 /// <summary>The small kits with an image in place of the installed programs. A remote engine gives the servers a network of their own.</summary>
 public sealed class KitImageTests : ContainerTest
 {
+    private const string CopyRedis = """
+        cp -L "$(command -v redis-server)" root/usr/bin/
+        for file in $(ldd root/usr/bin/redis-server | grep -o '/[^ ]*'); do
+          directory=root$(realpath "$(dirname "$file")")
+          mkdir -p "$directory" && cp -L "$file" "$directory/"
+        done
+
+        """;
+
+    /// <summary>Modules that only register their names, where the official images have theirs, and an empty file that is none.</summary>
+    private const string AddModules = """
+        cp -L /bin/sh root/usr/bin/
+        cat > module.c <<'END'
+        int RedisModule_OnLoad(void **context) {
+          void (*setAttributes)(void *, const char *, int, int);
+          ((int (*)(const char *, void *))context[0])("RedisModule_SetModuleAttribs", &setAttributes);
+          setAttributes(context, NAME, 1, 1);
+          return 0;
+        }
+        END
+        for module in usr/local/lib/redis/modules/official usr/lib/valkey/bundled opt/redis-stack/lib/rejson; do
+          mkdir -p "root/${module%/*}"
+          cc -shared -fPIC -DNAME="\"${module##*/}\"" -o "root/$module.so" module.c
+        done
+        touch root/usr/local/lib/redis/modules/empty.so
+        """;
+
     [ContainerFact]
     public Task A_test_has_a_Redis_database_in_a_container() => UseAsync<TestRedis>(new RedisSpec { Image = RedisImage }, async database =>
     {
@@ -25,6 +52,30 @@ public sealed class KitImageTests : ContainerTest
     public Task Redis_in_a_container_reads_its_password_from_the_file() => UseAsync<TestRedis>(
         new RedisSpec { Image = RedisImage, Arguments = ["--requirepass", "secret"] },
         async database => Assert.Equal("PONG", await database.ExecuteAsync("PING")));
+
+    [ContainerFact]
+    public async Task Redis_loads_the_modules_of_its_image_but_none_twice()
+    {
+        const string Image = "armadillo-tests/redis-modules:7";
+        await ImportedImage.CreateAsync(Image, CopyRedis + AddModules, ["ENV PATH=/usr/bin"]);
+        var settings = new Dictionary<string, string> { ["loadmodule"] = "/usr/lib/valkey/bundled.so an-argument" };
+
+        await UseAsync<TestRedis>(new RedisSpec { Image = Image, Password = "secret", Settings = settings }, async database =>
+        {
+            var modules = (await database.ExecuteAsync("MODULE", "LIST"))!.Split('\n');
+            Assert.Equal(["bundled", "official", "rejson"], modules.Where((_, i) => i > 0 && modules[i - 1] == "name").Order());
+            Assert.Contains("an-argument", modules);
+        });
+    }
+
+    [ContainerFact]
+    public async Task An_image_of_Redis_needs_no_shell()
+    {
+        const string Image = "armadillo-tests/redis-only:7";
+        await ImportedImage.CreateAsync(Image, CopyRedis, ["ENV PATH=/usr/bin"]);
+
+        await UseAsync<TestRedis>(new RedisSpec { Image = Image }, async redis => Assert.Equal("PONG", await redis.ExecuteAsync("PING")));
+    }
 
     [ContainerFact]
     public async Task A_Redis_replica_in_a_container_has_the_keys_of_its_primary()
@@ -44,7 +95,11 @@ public sealed class KitImageTests : ContainerTest
         const string Image = "armadillo-tests/rabbitmq:3";
         await DebianImage.CreateAsync(Image, "/usr/bin/erl", "/usr/lib/erlang /usr/lib/rabbitmq", "/usr/lib/rabbitmq/bin");
 
-        await UseAsync<TestVirtualHost>(new RabbitMqSpec { Image = Image }, async virtualHost =>
+        var definitions = Path.Combine(Directory.CreateDirectory(Root).FullName, "definitions.json");
+        await File.WriteAllTextAsync(definitions, """{ "vhosts": [{ "name": "shop" }] }""");
+
+        // The user exists only if the server has read the definitions.
+        await UseAsync<TestVirtualHost>(new RabbitMqSpec { Image = Image, DefinitionsFile = definitions }, async virtualHost =>
         {
             await using var connection = await new ConnectionFactory { Uri = new Uri(virtualHost.ConnectionString) }.CreateConnectionAsync();
             await using var channel = await connection.CreateChannelAsync(new CreateChannelOptions(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true));

@@ -26,6 +26,9 @@ internal sealed class LeaseRequest
 /// <summary>The user and the virtual hosts that one topology has created on an existing server.</summary>
 internal sealed class RabbitMqLease : IServerLease
 {
+    private static readonly TimeSpan _reportTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan _reportPollInterval = TimeSpan.FromMilliseconds(500);
+
     private readonly LeaseName _name = LeaseName.Create();
     private readonly Login _user;
     private readonly string _virtualHost;
@@ -110,20 +113,34 @@ internal sealed class RabbitMqLease : IServerLease
                 e);
         }
 
-        if (request.Plugins.Count == 0)
-        {
-            return;
-        }
-
-        // Unlike the list of enabled plugins, that of the running applications has those that others depend on.
-        var nodes = await Api.ListAsync(["nodes"], cancellationToken).ConfigureAwait(false);
-        var enabled = nodes.SelectMany(node => (node["enabled_plugins"] as JsonArray ?? []).Select(plugin => (string?)plugin)
-            .Concat((node["applications"] as JsonArray ?? []).Select(application => (string?)application?["name"])));
-        if (request.Plugins.Except(enabled).ToList() is [_, ..] missing)
+        if (request.Plugins.Count > 0
+            && await FindMissingPluginsAsync(request.Plugins, cancellationToken).ConfigureAwait(false) is [_, ..] missing)
         {
             throw new InvalidOperationException(
                 $"The server does not report these Plugins as enabled: {string.Join(", ", missing)}. "
                 + "Enable them there; the kit does not change the configuration of an existing server.");
+        }
+    }
+
+    /// <summary>A node reports every five seconds, at first while its plugins are starting. So only a second report is proof.</summary>
+    private async Task<List<string>> FindMissingPluginsAsync(IReadOnlyList<string> plugins, CancellationToken cancellationToken)
+    {
+        var deadline = Deadline.After(_reportTimeout, TimeProvider.System);
+        var uptimes = new HashSet<string>();
+        while (true)
+        {
+            // Unlike the list of enabled plugins, that of the running applications has those that others depend on.
+            var nodes = await Api.ListAsync(["nodes"], cancellationToken).ConfigureAwait(false);
+            var enabled = nodes.SelectMany(node => (node["enabled_plugins"] as JsonArray ?? []).Select(plugin => $"{plugin}")
+                .Concat((node["applications"] as JsonArray ?? []).Select(application => $"{application?["name"]}")));
+            var missing = plugins.Except(enabled).ToList();
+            uptimes.UnionWith(nodes.Select(node => node["uptime"]?.ToString()).OfType<string>().Take(1));
+            if (missing.Count == 0 || uptimes.Count > 1 || deadline.Remaining <= TimeSpan.Zero)
+            {
+                return missing;
+            }
+
+            await Task.Delay(_reportPollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -29,7 +29,7 @@ internal static class Broker
         channel.BasicPublishAsync("", queue, Encoding.UTF8.GetBytes(text)).AsTask();
 
     /// <summary>Sends a request such as <c>PUT vhosts/shop {}</c> to the HTTP API.</summary>
-    public static async Task RequestAsync(this RabbitMqServer server, string text)
+    public static async Task<string> RequestAsync(this RabbitMqServer server, string text)
     {
         var (access, words) = (server.Instance.Access, text.Split(' ', 3));
         using var client = LoopbackHttp.CreateClient();
@@ -38,6 +38,8 @@ internal static class Broker
         request.Headers.Authorization = new AuthenticationHeaderValue("Basic", credentials);
         request.Content = words.Length > 2 ? new StringContent(words[2].Replace('\'', '"'), Encoding.UTF8, "application/json") : null;
         using var response = await client.SendAsync(request);
-        Assert.True(response.IsSuccessStatusCode, $"{text}: {response.StatusCode} {await response.Content.ReadAsStringAsync()}");
+        var body = await response.Content.ReadAsStringAsync();
+        Assert.True(response.IsSuccessStatusCode, $"{text}: {response.StatusCode} {body}");
+        return body;
     }
 }

@@ -1,0 +1,147 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Text;
+using Armadillo.Testing.RabbitMq;
+using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using RabbitMQ.Client;
+
+namespace Armadillo.Testing.Kits.Tests;
+
+public sealed class RabbitMqSpecTests : IDisposable
+{
+    /// <summary>The hash is the example of RabbitMQ's documentation, for the password <c>test12</c>.</summary>
+    private const string Definitions = """
+        {
+          // An exchange of a plugin.
+          "users": [{ "name": "guest", "password_hash": "kI3GCqW5JLMJa4iX1lo7X4D6XbYqlLgxIs30+P6tENUV2POR", "tags": [] }],
+          "vhosts": [{ "name": "läden" }],
+          "permissions": [{ "user": "guest", "vhost": "läden", "configure": ".*", "write": ".*", "read": ".*" }],
+          "exchanges": [{ "name": "spread", "vhost": "läden", "type": "x-consistent-hash", "durable": true, "auto_delete": false }],
+          "queues": [{ "name": "orders", "vhost": "läden", "durable": true, "auto_delete": false, "arguments": {} }],
+          "bindings": [{ "source": "spread", "vhost": "läden", "destination": "orders", "destination_type": "queue", "routing_key": "1" }],
+        }
+        """;
+
+    private readonly string _file = Path.Combine(AppContext.BaseDirectory, $"definitions-{Guid.NewGuid():N}.json");
+
+    public RabbitMqSpecTests() => File.WriteAllText(_file, Definitions.ReplaceLineEndings("\r\n"), Encoding.Unicode);
+
+    public void Dispose() => File.Delete(_file);
+
+    [Fact]
+    public async Task Plugins_and_definitions_are_there_from_the_start_and_after_each_reset()
+    {
+        await using var tests = new TestSeries<RabbitMqFixture>(() => new Configured(new RabbitMqSpec
+        {
+            Settings = [$"load_definitions = {Path.GetFileName(_file)}"],
+            Plugins =
+                ["rabbitmq_consistent_hash_exchange", "rabbitmq_web_mqtt", "rabbitmq_web_stomp", "rabbitmq_stream", "rabbitmq_prometheus"],
+        }));
+        var server = tests.Fixture.Server;
+        var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
+        foreach (var name in new[] { "mqtt", "web-mqtt", "stomp", "web-stomp", "stream", "prometheus" })
+        {
+            Assert.Contains(new IPEndPoint(IPAddress.Loopback, server.Instance.Plan.Allocation.GetPort(name)), listeners);
+        }
+
+        Assert.Equal("", await tests.RunAsync(async () =>
+        {
+            await PublishAsTheUserOfTheDefinitionsAsync();
+            await server.UseAsync(channel => channel.QueueDeleteAsync("orders"));
+        }));
+        var output = await tests.RunAsync(async () =>
+        {
+            await PublishAsTheUserOfTheDefinitionsAsync();
+            await server.RequestAsync("DELETE users/armadillo");
+        });
+
+        Assert.Contains("slow reset of rabbitmq", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("fresh topology", output, StringComparison.Ordinal);
+        await PublishAsTheUserOfTheDefinitionsAsync();
+
+        async Task PublishAsTheUserOfTheDefinitionsAsync()
+        {
+            var factory = new ConnectionFactory { Uri = new Uri(tests.Fixture.ConnectionString), UserName = "guest", Password = "test12" };
+            await using var connection = await factory.CreateConnectionAsync();
+            await using var channel = await connection.OpenChannelAsync();
+            await channel.BasicPublishAsync("spread", "any", new byte[1]);
+            Assert.Equal([new("orders", 1)], await server.GetQueueLengthsAsync());
+        }
+    }
+
+    [Fact]
+    public async Task A_plugin_that_has_not_started_fails_the_start()
+    {
+        var spec = new RabbitMqSpec { Plugins = ["rabbitmq_top", "rabbitmq_typo"] }.ToTopologySpec();
+        spec = spec.ReplaceInstance("rabbitmq", server => server with
+        {
+            // The real server takes seconds to say the same.
+            Program = "sh",
+            Arguments = static _ => ["-c", "echo 'Server startup complete; 1 plugins started.'; echo ' * rabbitmq_top'; exec sleep 1000"],
+        });
+        await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => services.GetRequiredService<ITopologyStarter>().StartAsync(spec));
+
+        Assert.Contains("the server does not have rabbitmq_typo", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void What_cannot_work_is_refused_by_name()
+    {
+        AssertRefused(new() { Password = "hidden", Settings = ["default_pass = other"] }, "Password and the setting 'default_pass' differ");
+        AssertRefused(new() { User = "a:b" }, "colon");
+        AssertRefused(new() { VirtualHost = ".." }, "VirtualHost is '..'");
+        AssertRefused(new() { Plugins = ["a]."] }, "not a valid name");
+        AssertRefused(new() { DefinitionsFile = "missing.json" }, Path.Combine(AppContext.BaseDirectory, "missing.json"));
+        AssertRefused(new() { DefinitionsFile = _file, Settings = ["definitions.local.path = other.json"] }, "different definitions");
+        AssertRefused(new() { DefinitionsFile = _file, User = "guest" }, "an unknown password");
+        AssertRefused(new() { DefinitionsFile = _file, Password = "hidden" }, "another password");
+        Assert.NotNull(new RabbitMqSpec { DefinitionsFile = _file, Password = "test12" }.ToTopologySpec());
+
+        var existing = new RabbitMqSpec { ExistingServer = "amqp://ci:hidden@localhost:1" };
+        AssertRefused(existing with { Settings = ["heartbeat = 5"] }, "'heartbeat' cannot apply");
+        AssertRefused(existing with { DefinitionsFile = _file }, "users, permissions, which cannot apply");
+        AssertRefused(new() { ExistingServer = "amqps://ci:hidden@localhost:1" }, "TLS");
+        AssertRefused(new() { ExistingServer = "amqp://ci:hidden@localhost:1/shop" }, "names a virtual host");
+        AssertRefused(new() { ExistingServer = "amqp://ci:1#hidden@localhost:1" }, "percent-encoded");
+
+        File.WriteAllText(_file, Definitions, Encoding.Latin1);
+        AssertRefused(new() { DefinitionsFile = _file }, "not valid UTF-8");
+        File.WriteAllText(_file, "{\n\"users\": hidden }");
+        AssertRefused(new() { DefinitionsFile = _file }, "line 2 is not valid JSON");
+    }
+
+    [Fact]
+    public void Lists_can_be_configured_as_arrays_or_with_semicolons()
+    {
+        var services = new ServiceCollection().AddArmadillo().AddArmadilloSection<RabbitMqSpec>("RabbitMq");
+        Add(new() { ["RabbitMq:Plugins:0"] = "replaced", ["RabbitMq:Settings:0"] = "a = 1;2", ["RabbitMq:Settings:1"] = "b = 3" });
+        Add(new() { ["RabbitMq:Plugins"] = "rabbitmq_top; rabbitmq_mqtt", ["RabbitMq:Password"] = "hidden" });
+        using var provider = services.BuildServiceProvider();
+
+        var spec = provider.GetConfiguredSpec<RabbitMqSpec>();
+
+        Assert.Equal(["rabbitmq_top", "rabbitmq_mqtt"], spec.Plugins);
+        Assert.Equal(["a = 1;2", "b = 3"], spec.Settings);
+        Assert.Equal("hidden", spec.Password);
+        Assert.DoesNotContain("hidden", spec.ToString(), StringComparison.Ordinal);
+
+        void Add(Dictionary<string, string?> values) =>
+            services.AddArmadilloConfiguration(new ConfigurationBuilder().AddInMemoryCollection(values).Build(), "test");
+    }
+
+    private static void AssertRefused(RabbitMqSpec spec, string cause)
+    {
+        var failure = Assert.Throws<SpecException>(spec.ToTopologySpec);
+        Assert.Contains(cause, failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", failure.Message, StringComparison.Ordinal);
+    }
+
+    private sealed class Configured(RabbitMqSpec wanted) : RabbitMqFixture
+    {
+        protected override RabbitMqSpec Configure(RabbitMqSpec spec) => wanted;
+    }
+}

@@ -45,7 +45,7 @@ public sealed class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignServer fo
             await Assert.ThrowsAsync<TestSkippedException>(() => server.Instance.KillAsync());
         });
 
-        Assert.Equal("[system] cleaned up after the test: connections that the test left open were closed", output);
+        Assert.Equal("[rabbitmq] cleaned up after the test: connections that the test left open were closed", output);
         Assert.Equal([new("orders", 1)], await server.GetQueueLengthsAsync());
         Assert.False(forgotten!.IsOpen);
         await foreign.Server.RequestAsync($"DELETE queues/{Uri.EscapeDataString(ForeignHost)}/during-the-test");

@@ -125,7 +125,16 @@ internal sealed class ProgramAnswers(IServiceProvider services, string directory
                     PeersByPort = new Dictionary<int, PeerInstance>(),
                 },
             };
-            return await RunAsync(launcher, launch, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                return await RunAsync(launcher, launch, cancellationToken).ConfigureAwait(false);
+            }
+            catch (ProcessLaunchException e)
+                when (question.IsOptional && e.InnerException?.Message.Contains(question.Program, StringComparison.Ordinal) == true)
+            {
+                // The engine names a program that it cannot find. Any other failure must not be remembered as the answer.
+                return new ProgramAnswer(127, "", e.Message);
+            }
         }
     }
 

@@ -12,6 +12,9 @@ public sealed record ProgramQuestion(string Program, params IReadOnlyList<string
     /// <summary>Variables added to the environment, or replaced in it. Default: none.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Whether an image may lack the program. The answer then has the exit code 127, as from a shell. Default: no.</summary>
+    public bool IsOptional { get; init; }
+
     /// <summary>Whether both are the same question.</summary>
     public bool Equals(ProgramQuestion? other) => Fingerprint.AreEqual(this, other);
 

@@ -22,7 +22,7 @@ internal static class ImageModules
         exit 0
         """;
 
-    public static ProgramQuestion Question { get; } = new("/bin/sh", "-c", Script);
+    public static ProgramQuestion Question { get; } = new("/bin/sh", "-c", Script) { IsOptional = true };
 
     /// <summary>Returns the arguments that load the modules.</summary>
     /// <param name="answer">The answer to <see cref="Question"/>. An image without a shell has no such entry point either.</param>

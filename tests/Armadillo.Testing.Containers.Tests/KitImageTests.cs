@@ -13,7 +13,7 @@ namespace Armadillo.Testing.Containers.Tests;
 public sealed class KitImageTests : ContainerTest
 {
     private const string CopyRedis = """
-        cp -L "$(command -v redis-server)" root/usr/bin/
+        cp -L "$(command -v redis-server)" /bin/sleep root/usr/bin/
         for file in $(ldd root/usr/bin/redis-server | grep -o '/[^ ]*'); do
           directory=root$(realpath "$(dirname "$file")")
           mkdir -p "$directory" && cp -L "$file" "$directory/"

@@ -1,5 +1,5 @@
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.MariaDb.Clients;
+using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Scripts;
 
 namespace Armadillo.Testing.MariaDb;
@@ -32,9 +32,18 @@ public sealed record MariaDbMigration
     /// <param name="migrateAsync">The code; gets the connection string of the database.</param>
     public static MariaDbMigration FromCode(string name, Func<string, CancellationToken, Task> migrateAsync) => new(name, code: migrateAsync);
 
-    internal Task RunAsync(Instance server, CancellationToken cancellationToken) => _code is not null
-        ? _code(server.Access["connectionString"], cancellationToken)
-        : ReadScript().RunAsync(new ClientPrograms(server), cancellationToken);
+    /// <summary>Converts a migration that is written for any SQL kit.</summary>
+    public static implicit operator MariaDbMigration(SqlMigration migration)
+    {
+        ArgumentNullException.ThrowIfNull(migration);
+        return migration.Code is { } code ? FromCode(migration.Name, code)
+            : migration.FilePath is { } path ? FromFile(path)
+            : FromSql(migration.Sql!);
+    }
+
+    internal Task RunAsync(ServerContext server, CancellationToken cancellationToken) => _code is not null
+        ? _code(server.Instance.Access["connectionString"], cancellationToken)
+        : ReadScript().RunAsync(server, cancellationToken);
 
     /// <summary>Returns the existing files that it reads.</summary>
     internal IEnumerable<string> FindInputFiles()

@@ -1,50 +1,76 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Copies;
 using Armadillo.Testing.MariaDb.Reset;
 using Armadillo.Testing.MariaDb.Sql;
 
 namespace Armadillo.Testing.MariaDb;
 
-/// <summary>A running MariaDB server. After each test that asks for it, the whole server is reset to its baseline.</summary>
+/// <summary>A running MariaDB or MySQL server. After each test that asks for it, it is reset to its baseline.</summary>
 [ExclusiveAccess]
 public sealed class MariaDbServer
 {
+    private readonly ServerContext _context;
     private readonly TestDatabases _databases;
 
-    internal MariaDbServer(Instance instance, MariaDbBaseline baseline)
+    internal MariaDbServer(ServerContext context, SqlBaseline baseline)
     {
-        Instance = instance;
-        _databases = new TestDatabases(instance);
+        _context = context;
+        _databases = new TestDatabases(context);
         Baseline = baseline;
     }
 
     /// <summary>The process: kill it, suspend it, read its log.</summary>
-    public Instance Instance { get; }
+    public Instance Instance => _context.Instance;
 
-    /// <summary>Connection string for MySqlConnector, to the database <c>app</c>.</summary>
+    /// <summary>Connection string of the main database, for MySqlConnector and MySql.Data.</summary>
     public string ConnectionString => Instance.Access["connectionString"];
 
-    internal MariaDbBaseline Baseline { get; }
+    internal SqlBaseline Baseline { get; }
 
-    internal async Task<TestMariaDb> CreateDatabaseAsync(CancellationToken cancellationToken)
+    /// <summary>
+    /// Returns a fresh database with the result of the migrations. Dispose it when it is no longer needed. Otherwise one that a test has
+    /// created ends with the next reset of the whole server, and any other with the fixture.
+    /// </summary>
+    public async Task<TestMariaDb> CreateDatabaseAsync(CancellationToken cancellationToken = default)
     {
-        var name = await _databases.CreateAsync(cancellationToken).ConfigureAwait(false);
-        return new TestMariaDb(name, _databases.GetConnectionString(name));
+        var database = await CreateTestDatabaseAsync(cancellationToken).ConfigureAwait(false);
+        KeepChangeOfSetUp();
+        return new TestMariaDb(database.Name, database.ConnectionString, async () =>
+        {
+            await database.DisposeAsync().ConfigureAwait(false);
+            KeepChangeOfSetUp();
+        });
     }
 
-    internal Task DropDatabaseAsync(TestMariaDb database) => _databases.DropAsync(database.Name, CancellationToken.None);
+    internal async Task<TestMariaDb> CreateTestDatabaseAsync(CancellationToken cancellationToken)
+    {
+        var name = await _databases.CreateAsync(cancellationToken).ConfigureAwait(false);
+        return new TestMariaDb(name, _databases.GetConnectionString(name), () => _databases.DropAsync(name, CancellationToken.None));
+    }
 
-    /// <summary>Returns the running queries, and the slow ones since the start.</summary>
+    /// <summary>Returns the running queries, and the slow ones since the start. On an existing server, only those of the tests.</summary>
     internal async Task<IReadOnlyList<string>> DescribeQueriesAsync(CancellationToken cancellationToken)
     {
-        var session = await SqlSession.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);
+        const string Slow =
+            "SELECT concat(start_time, ' took ', query_time, ' in ', db), sql_text FROM mysql.slow_log ORDER BY start_time DESC LIMIT 200";
+        var session = await SqlSession.OpenAsync(_context, cancellationToken).ConfigureAwait(false);
         await using var disposesSession = session.ConfigureAwait(false);
+        var running = $"""
+            SELECT concat('running for ', {(_context.Product.IsMySql ? "time, ' s, '" : "time_ms, ' ms, '")}, state), info
+            FROM information_schema.processlist WHERE info IS NOT NULL AND id <> connection_id()
+            """;
         var queries = await session.QueryAsync(
-            """
-            SELECT concat('running for ', time_ms, ' ms, ', state), info FROM information_schema.processlist
-                WHERE info IS NOT NULL AND id <> connection_id();
-            SELECT concat(start_time, ' took ', query_time, ' in ', db), sql_text FROM mysql.slow_log ORDER BY start_time DESC LIMIT 200
-            """,
-            cancellationToken).ConfigureAwait(false);
+            _context.IsExisting ? $"{running} AND {SqlText.IsExactly("user", _context.User)}" : $"{running}; {Slow}", cancellationToken)
+            .ConfigureAwait(false);
         return [.. queries.Select(query => $"{query[0]}: {query[1]}")];
+    }
+
+    private void KeepChangeOfSetUp()
+    {
+        if (ResourceOwner.Current is { Test: null } && !_context.IsExisting)
+        {
+            Baseline.MarkOutdated();
+        }
     }
 }

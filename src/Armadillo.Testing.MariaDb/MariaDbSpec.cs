@@ -2,19 +2,22 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Clients;
+using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Copies;
+using Armadillo.Testing.MariaDb.Existing;
 using Armadillo.Testing.MariaDb.Launch;
 using Armadillo.Testing.MariaDb.Reset;
-using Armadillo.Testing.MariaDb.Sql;
 using Microsoft.Extensions.DependencyInjection;
 
 [assembly: UpCommand<Armadillo.Testing.MariaDb.MariaDbSpec>("mariadb")]
 
 namespace Armadillo.Testing.MariaDb;
 
-/// <summary>A MariaDB server for tests. Immutable; change it with <c>with</c>.</summary>
+/// <summary>A MariaDB or MySQL server for tests. Immutable; change it with <c>with</c>.</summary>
 public sealed record MariaDbSpec : ITopologySpec
 {
+    private const string DefaultName = "app";
+
     [FingerprintIgnore]
     private ImmutableHashSet<string> _assignedProperties = [];
 
@@ -24,8 +27,41 @@ public sealed record MariaDbSpec : ITopologySpec
     /// <summary>What a new test database contains, in this order. Default: nothing.</summary>
     public IReadOnlyList<MariaDbMigration> Migrations { get; init; } = [];
 
-    /// <summary>Runs the server from an image, for example <c>mariadb:11</c>. Default: the installed program.</summary>
+    /// <summary>Name of the main database. Default: <c>app</c>; a unique name on an <see cref="ExistingServer"/>.</summary>
+    public string? Database { get; init => field = Assign(value); }
+
+    /// <summary>
+    /// The user of tests and applications. Default: <c>root</c>, or <c>app</c> when <see cref="Superuser"/> is off; a unique name on an
+    /// <see cref="ExistingServer"/>.
+    /// </summary>
+    public string? User { get; init => field = Assign(value); }
+
+    /// <summary>The password of <see cref="User"/>. Default: a random one.</summary>
+    public string? Password { get; init => field = Assign(value); }
+
+    /// <summary>
+    /// Whether <see cref="User"/> has all global privileges, and not only those on the main database and the test databases. Default: only
+    /// <c>root</c> has them.
+    /// </summary>
+    public bool? Superuser { get; init => field = Assign(value); }
+
+    /// <summary>Runs the server from an image, for example <c>mariadb:11</c> or <c>mysql:8.4</c>. Default: the installed program.</summary>
     public string? Image { get; init => field = Assign(value); }
+
+    /// <summary>
+    /// Path or name of <c>mariadbd</c> or MySQL's <c>mysqld</c>; with <see cref="Image"/>, in the image. Client programs are looked for
+    /// beside it first. Default: <c>mariadbd</c>; in an image that lacks it, <c>mysqld</c>.
+    /// </summary>
+    public string? Executable { get; init => field = Assign(value); }
+
+    /// <summary>
+    /// Uses a server that others run, instead of <see cref="Image"/> or <see cref="Executable"/>: the connection string of an administrator,
+    /// or <c>mysql://user:password@host:port</c>. The library creates databases and a user there, and removes them. Default: none.
+    /// </summary>
+    public string? ExistingServer { get; init => field = Assign(value); }
+
+    /// <summary>Options of the server without dashes, for example <c>sql_mode</c>. They override those of this library. Default: none.</summary>
+    public IReadOnlyDictionary<string, string> Settings { get; init => field = Assign(value); } = new Dictionary<string, string>();
 
     /// <summary>More options of the server, for example <c>--sql-mode=ANSI</c>. Default: none.</summary>
     public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
@@ -33,24 +69,36 @@ public sealed record MariaDbSpec : ITopologySpec
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
-        SeedStep[] timeZones = Image is null
+        if (MariaDbSpecProblems.Find(this).ToList() is [_, ..] problems)
+        {
+            throw new SpecException("MariaDb", problems);
+        }
+
+        var existing = CreateLeaseRequest();
+        SeedStep[] timeZones = existing is not null || Image is null
             ? []
             : [CreateStep("time zones", static (server, token) => new ClientPrograms(server).LoadTimeZonesAsync(token))];
+        SeedStep[] database = existing is not null ? [] : [CreateStep(Database ?? DefaultName, CreateLaunch().CreateDatabaseAsync)];
         return new TopologySpec
         {
             Name = Name,
             Source = this,
-            ServerDescription = Image ?? "MariaDB",
-            Instances = [ServerLaunch.CreateSpec(Name, Image, Arguments)],
+            ServerDescription = existing is null
+                ? Image ?? Executable ?? "MariaDB"
+                : $"existing server at {Login.Parse(existing.Administrator).Address}",
+            Instances = [existing is null ? CreateLaunch().CreateSpec() : ExistingServerLease.CreateSpec(Name, existing)],
             Seeds =
             [
                 .. timeZones,
-                CreateStep(ServerLaunch.Database, CreateDatabaseAsync),
+                .. database,
                 .. Migrations.Select(migration => CreateStep($"migration '{migration.Name}'", migration.RunAsync)),
                 CreateStep("template", static (server, token) => new DatabaseTemplate(server).SaveAsync(token)),
             ],
         };
     }
+
+    /// <summary>Returns the name. The other properties may hold passwords.</summary>
+    public override string ToString() => $"{nameof(MariaDbSpec)} {{ Name = {Name} }}";
 
     /// <summary>Whether both describe the same server and data, so that fixtures can share it.</summary>
     public bool Equals(MariaDbSpec? other) => SpecEquality.AreEqual(this, other);
@@ -67,25 +115,49 @@ public sealed record MariaDbSpec : ITopologySpec
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<MariaDbSpec, MariaDbServer>(CreateServer, static server => server.Baseline.DisposeAsync())
         .WithTestResource(
-            static (server, token) => server.CreateDatabaseAsync(token), static (server, test) => server.DropDatabaseAsync(test))
+            static (server, token) => server.CreateTestDatabaseAsync(token), static (_, test) => test.DisposeAsync().AsTask())
         .WithBaseline(static server => server.Baseline)
         .WithBundleSection(
             "MariaDB queries", static server => server.Instance, static (server, token) => server.DescribeQueriesAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<MariaDbSpec>("MariaDb");
 
-    private static MariaDbServer CreateServer(IServiceProvider services, Topology topology, MariaDbSpec spec) =>
-        new(topology[spec.Name], new MariaDbBaseline(topology, topology[spec.Name], services.GetRequiredService<TimeProvider>()));
-
-    private static SeedStep CreateStep(string name, Func<Instance, CancellationToken, Task> runAsync) =>
-        new(name, (instances, token) => runAsync((Instance)instances[0], token));
-
-    private static async Task CreateDatabaseAsync(Instance server, CancellationToken cancellationToken)
+    private static MariaDbServer CreateServer(IServiceProvider services, Topology topology, MariaDbSpec spec)
     {
-        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
-        await using var disposesSession = session.ConfigureAwait(false);
-        await session.ExecuteAsync($"CREATE DATABASE {ServerLaunch.Database}", cancellationToken).ConfigureAwait(false);
+        var context = spec.GetContext(topology[spec.Name]);
+        return new MariaDbServer(context, SqlBaseline.Create(topology, context, services.GetRequiredService<TimeProvider>()));
     }
+
+    private SeedStep CreateStep(string name, Func<ServerContext, CancellationToken, Task> runAsync) =>
+        new(name, (instances, token) => runAsync(GetContext((Instance)instances[0]), token));
+
+    private ServerContext GetContext(Instance server) =>
+        server.Plan.Lease is ExistingServerLease lease ? lease.GetContext(server) : CreateLaunch().GetContext(server);
+
+    private ServerLaunch CreateLaunch() => new(new ServerOptions
+    {
+        Name = Name,
+        Image = Image,
+        Executable = Executable,
+        Arguments = [.. Settings.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(ToOption), .. Arguments],
+        Database = Database ?? DefaultName,
+        User = User ?? (Superuser == false ? DefaultName : ServerOptions.Root),
+        Password = Password,
+        IsSuperuser = Superuser ?? User is null or ServerOptions.Root,
+    });
+
+    /// <summary>The names of environment variables are usually in upper case, which the server does not accept.</summary>
+    private static string ToOption(KeyValuePair<string, string> setting) => $"--{setting.Key.ToLowerInvariant()}={setting.Value}";
+
+    private LeaseRequest? CreateLeaseRequest() => string.IsNullOrEmpty(ExistingServer) ? null : new LeaseRequest
+    {
+        Administrator = ServerAddress.ToConnectionString(ExistingServer)!,
+        Database = Database,
+        User = User,
+        Password = Password,
+        IsSuperuser = Superuser == true,
+        Executable = Executable,
+    };
 
     private T Assign<T>(T value, [CallerMemberName] string property = "")
     {

@@ -2,5 +2,23 @@ namespace Armadillo.Testing.MariaDb;
 
 /// <summary>A database with the result of the migrations that belongs to one test. Tests that ask for one run in parallel on the same server.</summary>
 /// <param name="Name">Name of the database.</param>
-/// <param name="ConnectionString">Connection string for MySqlConnector.</param>
-public sealed record TestMariaDb(string Name, string ConnectionString);
+/// <param name="ConnectionString">Connection string for MySqlConnector and MySql.Data.</param>
+public sealed record TestMariaDb(string Name, string ConnectionString) : IAsyncDisposable
+{
+    private Func<Task>? _dropAsync;
+
+    internal TestMariaDb(string name, string connectionString, Func<Task> dropAsync)
+        : this(name, connectionString) => _dropAsync = dropAsync;
+
+    /// <summary>Closes the connections to the database and drops it. The library does that for one that a test class asked for.</summary>
+    public ValueTask DisposeAsync() => new(Interlocked.Exchange(ref _dropAsync, null)?.Invoke() ?? Task.CompletedTask);
+
+    /// <summary>Whether both have the same name and connection string.</summary>
+    public bool Equals(TestMariaDb? other) => other is not null && (Name, ConnectionString) == (other.Name, other.ConnectionString);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Name, ConnectionString);
+
+    /// <summary>Returns the name. The connection string would show the password.</summary>
+    public override string ToString() => Name;
+}

@@ -1,22 +1,35 @@
 using System.Diagnostics;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.MariaDb.Launch;
+using Armadillo.Testing.MariaDb.Connections;
 
 namespace Armadillo.Testing.MariaDb.Clients;
 
 /// <summary>Runs the client programs of a server: those of this machine, or those in the server's container.</summary>
-internal sealed class ClientPrograms(Instance server)
+internal sealed class ClientPrograms(ServerContext context)
 {
+    /// <summary>MySQL's clients would let the user's <c>.mylogin.cnf</c> override the option file, and connect elsewhere.</summary>
+    private const string Environment = "export MYSQL_TEST_LOGIN_FILE=/dev/null/none; ";
+
     /// <summary>Files carry input and output, because the streams of a command in a container are text.</summary>
-    private const string Redirection = "cd \"$1\" || exit; shift; exec \"$@\" <\"$0/input\" >\"$0/output\"";
+    private const string Redirection =
+        Environment + "cd \"$1\" || exit; PATH=\"$2$PATH\"; shift 2; exec \"$@\" <\"$0/input\" >\"$0/output\"";
 
-    private bool IsInContainer => server.Plan.Spec.Container is not null;
+    /// <summary>By default, <c>mysqldump</c> also writes state of the whole server, and statements that change it.</summary>
+    private static readonly string[] _mySqlDumpOptions = ["--set-gtid-purged=OFF", "--no-tablespaces", "--column-statistics=0"];
 
-    /// <summary>Runs <c>mariadb</c> or <c>mariadb-dump</c> as the user <c>root</c>.</summary>
+    private readonly Instance _server = context.Instance;
+
+    private bool IsInContainer => _server.Plan.Spec.Container is not null;
+
+    /// <summary>What goes before PATH, so that the programs beside the server's executable in an image come first.</summary>
+    private string PathPrefix =>
+        IsInContainer && context.Executable?.LastIndexOf('/') is > 0 and { } end ? $"{context.Executable[..end]}:" : "";
+
+    /// <summary>Runs the client or the dump tool.</summary>
     public async Task<ClientResult> RunAsync(ClientCommand command, CancellationToken cancellationToken)
     {
         // A container can only access the topology's directory. Several programs may run at the same time.
-        var exchange = Directory.CreateDirectory(Path.Combine(server.Directories.Root, $"exchange-{Guid.NewGuid():N}")).FullName;
+        var exchange = Directory.CreateDirectory(Path.Combine(_server.Directories.Root, $"exchange-{Guid.NewGuid():N}")).FullName;
         try
         {
             var output = Path.Combine(exchange, "output");
@@ -24,12 +37,13 @@ internal sealed class ClientPrograms(Instance server)
             await File.WriteAllBytesAsync(output, [], cancellationToken).ConfigureAwait(false);
             string[] arguments =
             [
-                "-c", Redirection, exchange, PrepareWorkingDirectory(command, exchange),
-                IsInContainer ? command.Program : InstalledProgram.Find(command.Program, "mariadb-client"),
-                $"--defaults-file={ServerLaunch.GetClientOptionsPath(server.Directories)}", .. command.Arguments,
+                "-c", Redirection, exchange, PrepareWorkingDirectory(command, exchange), PathPrefix,
+                IsInContainer ? command.Program : ProgramSearch.FindClient(context.Product, context.Executable, command.Program),
+                $"--defaults-file={command.OptionsPath ?? context.AdministratorOptionsPath}",
+                .. command.Program == Product.MySql.Dump ? _mySqlDumpOptions : [], .. command.Arguments,
             ];
             var (exitCode, errors) = await (IsInContainer
-                ? server.RunInContainerAsync(["/bin/sh", .. arguments], exchange, cancellationToken)
+                ? _server.RunInContainerAsync(["/bin/sh", .. arguments], exchange, cancellationToken)
                 : RunShellAsync(arguments, cancellationToken)).ConfigureAwait(false);
             return new ClientResult(exitCode, await File.ReadAllBytesAsync(output, cancellationToken).ConfigureAwait(false), errors.Trim());
         }
@@ -46,16 +60,18 @@ internal sealed class ClientPrograms(Instance server)
 
         // Before the error, the client prints the whole statement, which may hold megabytes of rows.
         var error = result.Error[(result.Error.LastIndexOf("\nERROR ", StringComparison.Ordinal) + 1)..];
-        return result.ExitCode == 0 ? result.Output : throw new IOException($"{command.Program} failed for {server.Name}: {error}");
+        return result.ExitCode == 0 ? result.Output : throw new IOException($"{command.Program} failed for {_server.Name}: {error}");
     }
 
     /// <summary>Loads the named time zones if the image has them, as its entry point would. Debian's package does not load them.</summary>
     public async Task LoadTimeZonesAsync(CancellationToken cancellationToken)
     {
-        const string Script = "[ -d /usr/share/zoneinfo ] && command -v mariadb-tzinfo-to-sql >/dev/null || exit 0; "
-            + "mariadb-tzinfo-to-sql /usr/share/zoneinfo 2>/dev/null | mariadb --defaults-file=\"$0\" mysql";
-        string[] command = ["/bin/sh", "-c", Script, ServerLaunch.GetClientOptionsPath(server.Directories)];
-        var (exitCode, output) = await server.RunInContainerAsync(command, sharedDirectory: null, cancellationToken).ConfigureAwait(false);
+        const string Script = Environment + "PATH=\"$3$PATH\"; [ -d /usr/share/zoneinfo ] && command -v \"$1\" >/dev/null || exit 0; "
+            + "\"$1\" /usr/share/zoneinfo 2>/dev/null | sed 's/Local time zone must be set--see zic manual page/FCTY/' "
+            + "| \"$2\" --defaults-file=\"$0\" mysql";
+        string[] command =
+            ["/bin/sh", "-c", Script, context.AdministratorOptionsPath, context.Product.TimeZoneLoader, context.Product.Client, PathPrefix];
+        var (exitCode, output) = await _server.RunInContainerAsync(command, sharedDirectory: null, cancellationToken).ConfigureAwait(false);
         if (exitCode != 0)
         {
             throw new IOException($"The time zones could not be loaded: {output}");
@@ -104,6 +120,9 @@ internal sealed class ClientPrograms(Instance server)
 internal sealed record ClientCommand(string Program, IReadOnlyList<string> Arguments)
 {
     public byte[] Input { get; init; } = [];
+
+    /// <summary>The option file that says as whom it connects. Default: the administrator's.</summary>
+    public string? OptionsPath { get; init; }
 
     /// <summary>Where relative paths in the input start. Default: an empty directory.</summary>
     public string? WorkingDirectory { get; init; }

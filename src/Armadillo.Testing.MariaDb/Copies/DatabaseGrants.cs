@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Armadillo.Testing.MariaDb.Launch;
+using Armadillo.Testing.MariaDb.Accounts;
 using Armadillo.Testing.MariaDb.Sql;
 
 namespace Armadillo.Testing.MariaDb.Copies;
@@ -7,14 +7,16 @@ namespace Armadillo.Testing.MariaDb.Copies;
 /// <summary>The privileges on a database and its objects, which neither its dump nor <c>DROP DATABASE</c> covers.</summary>
 internal static partial class DatabaseGrants
 {
-    /// <summary>Returns the <c>GRANT</c> statements for the migrated database.</summary>
-    public static async Task<List<string>> ReadAsync(SqlSession session, CancellationToken cancellationToken) =>
-        [.. (await FindAsync(session, ServerLaunch.Database, cancellationToken).ConfigureAwait(false)).Select(grant => grant.Value)];
+    /// <summary>Returns the <c>GRANT</c> statements for a database.</summary>
+    public static async Task<List<string>> ReadAsync(SqlSession session, string database, CancellationToken cancellationToken) =>
+        [.. (await FindAsync(session, database, cancellationToken).ConfigureAwait(false)).Select(grant => grant.Value)];
 
     /// <summary>Revokes all privileges on a database and its objects.</summary>
     public static async Task RevokeAsync(SqlSession session, string database, CancellationToken cancellationToken)
     {
-        foreach (var grant in await FindAsync(session, database, cancellationToken).ConfigureAwait(false))
+        var grants = await FindAsync(session, database, cancellationToken).ConfigureAwait(false);
+        grants.AddRange(await FindAsync(session, Account.EscapeWildcards(database), cancellationToken).ConfigureAwait(false));
+        foreach (var grant in grants.DistinctBy(grant => grant.Value))
         {
             var target = $"ON {grant.Groups["object"]} FROM {grant.Groups["grantee"]}";
             var privileges = grant.Groups["privileges"].Value;
@@ -33,10 +35,11 @@ internal static partial class DatabaseGrants
         var grants = new List<Match>();
         foreach (var row in grantees)
         {
-            // Roles have no host.
+            // MariaDB's roles have no host.
             var grantee = row[1].Length == 0 ? SqlText.Quote(row[0]) : $"{SqlText.Quote(row[0])}@{SqlText.Quote(row[1])}";
             var lines = await session.QueryAsync($"SHOW GRANTS FOR {grantee}", cancellationToken).ConfigureAwait(false);
-            grants.AddRange(lines.Select(line => Grant().Match(line[0])).Where(grant => grant.Groups["database"].Value == database));
+            grants.AddRange(lines.Select(line => Grant().Match(line[0]))
+                .Where(grant => grant.Groups["database"].Value == SqlText.Quote(database)));
         }
 
         // The grants of a role include those of the roles that it has.
@@ -44,7 +47,7 @@ internal static partial class DatabaseGrants
     }
 
     [GeneratedRegex(
-        "^GRANT (?<privileges>.+?) ON (?<object>[A-Z ]*`(?<database>[^`]+)`\\..+?) TO (?<grantee>.+?)(?<option> WITH GRANT OPTION)?$",
-        RegexOptions.ExplicitCapture)]
+        "^GRANT (?<privileges>.+?) ON (?<object>[A-Z ]*(?<database>(`[^`]*`)+)\\..+?) TO (?<grantee>.+?)(?<option> WITH GRANT OPTION)?$",
+        RegexOptions.ExplicitCapture | RegexOptions.Singleline)]
     private static partial Regex Grant();
 }

@@ -1,6 +1,6 @@
 using System.Text;
 using Armadillo.Testing.MariaDb.Clients;
-using Armadillo.Testing.MariaDb.Launch;
+using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
@@ -10,38 +10,44 @@ namespace Armadillo.Testing.MariaDb.Copies;
 /// The dump of the migrated database, from which test databases are created. It is a file, so that no test can change it and a server
 /// that is kept warm still has it. Its text is handled as Latin-1, which keeps every byte.
 /// </summary>
-internal sealed class DatabaseTemplate(Instance server)
+/// <param name="server">The server.</param>
+/// <param name="path">The file. Default: the one with the result of the migrations.</param>
+internal sealed class DatabaseTemplate(ServerContext server, string? path = null)
 {
     /// <summary>Stands for the name of the copy.</summary>
     private const string Placeholder = "armadillo_copy_5f0c9a7e41d3b862";
 
     private readonly ClientPrograms _clients = new(server);
 
-    private string FilePath => Path.Combine(server.Directories.Root, "template.sql");
+    private string FilePath => path ?? Path.Combine(server.Instance.Directories.Root, "template.sql");
 
     /// <summary>Dumps the migrated database.</summary>
     public async Task SaveAsync(CancellationToken cancellationToken)
     {
         var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
         await using var disposesSession = session.ConfigureAwait(false);
+        var stored = await session.GetStoredNameAsync(server.Database, cancellationToken).ConfigureAwait(false);
         var names = await session.QueryAsync(
             $"""
-            SELECT table_name FROM information_schema.tables WHERE table_schema = '{ServerLaunch.Database}';
-            SELECT trigger_name FROM information_schema.triggers WHERE trigger_schema = '{ServerLaunch.Database}';
-            SELECT name FROM mysql.proc WHERE db = '{ServerLaunch.Database}';
-            SELECT name FROM mysql.event WHERE db = '{ServerLaunch.Database}'
+            SELECT table_name FROM information_schema.tables WHERE table_schema = {SqlText.Literal(stored)};
+            SELECT trigger_name FROM information_schema.triggers WHERE trigger_schema = {SqlText.Literal(stored)};
+            SELECT routine_name FROM information_schema.routines WHERE routine_schema = {SqlText.Literal(stored)};
+            SELECT event_name FROM information_schema.events WHERE event_schema = {SqlText.Literal(stored)}
             """,
             cancellationToken).ConfigureAwait(false);
         var objects = names.Select(row => AsBytes(row[0])).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var database = await session.QueryAsync($"SHOW CREATE DATABASE {ServerLaunch.Database}", cancellationToken).ConfigureAwait(false);
-        var grants = await DatabaseGrants.ReadAsync(session, cancellationToken).ConfigureAwait(false);
+        var references = new[] { stored, server.Database }.Distinct().Select(name => new DatabaseReferences(AsBytes(name), objects)).ToList();
+        var database = await session.QueryAsync($"SHOW CREATE DATABASE {SqlText.Quote(stored)}", cancellationToken).ConfigureAwait(false);
+
+        // The accounts of an existing server must not get privileges from the kit.
+        var grants = server.IsExisting ? [] : await DatabaseGrants.ReadAsync(session, stored, cancellationToken).ConfigureAwait(false);
 
         // Rows are dumped apart from definitions, so that no name is replaced in them. Triggers come last, so that they do not fire.
-        var script = new StringBuilder(Redirect(AsBytes($"SET sql_mode = '';\n{database[0][1]};\nUSE {Placeholder};\n")));
+        var script = new StringBuilder($"SET sql_mode = '';\n{Redirect(AsBytes(database[0][1]))};\nUSE `{Placeholder}`;\n");
         if (objects.Count > 0)
         {
             var schema = await DumpAsync(["--no-data", "--skip-triggers", "--routines"], [], cancellationToken).ConfigureAwait(false);
-            var rows = await DumpRowsAsync(session, cancellationToken).ConfigureAwait(false);
+            var rows = await DumpRowsAsync(session, stored, cancellationToken).ConfigureAwait(false);
             var triggers = await DumpAsync(["--no-data", "--no-create-info", "--events"], [], cancellationToken).ConfigureAwait(false);
             script.Append(Redirect(schema)).Append(rows).Append(Redirect(triggers));
         }
@@ -49,28 +55,31 @@ internal sealed class DatabaseTemplate(Instance server)
         script.AppendJoin("", grants.Select(grant => Redirect(AsBytes($"{grant};\n"))));
         await File.WriteAllTextAsync(FilePath, script.ToString(), Encoding.Latin1, cancellationToken).ConfigureAwait(false);
 
-        string Redirect(string definitions) => DatabaseReferences.Redirect(definitions, objects, Placeholder);
+        string Redirect(string definitions) => references.Aggregate(definitions, (text, name) => name.Redirect(text, Placeholder));
     }
 
+    /// <summary>Creates the database that was dumped, which must not exist.</summary>
+    public Task RestoreAsync(CancellationToken cancellationToken) => CopyAsync(server.Database, cancellationToken);
+
     /// <summary>Creates a copy.</summary>
-    /// <param name="name">Name of the new database, which needs no quotes.</param>
+    /// <param name="name">Name of the new database.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     public async Task CopyAsync(string name, CancellationToken cancellationToken)
     {
         var script = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(FilePath, cancellationToken).ConfigureAwait(false));
-        var command = new ClientCommand("mariadb", ["--batch", "--binary-mode", "--comments"])
+        var command = new ClientCommand(server.Product.Client, ["--batch", "--binary-mode", "--comments"])
         {
-            Input = Encoding.Latin1.GetBytes(script.Replace(Placeholder, name, StringComparison.Ordinal)),
+            Input = Encoding.Latin1.GetBytes(script.Replace($"`{Placeholder}`", AsBytes(SqlText.Quote(name)), StringComparison.Ordinal)),
         };
         await _clients.RunOrThrowAsync(command, cancellationToken).ConfigureAwait(false);
     }
 
     private static string AsBytes(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));
 
-    private async Task<string> DumpRowsAsync(SqlSession session, CancellationToken cancellationToken)
+    private async Task<string> DumpRowsAsync(SqlSession session, string database, CancellationToken cancellationToken)
     {
         var tables = (await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false))
-            .FindAll(table => table.Name.Database == ServerLaunch.Database && !table.IsSequence && table.Engine != "MRG_MyISAM");
+            .FindAll(table => table.Name.Database == database && table is { IsSequence: false, Engine: not ("MRG_MyISAM" or "MRG_MYISAM") });
 
         // mariadb-dump rounds a FLOAT to six digits, and writes statements for large values that exceed max_allowed_packet.
         var undumpable = new List<Table>();
@@ -107,9 +116,10 @@ internal sealed class DatabaseTemplate(Instance server)
         string[] arguments =
         [
             "--skip-comments", "--skip-lock-tables", "--skip-add-locks", "--skip-disable-keys", .. options,
-            "--", ServerLaunch.Database, .. tables,
+            "--", server.Database, .. tables,
         ];
-        var dump = await _clients.RunOrThrowAsync(new ClientCommand("mariadb-dump", arguments), cancellationToken).ConfigureAwait(false);
+        var command = new ClientCommand(server.Product.Dump, arguments);
+        var dump = await _clients.RunOrThrowAsync(command, cancellationToken).ConfigureAwait(false);
         return Encoding.Latin1.GetString(dump);
     }
 }

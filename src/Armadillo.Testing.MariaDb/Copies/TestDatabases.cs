@@ -1,23 +1,31 @@
 using System.Globalization;
+using Armadillo.Testing.MariaDb.Accounts;
+using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Copies;
 
 /// <summary>Creates and drops the databases that belong to one test each.</summary>
-internal sealed class TestDatabases(Instance server)
+internal sealed class TestDatabases(ServerContext server)
 {
     private readonly DatabaseTemplate _template = new(server);
     private int _lastNumber;
 
-    public string GetConnectionString(string name) =>
-        new MySqlConnectionStringBuilder(server.Access["connectionString"]) { Database = name }.ConnectionString;
+    public string GetConnectionString(string name) => Login.Parse(server.Instance.Access["connectionString"]).ToConnectionString(name);
 
     /// <returns>The name of the new database.</returns>
     public async Task<string> CreateAsync(CancellationToken cancellationToken)
     {
-        var name = string.Create(CultureInfo.InvariantCulture, $"test_{Interlocked.Increment(ref _lastNumber)}");
+        var name = string.Create(CultureInfo.InvariantCulture, $"{server.CopyPrefix}{Interlocked.Increment(ref _lastNumber)}");
         await _template.CopyAsync(name, cancellationToken).ConfigureAwait(false);
+        if (!server.IsSuperuser)
+        {
+            var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+            await using var disposesSession = session.ConfigureAwait(false);
+            await new Account(server.User).GrantAsync(session, name, cancellationToken).ConfigureAwait(false);
+        }
+
         return name;
     }
 
@@ -31,8 +39,10 @@ internal sealed class TestDatabases(Instance server)
         // Each variation of the connection string has a pool of its own, and an open transaction would block the drop.
         var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
         await using var disposesSession = session.ConfigureAwait(false);
+        var user = server.IsExisting ? $" AND {SqlText.IsExactly("user", server.User)}" : "";
         var connections = await session.QueryAsync(
-            $"SELECT id FROM information_schema.processlist WHERE db = {SqlText.Literal(name)}", cancellationToken).ConfigureAwait(false);
+            $"SELECT id FROM information_schema.processlist WHERE db = {SqlText.Literal(name)}{user}", cancellationToken)
+            .ConfigureAwait(false);
         foreach (var connection in connections)
         {
             await session.KillAsync(connection[0], cancellationToken).ConfigureAwait(false);

@@ -1,100 +1,144 @@
+using System.Security.Cryptography;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Accounts;
+using Armadillo.Testing.MariaDb.Clients;
+using Armadillo.Testing.MariaDb.Connections;
+using Armadillo.Testing.MariaDb.Sql;
 
 namespace Armadillo.Testing.MariaDb.Launch;
 
-/// <summary>The command line of the server, and the files that it and its clients read.</summary>
-internal static class ServerLaunch
+/// <summary>A server that the kit starts: its instance, the files that it and its clients read, and its database and user.</summary>
+internal sealed class ServerLaunch(ServerOptions options)
 {
-    /// <summary>The database that is migrated, and that applications and tests with exclusive access use.</summary>
-    public const string Database = "app";
+    /// <summary>Prints the name of the server in an image, and then its version.</summary>
+    private const string FindInImage = "for name; do command -v \"$name\" && exec \"$name\" --no-defaults --version; done; exit 127";
 
-    /// <summary>
-    /// Replaces the entry point of an image, which would run the server as a user without access to the directory. Only the first start
-    /// creates the users: a restart must keep what was changed since.
-    /// </summary>
-    private const string Script =
-        "if [ ! -d \"$0/mysql\" ]; then mariadb-install-db --no-defaults --datadir=\"$0\" --auth-root-authentication-method=normal "
-        + "--skip-test-db --skip-name-resolve --innodb-log-file-size=16M --loose-debug-no-sync --force --user=$(id -u) >&2 || exit; "
-        + "set -- \"$@\" --init-file=\"$1\"; fi; shift; exec \"$@\" --user=$(id -u)";
+    private const string UsersFile = "users.sql";
+    private const string ClientFile = "client.cnf";
+    private const string RootPasswordFile = "root-password";
 
-    private static readonly string[] _options =
-    [
-        "--no-defaults", "--port={port}", "--datadir={data}", "--socket={temp}/s", "--skip-name-resolve", "--max-connections=500",
+    private bool IsRoot => options.User == ServerOptions.Root;
 
-        // Debian and the official image set this in their option files. Both use its default collation.
-        "--character-set-server=utf8mb4",
+    private string[] ImageExecutables => options.Executable is null ? ["mariadbd", "mysqld"] : [options.Executable];
 
-        // Losing data in a power failure is acceptable. Each commit reaches the operating system, so it survives a kill.
-        "--innodb-flush-log-at-trx-commit=2", "--innodb-doublewrite=0", "--innodb-log-file-size=16M", "--sync-binlog=0",
-        "--loose-debug-no-sync",
-
-        // For the failure bundle.
-        "--slow-query-log=1", "--long-query-time=0.2", "--log-output=TABLE",
-
-        // For the reset: which tables were written, who holds locks, and no writes in flight while the server is suspended for a copy.
-        "--userstat=1", "--plugin-load-add=metadata_lock_info", "--loose-innodb-use-native-aio=0",
-    ];
-
-    public static InstanceSpec CreateSpec(string name, string? image, IReadOnlyList<string> arguments)
+    public InstanceSpec CreateSpec()
     {
-        var executable = image is null ? InstalledProgram.Find("mariadbd", "mariadb-server") : "mariadbd";
-        var server = new ServerSpec("/bin/sh", ["-c", Script, "{data}", "{directory}/users.sql", executable, .. _options, .. arguments])
+        var installed = options.Image is null ? ProgramSearch.FindServer(options.Executable) : null;
+        var server = new ServerSpec("/bin/sh", ["--port={port}", "--datadir={data}", "--socket={temp}/s", .. options.Arguments])
         {
-            Name = name,
-            Container = image is null ? null : new ContainerSpec(image),
-            Readiness = Condition.LogLine("^Version: .* port: [1-9]").Then(Condition.Tcp()),
+            Name = options.Name,
+            Container = options.Image is null ? null : new ContainerSpec(options.Image),
+            Readiness = Condition.LogLine(@"(^|ready for connections\. )Version: .* port: [1-9]").Then(Condition.Tcp()),
         }.ToInstanceSpec();
+        ProgramQuestion[] questions = installed is null ? [new("/bin/sh", ["-c", FindInImage, "sh", .. ImageExecutables])]
+            : options.Executable is null ? []
+            : [new(installed, "--no-defaults", "--version")];
         return server with
         {
             Scheme = "mysql",
-            Arguments = plan => [.. server.Arguments(plan), $"--bind-address={plan.Self.ListenAddress}"],
+            Questions = answers => answers.Count == 0 ? questions : [],
+            Arguments = plan =>
+            [
+                .. ServerCommandLine.Create(
+                    GetProduct(plan),
+                    installed ?? plan.Answers[0].Output.Split('\n')[0],
+                    options,
+                    plan.Self.Directories,
+                    GetRootSecretPath(plan, UsersFile)),
+                .. server.Arguments(plan),
+                $"--bind-address={plan.Self.ListenAddress}",
+            ],
             Prepare = WriteFilesAsync,
-            Access = DescribeAccess,
+            Access = plan => CreateLogin(plan, options.User, options.Password ?? SecretFile.ReadPassword(plan)).ToAccess(options.Database),
         };
     }
 
-    /// <summary>Returns the option file with which client programs connect.</summary>
-    public static string GetClientOptionsPath(InstanceDirectories directories) => Path.Combine(directories.Root, "client.cnf");
-
-    private static async Task WriteFilesAsync(PlanContext plan, CancellationToken cancellationToken)
+    public ServerContext GetContext(Instance server)
     {
-        var password = await SecretFile.CreatePasswordAsync(plan, cancellationToken).ConfigureAwait(false);
+        var clientOptions = GetRootSecretPath(new PlanContext(server.Plan.Allocation, [], server.Directories.Root), ClientFile);
+        return new ServerContext(server, ServerCommandLine.GetProduct(server.Plan.Arguments))
+        {
+            IsSuperuser = options.IsSuperuser,
+            GetAdministrator = () => GetAdministrator(server),
+            AdministratorOptionsPath = clientOptions,
+            MigrationOptionsPath = clientOptions,
+            Executable = options.Executable,
+            CopyPrefix = options.Database.StartsWith("test_", StringComparison.OrdinalIgnoreCase) ? "copy_" : "test_",
+        };
+    }
+
+    /// <summary>Creates the main database and its user.</summary>
+    public async Task CreateDatabaseAsync(ServerContext server, CancellationToken cancellationToken)
+    {
+        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        await using var disposesSession = session.ConfigureAwait(false);
+        await session.ExecuteAsync($"CREATE DATABASE {SqlText.Quote(options.Database)}", cancellationToken).ConfigureAwait(false);
+        if (!IsRoot)
+        {
+            var account = new Account(options.User);
+            await account.CreateAsync(session, server.Instance.Plan.DirectAccess["password"], cancellationToken).ConfigureAwait(false);
+            await (options.IsSuperuser
+                ? account.GrantEverythingAsync(session, cancellationToken)
+                : account.GrantAsync(session, options.Database, cancellationToken)).ConfigureAwait(false);
+        }
+    }
+
+    private string GetAdministrator(Instance server)
+    {
+        var connectionString = server.Plan.DirectAccess["connectionString"];
+        if (IsRoot)
+        {
+            return connectionString;
+        }
+
+        var password = File.ReadAllText(Path.Combine(server.Directories.Root, RootPasswordFile));
+        return (Login.Parse(connectionString) with { User = ServerOptions.Root, Password = password }).ToConnectionString(database: "");
+    }
+
+    private Product GetProduct(PlanContext plan) => plan.Answers switch
+    {
+        [] => Product.MariaDb,
+        [{ ExitCode: 0 } answer] when answer.Output.Contains("-MariaDB", StringComparison.Ordinal) => Product.MariaDb,
+        [{ ExitCode: 0 } answer] when answer.Output.Contains("  Ver ", StringComparison.Ordinal) => Product.MySql,
+        [var answer, ..] => throw new SpecException(
+            "MariaDb",
+            [
+                (options.Image is null
+                    ? $"Executable '{options.Executable}' is not a working server of MariaDB or MySQL."
+                    : $"Image '{options.Image}' has no working {string.Join(" or ", ImageExecutables)}.")
+                + $" With --version, the exit code is {answer.ExitCode} and the output is '{$"{answer.Output} {answer.Errors}".Trim()}'.",
+            ]),
+    };
+
+    private Login CreateLogin(PlanContext plan, string user, string password) =>
+        new(plan.Self.Address.Trim('[', ']'), plan.Self.Port, user, password) { RetrievesPublicKey = GetProduct(plan).IsMySql };
+
+    /// <summary>Returns the path of a file that contains root's password.</summary>
+    private string GetRootSecretPath(PlanContext plan, string name) => IsRoot && options.Password is not null
+        ? SecretFile.GetUserSecretPath(plan, name)
+        : Path.Combine(plan.Self.Directories.Root, name);
+
+    private async Task WriteFilesAsync(PlanContext plan, CancellationToken cancellationToken)
+    {
+        var product = GetProduct(plan);
+        var password = options.Password ?? await SecretFile.CreatePasswordAsync(plan, cancellationToken).ConfigureAwait(false);
+        if (!IsRoot)
+        {
+            password = RandomNumberGenerator.GetHexString(32, lowercase: true);
+            await SecretFile.WriteAsync(GetRootSecretPath(plan, RootPasswordFile), password, cancellationToken).ConfigureAwait(false);
+        }
 
         // The installed users have no password. root@localhost stays, because dumps name it as the definer of views and routines.
         var users = $"""
+            SET NAMES utf8mb4, sql_mode = '';
             DROP USER IF EXISTS root@'127.0.0.1', root@'::1';
-            ALTER USER root@localhost IDENTIFIED BY '{password}';
-            CREATE USER root@'%' IDENTIFIED BY '{password}';
+            ALTER USER root@localhost {Account.Identify(product, password)};
+            CREATE USER root@'%' {Account.Identify(product, password)};
             GRANT ALL ON *.* TO root@'%' WITH GRANT OPTION;
 
             """;
-        var clientOptions = $"""
-            [client]
-            protocol=tcp
-            host={plan.Self.Address}
-            port={plan.Self.Port}
-            user=root
-            password={password}
-            skip-ssl
-            default-character-set=utf8mb4
-            max-allowed-packet=1G
-
-            """;
-        await SecretFile.WriteAsync(Path.Combine(plan.Self.Directories.Root, "users.sql"), users, cancellationToken).ConfigureAwait(false);
-        await SecretFile.WriteAsync(GetClientOptionsPath(plan.Self.Directories), clientOptions, cancellationToken).ConfigureAwait(false);
-    }
-
-    private static Dictionary<string, string> DescribeAccess(PlanContext plan)
-    {
-        var (password, address, port) = (SecretFile.ReadPassword(plan), plan.Self.Address, plan.Self.Port);
-        return new()
-        {
-            // MySql.Data knows "Disabled", but not "None" as MySqlConnector does.
-            ["connectionString"] = $"Server={address};Port={port};User ID=root;Database={Database};Password={password};"
-                + "SSL Mode=Disabled;Allow User Variables=true",
-            ["url"] = $"mysql://root:{password}@{address}:{port}/{Database}",
-            ["user"] = "root",
-            ["password"] = password,
-        };
+        var clientOptions = CreateLogin(plan, ServerOptions.Root, password).ToOptionFile(product);
+        await SecretFile.WriteAsync(GetRootSecretPath(plan, UsersFile), users, cancellationToken).ConfigureAwait(false);
+        await SecretFile.WriteAsync(GetRootSecretPath(plan, ClientFile), clientOptions, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -38,6 +38,11 @@ internal sealed class Activity
     /// <summary>Reads the counters. The statements of the session itself are left out.</summary>
     public static async Task<Activity> ReadAsync(SqlSession session, CancellationToken cancellationToken)
     {
+        if (session.Product.IsMySql)
+        {
+            return await ReadMySqlStatementsAsync(session, cancellationToken).ConfigureAwait(false);
+        }
+
         const string Counters = "variable_value <> '0' AND (variable_name LIKE 'COM\\_%' "
             + "OR variable_name IN ('HANDLER_WRITE', 'HANDLER_UPDATE', 'HANDLER_DELETE'))";
         var rows = await session.QueryAsync(
@@ -67,9 +72,11 @@ internal sealed class Activity
         return writes != _attemptedWrites - _ownWrites;
     }
 
-    /// <summary>Returns a kind of statement that has run since, and whose effects no comparison would show.</summary>
-    public string? FindUnknownStatement(Activity earlier) =>
-        GetStatementsSince(earlier).FirstOrDefault(statement => !_schemaStatements.Contains(statement));
+    /// <summary>Names a kind of statement that has run since, and whose effects no comparison would show.</summary>
+    public string? DescribeUnknownStatement(Activity earlier) =>
+        GetStatementsSince(earlier).FirstOrDefault(statement => !_schemaStatements.Contains(statement)) is { } unknown
+            ? $"a statement of the kind {unknown.Replace('_', ' ').ToUpperInvariant()} was run"
+            : null;
 
     public bool HasSchemaStatementsSince(Activity earlier) => GetStatementsSince(earlier).Any();
 
@@ -78,6 +85,18 @@ internal sealed class Activity
         CountUnattributedWrites(sequences) != earlier.CountUnattributedWrites(sequences);
 
     public IEnumerable<TableName> GetWrittenTablesSince(Activity earlier) => FindDifferent(_changedRows, earlier._changedRows);
+
+    /// <summary>The reset runs only statements of known kinds, so its own need not be left out.</summary>
+    private static async Task<Activity> ReadMySqlStatementsAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var activity = new Activity();
+        foreach (var row in await session.QueryAsync(@"SHOW GLOBAL STATUS LIKE 'Com\_%'", cancellationToken).ConfigureAwait(false))
+        {
+            activity.Add("global", row[0].ToLowerInvariant(), table: "", long.Parse(row[1], CultureInfo.InvariantCulture));
+        }
+
+        return activity;
+    }
 
     private static IEnumerable<T> FindDifferent<T>(Dictionary<T, long> counters, Dictionary<T, long> others)
         where T : notnull =>

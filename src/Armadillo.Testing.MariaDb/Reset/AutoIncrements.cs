@@ -34,7 +34,7 @@ internal sealed class AutoIncrements(Dictionary<TableName, string> values)
                 + $"WHERE table_schema = {SqlText.Literal(name.Database)} AND table_name = {SqlText.Literal(name.Name)};");
             foreach (var row in await session.QueryAsync(string.Concat(queries), cancellationToken).ConfigureAwait(false))
             {
-                counters[new TableName(row[0], row[1])] = row[2];
+                counters[new TableName(row[0], row[1])] = row[2] is "" or "0" ? "1" : row[2];
             }
         }
 

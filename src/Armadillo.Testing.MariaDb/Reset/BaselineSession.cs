@@ -1,10 +1,11 @@
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 
 namespace Armadillo.Testing.MariaDb.Reset;
 
 /// <summary>The connection of the reset. It stays open between tests, so a test that changes the password cannot lock it out.</summary>
-internal sealed class BaselineSession(Instance server) : IAsyncDisposable
+internal sealed class BaselineSession(ServerContext server) : IAsyncDisposable
 {
     private SqlSession? _session;
     private object? _run;
@@ -12,10 +13,11 @@ internal sealed class BaselineSession(Instance server) : IAsyncDisposable
     /// <summary>Returns the connection; a new one when a test has killed it or restarted the server.</summary>
     public async Task<SqlSession> GetAsync(CancellationToken cancellationToken)
     {
-        if (_session is null || _run != server.GetLastRun() || !await _session.IsAliveAsync(cancellationToken).ConfigureAwait(false))
+        var run = server.Instance.GetLastRun();
+        if (_session is null || _run != run || !await _session.IsAliveAsync(cancellationToken).ConfigureAwait(false))
         {
             await DisposeAsync().ConfigureAwait(false);
-            _run = server.GetLastRun();
+            _run = run;
             _session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
             await _session.ExecuteAsync(LockRetry.NeverWait, cancellationToken).ConfigureAwait(false);
         }

@@ -5,8 +5,8 @@ using Armadillo.Testing.MariaDb.Tables;
 namespace Armadillo.Testing.MariaDb.Reset;
 
 /// <summary>
-/// The definitions of all databases, tables, sequences, views and triggers. Routines, events and accounts are rows of tables in
-/// <c>mysql</c>.
+/// The definitions of the databases that a session covers, and of their tables, sequences, views and triggers. Routines, events and accounts
+/// are included only where the rows of the system tables are not compared.
 /// </summary>
 internal sealed partial class Definitions(HashSet<(string Name, string Text)> definitions)
 {
@@ -14,21 +14,34 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
 
     public static async Task<Definitions> ReadAsync(SqlSession session, CancellationToken cancellationToken)
     {
+        var isMySql = session.Product.IsMySql;
         var rows = await session.QueryAsync(
             $"""
-            SELECT concat('database ', schema_name), default_collation_name, schema_comment FROM information_schema.schemata;
-            SELECT concat('view ', table_schema, '.', table_name), view_definition, check_option, definer, security_type, algorithm,
-                character_set_client, collation_connection FROM information_schema.views;
+            SELECT concat('database ', schema_name), default_collation_name, {(isMySql ? "default_encryption" : "schema_comment")}
+                FROM information_schema.schemata WHERE {session.Covers("schema_name")};
+            SELECT concat('view ', table_schema, '.', table_name), view_definition, check_option, definer, security_type,
+                {(isMySql ? "is_updatable" : "algorithm")}, character_set_client, collation_connection
+                FROM information_schema.views WHERE {session.Covers("table_schema")};
             SELECT concat('trigger ', trigger_schema, '.', trigger_name), event_object_table, event_manipulation, action_timing,
                 action_order, action_statement, sql_mode, definer, character_set_client, collation_connection, database_collation
-                FROM information_schema.triggers
+                FROM information_schema.triggers WHERE {session.Covers("trigger_schema")}
             """,
             cancellationToken).ConfigureAwait(false);
+        if (isMySql || session.OnlyDatabase is not null)
+        {
+            rows.AddRange(await ReadProgramsAsync(session, cancellationToken).ConfigureAwait(false));
+        }
+
+        if (isMySql)
+        {
+            rows.AddRange(await ReadMySqlStateAsync(session, cancellationToken).ConfigureAwait(false));
+        }
+
         var definitions = rows.Select(row => (row[0], string.Join('\0', row))).ToHashSet();
         var tables = await session.QueryAsync(
             $"""
             SELECT table_schema, table_name FROM information_schema.tables
-            WHERE {TableCatalog.IsStored} AND table_type NOT IN ('VIEW', 'TEMPORARY')
+            WHERE {session.Covers("table_schema")} AND table_type NOT IN ('VIEW', 'TEMPORARY')
             """,
             cancellationToken).ConfigureAwait(false);
         foreach (var names in tables.Select(row => new TableName(row[0], row[1])).Chunk(500))
@@ -51,6 +64,46 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
             : null;
     }
 
-    [GeneratedRegex(@"(?<=\n\) ENGINE=\w+) AUTO_INCREMENT=\d+")]
+    private static async Task<IEnumerable<string[]>> ReadProgramsAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        // Of a view, MySQL's catalog lacks the algorithm.
+        var views = $"""
+            SELECT 'VIEW', table_schema, table_name FROM information_schema.views
+            WHERE {session.Covers("table_schema")} AND table_schema <> 'sys'
+            """;
+        var programs = await session.QueryAsync(
+            $"""
+            SELECT routine_type, routine_schema, routine_name FROM information_schema.routines WHERE {session.Covers("routine_schema")};
+            SELECT 'EVENT', event_schema, event_name FROM information_schema.events WHERE {session.Covers("event_schema")};
+            {(session.Product.IsMySql ? views : "DO 0")}
+            """,
+            cancellationToken).ConfigureAwait(false);
+        var queries = programs.Select(row => $"SHOW CREATE {row[0]} {new TableName(row[1], row[2]).Quoted};");
+        var statements = await session.QueryAsync($"{string.Concat(queries)}DO 0", cancellationToken).ConfigureAwait(false);
+        return programs.Zip(statements, string[] (row, statement) => [$"{row[0].ToLowerInvariant()} {row[1]}.{row[2]}", .. statement]);
+    }
+
+    /// <summary>Reads the options of databases and, for the whole server, persisted variables and checksums of the system tables.</summary>
+    private static async Task<IEnumerable<string[]>> ReadMySqlStateAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var options = "SELECT concat('database ', schema_name), options FROM information_schema.schemata_extensions "
+            + $"WHERE {session.Covers("schema_name")}";
+        if (session.OnlyDatabase is not null)
+        {
+            return await session.QueryAsync(options, cancellationToken).ConfigureAwait(false);
+        }
+
+        var tables = await session.QueryAsync("SHOW TABLES FROM mysql", cancellationToken).ConfigureAwait(false);
+        var names = tables.Select(row => row[0]).Except(TableCatalog.LogsAndStatistics).Select(name => $"mysql.{SqlText.Quote(name)}");
+        return await session.QueryAsync(
+            $"""
+            {options};
+            SELECT concat('persisted variable ', variable_name), variable_value FROM performance_schema.persisted_variables;
+            CHECKSUM TABLE {string.Join(", ", names)}
+            """,
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    [GeneratedRegex(@"(?<=\n\)( /\*.*?\*/)? ENGINE=\w+) AUTO_INCREMENT=\d+")]
     private static partial Regex AutoIncrement();
 }

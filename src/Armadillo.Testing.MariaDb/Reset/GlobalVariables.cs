@@ -9,6 +9,9 @@ internal sealed class GlobalVariables
     /// <summary>A condition for <c>information_schema.system_variables</c>. The position in the binary log is no setting.</summary>
     public const string IsSetting = "read_only = 'NO' AND variable_scope <> 'SESSION ONLY' AND variable_name <> 'GTID_BINLOG_STATE'";
 
+    /// <summary>MySQL does not say which variables a client can set, but only the positions in the binary log change by themselves.</summary>
+    public const string MySqlQuery = "SHOW GLOBAL VARIABLES WHERE variable_name NOT IN ('gtid_executed', 'gtid_owned', 'gtid_purged')";
+
     private const string Query = """
         SELECT variable_name, variable_value FROM information_schema.global_variables;
         SELECT concat(key_cache_name, '.KEY_BUFFER_SIZE'), full_size FROM information_schema.key_caches
@@ -27,19 +30,18 @@ internal sealed class GlobalVariables
 
     public static async Task<GlobalVariables> CaptureAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        var variables = new GlobalVariables(await session.QueryAsync(
-            $"SELECT variable_name, global_value IS NULL FROM information_schema.system_variables WHERE {IsSetting}",
-            cancellationToken).ConfigureAwait(false));
+        const string Settings = $"SELECT variable_name, global_value IS NULL FROM information_schema.system_variables WHERE {IsSetting}";
+        var variables = new GlobalVariables(
+            session.Product.IsMySql ? [] : await session.QueryAsync(Settings, cancellationToken).ConfigureAwait(false));
         variables._values = await variables.ReadAsync(session, cancellationToken).ConfigureAwait(false);
         return variables;
     }
 
-    /// <summary>Returns the names of the variables that have another value now.</summary>
-    public async Task<List<string>> FindChangedAsync(SqlSession session, CancellationToken cancellationToken)
-    {
-        var current = await ReadAsync(session, cancellationToken).ConfigureAwait(false);
-        return [.. _values.Keys.Union(current.Keys).Where(name => _values.GetValueOrDefault(name) != current.GetValueOrDefault(name))];
-    }
+    /// <summary>Names a variable that has another value now; <see langword="null"/> when none has.</summary>
+    public async Task<string?> DescribeChangeAsync(SqlSession session, CancellationToken cancellationToken) =>
+        await FindChangedAsync(session, cancellationToken).ConfigureAwait(false) is [var name, ..]
+            ? $"the global variable {name.ToLowerInvariant()} was changed"
+            : null;
 
     /// <summary>Repeats each <c>SET GLOBAL</c> from before the baseline, which a restart has forgotten.</summary>
     public async Task RestoreAsync(SqlSession session, CancellationToken cancellationToken)
@@ -55,8 +57,14 @@ internal sealed class GlobalVariables
         }
     }
 
+    private async Task<List<string>> FindChangedAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var current = await ReadAsync(session, cancellationToken).ConfigureAwait(false);
+        return [.. _values.Keys.Union(current.Keys).Where(name => _values.GetValueOrDefault(name) != current.GetValueOrDefault(name))];
+    }
+
     private async Task<Dictionary<string, string>> ReadAsync(SqlSession session, CancellationToken cancellationToken) =>
-        (await session.QueryAsync(Query, cancellationToken).ConfigureAwait(false))
-            .Where(row => _settings.Contains(row[0]) || row[0].Contains('.', StringComparison.Ordinal))
+        (await session.QueryAsync(session.Product.IsMySql ? MySqlQuery : Query, cancellationToken).ConfigureAwait(false))
+            .Where(row => session.Product.IsMySql || _settings.Contains(row[0]) || row[0].Contains('.', StringComparison.Ordinal))
             .ToDictionary(row => row[0], row => row[1]);
 }

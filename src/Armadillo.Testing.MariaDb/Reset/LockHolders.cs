@@ -11,10 +11,11 @@ namespace Armadillo.Testing.MariaDb.Reset;
 internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvider time)
 {
     /// <summary>Each holds a metadata lock. <c>innodb_trx</c> would not do: it is a cache that frequent reads never refresh.</summary>
-    private const string Query = """
-        SELECT p.id, p.host
-        FROM information_schema.metadata_lock_info l JOIN information_schema.processlist p ON p.id = l.thread_id
-        WHERE p.id <> connection_id() AND p.host LIKE '%:%'
+    private const string MariaDbLocks = "information_schema.metadata_lock_info";
+
+    private const string MySqlLocks = """
+        (SELECT processlist_id AS thread_id, object_schema AS table_schema, object_name AS table_name
+        FROM performance_schema.metadata_locks JOIN performance_schema.threads ON thread_id = owner_thread_id)
         """;
 
     /// <summary>Background work in the test process, such as an application hosted there, gets this long to finish a transaction.</summary>
@@ -72,12 +73,18 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
         }
     }
 
+    private static string GetLocks(SqlSession session) => session.Product.IsMySql ? MySqlLocks : MariaDbLocks;
+
+    private static string GetHolders(SqlSession session) => $"""
+        SELECT p.id, p.host FROM {GetLocks(session)} l JOIN information_schema.processlist p ON p.id = l.thread_id
+        WHERE p.id <> connection_id() AND p.host LIKE '%:%'
+        """;
+
     private static async Task<HashSet<string>> FindUsersAsync(
         SqlSession session, HashSet<TableName> tables, CancellationToken cancellationToken)
     {
-        const string Users =
-            "SELECT thread_id, table_schema, table_name FROM information_schema.metadata_lock_info WHERE thread_id <> connection_id()";
-        var rows = await session.QueryAsync(Users, cancellationToken).ConfigureAwait(false);
+        var users = $"SELECT thread_id, table_schema, table_name FROM {GetLocks(session)} l WHERE thread_id <> connection_id()";
+        var rows = await session.QueryAsync(users, cancellationToken).ConfigureAwait(false);
         return [.. rows.Where(row => tables.Contains(new TableName(row[1], row[2]))).Select(row => row[0])];
     }
 
@@ -89,7 +96,7 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
 
     private async Task<HashSet<(string Connection, bool? IsTest)>> FindAsync(SqlSession session, CancellationToken cancellationToken) =>
     [
-        .. (await session.QueryAsync(Query, cancellationToken).ConfigureAwait(false))
+        .. (await session.QueryAsync(GetHolders(session), cancellationToken).ConfigureAwait(false))
             .Where(row => !_baseline.Contains(row[0]))
             .DistinctBy(row => row[0])
             .Select(row => (row[0], IsTest: isTestConnection(int.Parse(row[1].Split(':')[^1], CultureInfo.InvariantCulture))))

@@ -8,7 +8,7 @@ namespace Armadillo.Testing.MariaDb.Reset;
 /// </summary>
 internal sealed class LockRetry(TimeProvider time)
 {
-    /// <summary>Makes a session fail instead of waiting.</summary>
+    /// <summary>Makes a session fail instead of waiting. MySQL raises these values to its minimum of one second.</summary>
     public const string NeverWait = "SET lock_wait_timeout = 0, innodb_lock_wait_timeout = 0";
 
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(3);

@@ -15,9 +15,9 @@ internal sealed class SavedRows(
         var catalog = await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false);
         var triggers = await SavedTrigger.ReadAsync(session, cancellationToken).ConfigureAwait(false);
         var cascades = await session.QueryAsync(
-            """
+            $"""
             SELECT unique_constraint_schema, referenced_table_name, constraint_schema, table_name
-            FROM information_schema.referential_constraints WHERE constraint_schema <> 'sys'
+            FROM information_schema.referential_constraints WHERE constraint_schema <> 'sys' AND {session.Covers("constraint_schema")}
                 AND (update_rule NOT IN ('RESTRICT', 'NO ACTION') OR delete_rule NOT IN ('RESTRICT', 'NO ACTION'));
             SET TRANSACTION ISOLATION LEVEL REPEATABLE READ;
             START TRANSACTION WITH CONSISTENT SNAPSHOT
@@ -82,6 +82,29 @@ internal sealed class SavedRows(
             : candidates.TrueForAll(saved => saved.Table.IsTransactional && !triggers.Contains(saved.Table.Name))
                 ? await WriteAsync(session, changes, cancellationToken).ConfigureAwait(false)
                 : await WriteLockedAsync(session, candidates, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the statements that advance sequences again whose ids code in the test process may still hold.</summary>
+    public async Task<List<string>> ReadKeptPositionsAsync(
+        Func<CancellationToken, Task<SqlSession>> getSessionAsync, CancellationToken cancellationToken)
+    {
+        var statements = new List<string>();
+        foreach (var name in Tables.Where(saved => saved.KeepsPosition).Select(saved => saved.Table.Name.Quoted))
+        {
+            try
+            {
+                var session = await getSessionAsync(cancellationToken).ConfigureAwait(false);
+                var rows = await session.QueryAsync($"SELECT next_not_cached_value, cycle_count FROM {name}", cancellationToken)
+                    .ConfigureAwait(false);
+                statements.AddRange(rows.Select(row => $"DO SETVAL({name}, {row[0]}, 0, {row[1]});"));
+            }
+            catch (MySqlException)
+            {
+                // The test has dropped the sequence or locked the kit out, and the slow path must work from any state.
+            }
+        }
+
+        return statements;
     }
 
     private static async Task<List<TableChange>> CompareAsync(

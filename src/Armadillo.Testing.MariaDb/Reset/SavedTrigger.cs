@@ -14,10 +14,10 @@ internal sealed record SavedTrigger(TableName Table, string Drop, string? Create
     public static async Task<List<SavedTrigger>> ReadAsync(SqlSession session, CancellationToken cancellationToken)
     {
         var rows = await session.QueryAsync(
-            """
+            $"""
             SELECT trigger_schema, trigger_name, event_object_table, database_collation = default_collation_name, @@sql_mode
-            FROM information_schema.triggers JOIN information_schema.schemata ON BINARY schema_name = trigger_schema
-            WHERE event_manipulation <> 'UPDATE' ORDER BY action_order
+            FROM information_schema.triggers JOIN information_schema.schemata ON CAST(schema_name AS BINARY) = trigger_schema
+            WHERE event_manipulation <> 'UPDATE' AND {session.Covers("trigger_schema")} ORDER BY action_order
             """,
             cancellationToken).ConfigureAwait(false);
         var triggers = new List<SavedTrigger>();
@@ -26,7 +26,10 @@ internal sealed record SavedTrigger(TableName Table, string Drop, string? Create
             var name = new TableName(row[0], row[1]).Quoted;
             var definition = (await session.QueryAsync($"SHOW CREATE TRIGGER {name}", cancellationToken).ConfigureAwait(false))[0];
             var (sqlMode, statement, characterSet, collation) = (definition[1], definition[2], definition[3], definition[4]);
-            var isExact = row[3] == "1" && (Ascii.IsValid(statement) || characterSet.StartsWith("utf8", StringComparison.Ordinal));
+
+            // MySQL has no EXECUTE IMMEDIATE, and cannot prepare CREATE TRIGGER.
+            var isExact = !session.Product.IsMySql && row[3] == "1"
+                && (Ascii.IsValid(statement) || characterSet.StartsWith("utf8", StringComparison.Ordinal));
             var create = $"""
                 USE {SqlText.Quote(row[0])};
                 SET character_set_client = {characterSet}, collation_connection = {collation}, sql_mode = '{sqlMode}';

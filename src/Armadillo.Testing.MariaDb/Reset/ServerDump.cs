@@ -1,11 +1,12 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.MariaDb.Clients;
+using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Tables;
 
 namespace Armadillo.Testing.MariaDb.Reset;
 
-/// <summary>The state of a server as <c>mariadb-dump</c> and <c>mariadb</c> print it.</summary>
+/// <summary>The state of a server as its dump tool and client print it. Of an existing server, only the main database.</summary>
 internal static partial class ServerDump
 {
     /// <summary>What the server keeps outside of its databases.</summary>
@@ -17,24 +18,40 @@ internal static partial class ServerDump
         SHOW ALL SLAVES STATUS;
         """;
 
-    public static async Task<IReadOnlyList<string>> CreateAsync(Instance server, CancellationToken cancellationToken)
+    private const string MySqlQueries = $"""
+        {GlobalVariables.MySqlQuery};
+        SELECT 'persisted', variable_name, variable_value FROM performance_schema.persisted_variables;
+        SELECT 'plugin', plugin_name, plugin_status FROM information_schema.plugins;
+        SELECT 'resource group', resource_group_name, resource_group_enabled FROM information_schema.resource_groups;
+        XA RECOVER;
+        SHOW REPLICA STATUS;
+        """;
+
+    public static async Task<IReadOnlyList<string>> CreateAsync(ServerContext server, CancellationToken cancellationToken)
     {
         var clients = new ClientPrograms(server);
 
         // Routines and events are dumped as statements. Their tables also say when each was created and when it last ran.
         string[] ignored = [.. TableCatalog.LogsAndStatistics, "proc", "event"];
+        string[] history = server.Product.IsMySql ? [] : ["--loose-dump-history"];
+        string[] scope = server.IsExisting
+            ? ["--databases", "--", server.Database]
+            : ["--all-databases", .. ignored.Select(table => $"--ignore-table=mysql.{table}")];
         string[] arguments =
         [
-            "--all-databases", "--routines", "--events", "--triggers", "--hex-blob", "--loose-dump-history", "--skip-extended-insert",
-            "--compact", "--skip-lock-tables", "--force", .. ignored.Select(table => $"--ignore-table=mysql.{table}"),
+            "--routines", "--events", "--triggers", "--hex-blob", .. history, "--skip-extended-insert", "--compact", "--skip-lock-tables",
+            "--force", .. scope,
         ];
-        var dump = await clients.RunAsync(new ClientCommand("mariadb-dump", arguments), cancellationToken).ConfigureAwait(false);
-        var queries = new ClientCommand("mariadb", ["--batch", "--skip-column-names"]) { Input = Encoding.UTF8.GetBytes(Queries) };
-        var settings = await clients.RunOrThrowAsync(queries, cancellationToken).ConfigureAwait(false);
+        var dump = await clients.RunAsync(new ClientCommand(server.Product.Dump, arguments), cancellationToken).ConfigureAwait(false);
+        var queries = new ClientCommand(server.Product.Client, ["--batch", "--skip-column-names"])
+        {
+            Input = Encoding.UTF8.GetBytes(server.Product.IsMySql ? MySqlQueries : Queries),
+        };
+        var settings = server.IsExisting ? [] : await clients.RunOrThrowAsync(queries, cancellationToken).ConfigureAwait(false);
 
         // An error about one object, such as a view whose table is gone, describes the state too.
-        return dump.Output.Length == 0
-            ? throw new IOException($"mariadb-dump failed for {server.Name}: {dump.Error}")
+        return dump.Output.Length == 0 && !dump.Error.Contains("Unknown database", StringComparison.Ordinal)
+            ? throw new IOException($"{server.Product.Dump} failed for {server.Instance.Name}: {dump.Error}")
             : [.. AddOwners(GetLines(dump.Output)), .. dump.Error.Split('\n'), .. GetLines(settings)];
     }
 

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Clients;
-using Armadillo.Testing.MariaDb.Launch;
+using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 
 namespace Armadillo.Testing.MariaDb.Scripts;
@@ -26,7 +26,7 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
 
     public IReadOnlyList<IncludedFile> FindIncludes() => ScriptIncludes.Find(Encoding.UTF8.GetString(content), directory);
 
-    public async Task RunAsync(ClientPrograms clients, CancellationToken cancellationToken)
+    public async Task RunAsync(ServerContext server, CancellationToken cancellationToken)
     {
         var includes = FindIncludes();
         List<(string Name, byte[] Content)> scripts =
@@ -38,20 +38,25 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
 
         var isOneBatch = NeedsServerToSplit();
         string[] delimiter = isOneBatch ? [$"--delimiter=$${Guid.NewGuid().ToString("N")[..10]}"] : [];
+        string[] sources = server.Product.IsMySql ? ["--loose-commands"] : ["--abort-source-on-error"];
         var command = new ClientCommand(
-            "mariadb", ["--batch", "--show-warnings", "--abort-source-on-error", "--local-infile", .. delimiter, ServerLaunch.Database])
+            server.Product.Client,
+            ["--batch", "--show-warnings", .. sources, "--local-infile", .. delimiter, $"--database={server.Database}"])
         {
+            OptionsPath = server.MigrationOptionsPath,
             Input = content,
             WorkingDirectory = directory,
             Files = [.. includes.Select(file => file.Path)],
         };
-        var result = await clients.RunAsync(command, cancellationToken).ConfigureAwait(false);
+        var result = await new ClientPrograms(server).RunAsync(command, cancellationToken).ConfigureAwait(false);
         var invalidText = scripts.Select(script => ScriptEncoding.FindInvalidLine(script.Content) is { } line
             ? $"{script.Name}, line {line} is the first that is not valid UTF-8. {ScriptEncoding.Remedy}"
             : null);
         if (result.ExitCode != 0)
         {
-            var hint = result.Error.Contains("Incorrect string value", StringComparison.Ordinal) ? invalidText.Max() : null;
+            var hint = result.Error.Contains("Incorrect string value", StringComparison.Ordinal) ? invalidText.Max()
+                : !server.IsSuperuser && MissingGlobalPrivilege().IsMatch(result.Error) ? "Set Superuser to allow this."
+                : null;
             throw new InvalidDataException($"{DescribeError(result.Error, isOneBatch)} {hint}".TrimEnd());
         }
 
@@ -84,6 +89,9 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
         var line = isOneBatch ? "" : $", line {error.Groups["line"]}";
         return $"{file}{line}: {error.Groups["code"]}: {errors[(error.Index + error.Length)..].ReplaceLineEndings(" ")}";
     }
+
+    [GeneratedRegex("^ERROR (1227|1419) ", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    private static partial Regex MissingGlobalPrivilege();
 
     [GeneratedRegex(@";\s*END\b", RegexOptions.IgnoreCase)]
     private static partial Regex BlockEnd();

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text;
+using Armadillo.Testing.MariaDb.Connections;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Sql;
@@ -9,30 +11,33 @@ internal sealed class SqlSession : IAsyncDisposable
     private const string Settings = """
         SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', autocommit = 1, completion_type = 0,
             sql_safe_updates = 0, sql_select_limit = 18446744073709551615, sql_big_selects = 1, sql_quote_show_create = 1,
-            max_statement_time = 0, wait_timeout = 2147483, foreign_key_checks = 0, check_constraint_checks = 0, slow_query_log = 0,
-            system_versioning_alter_history = KEEP, system_versioning_asof = DEFAULT;
+            wait_timeout = 2147483, foreign_key_checks = 0;
         SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED, READ WRITE
         """;
+
+    private const string MariaDbSettings = """
+        SET max_statement_time = 0, check_constraint_checks = 0, slow_query_log = 0, system_versioning_alter_history = KEEP,
+            system_versioning_asof = DEFAULT
+        """;
+
+    private const string MySqlSettings = "SET max_execution_time = 0, long_query_time = 31536000, information_schema_stats_expiry = 0";
 
     private readonly MySqlConnection _connection;
 
     private SqlSession(MySqlConnection connection) => _connection = connection;
 
-    public static async Task<SqlSession> OpenAsync(Instance server, CancellationToken cancellationToken)
+    public Product Product { get; private set; } = Product.MariaDb;
+
+    /// <summary>On an existing server, the only database that the kit may compare and change; otherwise null.</summary>
+    public string? OnlyDatabase { get; private set; }
+
+    public static async Task<SqlSession> OpenAsync(ServerContext server, CancellationToken cancellationToken)
     {
-        var options = new MySqlConnectionStringBuilder(server.Plan.DirectAccess["connectionString"])
-        {
-            Database = "",
-            Pooling = false,
-            DefaultCommandTimeout = 0,
-            GuidFormat = MySqlGuidFormat.None,
-            TreatTinyAsBoolean = false,
-        };
-        var session = new SqlSession(new MySqlConnection(options.ConnectionString));
+        var session = await OpenAsync(server.GetAdministrator(), cancellationToken).ConfigureAwait(false);
         try
         {
-            await session._connection.OpenAsync(cancellationToken).ConfigureAwait(false);
-            await session.ExecuteAsync(Settings, cancellationToken).ConfigureAwait(false);
+            session.OnlyDatabase =
+                server.IsExisting ? await session.GetStoredNameAsync(server.Database, cancellationToken).ConfigureAwait(false) : null;
             return session;
         }
         catch
@@ -40,6 +45,50 @@ internal sealed class SqlSession : IAsyncDisposable
             await session.DisposeAsync().ConfigureAwait(false);
             throw;
         }
+    }
+
+    public static async Task<SqlSession> OpenAsync(string connectionString, CancellationToken cancellationToken)
+    {
+        var options = new MySqlConnectionStringBuilder(connectionString)
+        {
+            Database = "",
+            Pooling = false,
+            AutoEnlist = false,
+            DefaultCommandTimeout = 0,
+            Keepalive = 60,
+            AllowUserVariables = true,
+            GuidFormat = MySqlGuidFormat.None,
+            TreatTinyAsBoolean = false,
+        };
+        var session = new SqlSession(new MySqlConnection(options.ConnectionString));
+        try
+        {
+            await session._connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+
+            // Only MariaDB executes this kind of comment. The version string can be set to anything.
+            var isMySql = await session.QueryAsync($"{Settings}; SELECT 0 /*M! + 1 */", cancellationToken).ConfigureAwait(false) is [["0"]];
+            session.Product = isMySql ? Product.MySql : Product.MariaDb;
+            await session.ExecuteAsync(isMySql ? MySqlSettings : MariaDbSettings, cancellationToken).ConfigureAwait(false);
+            return session;
+        }
+        catch
+        {
+            await session.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Returns a condition for a column with names of databases, which selects those whose state the kit compares.</summary>
+    public string Covers(string column) => OnlyDatabase is null
+        ? $"{column} NOT IN ('information_schema', 'performance_schema')"
+        : $"{column} = {SqlText.Literal(OnlyDatabase)} AND {SqlText.IsExactly(column, OnlyDatabase)}";
+
+    /// <summary>Returns the name of a database as the server's catalog has it.</summary>
+    public async Task<string> GetStoredNameAsync(string database, CancellationToken cancellationToken)
+    {
+        var name = SqlText.Literal(database);
+        var query = $"SELECT if(@@lower_case_table_names = 1, lower({name}), {name})";
+        return (await QueryAsync(query, cancellationToken).ConfigureAwait(false))[0][0];
     }
 
     /// <summary>Whether the server still responds on this connection.</summary>
@@ -56,7 +105,7 @@ internal sealed class SqlSession : IAsyncDisposable
     public Task<List<string[]>> QueryAsync(string sql, CancellationToken cancellationToken) => QueryAsync(
         sql,
         static row => Enumerable.Range(0, row.FieldCount)
-            .Select(column => Convert.ToString(row.GetValue(column), CultureInfo.InvariantCulture) ?? "").ToArray(),
+            .Select(column => ToText(row.GetValue(column))).ToArray(),
         cancellationToken);
 
     /// <summary>Returns the rows of all results.</summary>
@@ -93,4 +142,8 @@ internal sealed class SqlSession : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
+
+    /// <summary>MySQL's catalog has text in binary columns.</summary>
+    private static string ToText(object value) =>
+        value is byte[] bytes ? Encoding.UTF8.GetString(bytes) : Convert.ToString(value, CultureInfo.InvariantCulture) ?? "";
 }

@@ -20,6 +20,14 @@ internal static partial class SqlText
 
     public static string Literal(string value) => $"_utf8mb4 {Literal(System.Text.Encoding.UTF8.GetBytes(value))}";
 
+    /// <summary>Writes a string where the syntax allows no other literal. The SQL mode must allow backslash escapes.</summary>
+    public static string String(string value) =>
+        $"'{value.Replace(@"\", @"\\").Replace("'", "''").Replace("\n", @"\n").Replace("\r", @"\r")}'";
+
+    /// <summary>Returns a condition that compares a name byte by byte, whatever the collation of its column is.</summary>
+    public static string IsExactly(string column, string name) =>
+        $"CAST({column} AS BINARY) = {Literal(System.Text.Encoding.UTF8.GetBytes(name))}";
+
     /// <summary>Replaces comments with spaces and quoted text with underscores. All offsets stay the same.</summary>
     public static string Mask(string script) =>
         CommentOrQuotedText().Replace(script, match => new string(match.Groups["comment"].Success ? ' ' : '_', match.Length));

@@ -9,6 +9,8 @@ namespace Armadillo.Testing.MariaDb.Tables;
 /// <param name="Columns">The columns that hold its state: all but the computed ones.</param>
 internal sealed record Table(TableName Name, string Type, string Engine, IReadOnlyList<Column> Columns)
 {
+    public bool IsMySql { get; init; }
+
     public bool HasPrimaryKey { get; init; }
 
     public bool HasAutoIncrement { get; init; }
@@ -26,11 +28,13 @@ internal sealed record Table(TableName Name, string Type, string Engine, IReadOn
     public bool IsTransactional => Engine == "InnoDB" && !IsSequence;
 
     /// <summary>An expression that identifies the content of a row.</summary>
-    public string RowHash =>
-        $"md5(concat(''{string.Concat(Columns.Select(column => $", ifnull(md5({column.ExactValue}), '-')"))}))";
+    public string RowHash => Hash($"concat(''{string.Concat(Columns.Select(column => $", ifnull({Hash(column.ExactValue)}, '-')"))})");
 
     /// <summary>What a query names to get all rows, history included.</summary>
     public string AllRows => IsVersioned ? $"{Name.Quoted} FOR SYSTEM_TIME ALL" : Name.Quoted;
+
+    /// <summary>From version 9.6 on, MySQL has no MD5 without a component.</summary>
+    private string Hash(string value) => IsMySql ? $"sha2({value}, 256)" : $"md5({value})";
 }
 
 /// <summary>The name of a table with that of its database.</summary>

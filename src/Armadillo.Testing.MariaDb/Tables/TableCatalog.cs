@@ -6,31 +6,32 @@ namespace Armadillo.Testing.MariaDb.Tables;
 /// <summary>Lists the tables and sequences of a server.</summary>
 internal static class TableCatalog
 {
-    /// <summary>A condition for the views of <c>information_schema</c> that leaves out the databases without stored rows.</summary>
-    public const string IsStored = "table_schema NOT IN ('information_schema', 'performance_schema')";
-
     /// <summary>Tables of the database <c>mysql</c> that the server writes by itself.</summary>
     public static IReadOnlyList<string> LogsAndStatistics { get; } =
-        ["general_log", "slow_log", "innodb_index_stats", "innodb_table_stats", "transaction_registry", "gtid_slave_pos"];
+        ["general_log", "slow_log", "innodb_index_stats", "innodb_table_stats", "transaction_registry", "gtid_slave_pos", "gtid_executed"];
 
     /// <summary>Returns the tables and sequences whose rows the server stores, without its logs and statistics.</summary>
     public static async Task<List<Table>> ReadAsync(SqlSession session, CancellationToken cancellationToken)
     {
+        // MySQL's system tables are compared by their checksums, with the definitions.
+        var isMySql = session.Product.IsMySql;
+        var isStored = session.Covers("table_schema") + (isMySql ? " AND table_schema <> 'mysql'" : "");
         var tables = await session.QueryAsync(
             $"""
             SELECT table_schema, table_name, table_type, engine, ifnull(data_length, 0) FROM information_schema.tables
-            WHERE {IsStored} AND table_type NOT IN ('VIEW', 'TEMPORARY')
+            WHERE {isStored} AND table_type NOT IN ('VIEW', 'TEMPORARY')
                 AND engine NOT IN ('BLACKHOLE', 'FEDERATED', 'SPHINX', 'SPIDER', 'CONNECT')
             """,
             cancellationToken).ConfigureAwait(false);
 
         // The columns of sys are almost all those of its views, which take long to open.
-        const string Columns = "SELECT table_schema, table_name, column_name, data_type, column_key, extra, is_generated, "
+        var generated = isMySql ? "if(generation_expression = '', 'NEVER', 'ALWAYS')" : "is_generated";
+        var query = $"SELECT table_schema, table_name, column_name, data_type, column_key, extra, {generated}, "
             + "generation_expression, ordinal_position FROM information_schema.columns WHERE";
         var columns = (await session.QueryAsync(
-            $"{Columns} {IsStored} AND table_schema <> 'sys' ORDER BY ordinal_position;"
+            $"{query} {isStored} AND table_schema <> 'sys' ORDER BY ordinal_position;"
                 + string.Concat(tables.Where(table => table[0] == "sys")
-                    .Select(table => $"{Columns} table_schema = 'sys' AND table_name = {SqlText.Literal(table[1])};")),
+                    .Select(table => $"{query} table_schema = 'sys' AND table_name = {SqlText.Literal(table[1])};")),
             cancellationToken).ConfigureAwait(false)).ToLookup(
                 row => new TableName(row[0], row[1]), row => new ColumnRow(row[2], row[3], row[4], row[5], row[6], row[7]));
         return
@@ -38,7 +39,8 @@ internal static class TableCatalog
             .. from row in tables
                let name = new TableName(row[0], row[1])
                where name.Database != "mysql" || !LogsAndStatistics.Contains(name.Name)
-               select Create(name, type: row[2], engine: row[3], long.Parse(row[4], CultureInfo.InvariantCulture), [.. columns[name]]),
+               let size = long.Parse(row[4], CultureInfo.InvariantCulture)
+               select Create(name, type: row[2], engine: row[3], size, [.. columns[name]]) with { IsMySql = isMySql },
         ];
     }
 

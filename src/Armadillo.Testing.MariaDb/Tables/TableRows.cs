@@ -23,7 +23,7 @@ internal static class TableRows
     /// <summary>Whether a table has a value that <see cref="GetInserts"/> would send in parts.</summary>
     public static async Task<bool> HasLargeValueAsync(SqlSession session, Table table, CancellationToken cancellationToken)
     {
-        var conditions = table.Columns.Where(column => column.Type is "mediumblob" or "longblob" or "mediumtext" or "longtext")
+        var conditions = table.Columns.Where(column => column.Type is "mediumblob" or "longblob" or "mediumtext" or "longtext" or "json")
             .Select(column => $"length({SqlText.Quote(column.Name)}) > {StatementLength}").ToList();
         var query = $"SELECT 1 FROM {table.AllRows} WHERE {string.Join(" OR ", conditions)} LIMIT 1";
         return conditions.Count > 0 && await session.QueryAsync(query, cancellationToken).ConfigureAwait(false) is [_];
@@ -47,7 +47,8 @@ internal static class TableRows
                 }
             }
 
-            var values = row.Values.Select((value, column) => value?.Length > StatementLength ? $"@value{column}" : SqlText.Literal(value));
+            var values = row.Values.Select((value, column) => value is null ? "NULL" : Convert(
+                table, table.Columns[column], value.Length > StatementLength ? $"@value{column}" : $"_binary {SqlText.Literal(value)}"));
             statement.Append(statement.Length == 0 ? start : ",").Append('(').AppendJoin(',', values).Append(')');
             if (statement.Length > StatementLength || large.Count > 0)
             {
@@ -61,6 +62,10 @@ internal static class TableRows
             yield return statement.ToString();
         }
     }
+
+    /// <summary>MySQL refuses a binary string as JSON. It takes a hexadecimal literal for a number unless that has a character set.</summary>
+    private static string Convert(Table table, Column column, string bytes) =>
+        table.IsMySql && column.Type == "json" ? $"CONVERT({bytes} USING utf8mb4)" : bytes;
 }
 
 /// <summary>A row: its <see cref="Table.RowHash"/>, and the bytes of its columns.</summary>

@@ -1,0 +1,32 @@
+namespace Armadillo.Testing.MariaDb.Connections;
+
+/// <summary>What the kit needs to work on a running server, whether it has started that server or not.</summary>
+internal sealed record ServerContext(Instance Instance, Product Product)
+{
+    /// <summary>The database that is migrated, and that applications and tests with exclusive access use.</summary>
+    public string Database => Instance.Plan.DirectAccess["database"];
+
+    /// <summary>The user of tests and applications.</summary>
+    public string User => Instance.Plan.DirectAccess["user"];
+
+    /// <summary>Whether <see cref="User"/> has all global privileges, and so needs none on a database.</summary>
+    public required bool IsSuperuser { get; init; }
+
+    /// <summary>Whether others run the server, so that only <see cref="Database"/>, its copies and <see cref="User"/> may change.</summary>
+    public bool IsExisting { get; init; }
+
+    /// <summary>Returns the connection string for the kit's own work.</summary>
+    public required Func<string> GetAdministrator { get; init; }
+
+    /// <summary>The option file with which client programs connect for the kit's own work.</summary>
+    public required string AdministratorOptionsPath { get; init; }
+
+    /// <summary>The option file with which the client runs migrations.</summary>
+    public required string MigrationOptionsPath { get; init; }
+
+    /// <summary>The server's executable as the spec gives it. Client programs are looked for beside it first.</summary>
+    public required string? Executable { get; init; }
+
+    /// <summary>What the name of each test database has before its number. It needs no quotes.</summary>
+    public required string CopyPrefix { get; init; }
+}

@@ -1,0 +1,188 @@
+using System.Security.Cryptography;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Accounts;
+using Armadillo.Testing.MariaDb.Clients;
+using Armadillo.Testing.MariaDb.Connections;
+using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.Specs;
+using MySqlConnector;
+
+namespace Armadillo.Testing.MariaDb.Existing;
+
+/// <summary>
+/// A database, its copies and a user on a server that others run. The lease's connection holds a lock, which tells other test processes
+/// that these are in use.
+/// </summary>
+internal sealed class ExistingServerLease : IServerLease
+{
+    /// <summary>The default is a day or a year, for which somebody else's transaction could hold up a drop.</summary>
+    private const string LimitWaits = "SET lock_wait_timeout = 10";
+
+    private readonly string _name = LeaseName.Create();
+    private readonly LeasedObjects _created = new([], []);
+    private readonly LeaseRequest _request;
+    private readonly SqlSession _session;
+    private readonly Login _login;
+    private readonly string _administratorOptionsPath;
+    private readonly string _userOptionsPath;
+
+    private ExistingServerLease(LeaseRequest request, SqlSession session, PlanContext plan)
+    {
+        (_request, _session) = (request, session);
+
+        // The prefix satisfies the usual password policies.
+        var password = request.Password ?? $"Aa1-{RandomNumberGenerator.GetHexString(28, lowercase: true)}";
+        _login = Login.Parse(request.Administrator) with { User = request.User ?? _name, Password = password };
+        _administratorOptionsPath = SecretFile.GetUserSecretPath(plan, "administrator.cnf");
+        _userOptionsPath = SecretFile.GetUserSecretPath(plan, "client.cnf");
+    }
+
+    public IReadOnlyDictionary<string, string> Access => _login.ToAccess(Database);
+
+    private string Database => _request.Database ?? _name;
+
+    public static InstanceSpec CreateSpec(string name, LeaseRequest request) =>
+        InstanceSpec.ForExternal(name, name, new Uri($"mysql://{Login.Parse(request.Administrator).Address}")) with
+        {
+            AcquireLease = (plan, token) => AcquireAsync(request, plan, token),
+        };
+
+    public ServerContext GetContext(Instance server) => new(server, _session.Product)
+    {
+        IsSuperuser = _request.IsSuperuser,
+        IsExisting = true,
+        GetAdministrator = () => _request.Administrator,
+        AdministratorOptionsPath = _administratorOptionsPath,
+
+        // As the administrator, a dump with a USE statement would overwrite somebody else's database.
+        MigrationOptionsPath = _userOptionsPath,
+        Executable = _request.Executable,
+        CopyPrefix = $"{_name}_",
+    };
+
+    public async ValueTask DisposeAsync()
+    {
+        await using var disposesLock = _session.ConfigureAwait(false);
+        var holdsLock = await _session.IsAliveAsync(CancellationToken.None).ConfigureAwait(false);
+        var session = await SqlSession.OpenAsync(_request.Administrator, CancellationToken.None).ConfigureAwait(false);
+        await using var disposesSession = session.ConfigureAwait(false);
+        await session.ExecuteAsync(LimitWaits, CancellationToken.None).ConfigureAwait(false);
+        if (!holdsLock && !await LeasedObjects.TryLockAsync(session, _name, CancellationToken.None).ConfigureAwait(false))
+        {
+            // Another run is removing the objects.
+            return;
+        }
+
+        var leases = await LeasedObjects.FindAsync(session, CancellationToken.None).ConfigureAwait(false);
+        var objects = leases.GetValueOrDefault(_name) ?? new LeasedObjects([], []);
+
+        // A test may have removed a marker. Without the lock, however, the names may belong to another run by now.
+        if (holdsLock)
+        {
+            objects.Databases.UnionWith(_created.Databases);
+            objects.Users.UnionWith(_created.Users);
+        }
+
+        await objects.RemoveAsync(session, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    private static async Task<IServerLease> AcquireAsync(LeaseRequest request, PlanContext plan, CancellationToken cancellationToken)
+    {
+        var session = await SqlSession.OpenAsync(request.Administrator, cancellationToken).ConfigureAwait(false);
+        var lease = new ExistingServerLease(request, session, plan);
+        try
+        {
+            await lease.WriteClientOptionsAsync(cancellationToken).ConfigureAwait(false);
+            await session.ExecuteAsync(LimitWaits, cancellationToken).ConfigureAwait(false);
+            await LeasedObjects.RemoveAbandonedAsync(session, cancellationToken).ConfigureAwait(false);
+
+            // Not cancelled halfway, so that what was created is known.
+            await lease.CreateObjectsAsync(CancellationToken.None).ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+            return lease;
+        }
+        catch
+        {
+            // The first failure matters more, and the next run removes what remains.
+            await lease.DisposeAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    private static InvalidOperationException CreateConflict(string property, string name) => new(
+        $"{property} '{name}' already exists on the server, and this fixture has not created it. It may belong to another fixture or "
+        + $"test run. Choose another name, or leave out {property} to get a unique one.");
+
+    private async Task WriteClientOptionsAsync(CancellationToken cancellationToken)
+    {
+        var product = _session.Product;
+        ProgramSearch.FindClient(product, _request.Executable, product.Client);
+        ProgramSearch.FindClient(product, _request.Executable, product.Dump);
+        var administrator = Login.Parse(_request.Administrator).ToOptionFile(product);
+        await SecretFile.WriteAsync(_administratorOptionsPath, administrator, cancellationToken).ConfigureAwait(false);
+        await SecretFile.WriteAsync(_userOptionsPath, _login.ToOptionFile(product), cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task CreateObjectsAsync(CancellationToken cancellationToken)
+    {
+        if (!await LeasedObjects.TryLockAsync(_session, _name, cancellationToken).ConfigureAwait(false))
+        {
+            throw new InvalidOperationException($"The server did not grant the lock '{_name}'.");
+        }
+
+        // An account for any host would also capture logins that are meant for one of the same name.
+        var namesakes = $"SELECT 1 FROM mysql.user WHERE {SqlText.IsExactly("user", _login.User)}";
+        if (await _session.QueryAsync(namesakes, cancellationToken).ConfigureAwait(false) is not [])
+        {
+            throw CreateConflict("User", _login.User);
+        }
+
+        await CreateDatabaseAsync(cancellationToken).ConfigureAwait(false);
+        var account = new Account(_login.User);
+        await account.CreateAsync(_session, _login.Password, cancellationToken).ConfigureAwait(false);
+        _created.Users.Add(_login.User);
+        await LeasedObjects.MarkUserAsync(_session, _name, account, cancellationToken).ConfigureAwait(false);
+        await (_request.IsSuperuser
+            ? account.GrantEverythingAsync(_session, cancellationToken)
+            : account.GrantAsync(_session, Database, cancellationToken)).ConfigureAwait(false);
+    }
+
+    private async Task CreateDatabaseAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // MariaDB before 11.6 has latin1 as its default, unless an option file says otherwise.
+            var isUtf8 = await _session.QueryAsync("SELECT @@character_set_server", cancellationToken).ConfigureAwait(false)
+                is [["utf8mb4"]];
+            var statement = $"CREATE DATABASE {SqlText.Quote(Database)}{(isUtf8 ? "" : " CHARACTER SET utf8mb4")}";
+            await _session.ExecuteAsync(statement, cancellationToken).ConfigureAwait(false);
+        }
+        catch (MySqlException e) when (e.ErrorCode == MySqlErrorCode.DatabaseCreateExists)
+        {
+            throw CreateConflict("Database", Database);
+        }
+
+        _created.Databases.Add(Database);
+        if (Database != _name)
+        {
+            await LeasedObjects.MarkDatabaseAsync(_session, _name, Database, cancellationToken).ConfigureAwait(false);
+        }
+    }
+}
+
+/// <summary>What a spec wants on an existing server. Names and the password are null where the lease chooses them.</summary>
+internal sealed class LeaseRequest
+{
+    /// <summary>The administrator's connection string.</summary>
+    public required string Administrator { get; init; }
+
+    public required string? Database { get; init; }
+
+    public required string? User { get; init; }
+
+    public required string? Password { get; init; }
+
+    public required bool IsSuperuser { get; init; }
+
+    public required string? Executable { get; init; }
+}

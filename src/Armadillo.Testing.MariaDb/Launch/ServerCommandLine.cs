@@ -1,0 +1,88 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.MariaDb.Clients;
+using Armadillo.Testing.MariaDb.Connections;
+
+namespace Armadillo.Testing.MariaDb.Launch;
+
+/// <summary>
+/// The shell script that starts each product, and its options. The script replaces the entry point of an image, which would run the server
+/// as a user without access to the directory. Only the first start creates the users: a restart must keep what was changed since.
+/// </summary>
+internal static partial class ServerCommandLine
+{
+    /// <summary>Gets the data directory, the file with the users, the installer and its options, and the server's command line.</summary>
+    private const string MariaDbScript =
+        "if [ ! -d \"$0/mysql\" ]; then PATH=\"${4%/*}:$PATH\"; \"$2\" --no-defaults --datadir=\"$0\" "
+        + "--auth-root-authentication-method=normal --skip-test-db --skip-name-resolve --innodb-log-file-size=16M --loose-debug-no-sync "
+        + "--force --user=$(id -u) $3 >&2 || exit; set -- \"$@\" --init-file=\"$1\"; fi; shift 3; exec \"$@\" --user=$(id -u)";
+
+    /// <summary>Gets the data directory, the file with the users, the lock that a kill leaves, and the server's command line.</summary>
+    private const string MySqlScript =
+        "users=$1; rm -f \"$2\"; shift 2; if [ ! -d \"$0/mysql\" ]; then \"$@\" --initialize-insecure --default-time-zone=SYSTEM "
+        + "--innodb-flush-method=nosync --user=$(id -u) || exit; set -- \"$@\" --init-file=\"$users\"; fi; exec \"$@\" --user=$(id -u)";
+
+    private static readonly string[] _commonOptions =
+    [
+        "--no-defaults", "--skip-name-resolve", "--max-connections=500",
+
+        // Debian and the official image set this in their option files. Both use its default collation.
+        "--character-set-server=utf8mb4",
+
+        // Losing data in a power failure is acceptable. Each commit reaches the operating system, so it survives a kill.
+        "--innodb-flush-log-at-trx-commit=2", "--innodb-doublewrite=0", "--sync-binlog=0",
+
+        // For the failure bundle.
+        "--slow-query-log=1", "--long-query-time=0.2", "--log-output=TABLE",
+
+        // For the reset: no writes in flight while the server is suspended for a copy.
+        "--loose-innodb-use-native-aio=0",
+    ];
+
+    private static readonly string[] _mariaDbOptions =
+    [
+        "--innodb-log-file-size=16M", "--loose-debug-no-sync",
+
+        // For the reset: which tables were written, and who holds locks.
+        "--userstat=1", "--plugin-load-add=metadata_lock_info",
+    ];
+
+    private static readonly string[] _mySqlOptions =
+    [
+        // The X Protocol would listen on a fixed port and socket.
+        "--loose-mysqlx=0", "--innodb-redo-log-capacity=32M", "--local-infile=1",
+
+        // As in MariaDB. With the binary log, only a superuser can create triggers and functions.
+        "--skip-log-bin",
+    ];
+
+    /// <summary>Returns the arguments of the shell, up to the options that the spec gives.</summary>
+    public static IReadOnlyList<string> Create(
+        Product product, string executable, ServerOptions options, InstanceDirectories directories, string usersPath)
+    {
+        if (product.IsMySql)
+        {
+            // The directory for files that the official image has compiled in belongs to the image's own user.
+            return
+            [
+                "-c", MySqlScript, directories.Data, usersPath, $"{directories.Temporary}/s.lock",
+                executable, .. _commonOptions, .. _mySqlOptions, $"--secure-file-priv={directories.Temporary}",
+            ];
+        }
+
+        const string Installer = "mariadb-install-db";
+        var installer = options.Image is null ? ProgramSearch.FindBeside(options.Executable, Installer) ?? Installer : Installer;
+        return
+        [
+            "-c", MariaDbScript, directories.Data, usersPath, installer, string.Join(' ', options.Arguments.Where(IsFixedAtInstallation)),
+            executable, .. _commonOptions, .. _mariaDbOptions,
+        ];
+    }
+
+    /// <summary>Returns the product that a command line starts.</summary>
+    public static Product GetProduct(IReadOnlyList<string> arguments) => arguments.Contains(MySqlScript) ? Product.MySql : Product.MariaDb;
+
+    private static bool IsFixedAtInstallation(string option) => InstallationOption().IsMatch(option);
+
+    [GeneratedRegex(@"^--(innodb.page.size|lower.case.table.names)=\w+$", RegexOptions.ExplicitCapture)]
+    private static partial Regex InstallationOption();
+}

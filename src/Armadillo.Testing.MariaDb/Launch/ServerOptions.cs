@@ -1,0 +1,25 @@
+namespace Armadillo.Testing.MariaDb.Launch;
+
+/// <summary>What a spec says about a server that the kit starts, with all defaults applied.</summary>
+internal sealed class ServerOptions
+{
+    /// <summary>The user that every such server has, and as whom the kit works.</summary>
+    public const string Root = "root";
+
+    public required string Name { get; init; }
+
+    public required string? Image { get; init; }
+
+    public required string? Executable { get; init; }
+
+    public required IReadOnlyList<string> Arguments { get; init; }
+
+    public required string Database { get; init; }
+
+    public required string User { get; init; }
+
+    /// <summary>The password of <see cref="User"/> that the test author gave.</summary>
+    public required string? Password { get; init; }
+
+    public required bool IsSuperuser { get; init; }
+}

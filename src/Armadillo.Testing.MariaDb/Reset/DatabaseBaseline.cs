@@ -1,0 +1,101 @@
+using Armadillo.Testing.MariaDb.Accounts;
+using Armadillo.Testing.MariaDb.Connections;
+using Armadillo.Testing.MariaDb.Copies;
+using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MariaDb.Tables;
+
+namespace Armadillo.Testing.MariaDb.Reset;
+
+/// <summary>
+/// Resets the main database on a server that others run. The server's counters include their work, so all its definitions and tables are
+/// compared after each test. Only rows and counters are put back; any other difference loads the database from a dump.
+/// </summary>
+internal sealed class DatabaseBaseline(Topology topology, ServerContext server, TimeProvider time) : SqlBaseline(topology, server, time)
+{
+    private SavedDatabases _database = null!;
+    private string _login = "";
+
+    private Account Account => new(Server.User);
+
+    private DatabaseTemplate Dump => new(Server, Path.Combine(StorageDirectory, "baseline.sql"));
+
+    public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
+    {
+        var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
+        var reason = await ReadLoginAsync(session, cancellationToken).ConfigureAwait(false) != _login
+            ? "the user was changed"
+            : await _database.CompareDefinitionsAsync(session, Retry, cancellationToken).ConfigureAwait(false);
+
+        // A job that has read the rows of the test may write its result after they are gone, so that takes another pass.
+        for (var pass = 0; reason is null && pass < MaxPasses; pass++)
+        {
+            if (!await WaitForTransactionsAsync(session, cancellationToken).ConfigureAwait(false))
+            {
+                return "a connection keeps a transaction or a lock open";
+            }
+
+            HashSet<TableName> restored = [];
+            reason = await _database.RestoreRowsAsync(session, Retry, restored, cancellationToken).ConfigureAwait(false);
+            if (restored.Count == 0)
+            {
+                break;
+            }
+        }
+
+        return reason;
+    }
+
+    public override async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        var session = await SqlSession.OpenAsync(Server, cancellationToken).ConfigureAwait(false);
+        await using var disposesSession = session.ConfigureAwait(false);
+        await Account.DisconnectAsync(session, cancellationToken).ConfigureAwait(false);
+        var positions = await _database.Rows.ReadKeptPositionsAsync(_ => Task.FromResult(session), cancellationToken).ConfigureAwait(false);
+        await session.ExecuteAsync($"SET lock_wait_timeout = 10; DROP DATABASE IF EXISTS {SqlText.Quote(Server.Database)}", cancellationToken)
+            .ConfigureAwait(false);
+        await Dump.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        await session.ExecuteAsync($"{string.Concat(positions)}DO 0", cancellationToken).ConfigureAwait(false);
+        if (await TryResetAsync(cancellationToken).ConfigureAwait(false) is { } reason)
+        {
+            throw new InvalidOperationException($"the dump of {Instance.Name} does not restore the baseline: {reason}");
+        }
+    }
+
+    protected override async Task CaptureAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        // Empties the caches of sequences, so that the first test gets the same ids as all.
+        foreach (var table in (await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false)).Where(t => t.IsSequence))
+        {
+            await session.ExecuteAsync($"FLUSH LOCAL TABLES {table.Name.Quoted}", cancellationToken).ConfigureAwait(false);
+        }
+
+        _database = await SavedDatabases.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
+        _login = await ReadLoginAsync(session, cancellationToken).ConfigureAwait(false);
+        await Dump.SaveAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<string> ReadLoginAsync(SqlSession session, CancellationToken cancellationToken) =>
+        (await session.QueryAsync($"SHOW CREATE USER {Account.Quoted}", cancellationToken).ConfigureAwait(false))[0][0];
+
+    /// <summary>
+    /// Waits until each table has been free of transactions once. The views that name the holders of locks need a plugin or a setting that
+    /// this server may lack, but a table that can be locked has none.
+    /// </summary>
+    private async Task<bool> WaitForTransactionsAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (var saved in _database.Rows.Tables)
+            {
+                var probe = $"LOCK TABLES {saved.Table.Name.Quoted} WRITE; UNLOCK TABLES";
+                await Retry.RunAsync(() => session.QueryAsync(probe, cancellationToken), cancellationToken).ConfigureAwait(false);
+            }
+
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+    }
+}

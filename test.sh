@@ -70,6 +70,14 @@ fi
 
 results=$(mktemp -d)
 
+# Debian has no MySQL. It stays off PATH, where its programs would hide those of MariaDB.
+mysql=
+if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects == *.Kits.Tests* || $projects == *.Containers.Tests* ]]; then
+  export MYSQL_SERVER_DIRECTORY=$PWD/artifacts/tools/mysql/bin
+  scripts/install-conda-package.sh mysql mysql-server mysql-client &
+  mysql=$!
+fi
+
 # Container tests have their own engine, which starts while everything is built. If it cannot start, they are skipped, and its error is the reason.
 engine=
 if grep -rqs --include='*.cs' --include='*.csproj' ContainerFact $projects; then
@@ -101,6 +109,7 @@ dotnet build "$solution" -c "$configuration" --nologo -v quiet -clp:ErrorsOnly |
 wait $emulator || fail "The build failed."
 wait $format || { head -20 "$results/format"; fail "Run: dotnet format whitespace . --folder"; }
 wait $tools
+[ -z "$mysql" ] || wait "$mysql" || echo "Tests that need MySQL are skipped." >&2
 if [ -d emulator/artifacts/native ]; then
   find tests samples emulator/tests -path "*/bin/$configuration/*/arangod-emulator" -type d -exec cp -au emulator/artifacts/native/. {} \;
 fi

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.MariaDb.Clients;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
@@ -12,7 +13,7 @@ namespace Armadillo.Testing.MariaDb.Copies;
 /// </summary>
 /// <param name="server">The server.</param>
 /// <param name="path">The file. Default: the one with the result of the migrations.</param>
-internal sealed class DatabaseTemplate(ServerContext server, string? path = null)
+internal sealed partial class DatabaseTemplate(ServerContext server, string? path = null)
 {
     /// <summary>Stands for the name of the copy.</summary>
     private const string Placeholder = "armadillo_copy_5f0c9a7e41d3b862";
@@ -49,7 +50,7 @@ internal sealed class DatabaseTemplate(ServerContext server, string? path = null
             var schema = await DumpAsync(["--no-data", "--skip-triggers", "--routines"], [], cancellationToken).ConfigureAwait(false);
             var rows = await DumpRowsAsync(session, stored, cancellationToken).ConfigureAwait(false);
             var triggers = await DumpAsync(["--no-data", "--no-create-info", "--events"], [], cancellationToken).ConfigureAwait(false);
-            script.Append(Redirect(schema)).Append(rows).Append(Redirect(triggers));
+            script.Append(Redirect(schema)).Append(rows).Append(FinalSemicolon().Replace(Redirect(triggers), " "));
         }
 
         script.AppendJoin("", grants.Select(grant => Redirect(AsBytes($"{grant};\n"))));
@@ -73,6 +74,10 @@ internal sealed class DatabaseTemplate(ServerContext server, string? path = null
         };
         await _clients.RunOrThrowAsync(command, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>MySQL keeps the semicolon after a trigger or event that was sent in a batch, and cannot load its dump with it.</summary>
+    [GeneratedRegex(@";\s*(?=\*/ ?;;\nDELIMITER ;\n)")]
+    private static partial Regex FinalSemicolon();
 
     private static string AsBytes(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));
 

@@ -37,7 +37,8 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
             rows.AddRange(await ReadMySqlStateAsync(session, cancellationToken).ConfigureAwait(false));
         }
 
-        var definitions = rows.Select(row => (row[0], string.Join('\0', row))).ToHashSet();
+        // MySQL keeps the semicolon after a body that was sent in a batch, but not after one from a dump.
+        var definitions = rows.Select(row => (row[0], string.Join('\0', row.Select(text => text.TrimEnd(';', ' '))))).ToHashSet();
         var tables = await session.QueryAsync(
             $"""
             SELECT table_schema, table_name FROM information_schema.tables

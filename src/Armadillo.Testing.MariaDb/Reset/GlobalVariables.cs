@@ -9,8 +9,9 @@ internal sealed class GlobalVariables
     /// <summary>A condition for <c>information_schema.system_variables</c>. The position in the binary log is no setting.</summary>
     public const string IsSetting = "read_only = 'NO' AND variable_scope <> 'SESSION ONLY' AND variable_name <> 'GTID_BINLOG_STATE'";
 
-    /// <summary>MySQL does not say which variables a client can set, but only the positions in the binary log change by themselves.</summary>
-    public const string MySqlQuery = "SHOW GLOBAL VARIABLES WHERE variable_name NOT IN ('gtid_executed', 'gtid_owned', 'gtid_purged')";
+    /// <summary>MySQL does not say which variables a client can set. Only these change by themselves or with a restart.</summary>
+    public const string MySqlQuery =
+        "SHOW GLOBAL VARIABLES WHERE variable_name NOT IN ('gtid_executed', 'gtid_owned', 'gtid_purged', 'init_file')";
 
     private const string Query = """
         SELECT variable_name, variable_value FROM information_schema.global_variables;

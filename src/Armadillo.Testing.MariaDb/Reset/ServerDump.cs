@@ -74,7 +74,7 @@ internal static partial class ServerDump
 
             if (!keepsPosition || !line.Contains(" SETVAL(", StringComparison.Ordinal))
             {
-                yield return $"{database}.{owner}: {line}";
+                yield return $"{database}.{owner}: {EndOfBody().Replace(line, ";;")}";
             }
         }
     }
@@ -83,6 +83,10 @@ internal static partial class ServerDump
         @"^(/\*!\d+ )?(CREATE|VIEW).*?\b(?<=TABLE|SEQUENCE|VIEW|TRIGGER|PROCEDURE|FUNCTION|EVENT|PACKAGE) (?<name>`[^`]+`|[^\s(]+)",
         RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase)]
     private static partial Regex Definition();
+
+    /// <summary>Whether MySQL keeps the semicolon after a body depends on how the statement was sent.</summary>
+    [GeneratedRegex(@"[; ]*(\*/)? ?;;$", RegexOptions.ExplicitCapture | RegexOptions.RightToLeft)]
+    private static partial Regex EndOfBody();
 
     [GeneratedRegex("^CREATE SEQUENCE .* increment by (?!-?1 )")]
     private static partial Regex SequenceWithBlocks();

@@ -18,4 +18,16 @@ internal static class MariaDbQuery
         await using var command = new MySqlCommand(sql, connection);
         return Convert.ToString(await command.ExecuteScalarAsync(), CultureInfo.InvariantCulture);
     }
+
+    /// <summary>Runs a query with MySqlConnector and with MySql.Data, which must agree.</summary>
+    public static async Task<string?> RunWithBothDriversAsync(string connectionString, string sql)
+    {
+        // First, because MySQL asks only the first client of a user for more than the hash of its password.
+        await using var connection = new MySql.Data.MySqlClient.MySqlConnection($"{connectionString};Pooling=false");
+        await connection.OpenAsync();
+        await using var command = new MySql.Data.MySqlClient.MySqlCommand(sql, connection);
+        var value = Convert.ToString(await command.ExecuteScalarAsync(), CultureInfo.InvariantCulture);
+        Assert.Equal(value, await RunAsync(connectionString, sql));
+        return value;
+    }
 }

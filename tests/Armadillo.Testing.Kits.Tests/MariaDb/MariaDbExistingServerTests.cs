@@ -1,0 +1,49 @@
+using Armadillo.Testing.MariaDb;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.Kits.Tests;
+
+public sealed class ForeignMariaDb() : MariaDbFixture(MariaDbMigration.FromSql(ExistingServerChecks.ForeignData));
+
+public sealed class MariaDbExistingServerTests(MariaDbServer host) : IClassFixture<ForeignMariaDb>
+{
+    private readonly ExistingServerChecks _checks = new(host, "mariadb-dump");
+
+    [Fact]
+    public Task The_database_is_reset_and_copied_and_nothing_else_changes() => _checks.AssertResetsAndCopiesAsync(_checks.Spec with
+    {
+        Database = "-s`hop_ ;ü",
+        User = MariaDbSpecTests.OddUser,
+        Password = MariaDbSpecTests.OddPassword,
+        Migrations = [.. _checks.Spec.Migrations, SqlMigration.FromSql("CREATE SEQUENCE numbers; DO nextval(numbers)")],
+    });
+
+    [Fact]
+    public Task The_next_run_removes_only_what_is_abandoned() => _checks.AssertRemovesOnlyAbandonedAsync();
+
+    [Theory]
+    [InlineData("theirs", null, "DO 0", "Database 'theirs' already exists")]
+    [InlineData(null, "them", "DO 0", "User 'them' already exists")]
+    [InlineData("shop", "clerk", "USE theirs; DROP TABLE notes", "Access denied")]
+    [InlineData(null, null, "SET GLOBAL max_connections = 99", "Set Superuser")]
+    public Task A_failed_start_leaves_nothing(string? database, string? user, string sql, string expected) =>
+        _checks.AssertLeavesNoTraceAsync(async () =>
+        {
+            await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
+            var spec = _checks.Spec with { Database = database, User = user, Migrations = [SqlMigration.FromSql(sql)] };
+
+            var error = await Assert.ThrowsAnyAsync<Exception>(() => services.GetRequiredService<ITopologyStarter>().StartAsync(spec));
+
+            Assert.Contains(expected, error.Message, StringComparison.Ordinal);
+        });
+
+    [Fact]
+    public Task A_superuser_has_global_privileges() => _checks.AssertLeavesNoTraceAsync(async () =>
+    {
+        await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
+        await using var topology = await services.GetRequiredService<ITopologyStarter>()
+            .StartAsync(_checks.Spec with { ExistingServer = host.ConnectionString, Superuser = true });
+
+        Assert.Equal("1", await MariaDbQuery.RunAsync(topology.Instances[0].Access["connectionString"], "SELECT id FROM theirs.notes"));
+    });
+}

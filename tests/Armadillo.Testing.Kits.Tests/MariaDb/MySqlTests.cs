@@ -1,0 +1,115 @@
+using Armadillo.Testing.Conformance;
+using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.Tests.Baselines;
+using MySqlConnector;
+using Xunit.Abstractions;
+
+namespace Armadillo.Testing.Kits.Tests;
+
+/// <summary>MySQL takes seconds to start, so the tests share a server. It starts with the first test that is not skipped.</summary>
+public sealed class SharedMySql : IAsyncLifetime
+{
+    private TestSeries<FurnishedMySql>? _tests;
+
+    internal TestSeries<FurnishedMySql> Tests => _tests ??= new(static () => new FurnishedMySql());
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _tests?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+}
+
+public sealed class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schema), SqlMigration.FromSql(ExistingServerChecks.ForeignData))
+{
+    private const string Schema = """
+        CREATE TABLE customers (id int PRIMARY KEY AUTO_INCREMENT, name varchar(50) UNIQUE);
+        CREATE TABLE orders (id int PRIMARY KEY AUTO_INCREMENT, customer int, FOREIGN KEY (customer) REFERENCES customers (id) ON DELETE CASCADE);
+        CREATE TABLE unused (id int PRIMARY KEY AUTO_INCREMENT);
+        INSERT INTO customers (name) VALUES ('Łukasz'), ('Zoë'); INSERT INTO orders (customer) VALUES (1), (2);
+        CREATE TABLE types (f float, d double, n decimal(30, 10), b bit(9), e enum('2', '1'), s set('a', 'b'), t timestamp(6), y year,
+            raw blob, latin varchar(9) CHARSET latin1, j json, g point, hidden int DEFAULT 7 INVISIBLE, twice double AS (d * 2) STORED,
+            made datetime DEFAULT (now()));
+        INSERT INTO types VALUES (1.2345678, 0.1, 1.5, 257, '1', 'a,b', now(6), 2024, x'00ff', 'ü', '["Ł"]', point(1, 2), DEFAULT, DEFAULT);
+        CREATE TABLE audit (id int); CREATE TABLE in_memory (id int) ENGINE MEMORY; INSERT INTO in_memory VALUES (1);
+        CREATE TRIGGER audited AFTER INSERT ON audit FOR EACH ROW BEGIN DELETE FROM app.orders; DO 0; END;
+        CREATE VIEW names AS SELECT name FROM customers;
+        CREATE FUNCTION one() RETURNS int RETURN 1;
+        CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY DO DO 0;
+        CREATE USER reader; GRANT SELECT ON customers TO reader;
+        SET GLOBAL max_connections = 321;
+        """;
+
+    protected override MariaDbSpec Configure(MariaDbSpec spec) =>
+        spec with { Executable = MySqlFactAttribute.Executable, User = "admin", Password = MariaDbSpecTests.OddPassword, Superuser = true };
+}
+
+public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : IClassFixture<SharedMySql>
+{
+    private FurnishedMySql MySql => shared.Tests.Fixture;
+
+    [MySqlFact]
+    public async Task A_test_database_is_a_copy_for_both_drivers()
+    {
+        const string Row = "SELECT concat_ws('|', f + 0e0, d, n, b + 0, e, s, t, y, hex(raw), latin, j, st_astext(g), hidden, made) FROM types";
+        await using var copy = await MySql.CreateDatabaseAsync();
+
+        await MariaDbQuery.RunAsync(copy.ConnectionString, "INSERT INTO audit VALUES (one())");
+
+        const string Orders = "SELECT concat(count(*), (SELECT count(*) FROM app.orders), (SELECT count(*) FROM names)) FROM orders";
+        Assert.Equal("022", await MariaDbQuery.RunWithBothDriversAsync(copy.ConnectionString, Orders));
+        Assert.Equal(await MariaDbQuery.RunAsync(MySql.ConnectionString, Row), await MariaDbQuery.RunAsync(copy.ConnectionString, Row));
+    }
+
+    [MySqlFact]
+    public async Task It_serves_as_an_existing_server()
+    {
+        var checks = new ExistingServerChecks(MySql.Server, $"{MySqlFactAttribute.Executable}ump", MySqlFactAttribute.Executable);
+
+        await checks.AssertResetsAndCopiesAsync(checks.Spec);
+        await checks.AssertRemovesOnlyAbandonedAsync();
+    }
+
+    [MySqlFact]
+    public Task Committed_rows_survive_a_kill() => shared.Tests.RunAsync(async () =>
+    {
+        await MariaDbQuery.RunAsync(MySql.ConnectionString, "INSERT INTO unused VALUES (42)");
+        await MySql.Server.Instance.KillAsync();
+        await MySql.Server.Instance.RestartAsync();
+
+        Assert.Equal("42", await MariaDbQuery.RunWithBothDriversAsync(MySql.ConnectionString, "SELECT id FROM unused"));
+    });
+
+    [MySqlFact]
+    public async Task Changes_are_reset()
+    {
+        await using var abandoned = new MySqlConnection();
+        var conformance = new ResetConformance<MariaDbServer>
+        {
+            Changes =
+            [
+                Change("insert", "INSERT INTO customers (name) VALUES (uuid()); INSERT INTO unused VALUES ()") with { IsFast = true },
+                Change("delete", "DELETE FROM customers; DELETE FROM types; DELETE FROM in_memory") with { IsFast = true },
+                Change("truncate", "TRUNCATE orders") with { IsFast = true },
+                new("leave a transaction open", async (server, _, token) =>
+                {
+                    abandoned.ConnectionString = $"{server.ConnectionString};Pooling=false";
+                    await abandoned.OpenAsync(token);
+                    await MariaDbQuery.RunAsync(abandoned, "BEGIN; INSERT INTO orders (customer) VALUES (NULL)");
+                })
+                {
+                    IsFast = true,
+                },
+                Change("fire a trigger", "INSERT INTO audit VALUES (1)"),
+                Change("drop a function", "DROP FUNCTION one"),
+                Change("revoke a privilege", "REVOKE SELECT ON customers FROM reader"),
+                Change("set a global variable", "SET PERSIST max_connections = 400"),
+            ],
+            Rounds = 0,
+            Log = output.WriteLine,
+        };
+
+        Assert.Equal(0, (await conformance.RunAsync<FurnishedMySql>()).FreshTopologies);
+    }
+
+    private static StateChange<MariaDbServer> Change(string name, string sql) =>
+        new(name, (server, _, _) => MariaDbQuery.RunAsync(server.ConnectionString, sql));
+}

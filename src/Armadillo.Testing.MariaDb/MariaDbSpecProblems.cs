@@ -8,7 +8,8 @@ internal static class MariaDbSpecProblems
 {
     private static readonly string[] _ownSettings = ["port", "datadir", "socket", "bind_address", "user", "init_file"];
 
-    public static IEnumerable<string> Find(MariaDbSpec spec) => [.. FindInNames(spec), .. FindInSettings(spec), .. FindInExistingServer(spec)];
+    public static IEnumerable<string> Find(MariaDbSpec spec) =>
+        [.. FindInNames(spec), .. FindInSettings(spec), .. FindInExistingServer(spec)];
 
     private static IEnumerable<string> FindInNames(MariaDbSpec spec)
     {

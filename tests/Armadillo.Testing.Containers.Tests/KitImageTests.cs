@@ -128,6 +128,25 @@ public sealed class KitImageTests : ContainerTest
         });
     }
 
+    [MySqlImageFact]
+    public async Task A_test_has_a_MySQL_database_with_time_zones_in_a_container()
+    {
+        const string Image = "armadillo-tests/mysql:9";
+        var bin = MySqlImageFactAttribute.ServerDirectory!;
+        var programs = $"{bin}/mysqld {bin}/mysql {bin}/mysqldump {bin}/mysql_tzinfo_to_sql";
+        await DebianImage.CreateAsync(Image, programs, $"{Path.GetDirectoryName(bin)}/share/mysql /usr/share/zoneinfo/Asia/Tokyo", bin);
+        var migration = SqlMigration.FromSql("CREATE TABLE t AS SELECT hour(convert_tz('2020-01-01', '+00:00', 'Asia/Tokyo')) AS h");
+
+        await UseAsync<TestMariaDb>(new MariaDbSpec { Image = Image, Password = "top secret", Migrations = [migration] }, async database =>
+        {
+            await using var connection = new MySqlConnection(database.ConnectionString);
+            await connection.OpenAsync();
+            await using var command = new MySqlCommand("SELECT h FROM t", connection);
+
+            Assert.Equal(9, await command.ExecuteScalarAsync());
+        });
+    }
+
     /// <summary>Starts the server with the engine of this machine and with a remote one, and gives the test what a test class gets in its constructor.</summary>
     private async Task UseAsync<TResource>(ITopologySpec spec, Func<TResource, Task> testAsync)
     {

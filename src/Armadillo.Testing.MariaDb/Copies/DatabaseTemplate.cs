@@ -37,7 +37,8 @@ internal sealed partial class DatabaseTemplate(ServerContext server, string? pat
             """,
             cancellationToken).ConfigureAwait(false);
         var objects = names.Select(row => AsBytes(row[0])).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var references = new[] { stored, server.Database }.Distinct().Select(name => new DatabaseReferences(AsBytes(name), objects)).ToList();
+        var references = new[] { stored, server.Database }.Distinct()
+            .Select(name => new DatabaseReferences(AsBytes(name), objects)).ToList();
         var database = await session.QueryAsync($"SHOW CREATE DATABASE {SqlText.Quote(stored)}", cancellationToken).ConfigureAwait(false);
 
         // The accounts of an existing server must not get privileges from the kit.
@@ -76,7 +77,7 @@ internal sealed partial class DatabaseTemplate(ServerContext server, string? pat
     }
 
     /// <summary>MySQL keeps the semicolon after a trigger or event that was sent in a batch, and cannot load its dump with it.</summary>
-    [GeneratedRegex(@";\s*(?=\*/ ?;;\nDELIMITER ;\n)")]
+    [GeneratedRegex(@";\s*(?=\*/ ?;;\n(DELIMITER ;\n|/\*!50003 SET ))", RegexOptions.ExplicitCapture)]
     private static partial Regex FinalSemicolon();
 
     private static string AsBytes(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));
@@ -84,7 +85,7 @@ internal sealed partial class DatabaseTemplate(ServerContext server, string? pat
     private async Task<string> DumpRowsAsync(SqlSession session, string database, CancellationToken cancellationToken)
     {
         var tables = (await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false))
-            .FindAll(table => table.Name.Database == database && table is { IsSequence: false, Engine: not ("MRG_MyISAM" or "MRG_MYISAM") });
+            .FindAll(table => table.Name.Database == database && !table.IsSequence && table.Engine is not ("MRG_MyISAM" or "MRG_MYISAM"));
 
         // mariadb-dump rounds a FLOAT to six digits, and writes statements for large values that exceed max_allowed_packet.
         var undumpable = new List<Table>();

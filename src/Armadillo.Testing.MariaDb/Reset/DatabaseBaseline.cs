@@ -51,8 +51,8 @@ internal sealed class DatabaseBaseline(Topology topology, ServerContext server, 
         await using var disposesSession = session.ConfigureAwait(false);
         await Account.DisconnectAsync(session, cancellationToken).ConfigureAwait(false);
         var positions = await _database.Rows.ReadKeptPositionsAsync(_ => Task.FromResult(session), cancellationToken).ConfigureAwait(false);
-        await session.ExecuteAsync($"SET lock_wait_timeout = 10; DROP DATABASE IF EXISTS {SqlText.Quote(Server.Database)}", cancellationToken)
-            .ConfigureAwait(false);
+        var drop = $"SET lock_wait_timeout = 10; DROP DATABASE IF EXISTS {SqlText.Quote(Server.Database)}";
+        await session.ExecuteAsync(drop, cancellationToken).ConfigureAwait(false);
         await Dump.RestoreAsync(cancellationToken).ConfigureAwait(false);
         await session.ExecuteAsync($"{string.Concat(positions)}DO 0", cancellationToken).ConfigureAwait(false);
         if (await TryResetAsync(cancellationToken).ConfigureAwait(false) is { } reason)

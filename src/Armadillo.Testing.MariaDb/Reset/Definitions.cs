@@ -5,8 +5,8 @@ using Armadillo.Testing.MariaDb.Tables;
 namespace Armadillo.Testing.MariaDb.Reset;
 
 /// <summary>
-/// The definitions of the databases that a session covers, and of their tables, sequences, views and triggers. Routines, events and accounts
-/// are included only where the rows of the system tables are not compared.
+/// The definitions of the databases that a session covers, and of their tables, sequences, views and triggers. Routines, events and
+/// accounts are included only where the rows of the system tables are not compared.
 /// </summary>
 internal sealed partial class Definitions(HashSet<(string Name, string Text)> definitions)
 {

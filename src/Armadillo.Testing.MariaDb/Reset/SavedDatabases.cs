@@ -3,7 +3,7 @@ using Armadillo.Testing.MariaDb.Tables;
 
 namespace Armadillo.Testing.MariaDb.Reset;
 
-/// <summary>The databases that a session covers, for a reset that has no counters to tell it what changed and so compares everything.</summary>
+/// <summary>The databases that a session covers, for a reset that compares everything because no counter says what changed.</summary>
 internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, Definitions Definitions)
 {
     public static async Task<SavedDatabases> CaptureAsync(SqlSession session, CancellationToken cancellationToken)

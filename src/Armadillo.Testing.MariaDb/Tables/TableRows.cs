@@ -63,7 +63,7 @@ internal static class TableRows
         }
     }
 
-    /// <summary>MySQL refuses a binary string as JSON. It takes a hexadecimal literal for a number unless that has a character set.</summary>
+    /// <summary>MySQL refuses a binary string as JSON. Without <c>_binary</c>, it would take a hexadecimal literal for a number.</summary>
     private static string Convert(Table table, Column column, string bytes) =>
         table.IsMySql && column.Type == "json" ? $"CONVERT({bytes} USING utf8mb4)" : bytes;
 }

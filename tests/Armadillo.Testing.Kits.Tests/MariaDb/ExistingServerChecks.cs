@@ -20,7 +20,7 @@ internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, 
         CREATE TABLE items (id int PRIMARY KEY AUTO_INCREMENT, weight float); INSERT INTO items (weight) VALUES (1.2345678);
         CREATE TABLE log (id int); CREATE VIEW total AS SELECT count(*) AS n FROM items;
         CREATE TRIGGER logged AFTER INSERT ON log FOR EACH ROW DO 0;
-        CREATE PROCEDURE nothing() BEGIN DO 0; END; CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY DO DO 0;
+        CREATE PROCEDURE nothing() BEGIN DO 0; END; CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY DO DO 0; DO 0;
         """;
 
     public MariaDbSpec Spec { get; } = new()
@@ -56,7 +56,8 @@ internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, 
             await Assert.ThrowsAsync<TestSkippedException>(() => tests.Fixture.Server.Instance.KillAsync());
         }));
         Assert.Equal("1", await MariaDbQuery.RunAsync(application, "SELECT n FROM total"));
-        Assert.Equal("1", await MariaDbQuery.RunAsync(host.ConnectionString, "UPDATE theirs.notes SET id = -id; SELECT * FROM theirs.notes"));
+        const string UndoTheirChange = "UPDATE theirs.notes SET id = -id; SELECT id FROM theirs.notes";
+        Assert.Equal("1", await MariaDbQuery.RunAsync(host.ConnectionString, UndoTheirChange));
 
         var database = new MySqlConnectionStringBuilder(main).Database.Replace("`", "``", StringComparison.Ordinal);
         Func<Task>[] changes =
@@ -68,7 +69,8 @@ internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, 
         foreach (var change in changes)
         {
             var output = await tests.RunAsync(change);
-            Assert.True(output.Contains("slow reset", StringComparison.Ordinal) && !output.Contains("fresh", StringComparison.Ordinal), output);
+            Assert.Contains("slow reset", output, StringComparison.Ordinal);
+            Assert.DoesNotContain("fresh topology", output, StringComparison.Ordinal);
         }
 
         const string State = "CALL nothing(); INSERT INTO items VALUES (); SELECT concat(max(id), ' ', max(weight) + 0e0) FROM items";
@@ -85,7 +87,8 @@ internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, 
         await using var killed = await starter.StartAsync(named);
         var conflict = await Assert.ThrowsAnyAsync<Exception>(() => starter.StartAsync(named));
         Assert.Contains("User 'clerk' already exists", conflict.Message, StringComparison.Ordinal);
-        const string Lease = "(SELECT routine_name FROM information_schema.routines WHERE routine_schema = 'shop' AND routine_name LIKE 'arm%')";
+        const string Lease =
+            "(SELECT routine_name FROM information_schema.routines WHERE routine_schema = 'shop' AND routine_name LIKE 'arm%')";
         var holder = await MariaDbQuery.RunAsync(host.ConnectionString, $"SELECT is_used_lock({Lease})");
         await MariaDbQuery.RunAsync(host.ConnectionString, $"KILL {holder}; DO get_lock({Lease}, 60); DO release_all_locks()");
 
@@ -110,7 +113,7 @@ internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, 
         return [.. lines.Order(StringComparer.Ordinal)];
     }
 
-    private sealed class Guest(MariaDbSpec guest) : MariaDbFixture
+    public sealed class Guest(MariaDbSpec guest) : MariaDbFixture
     {
         protected override MariaDbSpec Configure(MariaDbSpec spec) => guest;
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Kits.Tests;
@@ -36,6 +37,18 @@ public sealed class MariaDbExistingServerTests(MariaDbServer host) : IClassFixtu
 
             Assert.Contains(expected, error.Message, StringComparison.Ordinal);
         });
+
+    [Fact]
+    public Task A_changed_password_means_a_fresh_user_of_the_same_name() => _checks.AssertLeavesNoTraceAsync(async () =>
+    {
+        var spec = _checks.Spec with { Database = "shop", User = "clerk" };
+        await using var tests = new TestSeries<ExistingServerChecks.Guest>(() => new(spec));
+
+        var output = await tests.RunAsync(() => MariaDbQuery.RunAsync(tests.Fixture.ConnectionString, "SET PASSWORD = PASSWORD('other')"));
+
+        Assert.Contains("fresh topology", output, StringComparison.Ordinal);
+        await tests.RunAsync(() => MariaDbQuery.RunAsync(tests.Fixture.ConnectionString, "CALL nothing()"));
+    });
 
     [Fact]
     public Task A_superuser_has_global_privileges() => _checks.AssertLeavesNoTraceAsync(async () =>

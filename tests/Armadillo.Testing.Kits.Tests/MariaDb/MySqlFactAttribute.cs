@@ -4,8 +4,9 @@ namespace Armadillo.Testing.Kits.Tests;
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class MySqlFactAttribute : FactAttribute
 {
-    public MySqlFactAttribute() =>
-        Skip = File.Exists(Executable) ? null : "needs MYSQL_SERVER_DIRECTORY, the directory of mysqld; test.sh installs it with micromamba";
+    public MySqlFactAttribute() => Skip = File.Exists(Executable)
+        ? null
+        : "needs MYSQL_SERVER_DIRECTORY, the directory of mysqld; test.sh installs it with micromamba";
 
     public static string Executable => $"{Environment.GetEnvironmentVariable("MYSQL_SERVER_DIRECTORY")}/mysqld";
 }

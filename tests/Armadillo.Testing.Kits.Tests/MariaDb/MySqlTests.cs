@@ -1,6 +1,7 @@
 using Armadillo.Testing.Conformance;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
 using Xunit.Abstractions;
 
@@ -22,7 +23,8 @@ public sealed class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schem
 {
     private const string Schema = """
         CREATE TABLE customers (id int PRIMARY KEY AUTO_INCREMENT, name varchar(50) UNIQUE);
-        CREATE TABLE orders (id int PRIMARY KEY AUTO_INCREMENT, customer int, FOREIGN KEY (customer) REFERENCES customers (id) ON DELETE CASCADE);
+        CREATE TABLE orders (id int PRIMARY KEY AUTO_INCREMENT, customer int,
+            FOREIGN KEY (customer) REFERENCES customers (id) ON DELETE CASCADE);
         CREATE TABLE unused (id int PRIMARY KEY AUTO_INCREMENT);
         INSERT INTO customers (name) VALUES ('Łukasz'), ('Zoë'); INSERT INTO orders (customer) VALUES (1), (2);
         CREATE TABLE types (f float, d double, n decimal(30, 10), b bit(9), e enum('2', '1'), s set('a', 'b'), t timestamp(6), y year,
@@ -49,7 +51,8 @@ public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : I
     [MySqlFact]
     public async Task A_test_database_is_a_copy_for_both_drivers()
     {
-        const string Row = "SELECT concat_ws('|', f + 0e0, d, n, b + 0, e, s, t, y, hex(raw), latin, j, st_astext(g), hidden, made) FROM types";
+        const string Row =
+            "SELECT concat_ws('|', f + 0e0, d, n, b + 0, e, s, t, y, hex(raw), latin, j, st_astext(g), hidden, made) FROM types";
         await using var copy = await MySql.CreateDatabaseAsync();
 
         await MariaDbQuery.RunAsync(copy.ConnectionString, "INSERT INTO audit VALUES (one())");
@@ -66,6 +69,17 @@ public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : I
 
         await checks.AssertResetsAndCopiesAsync(checks.Spec);
         await checks.AssertRemovesOnlyAbandonedAsync();
+    }
+
+    [MySqlFact]
+    public async Task The_client_programs_of_MariaDB_are_refused()
+    {
+        await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
+        var spec = new MariaDbSpec { ExistingServer = MySql.ConnectionString, Executable = "mariadb" };
+
+        var error = await Assert.ThrowsAnyAsync<Exception>(() => services.GetRequiredService<ITopologyStarter>().StartAsync(spec));
+
+        Assert.Contains("MySQL's client program 'mysql' is not installed", error.Message, StringComparison.Ordinal);
     }
 
     [MySqlFact]

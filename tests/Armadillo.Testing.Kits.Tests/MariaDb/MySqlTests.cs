@@ -34,7 +34,7 @@ public sealed class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schem
         CREATE TABLE audit (id int); CREATE TABLE in_memory (id int) ENGINE MEMORY; INSERT INTO in_memory VALUES (1);
         CREATE TRIGGER audited AFTER INSERT ON audit FOR EACH ROW BEGIN DELETE FROM app.orders; DO 0; END;
         CREATE VIEW names AS SELECT name FROM customers;
-        CREATE FUNCTION one() RETURNS int RETURN 1;
+        CREATE FUNCTION answer() RETURNS int RETURN 1;
         CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY DO DO 0;
         CREATE USER reader; GRANT SELECT ON customers TO reader;
         SET GLOBAL max_connections = 321;
@@ -55,7 +55,7 @@ public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : I
             "SELECT concat_ws('|', f + 0e0, d, n, b + 0, e, s, t, y, hex(raw), latin, j, st_astext(g), hidden, made) FROM types";
         await using var copy = await MySql.CreateDatabaseAsync();
 
-        await MariaDbQuery.RunAsync(copy.ConnectionString, "INSERT INTO audit VALUES (one())");
+        await MariaDbQuery.RunAsync(copy.ConnectionString, "INSERT INTO audit VALUES (answer())");
 
         const string Orders = "SELECT concat(count(*), (SELECT count(*) FROM app.orders), (SELECT count(*) FROM names)) FROM orders";
         Assert.Equal("022", await MariaDbQuery.RunWithBothDriversAsync(copy.ConnectionString, Orders));
@@ -113,7 +113,7 @@ public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : I
                     IsFast = true,
                 },
                 Change("fire a trigger", "INSERT INTO audit VALUES (1)"),
-                Change("drop a function", "DROP FUNCTION one"),
+                Change("drop a function", "DROP FUNCTION answer"),
                 Change("revoke a privilege", "REVOKE SELECT ON customers FROM reader"),
                 Change("set a global variable", "SET PERSIST max_connections = 400"),
             ],

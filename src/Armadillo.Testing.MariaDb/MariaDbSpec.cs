@@ -55,12 +55,14 @@ public sealed record MariaDbSpec : ITopologySpec
     public string? Executable { get; init => field = Assign(value); }
 
     /// <summary>
-    /// Uses a server that others run, instead of <see cref="Image"/> or <see cref="Executable"/>: the connection string of an administrator,
+    /// Uses a server that others run, instead of <see cref="Image"/> or <see cref="Executable"/>: an administrator's connection string,
     /// or <c>mysql://user:password@host:port</c>. The library creates databases and a user there, and removes them. Default: none.
     /// </summary>
     public string? ExistingServer { get; init => field = Assign(value); }
 
-    /// <summary>Options of the server without dashes, for example <c>sql_mode</c>. They override those of this library. Default: none.</summary>
+    /// <summary>
+    /// Options of the server without dashes, for example <c>sql_mode</c>. They override those of this library. Default: none.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Settings { get; init => field = Assign(value); } = new Dictionary<string, string>();
 
     /// <summary>More options of the server, for example <c>--sql-mode=ANSI</c>. Default: none.</summary>

@@ -12,7 +12,7 @@ internal static class ToolCommands
     {
         var kits = InstalledKits.Find();
         var command = CreateCommon(kits);
-        foreach (var group in kits.Select(kit => kit.Commands).OfType<ServerCommandGroup>())
+        foreach (var group in kits.SelectMany(kit => kit.CommandGroups))
         {
             command.Subcommands.Add(ServerCommands.Create(group));
         }

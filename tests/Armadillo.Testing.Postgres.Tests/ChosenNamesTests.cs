@@ -84,7 +84,8 @@ public sealed class ChosenNamesTests : ServerTestBase
 
         Assert.Equal(installed, server.Installation);
         var missing = new PostgresSpec { Executable = Path.Combine(Root, "postgres") };
-        Assert.Contains($"'{Root}' has no programs", Assert.Throws<SpecException>(missing.ToTopologySpec).Message, StringComparison.Ordinal);
+        var failure = Assert.Throws<SpecException>(missing.ToTopologySpec);
+        Assert.Contains($"'{Root}' has no programs", failure.Message, StringComparison.Ordinal);
     }
 
     internal static async Task<object?> QueryAsync(string connectionString, string sql)

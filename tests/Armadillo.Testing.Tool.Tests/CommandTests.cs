@@ -7,7 +7,7 @@ using Armadillo.Testing.Tool.Errors;
 namespace Armadillo.Testing.Tool.Tests;
 
 /// <summary>Runs the command as a user would, with its own list of running topologies.</summary>
-public sealed class CommandTests : IAsyncLifetime
+public sealed partial class CommandTests : IAsyncLifetime
 {
     private readonly string _root = Directory.CreateTempSubdirectory("armadillo-tool-").FullName;
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Accounts;
 using Armadillo.Testing.MariaDb.Clients;
@@ -22,13 +23,14 @@ internal sealed class ExistingServerLease : IServerLease
     private readonly LeasedObjects _created = new([], []);
     private readonly LeaseRequest _request;
     private readonly SqlSession _session;
-    private readonly Login _login;
+    private readonly List<string> _notes = [];
     private readonly string _administratorOptionsPath;
     private readonly string _userOptionsPath;
+    private Login _login;
 
     private ExistingServerLease(LeaseRequest request, SqlSession session, PlanContext plan)
     {
-        (_request, _session) = (request, session);
+        (_request, _session, Database) = (request, session, request.Database ?? _name);
 
         // The prefix satisfies the usual password policies.
         var password = request.Password ?? $"Aa1-{RandomNumberGenerator.GetHexString(28, lowercase: true)}";
@@ -39,7 +41,9 @@ internal sealed class ExistingServerLease : IServerLease
 
     public IReadOnlyDictionary<string, string> Access => _login.ToAccess(Database);
 
-    private string Database => _request.Database ?? _name;
+    public IReadOnlyList<string> Notes => _notes;
+
+    private string Database { get; set; }
 
     public static InstanceSpec CreateSpec(string name, LeaseRequest request) =>
         InstanceSpec.ForExternal(name, name, new Uri($"mysql://{Login.Parse(request.Administrator).Address}")) with
@@ -92,13 +96,12 @@ internal sealed class ExistingServerLease : IServerLease
         var lease = new ExistingServerLease(request, session, plan);
         try
         {
-            await lease.WriteClientOptionsAsync(cancellationToken).ConfigureAwait(false);
             await session.ExecuteAsync(LimitWaits, cancellationToken).ConfigureAwait(false);
             await LeasedObjects.RemoveAbandonedAsync(session, cancellationToken).ConfigureAwait(false);
 
             // Not cancelled halfway, so that what was created is known.
             await lease.CreateObjectsAsync(CancellationToken.None).ConfigureAwait(false);
-            cancellationToken.ThrowIfCancellationRequested();
+            await lease.WriteClientOptionsAsync(cancellationToken).ConfigureAwait(false);
             return lease;
         }
         catch
@@ -109,9 +112,8 @@ internal sealed class ExistingServerLease : IServerLease
         }
     }
 
-    private static InvalidOperationException CreateConflict(string property, string name) => new(
-        $"{property} '{name}' already exists on the server, and this fixture has not created it. It may belong to another fixture or "
-        + $"test run. Choose another name, or leave out {property} to get a unique one.");
+    private void NoteTaken(string kind, string name) =>
+        _notes.Add($"the {kind} '{name}' belongs to others on this server, so the tests get one with a unique name");
 
     private async Task WriteClientOptionsAsync(CancellationToken cancellationToken)
     {
@@ -130,17 +132,22 @@ internal sealed class ExistingServerLease : IServerLease
             throw new InvalidOperationException($"The server did not grant the lock '{_name}'.");
         }
 
-        // An account for any host would also capture logins that are meant for one of the same name.
-        var namesakes = $"SELECT 1 FROM mysql.user WHERE {SqlText.IsExactly("user", _login.User)}";
+        // An account for any host would also capture logins that are meant for one of the same name. The lock keeps other runs from
+        // the name until it is in the table.
+        var userHash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(_login.User)))[..32];
+        var namesakes = $"SELECT 1 FROM mysql.user WHERE {SqlText.IsExactly("user", _login.User)} "
+            + $"UNION ALL SELECT 1 FROM DUAL WHERE NOT get_lock('armadillo user {userHash}', 0)";
         if (await _session.QueryAsync(namesakes, cancellationToken).ConfigureAwait(false) is not [])
         {
-            throw CreateConflict("User", _login.User);
+            NoteTaken("user", _login.User);
+            _login = _login with { User = _name };
         }
 
         await CreateDatabaseAsync(cancellationToken).ConfigureAwait(false);
         var account = new Account(_login.User);
         await account.CreateAsync(_session, _login.Password, cancellationToken).ConfigureAwait(false);
         _created.Users.Add(_login.User);
+        await _session.ExecuteAsync($"DO release_lock('armadillo user {userHash}')", cancellationToken).ConfigureAwait(false);
         await LeasedObjects.MarkUserAsync(_session, _name, account, cancellationToken).ConfigureAwait(false);
         await (_request.IsSuperuser
             ? account.GrantEverythingAsync(_session, cancellationToken)
@@ -157,9 +164,12 @@ internal sealed class ExistingServerLease : IServerLease
             var statement = $"CREATE DATABASE {SqlText.Quote(Database)}{(isUtf8 ? "" : " CHARACTER SET utf8mb4")}";
             await _session.ExecuteAsync(statement, cancellationToken).ConfigureAwait(false);
         }
-        catch (MySqlException e) when (e.ErrorCode == MySqlErrorCode.DatabaseCreateExists)
+        catch (MySqlException e) when (e.ErrorCode == MySqlErrorCode.DatabaseCreateExists && Database != _name)
         {
-            throw CreateConflict("Database", Database);
+            NoteTaken("database", Database);
+            Database = _name;
+            await CreateDatabaseAsync(cancellationToken).ConfigureAwait(false);
+            return;
         }
 
         _created.Databases.Add(Database);

@@ -59,6 +59,9 @@ public sealed record ApplicationSpec(string Name, string Program, params IReadOn
     /// <summary>Changes the resulting instance: limits, restart policy, stop signal. Default: unchanged.</summary>
     public Func<InstanceSpec, InstanceSpec> Adjust { get; init; } = static instance => instance;
 
+    /// <summary>Creates the first account after the migration. Its variables are not written to <c>.env</c>.</summary>
+    internal (IReadOnlyList<string> Command, Dictionary<string, string> Variables)? Account { get; init; }
+
     /// <exception cref="SpecException">Some values are invalid; the message lists all of them.</exception>
     internal void Validate()
     {

@@ -143,6 +143,11 @@ public sealed class PostgresApplication
         await _files.CopyAsync(cancellationToken).ConfigureAwait(false);
         await BuildAsync(cancellationToken).ConfigureAwait(false);
         await MigrateAsync(cancellationToken).ConfigureAwait(false);
+        if (Spec.Account is var (command, variables))
+        {
+            await RunAsync("account", command, cancellationToken, variables).ConfigureAwait(false);
+        }
+
         await (Spec.Seed?.Invoke(Database, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
@@ -157,7 +162,8 @@ public sealed class PostgresApplication
     private Task MigrateAsync(CancellationToken cancellationToken) => Spec.MigrationCommand is { } command ? RunAsync("migrate", command, cancellationToken) : Task.CompletedTask;
 
     /// <summary>Runs a command as an instance of the topology, so that its output is captured and no process outlives it.</summary>
-    private async Task RunAsync(string step, IReadOnlyList<string> command, CancellationToken cancellationToken)
+    private async Task RunAsync(
+        string step, IReadOnlyList<string> command, CancellationToken cancellationToken, Dictionary<string, string>? secrets = null)
     {
         var variables = BuildEnvironment(port: 0, useDirectConnection: true);
         await _files.WriteVariablesAsync(variables, cancellationToken).ConfigureAwait(false);
@@ -168,7 +174,7 @@ public sealed class PostgresApplication
                 Role = "application",
                 Program = _files.Locate(command[0]),
                 Arguments = _ => command.Skip(1).Select(argument => ReplacePlaceholders(argument, port: 0)),
-                Environment = _ => variables,
+                Environment = _ => variables.Concat(secrets ?? []),
                 WithheldVariables = ShellVariables.Names,
                 Ports = [],
                 WorkingDirectory = _files.WorkingDirectory,

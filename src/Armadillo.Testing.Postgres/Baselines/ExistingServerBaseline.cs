@@ -84,7 +84,8 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
     {
         if (_snapshotObstacle is not null)
         {
-            throw new InvalidOperationException($"{Instance.Name} is an existing server without a copy of the baseline, because {_snapshotObstacle}");
+            throw new InvalidOperationException(
+                $"{Instance.Name} is an existing server without a copy of the baseline, because {_snapshotObstacle}");
         }
 
         var current = await Client.QueryAsync(
@@ -94,7 +95,8 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
         await Client.ExecuteAsync(current.Select(BuildDropStatement), cancellationToken).ConfigureAwait(false);
         foreach (var database in OpenDatabases)
         {
-            await CopyAsync(GetSnapshot(database), database.Name, $"OID {database.Id}", cancellationToken, replaces: false).ConfigureAwait(false);
+            await CopyAsync(GetSnapshot(database), database.Name, $"OID {database.Id}", cancellationToken, replaces: false)
+                .ConfigureAwait(false);
         }
     }
 

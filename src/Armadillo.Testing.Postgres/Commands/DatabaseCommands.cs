@@ -17,12 +17,12 @@ internal static class DatabaseCommands
         Create("create", "Creates a database with the result of the migrations and prints its address.", [_name], static async (databases, words, token) => (await databases.CreateAsync(words[0], token).ConfigureAwait(false)).Url),
         Create("delete", "Deletes a database and its user.", [_name], static async (databases, words, token) =>
         {
-            await Find(databases, words[0]).DeleteAsync(token).ConfigureAwait(false);
+            await FindUnowned(databases, words[0]).DeleteAsync(token).ConfigureAwait(false);
             return $"{words[0]} is deleted.";
         }),
         Create("rebuild", "Replaces a database by a new one with the result of the migrations.", [_name], static async (databases, words, token) =>
         {
-            await Find(databases, words[0]).DeleteAsync(token).ConfigureAwait(false);
+            await FindUnowned(databases, words[0]).DeleteAsync(token).ConfigureAwait(false);
             return (await databases.CreateAsync(words[0], token).ConfigureAwait(false)).Url;
         }),
         Create("backup", "Writes a database into a file, with pg_dump.", [_name, _file], static async (databases, words, token) =>
@@ -51,6 +51,10 @@ internal static class DatabaseCommands
 
         return text.Length == 0 ? "There is no database. Create one with: armadillo db create NAME" : text.ToString().TrimEnd();
     }
+
+    private static PostgresInstance FindUnowned(PostgresInstances databases, string name) =>
+        Find(databases, name) is { ReadApplicationState: null } database ? database : throw new InvalidOperationException(
+            $"The application '{name}' would lose its database and its user. Use: armadillo app rebuild {name}, or app delete {name}");
 
     private static PostgresInstance Find(PostgresInstances databases, string name) => databases.All.FirstOrDefault(instance => instance.InstanceName == name)
         ?? throw new KeyNotFoundException($"No database is named '{name}'. There are: {string.Join(", ", databases.All.Select(instance => instance.InstanceName))}.");

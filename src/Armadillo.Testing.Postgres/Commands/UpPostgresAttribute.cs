@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Commands;
+using Microsoft.Extensions.DependencyInjection;
 
 [assembly: UpPostgres]
 
@@ -8,7 +9,7 @@ namespace Armadillo.Testing.Postgres.Commands;
 /// <summary>Lets <c>armadillo up postgres</c> start a server, with PgBouncer where it is installed.</summary>
 internal sealed class UpPostgresAttribute() : UpCommandAttribute<PostgresSpec>("postgres")
 {
-    public override ServerCommandGroup Commands => DatabaseCommands.All;
+    public override IReadOnlyList<ServerCommandGroup> CommandGroups => [DatabaseCommands.All, ApplicationCommands.All];
 
     protected override IReadOnlyList<UpOption<PostgresSpec>> Options =>
     [
@@ -20,5 +21,8 @@ internal sealed class UpPostgresAttribute() : UpCommandAttribute<PostgresSpec>("
         },
     ];
 
-    protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = spec.PgBouncer || File.Exists("/usr/sbin/pgbouncer") };
+    protected override void ConfigureServices(IServiceCollection services) => services.AddSingleton<ManagedApplications>();
+
+    protected override PostgresSpec Configure(PostgresSpec spec) =>
+        spec with { PgBouncer = spec.PgBouncer || (spec.ExistingServer is null && File.Exists("/usr/sbin/pgbouncer")) };
 }

@@ -54,9 +54,9 @@ internal sealed class PostgresAddress
     {
         var host = Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host;
         var query = _options?.SslMode is null or SslMode.Prefer ? "" : $"?sslmode={SslModeOfLibpq}";
+        var credentials = $"{Uri.EscapeDataString(user)}:{Uri.EscapeDataString(password)}";
         return string.Create(
-            CultureInfo.InvariantCulture,
-            $"postgresql://{Uri.EscapeDataString(user)}:{Uri.EscapeDataString(password)}@{host}:{port}/{Uri.EscapeDataString(database)}{query}");
+            CultureInfo.InvariantCulture, $"postgresql://{credentials}@{host}:{port}/{Uri.EscapeDataString(database)}{query}");
     }
 
     /// <summary>Returns the part of a connection string for <c>psql</c> that names the host.</summary>

@@ -16,7 +16,7 @@ internal static class SqlText
     public static string QuoteForLibpq(string text) =>
         $"'{text.Replace("\\", @"\\", StringComparison.Ordinal).Replace("'", @"\'", StringComparison.Ordinal)}'";
 
-    /// <summary>Returns the clause that sets a password. It contains only the SCRAM verifier, because the server may log the statement.</summary>
+    /// <summary>Returns the clause that sets a password. It has only the SCRAM verifier, because the server may log it.</summary>
     public static string PasswordClause(string password)
     {
         var salt = RandomNumberGenerator.GetBytes(16);

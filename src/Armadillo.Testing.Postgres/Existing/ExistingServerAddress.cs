@@ -49,7 +49,7 @@ internal static class ExistingServerAddress
             {
                 "sslmode" => builder["SSL Mode"] = value.Replace("-", "", StringComparison.Ordinal),
                 "sslrootcert" => builder.RootCertificate = value,
-                _ => throw CreateException("has an option in its URL other than sslmode and sslrootcert. Use a connection string of Npgsql."),
+                _ => throw CreateException("has a URL option other than sslmode and sslrootcert. Use a connection string of Npgsql."),
             };
         }
 

@@ -202,8 +202,8 @@ internal sealed class PostgresLease : IPostgresLease
         {
             // Unlike a literal in ALTER ROLE, set_config takes a list such as a search path as the configuration file does.
             await _session.ExecuteAsync(
-                [$"SELECT set_config('{name}', {SqlText.Literal(value)}, true)", $"ALTER ROLE {User} SET {name} FROM CURRENT"], cancellationToken)
-                .ConfigureAwait(false);
+                [$"SELECT set_config('{name}', {SqlText.Literal(value)}, true)", $"ALTER ROLE {User} SET {name} FROM CURRENT"],
+                cancellationToken).ConfigureAwait(false);
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.CantChangeRuntimeParam)
         {
@@ -225,8 +225,8 @@ internal sealed class PostgresLease : IPostgresLease
                 AND oid IN ({SelectRolesOfTemplate()})
             """,
             CancellationToken.None).ConfigureAwait(false);
-        await _session.ExecuteAsync(roles.Select(role => $"COMMENT ON ROLE {PostgresAccess.Quote(role)} IS '{Mark}'"), CancellationToken.None)
-            .ConfigureAwait(false);
+        var statements = roles.Select(role => $"COMMENT ON ROLE {PostgresAccess.Quote(role)} IS '{Mark}'");
+        await _session.ExecuteAsync(statements, CancellationToken.None).ConfigureAwait(false);
     }
 
     private string SelectRolesOfTemplate() =>

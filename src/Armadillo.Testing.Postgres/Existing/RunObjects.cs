@@ -17,7 +17,7 @@ internal static class RunObjects
     public static string SelectRoles(string prefix) =>
         $"SELECT oid FROM pg_roles WHERE shobj_description(oid, 'pg_authid') = '{GetMark(prefix)}'";
 
-    /// <summary>Returns a condition on <c>pg_database</c> that holds for the databases of a run, including those that tests create.</summary>
+    /// <summary>Returns a condition on <c>pg_database</c> for the databases of a run, including those that tests create.</summary>
     public static string FilterDatabases(string prefix) => $"(datdba IN ({SelectRoles(prefix)}) OR starts_with(datname, '{prefix}_'))";
 
     /// <summary>Removes what test hosts have left that were killed.</summary>
@@ -57,12 +57,14 @@ internal static class RunObjects
         {
             var templates = await ListAsync($"SELECT datname::text FROM pg_database WHERE {FilterDatabases(prefix)} AND datistemplate")
                 .ConfigureAwait(false);
-            await ExecuteAsync(templates.Select(name => $"ALTER DATABASE {PostgresAccess.Quote(name)} IS_TEMPLATE false")).ConfigureAwait(false);
+            await ExecuteAsync(templates.Select(name => $"ALTER DATABASE {PostgresAccess.Quote(name)} IS_TEMPLATE false"))
+                .ConfigureAwait(false);
             await ExecuteAsync(databases.Select(name => $"DROP DATABASE IF EXISTS {PostgresAccess.Quote(name)} WITH (FORCE)"))
                 .ConfigureAwait(false);
         }
 
-        foreach (var role in await ListAsync($"SELECT rolname::text FROM pg_roles WHERE oid IN ({SelectRoles(prefix)})").ConfigureAwait(false))
+        var roles = await ListAsync($"SELECT rolname::text FROM pg_roles WHERE oid IN ({SelectRoles(prefix)})").ConfigureAwait(false);
+        foreach (var role in roles)
         {
             try
             {

@@ -23,7 +23,7 @@ internal static partial class PostgresTopologyBuilder
                 {
                     AcquireLease = async (_, token) => spec is { PgBouncer: false, Replicas: 0 }
                         ? await PostgresLease.AcquireAsync(administrator, request, token).ConfigureAwait(false)
-                        : throw new TestSkippedException($"{spec.Name} is an existing server, to which no PgBouncer or replica can be added."),
+                        : throw new TestSkippedException($"{spec.Name} is an existing server, which gets no PgBouncer or replica."),
                 },
             ],
             Seeds = [new SeedStep("migrations", (instances, token) => SeedAsync((Instance)instances[0], token))],

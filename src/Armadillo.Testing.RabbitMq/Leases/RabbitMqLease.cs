@@ -30,8 +30,9 @@ internal sealed class RabbitMqLease : IServerLease
     private static readonly TimeSpan _reportPollInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly LeaseName _name = LeaseName.Create();
-    private readonly Login _user;
-    private readonly string _virtualHost;
+    private readonly List<string> _notes = [];
+    private Login _user;
+    private string _virtualHost;
     private AmqpConnection? _lock;
 
     private RabbitMqLease(LeaseRequest request)
@@ -43,6 +44,8 @@ internal sealed class RabbitMqLease : IServerLease
     }
 
     public IReadOnlyDictionary<string, string> Access => _user.Describe(_virtualHost);
+
+    public IReadOnlyList<string> Notes => _notes;
 
     /// <summary>The API as the administrator, with the scope of the default virtual host.</summary>
     public ManagementApi Api { get; }
@@ -95,9 +98,19 @@ internal sealed class RabbitMqLease : IServerLease
         }
     }
 
-    private static InvalidOperationException Exists(string kind, string name, string property) => new(
-        $"The {kind} '{name}' exists already, and belongs to somebody else or to another fixture. "
-        + $"Leave out {property} to get a unique name.");
+    private static InvalidOperationException Exists(string kind, string name) => new($"The {kind} '{name}' exists already.");
+
+    /// <summary>Creates something under the name that the spec asks for, or else under the unique name of the lease.</summary>
+    private async Task<string> CreateNamedAsync(string kind, string name, Func<string, Task<bool>> tryCreateAsync)
+    {
+        if (await tryCreateAsync(name).ConfigureAwait(false))
+        {
+            return name;
+        }
+
+        _notes.Add($"the {kind} '{name}' belongs to others on this server, so the tests get one with a unique name");
+        return await tryCreateAsync(_name.Text).ConfigureAwait(false) ? _name.Text : throw Exists(kind, _name.Text);
+    }
 
     private async Task CheckServerAsync(LeaseRequest request, CancellationToken cancellationToken)
     {
@@ -147,24 +160,25 @@ internal sealed class RabbitMqLease : IServerLease
     private async Task CreateAsync(LeaseRequest request, CancellationToken cancellationToken)
     {
         _lock = await LeaseLock.TakeAsync(_name, request.Administrator, Api, cancellationToken).ConfigureAwait(false);
-        if (!await _name.TryCreateUserAsync(Api, _user, cancellationToken).ConfigureAwait(false))
-        {
-            throw Exists("user", _user.User, nameof(request.User));
-        }
-
-        await CreateVirtualHostAsync(_virtualHost, cancellationToken).ConfigureAwait(false);
+        _user = Rename(await CreateNamedAsync("user", _user.User, name => _name.TryCreateUserAsync(Api, Rename(name), cancellationToken))
+            .ConfigureAwait(false));
+        Api.Scope = _virtualHost = await CreateNamedAsync(
+            "virtual host", _virtualHost, name => _name.TryCreateVirtualHostAsync(Api, name, cancellationToken)).ConfigureAwait(false);
+        await Api.GrantAllAsync(_virtualHost, _user.User, cancellationToken).ConfigureAwait(false);
         await Api.GrantAllAsync(_virtualHost, request.Administrator.User, cancellationToken).ConfigureAwait(false);
         if (request.Definitions is { } definitions)
         {
             await Api.PostAsync(Api.GetScopedPath("definitions"), definitions, cancellationToken).ConfigureAwait(false);
         }
+
+        Login Rename(string name) => new(_user.Endpoint, _user.ManagementUrl, name, _user.Password);
     }
 
     private async Task CreateVirtualHostAsync(string name, CancellationToken cancellationToken)
     {
         if (!await _name.TryCreateVirtualHostAsync(Api, name, cancellationToken).ConfigureAwait(false))
         {
-            throw Exists("virtual host", name, nameof(LeaseRequest.VirtualHost));
+            throw Exists("virtual host", name);
         }
 
         await Api.GrantAllAsync(name, _user.User, cancellationToken).ConfigureAwait(false);

@@ -23,7 +23,7 @@ internal sealed class ManagementApi : IDisposable
     }
 
     /// <summary>On a server that others run, the only virtual host that the reset may see and change. Null: the whole server.</summary>
-    public string? Scope { get; init; }
+    public string? Scope { get; set; }
 
     /// <summary>Returns the path of a list or of the definitions, within the scope.</summary>
     public string[] GetScopedPath(string section) => Scope is null ? [section] : [section, Scope];

@@ -27,7 +27,8 @@ internal static class ServerCommands
     /// <param name="cancellationToken">Cancels it.</param>
     /// <returns>What to print.</returns>
     public static Task<string> RunAsync(UpCommandAttribute? kit, IServiceProvider services, IReadOnlyList<string> words, CancellationToken cancellationToken) =>
-        kit?.Commands is { } group && group.Name == words[0] && group.Commands.FirstOrDefault(command => command.Name == words[1]) is { } command
+        kit?.CommandGroups.FirstOrDefault(group => group.Name == words[0])?.Commands.FirstOrDefault(command => command.Name == words[1])
+            is { } command
             ? command.RunAsync(services, [.. words.Skip(2)], cancellationToken)
             : throw new ToolException($"'{string.Join(' ', words.Take(2))}' is not a command for these servers.");
 
@@ -35,15 +36,37 @@ internal static class ServerCommands
     {
         var topology = ManagementCommands.CreateTopologyOption();
         var arguments = command.Arguments.Select(argument => new Argument<string>(argument.Key) { Description = argument.Value }).ToList();
-        var result = new Command(command.Name, command.Description) { topology };
+        var variables = command.Options.Where(option => !option.Name.StartsWith('-')).ToList();
+        var description = string.Join(' ', [command.Description, .. variables.Select(option => $"${option.Name}: {option.Description}.")]);
+        var result = new Command(command.Name, description) { topology };
+        var options = command.Options.Select(option => variables.Contains(option) ? ReadVariable(option) : Add(result, option)).ToList();
         arguments.ForEach(result.Arguments.Add);
         result.SetAction(async (parseResult, cancellationToken) =>
         {
             // The server runs in another directory.
             var values = arguments.Select(argument => argument.Name == "file" ? Path.GetFullPath(parseResult.GetValue(argument)!) : parseResult.GetValue(argument)!);
-            using var words = JsonContent.Create<string[]>([group.Name, command.Name, .. values]);
+            using var words = JsonContent.Create<string[]>(
+                [group.Name, command.Name, .. values, .. options.Select(read => read(parseResult))]);
             Console.WriteLine(await RunningTopologies.SendAsync(RunningTopologies.Choose(parseResult.GetValue(topology)), HttpMethod.Post, "command", cancellationToken, words));
         });
         return result;
+    }
+
+    private static Func<ParseResult, string> ReadVariable(ServerCommandOption option) =>
+        _ => Environment.GetEnvironmentVariable(option.Name) ?? "";
+
+    /// <returns>Reads its value.</returns>
+    private static Func<ParseResult, string> Add(Command command, ServerCommandOption option)
+    {
+        if (option.IsFlag)
+        {
+            var flag = new Option<bool>(option.Name) { Description = option.Description };
+            command.Options.Add(flag);
+            return parseResult => parseResult.GetValue(flag) ? "true" : "";
+        }
+
+        var text = new Option<string?>(option.Name) { Description = option.Description };
+        command.Options.Add(text);
+        return parseResult => parseResult.GetValue(text) ?? "";
     }
 }

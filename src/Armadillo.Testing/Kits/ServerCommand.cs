@@ -11,6 +11,9 @@ namespace Armadillo.Testing.Kits;
 public sealed class ServerCommand(
     string name, string description, IReadOnlyList<KeyValuePair<string, string>> arguments, Func<IServiceProvider, IReadOnlyList<string>, CancellationToken, Task<string>> runAsync)
 {
+    /// <summary>The options. Their values follow those of the arguments, and are empty when they are not given. Default: none.</summary>
+    public IReadOnlyList<ServerCommandOption> Options { get; init; } = [];
+
     internal string Name => name;
 
     internal string Description => description;

@@ -17,6 +17,9 @@ public abstract class UpCommandAttribute : Attribute
     /// <summary>Commands about what the running servers contain. Default: none.</summary>
     public virtual ServerCommandGroup? Commands => null;
 
+    /// <summary>All groups of such commands. Default: <see cref="Commands"/>.</summary>
+    public virtual IReadOnlyList<ServerCommandGroup> CommandGroups => Commands is { } group ? [group] : [];
+
     /// <summary>Names and descriptions of the options.</summary>
     internal abstract IReadOnlyList<KeyValuePair<string, string>> OptionDescriptions { get; }
 
@@ -49,6 +52,11 @@ public class UpCommandAttribute<TSpec>(string word) : UpCommandAttribute(word)
     /// <summary>Changes the spec before the options do. Default: unchanged.</summary>
     protected virtual TSpec Configure(TSpec spec) => spec;
 
+    /// <summary>Adds the services that its commands need. Default: none.</summary>
+    protected virtual void ConfigureServices(IServiceCollection services)
+    {
+    }
+
     /// <summary>Creates an option that fixes the main port of a server.</summary>
     /// <param name="name">Name of the option, with its dashes.</param>
     /// <param name="description">Description for the help.</param>
@@ -66,6 +74,7 @@ public class UpCommandAttribute<TSpec>(string word) : UpCommandAttribute(word)
     {
         TSpec.AddConfigurationSections(services);
         new TSpec().AddServices(services);
+        ConfigureServices(services);
     }
 
     internal sealed override TopologySpec CreateSpec(IServiceProvider services, IReadOnlyDictionary<string, string> options)

@@ -85,8 +85,10 @@ internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, 
         var starter = services.GetRequiredService<ITopologyStarter>();
         await using var living = await starter.StartAsync(Spec);
         await using var killed = await starter.StartAsync(named);
-        var conflict = await Assert.ThrowsAnyAsync<Exception>(() => starter.StartAsync(named));
-        Assert.Contains("User 'clerk' already exists", conflict.Message, StringComparison.Ordinal);
+        await using var second = await starter.StartAsync(named);
+        Assert.Equal(("shop", "clerk"), (killed.Instances[0].Access["database"], killed.Instances[0].Access["user"]));
+        Assert.Equal(2, second.Instances[0].Plan.Lease!.Notes.Count);
+        Assert.Equal("1", await MariaDbQuery.RunAsync(second.Instances[0].Access["connectionString"], "SELECT n FROM total"));
         const string Lease =
             "(SELECT routine_name FROM information_schema.routines WHERE routine_schema = 'shop' AND routine_name LIKE 'arm%')";
         var holder = await MariaDbQuery.RunAsync(host.ConnectionString, $"SELECT is_used_lock({Lease})");

@@ -54,7 +54,8 @@ public sealed class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignServer fo
     [Fact]
     public async Task Runs_at_the_same_time_see_only_their_own_virtual_hosts()
     {
-        await using var one = await KitTopology.StartAsync(Spec);
+        await using var one = await KitTopology.StartAsync(Spec with { User = ForeignUser, VirtualHost = ForeignHost });
+        Assert.Equal(2, one.Instance.Plan.Lease!.Notes.Count);
         await using var other = await KitTopology.StartAsync(Spec);
         var (mine, returned) = (await one.TakeAsync<TestVirtualHost>(), await other.TakeAsync<TestVirtualHost>());
         await using (var connection = await new ConnectionFactory { Uri = new Uri(mine.ConnectionString) }.CreateConnectionAsync())
@@ -71,8 +72,6 @@ public sealed class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignServer fo
     [Fact]
     public async Task A_start_that_cannot_work_names_the_cause_and_leaves_nothing()
     {
-        await AssertFailsAsync(Spec with { User = ForeignUser }, $"The user '{ForeignUser}' exists already");
-        await AssertFailsAsync(Spec with { VirtualHost = ForeignHost }, $"The virtual host '{ForeignHost}' exists already");
         await AssertFailsAsync(Spec with { Plugins = ["rabbitmq_shovel"] }, "as enabled: rabbitmq_shovel");
         var wrongPassword = foreign.Address.Replace("secret", "secret2", StringComparison.Ordinal);
         await AssertFailsAsync(Spec with { ExistingServer = wrongPassword }, "status 401");

@@ -13,6 +13,8 @@ public sealed partial class CodeBlockTests
         using System; using System.Collections.Generic; using System.Linq; using System.Net.Http; using System.Net.Http.Json; using System.Net; using System.Text.Json.Nodes;
         using System.Threading; using System.Threading.Tasks; using Microsoft.Extensions.DependencyInjection; using Armadillo.Testing; using Armadillo.Testing.ArangoDb;
         using Armadillo.Testing.Containers; using Armadillo.Testing.Postgres; using Armadillo.Testing.Redis; using Armadillo.Testing.RabbitMq; using Armadillo.Testing.MariaDb; using Armadillo.Testing.Kits;
+        using Microsoft.AspNetCore.Hosting; using Microsoft.AspNetCore.Mvc.Testing; using Microsoft.Extensions.Logging;
+        using Microsoft.EntityFrameworkCore; using Npgsql;
         """;
 
     /// <summary>What the docs take for granted: the application under test, and variables whose meaning their names tell.</summary>
@@ -32,9 +34,12 @@ public sealed partial class CodeBlockTests
     public void Every_CSharp_block_compiles(string page)
     {
         var text = File.ReadAllText(Path.Combine(Root, page));
-        var earlierTypes = new Dictionary<string, string>();
+        var blocks = CSharpBlock().Matches(text);
+
+        // A block may use a type of a later one. Of several types with one name, it means the last one before it.
+        var earlierTypes = blocks.SelectMany(block => FindTypes(block.Groups[1].Value)).DistinctBy(type => type.Key).ToDictionary();
         var problems = new List<string>();
-        foreach (Match block in CSharpBlock().Matches(text))
+        foreach (Match block in blocks)
         {
             var code = block.Groups[1].Value;
             if (FindProblem(code, earlierTypes) is { } problem)
@@ -42,13 +47,27 @@ public sealed partial class CodeBlockTests
                 problems.Add($"{page}, line {text[..block.Index].Count(c => c == '\n') + 1}: {problem}");
             }
 
-            foreach (var type in CSharpSyntaxTree.ParseText(code).GetRoot().ChildNodes().OfType<BaseTypeDeclarationSyntax>())
+            foreach (var (name, declaration) in FindTypes(code))
             {
-                earlierTypes[type.Identifier.Text] = type.ToString();
+                earlierTypes[name] = declaration;
             }
         }
 
         Assert.True(problems.Count == 0, string.Join('\n', problems));
+    }
+
+    private static IEnumerable<KeyValuePair<string, string>> FindTypes(string code) => CSharpSyntaxTree.ParseText(code).GetRoot()
+        .DescendantNodes(node => node is not BaseTypeDeclarationSyntax).OfType<BaseTypeDeclarationSyntax>()
+        .Select(type => KeyValuePair.Create(type.Identifier.Text, type.ToString()));
+
+    /// <summary>Returns the declarations of the page's other types that the code needs, directly or through one of them.</summary>
+    private static List<string> FindUsedTypes(string code, Dictionary<string, string> types, HashSet<string> declared)
+    {
+        var identifiers = CSharpSyntaxTree.ParseText(code).GetRoot().DescendantTokens().Select(token => token.Text).Distinct();
+        var extensions = types.Where(type => type.Value.Contains("(this ", StringComparison.Ordinal)).Select(type => type.Key);
+        var used = identifiers.Concat(extensions).Where(name => types.ContainsKey(name) && declared.Add(name))
+            .Select(name => types[name]).ToList();
+        return [.. used, .. used.SelectMany(declaration => FindUsedTypes(declaration, types, declared))];
     }
 
     /// <summary>Tries the places that a block can be meant for: a file, a class, a method, or one expression a line.</summary>
@@ -64,8 +83,8 @@ public sealed partial class CodeBlockTests
             $"partial class Place {{ async Task RunAsync() {{ await Task.CompletedTask; {code} }} }}",
             $"partial class Place {{ async Task RunAsync() {{ await Task.CompletedTask; {string.Join('\n', lines)} }} }}",
             $"partial class Place : ClusterFixture {{ async Task RunAsync() {{ await Task.CompletedTask; {statements} }} {members} }}",
-            $"class Server() : ServerFixture(\"server\") {{ {members} }}",
-            $"class Database() : PostgresFixture {{ {members} }}",
+            $"class Server() : ServerFixture(\"server\") {{ {code} }}",
+            $"class Database() : PostgresFixture {{ {code} }}",
         ];
 
         // Both kits have a TestDatabase, and a page is about one of them.
@@ -91,9 +110,10 @@ public sealed partial class CodeBlockTests
     private static List<string> Compile(string code, string usings, Dictionary<string, string> earlierTypes)
     {
         var declared = CSharpSyntaxTree.ParseText(code).GetRoot().DescendantNodes().OfType<BaseTypeDeclarationSyntax>().Select(type => type.Identifier.Text).ToHashSet();
-        var others = earlierTypes.Where(type => !declared.Contains(type.Key) && Regex.IsMatch(code, $@"\b{type.Key}\b")).Select(type => type.Value);
+        var others = FindUsedTypes(code, earlierTypes, declared);
         var framework = code.Contains("using NUnit.Framework;", StringComparison.Ordinal) ? "" : "using Xunit;";
-        var source = code.Contains("using Armadillo.Testing;", StringComparison.Ordinal) ? code : $"{usings} {framework}\n{code}\n{string.Join('\n', others)}";
+        var source = code.Contains("using Armadillo.Testing;", StringComparison.Ordinal) ? code
+            : $"{usings} using System.Text; {framework}\n{code}\n{string.Join('\n', others)}";
         var compilation = CSharpCompilation.Create(
             "block",
             [CSharpSyntaxTree.ParseText(source), CSharpSyntaxTree.ParseText($"{_usings} {_surroundings}"), CSharpSyntaxTree.ParseText("global using System; global using System.Linq; global using System.Threading.Tasks; global using System.Collections.Generic; global using System.Net.Http; global using static Application;")],

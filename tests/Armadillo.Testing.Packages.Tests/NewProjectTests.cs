@@ -115,6 +115,6 @@ public sealed class NewProjectTests(Installation installation)
             await project.CheckAsync("dotnet", "add", "package", package, "--version", installation.Version, "--no-restore");
         }
 
-        return await project.CheckAsync("dotnet", "test");
+        return await project.CheckAsync("dotnet", "test", "-p:WarningsAsErrors=CS0108");
     }
 }

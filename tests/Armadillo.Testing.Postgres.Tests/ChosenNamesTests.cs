@@ -27,7 +27,7 @@ public sealed class ChosenNamesTests : ServerTestBase
             Migrations = [SqlMigration.FromSql("CREATE TABLE notes (text text); CREATE ROLE reader; GRANT SELECT ON notes TO reader")],
         };
         var expected = $"{database}|{user}|{(isSuperuser ? "on" : "off")}";
-        await using var tests = new TestSeries<VerifiedFixture>(() => new VerifiedFixture { Spec = spec });
+        await using var tests = new TestSeries<VerifiedFixture>(() => new VerifiedFixture { InitialSpec = spec });
         await tests.RunAsync(async () =>
         {
             var server = tests.Fixture.Server;

@@ -69,7 +69,7 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
     public async Task Tests_get_databases_and_a_reset()
     {
         var spec = _spec with { ExistingServer = foreign.Access["superuserUrl"], Database = "sh'op", Password = "chosen one" };
-        await using var tests = new TestSeries<VerifiedFixture>(() => new VerifiedFixture { Spec = spec });
+        await using var tests = new TestSeries<VerifiedFixture>(() => new VerifiedFixture { InitialSpec = spec });
         (string Change, string Output)[] changes =
         [
             ("INSERT INTO notes (text) VALUES ('left')", "^$"),
@@ -107,8 +107,8 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
                 Migration.FromSql("GRANT ALL ON notes TO reader"),
             ],
         };
-        await using (var first = new PostgresFixture { Spec = spec })
-        await using (var second = new PostgresFixture { Spec = spec })
+        await using (var first = new PostgresFixture { InitialSpec = spec })
+        await using (var second = new PostgresFixture { InitialSpec = spec })
         {
             await first.StartAsync();
             await QueryAsync(first.ConnectionString, "DELETE FROM notes");
@@ -128,20 +128,20 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
             await Assert.ThrowsAsync<TestSkippedException>(() => first.Server.Instances.CreateAsync("blog"));
         }
 
-        await using var pooled = new PostgresFixture { Spec = _spec with { PgBouncer = true } };
+        await using var pooled = new PostgresFixture { InitialSpec = _spec with { PgBouncer = true } };
         await Assert.ThrowsAsync<TestSkippedException>(() => pooled.StartAsync());
     }
 
     [Fact]
     public async Task The_next_run_removes_what_a_killed_one_has_left()
     {
-        await using var killed = new PostgresFixture { Spec = _spec with { Database = "shop", User = "clerk" } };
+        await using var killed = new PostgresFixture { InitialSpec = _spec with { Database = "shop", User = "clerk" } };
         await killed.StartAsync();
         await QueryAsync(
             foreign.ConnectionString,
             "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE application_name LIKE 'Armadillo.Testing run %'");
 
-        await using var next = new PostgresFixture { Spec = _spec };
+        await using var next = new PostgresFixture { InitialSpec = _spec };
         await next.StartAsync();
 
         var left = "SELECT (SELECT count(*) FROM pg_database WHERE datname = 'shop') + count(*) FROM pg_roles WHERE rolname = 'clerk'";
@@ -162,7 +162,7 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
         ];
         foreach (var (spec, message) in cases)
         {
-            await using var fixture = new PostgresFixture { Spec = spec };
+            await using var fixture = new PostgresFixture { InitialSpec = spec };
             var failure = await Assert.ThrowsAnyAsync<Exception>(() => fixture.StartAsync());
             Assert.Contains(message, failure.Message, StringComparison.Ordinal);
             Assert.DoesNotContain("not-the-password", failure.ToString(), StringComparison.Ordinal);

@@ -10,7 +10,8 @@ namespace Shop.Tests;
 /// <summary>One web application in the test process for many tests. Its database is reset after each of them.</summary>
 public sealed class ShopHost : WebApplicationFactory<Program>, IAsyncLifetime
 {
-    public PostgresFixture Postgres { get; } = new() { Spec = new() { Migrations = [.. SqlMigration.FromDirectory("migrations")] } };
+    public PostgresFixture Postgres { get; } =
+        new() { InitialSpec = new() { Migrations = [.. SqlMigration.FromDirectory("migrations")] } };
 
     public Task InitializeAsync() => Postgres.StartAsync();
 

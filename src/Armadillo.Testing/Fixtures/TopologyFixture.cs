@@ -44,10 +44,10 @@ public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncD
     }
 
     /// <summary>
-    /// The spec of a fixture that you create yourself, as in <c>new PostgresFixture { Spec = new() { Database = "shop" } }</c>. Configured
-    /// settings apply to what it leaves out. Default: the configured spec.
+    /// The spec of a fixture that you create yourself, as in <c>new PostgresFixture { InitialSpec = new() { User = "clerk" } }</c>.
+    /// Configured settings apply to what it leaves out. Default: the configured spec.
     /// </summary>
-    public TSpec Spec
+    public TSpec InitialSpec
     {
         init => (_initialSpec, _isInitialSpecUnused) = (value, true);
     }
@@ -324,7 +324,7 @@ public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncD
             if (_isInitialSpecUnused)
             {
                 throw new InvalidOperationException(
-                    $"{nameof(Spec)} has no effect on {GetType().Name}, which creates its spec itself. Override {nameof(Configure)}.");
+                    $"{nameof(InitialSpec)} has no effect on {GetType().Name}, which creates its own. Override {nameof(Configure)}.");
             }
 
             var isShared = _assemblyRun is not null && candidate.Options.Sharing == TopologySharing.EqualSpecs;

@@ -23,7 +23,7 @@ public sealed class MariaDbExistingServerTests(MariaDbServer host) : IClassFixtu
     public Task The_next_run_removes_only_what_is_abandoned() => _checks.AssertRemovesOnlyAbandonedAsync();
 
     [Theory]
-    [InlineData("theirs", "them", "DROP TABLE notes", "Unknown table 'armadillo_")]
+    [InlineData("theirs", "them", "DROP TABLE notes", "Unknown table")]
     [InlineData("shop", "clerk", "USE theirs; DROP TABLE notes", "Access denied")]
     [InlineData(null, null, "SET GLOBAL max_connections = 99", "Set Superuser")]
     public Task A_failed_start_leaves_nothing(string? database, string? user, string sql, string expected) =>

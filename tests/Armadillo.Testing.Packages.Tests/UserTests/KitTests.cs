@@ -23,7 +23,13 @@ public sealed class OrderTests(TestMariaDb database) : IClassFixture<Orders>
     }
 }
 
-public sealed class Broker : TopologyFixture<RabbitMqSpec>;
+// Was written before the base class had members with these names, and must still compile without a warning.
+public sealed class Broker : TopologyFixture<RabbitMqSpec>
+{
+    public string InitialSpec => "of its own";
+
+    public Task ResetAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+}
 
 public sealed class QueueTests(TestVirtualHost host) : IClassFixture<Broker>
 {

@@ -133,10 +133,10 @@ public sealed class RequestedResetTests
     [Fact]
     public async Task A_spec_that_the_fixture_would_ignore_is_an_error()
     {
-        await using var system = new FileSystem { Spec = new SystemSpec() };
+        await using var system = new FileSystem { InitialSpec = new SystemSpec() };
 
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => system.StartAsync());
 
-        Assert.StartsWith("Spec has no effect on FileSystem", failure.Message, StringComparison.Ordinal);
+        Assert.StartsWith("InitialSpec has no effect on FileSystem", failure.Message, StringComparison.Ordinal);
     }
 }

@@ -12,8 +12,12 @@ public sealed partial class ArchitectureTests
     [Fact]
     public void Adapters_and_kits_reference_the_core_only()
     {
-        foreach (var project in Directory.GetDirectories(_sources).Select(Path.GetFileName).Where(name => name is not ("Armadillo.Testing" or "Armadillo.Testing.Guardian" or "Armadillo.Testing.Tool" or "Armadillo.Testing.MSTest.Generator"
-            or "Armadillo.Testing.Analyzers")))
+        string[] others =
+        [
+            "Armadillo.Testing", "Armadillo.Testing.Analyzers", "Armadillo.Testing.Guardian", "Armadillo.Testing.MSTest.Generator",
+            "Armadillo.Testing.Tool",
+        ];
+        foreach (var project in Directory.GetDirectories(_sources).Select(Path.GetFileName).Except(others))
         {
             var references = XDocument.Load(Path.Combine(_sources, project!, project + ".csproj")).Descendants("ProjectReference")
                 .Select(reference => Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value));

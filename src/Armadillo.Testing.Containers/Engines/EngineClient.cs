@@ -17,9 +17,16 @@ internal static class EngineClient
     {
         var builder = new DockerClientBuilder().WithEndpoint(address.Endpoint).WithTimeout(Timeout.InfiniteTimeSpan);
         builder = version is null ? builder : builder.WithApiVersion(version);
+
+        // The client's older transport misreads a response whose parts arrive one by one, as from a busy engine, and then waits forever.
+        if (EnginePipe.TryParse(address.Endpoint.OriginalString) is { } pipe)
+        {
+            return builder.WithEndpoint(new Uri("http://localhost"))
+                .WithTransportOptions(new NativeHttpTransportOptions { ConfigureHandler = pipe.Configure }).Build();
+        }
+
         if (address.CertificateDirectory is not { } directory)
         {
-            // The older transport of the client misreads an answer whose parts arrive one by one, as from a busy engine, and then waits forever.
             return address.Endpoint.Scheme == "unix" ? builder.WithTransportOptions(new NativeHttpTransportOptions()).Build() : builder.Build();
         }
 

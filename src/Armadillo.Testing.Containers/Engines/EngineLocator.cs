@@ -76,7 +76,8 @@ internal static class EngineLocator
 
         var candidates = GetSocketPaths(home, getVariable("XDG_RUNTIME_DIR")).ToList();
         return candidates.Find(File.Exists) is { } path
-            ? new EngineAddress(new Uri(HostPlatform.IsPosix ? "unix://" + path : "npipe://./pipe/" + Path.GetFileName(path)), "detected")
+            ? new EngineAddress(
+                HostPlatform.IsPosix ? new Uri("unix://" + path) : new EnginePipe(".", Path.GetFileName(path)).Address, "detected")
             : throw new ProcessLaunchException(
                 "No container engine was found. Start Docker or Podman, or set DOCKER_HOST to its address. "
                 + $"Looked at DOCKER_HOST, at the contexts in {configurationDirectory} and for {string.Join(", ", candidates)}.");
@@ -96,6 +97,11 @@ internal static class EngineLocator
     /// <summary>Parses an address, also in the short forms of the docker command: <c>host:port</c>, <c>tcp://</c>, <c>unix://</c> or the path of a socket.</summary>
     private static EngineAddress Parse(string text, string source)
     {
+        if (EnginePipe.TryParse(text) is { } pipe)
+        {
+            return new EngineAddress(pipe.Address, source);
+        }
+
         var address = text switch
         {
             "unix://" => "unix://" + DefaultSocketPath,
@@ -105,10 +111,11 @@ internal static class EngineLocator
             [':', ..] => "tcp://localhost" + text,
             _ => "tcp://" + text,
         };
-        return Uri.TryCreate(address, UriKind.Absolute, out var endpoint) && endpoint.Scheme is "unix" or "tcp" or "http" or "https" or "npipe" or "ssh"
+        return Uri.TryCreate(address, UriKind.Absolute, out var endpoint) && endpoint.Scheme is "unix" or "tcp" or "http" or "https" or "ssh"
             ? new EngineAddress(endpoint, source)
             : throw new ProcessLaunchException(
-                $"The {source} is '{text}', which is not the address of an engine. Use unix:///path, tcp://host:port, ssh://user@host or npipe://./pipe/name.");
+                $"The {source} is '{text}', which is not the address of an engine. "
+                + "Use unix:///path, tcp://host:port, ssh://user@host or npipe:////./pipe/name.");
     }
 
     /// <summary>Adds the usual port to an address of TCP that has none.</summary>

@@ -12,7 +12,8 @@ using Microsoft.VisualStudio.TestTools.UnitTesting;
 namespace ServerTests1;
 
 /// <summary>Any program and its arguments; {port} and {data} are filled in.</summary>
-public sealed class WebServer() : ServerFixture("python3", "-m", "http.server", "{port}", "--bind", "127.0.0.1", "--directory", "{data}");
+public sealed class WebServer() : ServerFixture(
+    OperatingSystem.IsWindows() ? "python" : "python3", "-m", "http.server", "{port}", "--bind", "127.0.0.1", "--directory", "{data}");
 
 #if (isXunit)
 public sealed class PageTests(WebServer server) : IClassFixture<WebServer>

@@ -147,7 +147,10 @@ public sealed class KitImageTests : ContainerTest
         });
     }
 
-    /// <summary>Starts the server with the engine of this machine and with a remote one, and gives the test what a test class gets in its constructor.</summary>
+    /// <summary>
+    /// Starts the server with the engine of this machine, and as on Windows: with a remote engine and separate paths. Gives the test what a
+    /// test class gets in its constructor.
+    /// </summary>
     private async Task UseAsync<TResource>(ITopologySpec spec, Func<TResource, Task> testAsync)
     {
         using var remoteEngine = EnginePort.Open();
@@ -158,6 +161,7 @@ public sealed class KitImageTests : ContainerTest
                 options.RootDirectory = Root;
                 options.Containers.Pull = ImagePullPolicy.Never;
                 options.Containers.Engine = engine;
+                options.Containers.HasSeparatePaths = engine.StartsWith("tcp:", StringComparison.Ordinal);
             });
             spec.AddServices(collection);
             await using var services = collection.BuildServiceProvider();

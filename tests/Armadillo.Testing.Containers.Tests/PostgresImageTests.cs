@@ -47,12 +47,14 @@ public sealed class PostgresImageTests : ContainerTest
     [ContainerFact]
     public Task Databases_snapshots_and_backups_work_as_with_an_installed_server() => TestServerAsync(static _ => { }, usesCache: true);
 
-    /// <summary>As with Docker Desktop, the engine can access neither the files nor the loopback address of this machine.</summary>
+    /// <summary>As on Windows, the engine has other paths, and can access neither the files nor the loopback address of the tests.</summary>
     [ContainerFact]
     public async Task Databases_and_backups_work_with_a_remote_engine()
     {
         using var engine = EnginePort.Open();
-        await TestServerAsync(options => options.Containers.Engine = $"tcp://127.0.0.1:{engine.Port}", usesCache: false);
+        await TestServerAsync(
+            options => (options.Containers.Engine, options.Containers.HasSeparatePaths) = ($"tcp://127.0.0.1:{engine.Port}", true),
+            usesCache: false);
     }
 
     /// <summary>The data directory of a remote container is out of reach, so there the slow path is a fresh topology.</summary>
@@ -185,6 +187,7 @@ public sealed class PostgresImageTests : ContainerTest
 
         protected override void ConfigureServices(IServiceCollection services) => services
             .Configure<ArmadilloOptions>(options => options.Containers.Engine = engine ?? options.Containers.Engine)
+            .Configure<ArmadilloOptions>(options => options.Containers.HasSeparatePaths = engine is not null)
             .Configure<TestOptions>(options => (options.VerifyReset, options.CleanupTimeout) = (true, TimeSpan.FromMinutes(5)));
     }
 }

@@ -72,7 +72,9 @@ internal static class ArangoTopologyBuilder
                 ArangoRole.Coordinator or ArangoRole.DbServer => [Dependency.OnGate(AgencyGate)],
                 _ => [],
             },
-            Readiness = ServerConditions.RespondsWithRole(secrets, role),
+            Readiness = arangod.Image is null || role == ArangoRole.SingleServer
+                ? ServerConditions.RespondsWithRole(secrets, role)
+                : ServerConditions.RespondsWithRole(secrets, role).Then(ServerIdCopy.Made),
             Prepare = spec.Template is { } template
                 ? (context, token) => DataTemplate.CopyAsync(Path.Combine(template, spec.GetTemplateName(context.Self.Name)), context.Self.Directories.Data, token)
                 : null,

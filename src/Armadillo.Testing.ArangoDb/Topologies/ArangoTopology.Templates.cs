@@ -1,3 +1,4 @@
+using Armadillo.Testing.ArangoDb.Health;
 using Armadillo.Testing.ArangoDb.Templates;
 
 namespace Armadillo.Testing.ArangoDb;
@@ -17,6 +18,11 @@ public abstract partial class ArangoTopology
         if (Spec.Arangod?.Address is not null)
         {
             throw new TestSkippedException($"{Spec.Arangod} is run by others; this library cannot copy its data");
+        }
+
+        if (Spec.Arangod?.Image is not null && Servers.All(server => ServerIdCopy.IsAlone(server.Instance.Directories.Data)))
+        {
+            throw new TestSkippedException("the container engine does not run on this machine, so this library cannot copy the data");
         }
 
         if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any())

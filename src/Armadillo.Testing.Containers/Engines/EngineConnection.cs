@@ -58,10 +58,13 @@ internal sealed class EngineConnection(
         && version.Platform?.Name?.Contains("Desktop", StringComparison.OrdinalIgnoreCase) != true;
 
     /// <summary>Whether the host's network of its containers is that of this machine. That of Docker without root is a network of its own.</summary>
-    internal bool HasNetworkOfThisMachine => IsOnThisMachine && SharesProcesses;
+    internal bool HasNetworkOfThisMachine => SharesProcesses;
 
-    /// <summary>Whether containers can see the processes of the host. Docker without root cannot show them.</summary>
-    internal bool SharesProcesses => !IsRootless || IsPodman;
+    /// <summary>
+    /// Whether containers join the processes of this machine. Docker without root cannot show them. Those of another machine are of no use,
+    /// and Docker Desktop with Enhanced Container Isolation refuses to share them.
+    /// </summary>
+    internal bool SharesProcesses => IsOnThisMachine && (!IsRootless || IsPodman);
 
     /// <summary>Whether a container can mount a path of this machine. If not, its files are copied.</summary>
     internal bool Sees(string path) => IsOnThisMachine && !_hiddenPaths.Any(hidden => path == hidden || path.StartsWith(hidden.TrimEnd('/') + "/", StringComparison.Ordinal));

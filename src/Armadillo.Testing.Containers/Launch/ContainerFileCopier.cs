@@ -10,23 +10,27 @@ namespace Armadillo.Testing.Containers.Launch;
 /// <summary>Copies files to and from containers whose engine cannot access the directories of this machine.</summary>
 internal static class ContainerFileCopier
 {
-    /// <summary>Copies what would otherwise be mounted, to the same paths.</summary>
+    /// <summary>Copies what would otherwise be mounted.</summary>
     internal static Task SendMountsAsync(EngineConnection connection, string containerId, ProcessLaunch launch) => SendAsync(connection, containerId, async writer =>
     {
-        if (launch.Container!.SharedDirectory is { } directory && !connection.Sees(directory))
+        var (files, paths) = (new CopiedFiles(writer, launch.Container!), launch.Container!.Paths);
+        if (launch.Container.SharedDirectory is { } directory && !connection.Sees(directory))
         {
-            await AddSharedAndInstanceFilesAsync(writer, directory, Path.GetDirectoryName(launch.StandardOutputPath)!).ConfigureAwait(false);
+            var logDirectory = Path.GetDirectoryName(launch.StandardOutputPath)!;
+            await AddSharedAndInstanceFilesAsync(files, directory, paths.Map(directory), logDirectory).ConfigureAwait(false);
         }
 
         foreach (var mount in launch.Container.Spec.Mounts.Where(mount => !SharedResources.IsVolume(mount) && !connection.Sees(mount.Source)))
         {
-            await AddAsync(writer, File.ResolveLinkTarget(mount.Source, returnFinalTarget: true)?.FullName ?? mount.Source, mount.Target, static _ => false).ConfigureAwait(false);
+            var source = File.ResolveLinkTarget(mount.Source, returnFinalTarget: true)?.FullName ?? mount.Source;
+            await files.AddAsync(source, paths.Map(mount.Target)).ConfigureAwait(false);
         }
     });
 
-    /// <summary>Copies a directory to the same path in the container.</summary>
-    internal static Task SendAsync(EngineConnection connection, string containerId, string directory) =>
-        SendAsync(connection, containerId, writer => AddAsync(writer, directory, directory, static _ => false));
+    /// <summary>Copies a directory of the topology into the container.</summary>
+    internal static Task SendAsync(EngineConnection connection, string containerId, ContainerLaunch container, string directory) =>
+        SendAsync(
+            connection, containerId, writer => new CopiedFiles(writer, container).AddAsync(directory, container.Paths.Map(directory)));
 
     /// <summary>Writes files into a container. Everybody in it can read them.</summary>
     internal static Task WriteAsync(EngineConnection connection, string containerId, IReadOnlyDictionary<string, string> files) => SendAsync(connection, containerId, async writer =>
@@ -43,7 +47,8 @@ internal static class ContainerFileCopier
     internal static async Task CopyBetweenContainersAsync(EngineConnection connection, string source, string target, ProcessLaunch launch)
     {
         var paths = launch.Container!.Spec.Mounts.Where(mount => !SharedResources.IsVolume(mount) && !connection.Sees(mount.Source)).Select(mount => mount.Target);
-        foreach (var path in launch.Container.SharedDirectory is { } directory && !connection.Sees(directory) ? paths.Prepend(directory) : paths)
+        paths = launch.Container.SharedDirectory is { } directory && !connection.Sees(directory) ? paths.Prepend(directory) : paths;
+        foreach (var path in paths.Select(launch.Container.Paths.Map))
         {
             var archive = await ReadAsync(connection, source, path, CancellationToken.None).ConfigureAwait(false);
             await using (archive.ConfigureAwait(false))
@@ -53,10 +58,11 @@ internal static class ContainerFileCopier
         }
     }
 
-    /// <summary>Copies a directory of the container to the same path on this machine.</summary>
-    internal static async Task FetchAsync(EngineConnection connection, string containerId, string directory, CancellationToken cancellationToken)
+    /// <summary>Copies a directory of the topology back from the container.</summary>
+    internal static async Task FetchAsync(
+        EngineConnection connection, string containerId, ContainerPaths paths, string directory, CancellationToken cancellationToken)
     {
-        var archive = await ReadAsync(connection, containerId, directory, cancellationToken).ConfigureAwait(false);
+        var archive = await ReadAsync(connection, containerId, paths.Map(directory), cancellationToken).ConfigureAwait(false);
         await using (archive.ConfigureAwait(false))
         {
             await TarFile.ExtractToDirectoryAsync(archive, Path.GetDirectoryName(directory)!, overwriteFiles: true, cancellationToken).ConfigureAwait(false);
@@ -85,24 +91,10 @@ internal static class ContainerFileCopier
     }
 
     /// <summary>Adds the shared files and those of the instance, but no logs, because they change while they are copied.</summary>
-    private static Task AddSharedAndInstanceFilesAsync(TarWriter writer, string directory, string logDirectory)
+    private static Task AddSharedAndInstanceFilesAsync(CopiedFiles files, string directory, string target, string logDirectory)
     {
         var instanceDirectory = Path.GetDirectoryName(logDirectory)!;
-        return AddAsync(writer, directory, directory, path => path == logDirectory || Path.GetFileName(path) == WorkspaceLock.FileName
+        return files.AddAsync(directory, target, path => path == logDirectory || Path.GetFileName(path) == WorkspaceLock.FileName
             || (Path.GetDirectoryName(path) == directory && path != instanceDirectory && Directory.Exists(Path.Combine(path, Path.GetFileName(logDirectory)))));
-    }
-
-    private static async Task AddAsync(TarWriter writer, string source, string target, Func<string, bool> isSkipped)
-    {
-        await TarEntries.AddAsync(writer, source, target.TrimStart('/'), CancellationToken.None).ConfigureAwait(false);
-        if (new DirectoryInfo(source) is not { Exists: true, LinkTarget: null })
-        {
-            return;
-        }
-
-        foreach (var path in Directory.EnumerateFileSystemEntries(source).Where(path => !isSkipped(path)))
-        {
-            await AddAsync(writer, path, $"{target}/{Path.GetFileName(path)}", isSkipped).ConfigureAwait(false);
-        }
     }
 }

@@ -113,7 +113,7 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
             if (!state.Running)
             {
                 // It may have had an end, such as a migration.
-                return new EndedProcess(ExitDecoding.FromShellExitCode((int)state.ExitCode, time.GetUtcNow()));
+                return new EndedProcess(LinuxSignals.DecodeExit((int)state.ExitCode, time.GetUtcNow()));
             }
 
             var exitWatcher = ContainerExitWatcher.TryOpen((int)state.Pid, id) ?? throw LaunchErrors.Create(launch, "its process is not visible.");

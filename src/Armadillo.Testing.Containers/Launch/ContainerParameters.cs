@@ -19,11 +19,11 @@ internal static partial class ContainerParameters
         {
             Name = CreateName($"{topology}-{launch.Name}"),
             Image = container.Spec.Image,
-            Entrypoint = launch.FileName.Length > 0 ? [launch.FileName] : null!,
-            Cmd = launch.Arguments.Count > 0 ? [.. launch.Arguments] : null!,
-            Env = [.. launch.Environment.Select(variable => $"{variable.Key}={variable.Value}")],
+            Entrypoint = launch.FileName.Length > 0 ? [container.Paths.Map(launch.FileName)] : null!,
+            Cmd = launch.Arguments.Count > 0 ? [.. launch.Arguments.Select(container.Paths.MapText)] : null!,
+            Env = [.. launch.Environment.Select(variable => $"{variable.Key}={container.Paths.MapText(variable.Value)}")],
             User = container.Spec.User ?? (container.RunsAsHostUser ? GetHostUser(connection) : null)!,
-            WorkingDir = container.WorkingDirectory!,
+            WorkingDir = container.WorkingDirectory is { } directory ? container.Paths.Map(directory) : null!,
             Labels = container.Spec.Labels.Concat(connection.Labels).ToDictionary(),
             AttachStdout = true,
             AttachStderr = true,
@@ -83,9 +83,10 @@ internal static partial class ContainerParameters
     };
 
     /// <summary>With SELinux, a container only sees what has a label for it. Those of the spec's mounts are up to the spec.</summary>
-    private static IEnumerable<ContainerMount> GetMounts(ContainerLaunch container, EngineConnection connection) => container.SharedDirectory is { } directory
-        ? container.Spec.Mounts.Prepend(new ContainerMount(directory, directory) { Options = connection.UsesSelinux ? "z" : "" })
-        : container.Spec.Mounts;
+    private static IEnumerable<ContainerMount> GetMounts(ContainerLaunch container, EngineConnection connection) =>
+        (container.SharedDirectory is { } directory
+            ? container.Spec.Mounts.Prepend(new ContainerMount(directory, directory) { Options = connection.UsesSelinux ? "z" : "" })
+            : container.Spec.Mounts).Select(container.Paths.Map);
 
     /// <summary>Labels and propagation are only known to the engine's older way to mount.</summary>
     private static bool HasBindOptions(ContainerMount mount) => mount.Options.Length > 0 && !SharedResources.IsVolume(mount);

@@ -63,8 +63,8 @@ internal sealed class ContainerProcess : IServerProcess
             return true;
         }
 
-        return await TryAsync(
-            () => Containers.KillContainerAsync(_id, new ContainerKillParameters { Signal = signal.Number.ToString(CultureInfo.InvariantCulture) }, cancellationToken)).ConfigureAwait(false);
+        var parameters = new ContainerKillParameters { Signal = LinuxSignals.GetNumber(signal).ToString(CultureInfo.InvariantCulture) };
+        return await TryAsync(() => Containers.KillContainerAsync(_id, parameters, cancellationToken)).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -101,7 +101,12 @@ internal sealed class ContainerProcess : IServerProcess
     {
         try
         {
-            return (await Containers.InspectContainerAsync(_id, cancellationToken).ConfigureAwait(false)).Config?.StopSignal is { Length: > 0 } signal ? ProcessSignal.Parse(signal) : null;
+            return (await Containers.InspectContainerAsync(_id, cancellationToken).ConfigureAwait(false)).Config?.StopSignal switch
+            {
+                null or "" => null,
+                [>= '0' and <= '9', ..] number => LinuxSignals.FromNumber(ProcessSignal.Parse(number).Number),
+                var name => ProcessSignal.Parse(name),
+            };
         }
         catch (Exception e) when (e is FormatException || EngineError.IsEngineError(e))
         {
@@ -191,9 +196,20 @@ internal sealed class ContainerProcess : IServerProcess
     public async Task<CommandResult> RunInContainerAsync(IReadOnlyList<string> command, string? sharedDirectory, CancellationToken cancellationToken)
     {
         var directoryToCopy = sharedDirectory is null || _connection.Sees(sharedDirectory) ? null : sharedDirectory;
-        await (directoryToCopy is null ? Task.CompletedTask : ContainerFileCopier.SendAsync(_connection, _id, directoryToCopy)).ConfigureAwait(false);
-        var result = await ContainerCommand.RunAsync(_connection, _id, command, sharedDirectory, cancellationToken).ConfigureAwait(false);
-        await (directoryToCopy is null ? Task.CompletedTask : ContainerFileCopier.FetchAsync(_connection, _id, directoryToCopy, cancellationToken)).ConfigureAwait(false);
+        var paths = _launch.Container!.Paths;
+        if (directoryToCopy is not null)
+        {
+            await ContainerFileCopier.SendAsync(_connection, _id, _launch.Container, directoryToCopy).ConfigureAwait(false);
+        }
+
+        var workingDirectory = sharedDirectory is null ? null : paths.Map(sharedDirectory);
+        var result = await ContainerCommand
+            .RunAsync(_connection, _id, [.. command.Select(paths.MapText)], workingDirectory, cancellationToken).ConfigureAwait(false);
+        if (directoryToCopy is not null)
+        {
+            await ContainerFileCopier.FetchAsync(_connection, _id, paths, directoryToCopy, cancellationToken).ConfigureAwait(false);
+        }
+
         return result;
     }
 
@@ -221,6 +237,12 @@ internal sealed class ContainerProcess : IServerProcess
         var exitedAt = _time.GetUtcNow();
         exitWatcher?.Dispose();
         var exit = status is { } waitStatus ? ContainerExitWatcher.Decode(waitStatus, exitedAt) : null;
+        if (exit?.ExitCode is { } code && !_connection.SharesProcesses && !_launch.Container!.Spec.RunsAsInitProcess)
+        {
+            // That was the exit of the engine's init process.
+            exit = LinuxSignals.DecodeExit(code, exitedAt);
+        }
+
         if (exit is null || (exit.Signal == ProcessSignal.Kill && !_isKilled))
         {
             exit = await GetExitFromEngineAsync(exit).ConfigureAwait(false);
@@ -239,7 +261,7 @@ internal sealed class ContainerProcess : IServerProcess
         try
         {
             var code = (await Containers.WaitContainerAsync(_id).ConfigureAwait(false)).StatusCode;
-            exit ??= ExitDecoding.FromShellExitCode((int)code, _time.GetUtcNow());
+            exit ??= LinuxSignals.DecodeExit((int)code, _time.GetUtcNow());
             var state = (await Containers.InspectContainerAsync(_id).ConfigureAwait(false)).State!;
             return exit with { IsOutOfMemory = state.OOMKilled && exit.Signal == ProcessSignal.Kill };
         }

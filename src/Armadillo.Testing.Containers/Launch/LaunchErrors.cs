@@ -27,7 +27,9 @@ internal static partial class LaunchErrors
             _ when message.Contains("executable file not found", StringComparison.OrdinalIgnoreCase)
                 || message.Contains("no such file or directory", StringComparison.OrdinalIgnoreCase) => $" Is '{GetProgramName(launch)}' in the image '{image}'?",
             _ when launch.Container.Spec.MemoryBytes is not null && message.Contains("memory", StringComparison.OrdinalIgnoreCase) => $" Raise {nameof(ContainerSpec)}.{nameof(ContainerSpec.MemoryBytes)}.",
-            _ when message.Contains("PID namespace", StringComparison.OrdinalIgnoreCase) => $" Set {nameof(ContainerSpec)}.{nameof(ContainerSpec.RunsAsInitProcess)}.",
+            _ when message.Contains("PID namespace", StringComparison.OrdinalIgnoreCase)
+                || message.Contains("namespaces [pid]", StringComparison.OrdinalIgnoreCase) =>
+                $" Set {nameof(ContainerSpec)}.{nameof(ContainerSpec.RunsAsInitProcess)}.",
             _ => "",
         };
         return Create(launch, $"the engine says: {message}.{hint}", error);

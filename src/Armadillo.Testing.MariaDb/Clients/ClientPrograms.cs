@@ -110,7 +110,7 @@ internal sealed class ClientPrograms(ServerContext context)
             File.Copy(file, GetCopyPath(file));
         }
 
-        return Directory.CreateDirectory(GetCopyPath(command.WorkingDirectory)).FullName;
+        return _server.Plan.Allocation.GetServerPath(Directory.CreateDirectory(GetCopyPath(command.WorkingDirectory)).FullName);
 
         string GetCopyPath(string path) => Path.Combine(exchange, "files", Path.GetRelativePath(Path.GetPathRoot(path)!, path));
     }

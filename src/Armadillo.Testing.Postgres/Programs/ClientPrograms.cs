@@ -38,17 +38,18 @@ internal sealed class ClientPrograms(PostgresInstallation? installation, Instanc
         try
         {
             var startDirectory = workingDirectory.Length > 0 ? workingDirectory : Path.GetDirectoryName(file)!;
-            var copy = new ScriptCopy(writesFile ? [file] : SqlFiles.FindWithNeighbours(file, startDirectory), startDirectory, sharedDirectory);
+            var files = writesFile ? [file] : SqlFiles.FindWithNeighbours(file, startDirectory);
+            var copy = new ScriptCopy(files, startDirectory, sharedDirectory, server.Plan.Allocation.GetServerPath);
             await copy.WriteAsync(withFiles: !writesFile, cancellationToken).ConfigureAwait(false);
-            var sharedFile = copy.GetPath(file);
 
             // Scripts name files beside them.
-            string[] changeDirectory = program == "psql" ? ["-c", $"\\cd '{copy.GetPath(startDirectory)}'"] : [];
+            string[] changeDirectory = program == "psql" ? ["-c", $"\\cd '{copy.GetServerPath(startDirectory)}'"] : [];
+            var arguments = getArguments(copy.GetServerPath(file), $"host={SocketDirectory} {connectionOptions}");
             var (exitCode, output) = await server.RunInContainerAsync(
-                [program, .. changeDirectory, .. getArguments(sharedFile, $"host={SocketDirectory} {connectionOptions}")], sharedDirectory, cancellationToken).ConfigureAwait(false);
+                [program, .. changeDirectory, .. arguments], sharedDirectory, cancellationToken).ConfigureAwait(false);
             if (writesFile && exitCode == 0)
             {
-                System.IO.File.Copy(sharedFile, file, overwrite: true);
+                System.IO.File.Copy(copy.GetPath(file), file, overwrite: true);
             }
 
             return (exitCode, copy.RestorePaths(output).Trim());

@@ -10,12 +10,15 @@ internal sealed partial class ScriptCopy
     private readonly string _startDirectory;
     private readonly string _target;
     private readonly string _root;
+    private readonly Func<string, string> _getServerPath;
 
     /// <param name="files">The files.</param>
     /// <param name="startDirectory">Where they are run.</param>
     /// <param name="target">An empty directory.</param>
-    public ScriptCopy(IReadOnlyList<string> files, string startDirectory, string target)
+    /// <param name="getServerPath">Returns the container's path for one of this machine. Default: the same.</param>
+    public ScriptCopy(IReadOnlyList<string> files, string startDirectory, string target, Func<string, string>? getServerPath = null)
     {
+        _getServerPath = getServerPath ?? (static path => path);
         _files = files;
         _startDirectory = startDirectory;
         _target = target;
@@ -29,8 +32,14 @@ internal sealed partial class ScriptCopy
     /// <summary>Returns where a file or directory is in the copy.</summary>
     public string GetPath(string original) => Path.GetFullPath(Path.GetRelativePath(_root, original), _target);
 
+    /// <summary>Returns where the container finds the copy of a file or directory.</summary>
+    public string GetServerPath(string original) => _getServerPath(GetPath(original));
+
     /// <summary>Returns a message about the copy as one about the originals.</summary>
-    public string RestorePaths(string message) => message.Replace(_target + Path.DirectorySeparatorChar, Path.EndsInDirectorySeparator(_root) ? _root : _root + Path.DirectorySeparatorChar, StringComparison.Ordinal);
+    public string RestorePaths(string message) => message.Replace(
+        _getServerPath(_target + Path.DirectorySeparatorChar),
+        Path.EndsInDirectorySeparator(_root) ? _root : _root + Path.DirectorySeparatorChar,
+        StringComparison.Ordinal);
 
     /// <summary>Creates the directories, and the files if they are wanted.</summary>
     public async Task WriteAsync(bool withFiles, CancellationToken cancellationToken)
@@ -57,7 +66,9 @@ internal sealed partial class ScriptCopy
             return;
         }
 
-        var copies = _files.ToDictionary(AsLatin1, file => AsLatin1(GetPath(file)), StringComparer.Ordinal);
+        // Scripts for psql on Windows usually have forward slashes.
+        var copies = _files.SelectMany(file => new[] { file, file.Replace(Path.DirectorySeparatorChar, '/') }).Distinct()
+            .ToDictionary(AsLatin1, file => AsLatin1(GetServerPath(file)), StringComparer.Ordinal);
         var anyPath = string.Join('|', copies.Keys.OrderByDescending(path => path.Length).Select(Regex.Escape));
         var text = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(copy, cancellationToken).ConfigureAwait(false));
         var rewrittenText = FileCommand().Replace(text, command => Regex.Replace(command.Value, anyPath, path => copies[path.Value]));

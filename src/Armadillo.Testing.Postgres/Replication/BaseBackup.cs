@@ -32,9 +32,9 @@ internal static class BaseBackup
     public static string GetPasswordFile(InstanceDirectories replica) => Path.Combine(replica.Root, "pgpass");
 
     /// <summary>Returns the connection string with which a replica reaches its primary at a port.</summary>
-    public static string GetConnectionString(InstanceDirectories replica, int port, string superuser)
+    public static string GetConnectionString(InstanceAllocation replica, int port, string superuser)
     {
-        var passwordFile = SqlText.QuoteForLibpq(GetPasswordFile(replica));
+        var passwordFile = SqlText.QuoteForLibpq(replica.GetServerPath(GetPasswordFile(replica.Directories)));
         return string.Create(
             CultureInfo.InvariantCulture,
             $"host=127.0.0.1 port={port} user={superuser} passfile={passwordFile} sslmode=disable gssencmode=disable");
@@ -64,7 +64,7 @@ internal static class BaseBackup
         }
 
         var access = PostgresAccess.FromInstance(primary);
-        var connectionString = GetConnectionString(replica.Directories, access.Port, access.Names.Superuser);
+        var connectionString = GetConnectionString(replica.Plan.Allocation, access.Port, access.Names.Superuser);
         var (program, arguments) = SystemUser.Wrap(
             SystemUser.Find(),
             installation.GetPath("pg_basebackup"),

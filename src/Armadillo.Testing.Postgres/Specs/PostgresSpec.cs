@@ -86,9 +86,14 @@ public sealed record PostgresSpec : ITopologySpec
 
     /// <summary>
     /// Locale of all databases, for example <c>en_US.UTF-8</c>. It decides how text is sorted: with the default, upper-case letters come before lower-case ones, and
-    /// accented letters last. Production often has another one. Default: <c>C.UTF-8</c>; <c>C</c> where the system does not have it.
+    /// accented letters last. Production often has another one. Default: <c>C.UTF-8</c>; <c>C</c> for a server that is installed on
+    /// macOS or Windows.
     /// </summary>
-    public string Locale { get; init => field = Assign(value); } = OperatingSystem.IsLinux() ? "C.UTF-8" : "C";
+    public string Locale
+    {
+        get => field ?? (Image is null || ExistingServer is not null ? "C" : "C.UTF-8");
+        init => field = Assign(value);
+    } = OperatingSystem.IsLinux() ? "C.UTF-8" : null;
 
     /// <summary>
     /// Where prepared data directories are kept for later runs, each about 50 MB; only the last ten remain. Default: <c>armadillo-testing/postgres</c>

@@ -67,6 +67,7 @@ internal static partial class PostgresTopologyBuilder
             Name = name,
             Role = ReplicaRole,
             Program = installation is null ? "sh" : primary.Program,
+            Container = primary.Container is { } container ? container with { User = ContainerUser.Find(user) } : null,
             Arguments = plan =>
             [
                 .. installation is null
@@ -77,7 +78,7 @@ internal static partial class PostgresTopologyBuilder
                 // The copy has the value of the primary, with which commits after a promotion would wait forever.
                 "-c", $"{SynchronousStandbys}=",
             ],
-            Environment = plan => installation is null ? [new("PGDATA", plan.Self.Directories.Data)] : [],
+            Environment = plan => installation is null ? [new("PGDATA", plan.Self.Directories.Data)] : GetProcessEnvironment(),
             DependsOn = [Dependency.OnGate(MigratedGate)],
             Prepare = async (plan, token) =>
             {
@@ -103,7 +104,7 @@ internal static partial class PostgresTopologyBuilder
         InstanceAllocation GetPrimary(PlanContext plan) => plan.Instances.Single(instance => instance.Name == spec.Name);
 
         string GetPrimaryConnectionString(PlanContext plan) =>
-            BaseBackup.GetConnectionString(plan.Self.Directories, GetPrimary(plan).PeerPort, spec.Names.Superuser);
+            BaseBackup.GetConnectionString(plan.Self, GetPrimary(plan).PeerPort, spec.Names.Superuser);
     }
 
     /// <summary>The core asks once for each kind of port, and only those of the primary show which kind it means.</summary>

@@ -140,7 +140,7 @@ internal static partial class PostgresTopologyBuilder
             Arguments = plan => [.. leadingArguments, .. installation is null ? Array.Empty<string>() : ["-D", plan.Self.Directories.Data], "-c", $"config_file={GetConfigurationPath(plan)}"],
             WithheldVariables = ShellVariables.Names,
             Access = plan => GetAccess(spec, plan.Self).Describe(plan.Self.Port, isPooled: false),
-            Environment = plan => installation is null ? GetContainerEnvironment(spec, plan) : [],
+            Environment = plan => installation is null ? GetContainerEnvironment(spec, plan) : GetProcessEnvironment(),
             Prepare = async (plan, token) =>
             {
                 // First, so that the user owns the data directory before it is filled.
@@ -159,6 +159,10 @@ internal static partial class PostgresTopologyBuilder
             Stop = new StopSpec { Signal = ProcessSignal.Interrupt, IsSignalExitClean = false },
         };
     }
+
+    /// <summary>Without a locale, macOS looks one up in a second thread, and the server refuses to run with threads.</summary>
+    private static IEnumerable<KeyValuePair<string, string>> GetProcessEnvironment() =>
+        OperatingSystem.IsMacOS() ? [new("LC_ALL", "C")] : [];
 
     private static IEnumerable<KeyValuePair<string, string>> GetContainerEnvironment(PostgresSpec spec, PlanContext plan) =>
     [
@@ -231,7 +235,7 @@ internal static partial class PostgresTopologyBuilder
         settings["listen_addresses"] = plan.Self.ListenAddress;
         settings["port"] = plan.Self.Port.ToString(CultureInfo.InvariantCulture);
         settings["unix_socket_directories"] = spec.Image is null ? "" : ClientPrograms.SocketDirectory;
-        settings["hba_file"] = Path.Combine(plan.Self.Directories.Root, "pg_hba.conf");
+        settings["hba_file"] = plan.Self.GetServerPath(Path.Combine(plan.Self.Directories.Root, "pg_hba.conf"));
         var text = new StringBuilder();
         foreach (var (name, value) in settings)
         {

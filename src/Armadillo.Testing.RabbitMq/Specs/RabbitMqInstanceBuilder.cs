@@ -22,6 +22,8 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
 
     private readonly PluginSet _plugins = new(spec.Plugins);
 
+    private static Condition HasStarted => Condition.LogLine("Server startup complete");
+
     private string User => definitions?.User ?? settings.User ?? "guest";
 
     private string VirtualHost => definitions?.VirtualHost ?? settings.VirtualHost ?? "/";
@@ -85,8 +87,8 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         Prepare = WriteFilesAsync,
         Access = Describe,
 
-        // The port is open before the plugins are.
-        Readiness = _plugins.AddCheck(Condition.LogLine("Server startup complete")),
+        // The port is open before the plugins are. An engine in a virtual machine may forward it seconds later.
+        Readiness = _plugins.AddCheck(spec.Image is null ? HasStarted : HasStarted.Then(Condition.Tcp())),
         IsImportantLogLine = static line => line.Contains(" [error] ", StringComparison.Ordinal),
         Stop = new StopSpec { IsSignalExitClean = true },
     };
@@ -162,7 +164,8 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
     private async Task WriteFilesAsync(PlanContext plan, CancellationToken cancellationToken)
     {
         await File.WriteAllTextAsync(GetPath(plan, "enabled_plugins"), _plugins.FileContent, cancellationToken).ConfigureAwait(false);
-        await File.WriteAllLinesAsync(GetPath(plan, "rabbitmq.conf"), GetLines(plan), cancellationToken).ConfigureAwait(false);
+        var configuration = string.Concat(GetLines(plan).Select(setting => $"{setting}\n"));
+        await File.WriteAllTextAsync(GetPath(plan, "rabbitmq.conf"), configuration, cancellationToken).ConfigureAwait(false);
         var password = UserPassword ?? await SecretFile.CreatePasswordAsync(plan, cancellationToken).ConfigureAwait(false);
         var line = NeedsErlangTerms ? "# The login is in advanced.config." : $"{RabbitMqSettings.PasswordKey} = {password}";
         await SecretFile.WriteAsync(GetPasswordPath(plan), $"{line}\n", cancellationToken).ConfigureAwait(false);
@@ -199,6 +202,9 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
     /// <summary>The older key works in more versions, but not together with the options of the newer one.</summary>
     private string[] GetImportLines(PlanContext plan) => definitions is null ? []
         : settings.OtherLines.Any(line => RabbitMqSettings.GetKey(line).StartsWith("definitions.", StringComparison.Ordinal))
-            ? ["definitions.import_backend = local_filesystem", $"definitions.local.path = {GetDefinitionsPath(plan)}"]
-            : [$"load_definitions = {GetDefinitionsPath(plan)}"];
+            ? [
+                "definitions.import_backend = local_filesystem",
+                $"definitions.local.path = {plan.Self.GetServerPath(GetDefinitionsPath(plan))}",
+            ]
+            : [$"load_definitions = {plan.Self.GetServerPath(GetDefinitionsPath(plan))}"];
 }

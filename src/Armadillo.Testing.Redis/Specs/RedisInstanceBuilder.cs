@@ -60,6 +60,9 @@ internal static partial class RedisInstanceBuilder
         // The port is open earlier, while the data is read after a restart.
         var hasStarted = Condition.LogLine("Ready to accept connections");
 
+        // An engine in a virtual machine may forward the port seconds later.
+        hasStarted = spec.Image is null ? hasStarted : hasStarted.Then(Condition.Tcp());
+
         // Between the defaults and the arguments, because the last value of a directive wins.
         string[] includes = settings.PublicLines.Length == 0 ? [] : ["--include", $"{{directory}}/{SettingsFile}"];
 

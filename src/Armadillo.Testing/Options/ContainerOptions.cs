@@ -1,3 +1,5 @@
+using Armadillo.Testing.Native;
+
 namespace Armadillo.Testing;
 
 /// <summary>Which engine runs containers, and how it gets images.</summary>
@@ -14,6 +16,9 @@ public sealed class ContainerOptions
 
     /// <summary>Limit for pulling one image. Not multiplied, and not part of a start timeout. Default: 10 minutes.</summary>
     public TimeSpan PullTimeout { get; set; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>Whether containers get paths of their own. The tests of this library set it to do on Linux what Windows needs.</summary>
+    internal bool HasSeparatePaths { get; set; } = !HostPlatform.IsPosix;
 }
 
 /// <summary>When images are pulled from their registry.</summary>

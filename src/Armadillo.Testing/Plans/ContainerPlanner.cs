@@ -12,6 +12,11 @@ internal static class ContainerPlanner
     internal static bool IsOnHostNetwork(ContainerSpec spec, bool hasHostNetwork) =>
         spec.Network == ContainerNetwork.Host || (spec.Network == ContainerNetwork.Automatic && spec.Ports.Count == 0 && hasHostNetwork);
 
+    /// <summary>Gives a container paths of its own.</summary>
+    internal static ContainerPaths CreatePaths(ContainerSpec spec, string directory) => new(
+        directory,
+        spec.Mounts.Where(mount => mount.Target == mount.Source).Select(mount => mount.Source).Where(Path.IsPathFullyQualified));
+
     /// <summary>Adds the container to the plan of an instance that has one.</summary>
     internal static InstancePlan AddContainer(InstancePlan plan, IReadOnlyList<InstanceAllocation> instances, string directory)
     {
@@ -20,8 +25,10 @@ internal static class ContainerPlanner
             return plan;
         }
 
+        var paths = plan.Allocation.Paths;
         var needsDirectory = plan.Spec.Prepare is not null
-            || plan.Arguments.Concat(plan.Environment.Values).Concat(plan.LogFilePatterns).Append(plan.Spec.WorkingDirectory ?? "").Any(text => text.Contains(directory, StringComparison.Ordinal));
+            || plan.Arguments.Concat(plan.Environment.Values).Concat(plan.LogFilePatterns).Append(plan.Spec.WorkingDirectory ?? "")
+                .Any(text => paths.MapText(text).Contains(paths.Map(directory), StringComparison.Ordinal));
         return plan with
         {
             Container = new ContainerLaunch
@@ -29,6 +36,7 @@ internal static class ContainerPlanner
                 Spec = spec,
                 Ports = [.. plan.Allocation.Ports.Select(port => new PublishedPort(port.Value, spec.Ports.TryGetValue(port.Key, out var containerPort) ? containerPort : port.Value, IsUdp(port.Key)))],
                 SharedDirectory = needsDirectory ? directory : null,
+                Paths = paths,
 
                 // A link recognizes the instance that opens a connection only when it may read the file descriptors of its process.
                 RunsAsHostUser = needsDirectory
@@ -55,18 +63,22 @@ internal static class ContainerPlanner
         IEnumerable<string> network = isPublished
             ? container.Ports.Select(port => string.Create(CultureInfo.InvariantCulture, $"-p 127.0.0.1:{port.HostPort}:{port.ContainerPort}{(port.IsUdp ? "/udp" : "")}"))
             : ["--network host"];
-        var sharedDirectory = container.SharedDirectory is { } directory ? InstancePlan.Quote(directory) : null;
+        var paths = container.Paths;
         IEnumerable<string> words =
         [
             "docker run --rm",
             .. network,
-            .. sharedDirectory is null ? Array.Empty<string>() : [$"-v {sharedDirectory}:{sharedDirectory}"],
-            .. container.WorkingDirectory is { } workingDirectory ? [$"-w {InstancePlan.Quote(workingDirectory)}"] : Array.Empty<string>(),
+            .. container.SharedDirectory is { } directory
+                ? [$"-v {InstancePlan.Quote(directory)}:{InstancePlan.Quote(paths.Map(directory))}"]
+                : Array.Empty<string>(),
+            .. container.WorkingDirectory is { } workingDirectory
+                ? [$"-w {InstancePlan.Quote(paths.Map(workingDirectory))}"]
+                : Array.Empty<string>(),
             .. GetOptions(container, plan.Spec.Limits),
             .. container.Spec.Settings?.CommandLineOptions ?? [],
-            .. assignments.Select(assignment => $"-e {assignment}"),
-            .. plan.Program.Length > 0 ? [$"--entrypoint {InstancePlan.Quote(plan.Program)}"] : Array.Empty<string>(),
-            .. plan.Arguments.Prepend(container.Spec.Image).Select(InstancePlan.Quote),
+            .. assignments.Select(assignment => $"-e {paths.MapText(assignment)}"),
+            .. plan.Program.Length > 0 ? [$"--entrypoint {InstancePlan.Quote(paths.Map(plan.Program))}"] : Array.Empty<string>(),
+            .. plan.Arguments.Select(paths.MapText).Prepend(container.Spec.Image).Select(InstancePlan.Quote),
         ];
         return string.Join(' ', words);
     }
@@ -74,7 +86,7 @@ internal static class ContainerPlanner
     private static IEnumerable<string> GetOptions(ContainerLaunch container, ProcessLimits limits)
     {
         var spec = container.Spec;
-        foreach (var mount in spec.Mounts)
+        foreach (var mount in spec.Mounts.Select(container.Paths.Map))
         {
             yield return $"-v {InstancePlan.Quote($"{mount.Source}:{mount.Target}{string.Concat(mount.GetOptions().Select((option, index) => (index == 0 ? ":" : ",") + option))}")}";
         }

@@ -46,7 +46,7 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
                 : _allocator.Allocate(spec, spec.Instances, workspace, leases, hasHostNetwork);
             for (var index = 0; index < allocations.Count; index++)
             {
-                allocations[index] = Complete(allocations[index], spec.Instances[index], allocations.Take(index));
+                allocations[index] = Complete(allocations[index], spec.Instances[index], allocations.Take(index), workspace);
             }
 
             var plans = new InstancePlan[allocations.Count];
@@ -103,7 +103,7 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
         try
         {
             var allocation = _allocator.Allocate(spec, [instance], workspace, leases, await IsHostNetworkLocalAsync([instance]).ConfigureAwait(false))[0];
-            allocation = Complete(allocation, instance, others);
+            allocation = Complete(allocation, instance, others, workspace);
             var context = new PlanContext(allocation, [.. others, allocation], workspace.Directory) { Parts = spec.Parts };
             return (await PlanInstanceAsync(instance, context, programs, callbacks).ConfigureAwait(false), leases);
         }
@@ -116,9 +116,13 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
     }
 
     /// <summary>Adds what placeholders need to know about an instance before it is planned.</summary>
-    private static InstanceAllocation Complete(InstanceAllocation instance, InstanceSpec spec, IEnumerable<InstanceAllocation> earlier) =>
+    private InstanceAllocation Complete(
+        InstanceAllocation instance, InstanceSpec spec, IEnumerable<InstanceAllocation> earlier, Workspace workspace) =>
         instance with
         {
+            Paths = spec.Container is { } container && options.Value.Containers.HasSeparatePaths
+                ? ContainerPlanner.CreatePaths(container, workspace.Directory)
+                : ContainerPaths.Same,
             Scheme = spec.Scheme,
             Index = earlier.Where(other => other.Role == spec.Role).Select(other => other.Index).DefaultIfEmpty().Max() + 1,
         };

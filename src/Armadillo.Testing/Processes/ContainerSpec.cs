@@ -7,7 +7,8 @@ namespace Armadillo.Testing;
 /// </summary>
 /// <remarks>
 /// The instance's program replaces the entry point of the image; without a program, its arguments go to the image's own entry point. The
-/// container sees the topology's directory under the same path when a command line, variable or file of the instance refers to it.
+/// container sees the topology's directory when a command line, variable or file of the instance refers to it: under the same path, except
+/// on Windows (see <see cref="InstanceAllocation.GetServerPath"/>).
 /// </remarks>
 public sealed record ContainerSpec
 {
@@ -182,8 +183,11 @@ internal sealed record ContainerLaunch
     /// <summary>The ports outside and inside of the container.</summary>
     public required IReadOnlyList<PublishedPort> Ports { get; init; }
 
-    /// <summary>Directory that the container sees under the same path; <see langword="null"/> when it needs none.</summary>
+    /// <summary>Directory of the host that the container sees; <see langword="null"/> when it needs none.</summary>
     public required string? SharedDirectory { get; init; }
+
+    /// <summary>The container's paths. All other paths of a launch are those of the host.</summary>
+    public ContainerPaths Paths { get; init; } = ContainerPaths.Same;
 
     /// <summary>Whether it runs as the user of the test host when the spec names none.</summary>
     public bool RunsAsHostUser { get; init; }

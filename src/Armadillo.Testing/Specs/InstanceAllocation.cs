@@ -64,6 +64,9 @@ public sealed record InstanceAllocation
     /// <summary>Whether it runs in a container.</summary>
     internal bool IsInContainer { get; init; }
 
+    /// <summary>How its server sees the paths of this machine.</summary>
+    internal ContainerPaths Paths { get; init; } = ContainerPaths.Same;
+
     /// <summary>The ports whose numbers the spec has given.</summary>
     internal IReadOnlyList<int> FixedPorts { get; init; } = [];
 
@@ -94,6 +97,17 @@ public sealed record InstanceAllocation
     /// <summary>The port with this name through which tests reach it; the same as <see cref="GetPort"/> without link faults.</summary>
     /// <exception cref="InvalidOperationException">No such port.</exception>
     public int GetClientPort(string name) => GetNamedPort(ClientPorts, name);
+
+    /// <summary>
+    /// Returns the path at which the server finds a file or directory of the topology. It differs only for a container on Windows. Use it
+    /// for paths in the files that you write for the server; those in arguments, variables and commands are replaced automatically.
+    /// </summary>
+    /// <param name="path">The full path on this machine, for example <see cref="InstanceDirectories.Data"/>.</param>
+    public string GetServerPath(string path)
+    {
+        ArgumentNullException.ThrowIfNull(path);
+        return Paths.Map(path);
+    }
 
     private int GetFirstPort(IReadOnlyList<KeyValuePair<string, int>> ports) =>
         ports.Count > 0 ? ports[0].Value : throw new InvalidOperationException($"{Name} has no port.");

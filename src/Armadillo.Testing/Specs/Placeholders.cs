@@ -49,8 +49,9 @@ internal static partial class Placeholders
     public static IReadOnlyList<ServerReference> FindReferences(IReadOnlyList<string> texts) =>
         [.. FindAll(texts).SelectMany(GetReferences).Distinct()];
 
-    /// <summary>Replaces the placeholders by an instance's ports and directories.</summary>
-    public static string Fill(string text, InstanceAllocation instance) => Fill(text, instance, [instance]);
+    /// <summary>Replaces the placeholders by an instance's ports and its directories on this machine.</summary>
+    public static string Fill(string text, InstanceAllocation instance) =>
+        Fill(text, instance with { Paths = ContainerPaths.Same }, [instance]);
 
     /// <summary>Replaces the placeholders by the ports and directories of the instance that is planned, and by what other servers offer.</summary>
     public static string Fill(string text, PlanContext context) => Fill(text, context.Self, context.Instances);
@@ -87,13 +88,13 @@ internal static partial class Placeholders
 
         if (IsReference(match))
         {
-            return ToReference(match).Resolve(instance, instances);
+            return instance.GetServerPath(ToReference(match).Resolve(instance, instances));
         }
 
         var kind = match.Groups["kind"].Value;
         return kind == Port ? instance.GetPort(GetPortName(match)).ToString(CultureInfo.InvariantCulture)
             : MemberPlaceholders.TryGetValue(kind, out var describe) ? describe(instance)
-            : DirectoryPlaceholders[kind](instance.Directories);
+            : instance.GetServerPath(DirectoryPlaceholders[kind](instance.Directories));
     }
 
     /// <summary>Repeats the text of <c>{each ROLE:TEXT|SEPARATOR}</c> for each instance of the role, with its values.</summary>

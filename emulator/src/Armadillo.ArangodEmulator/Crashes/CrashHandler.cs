@@ -73,6 +73,11 @@ internal sealed class CrashHandler(ServerLog log, ServerState state, CrashDirect
 
     private static ulong ImageBase()
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            return 0;
+        }
+
         var maps = File.ReadLines("/proc/self/maps").FirstOrDefault() ?? "";
         var end = maps.IndexOf('-', StringComparison.Ordinal);
         return end > 0 && ulong.TryParse(maps.AsSpan(0, end), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var start) ? start : 0;

@@ -31,6 +31,11 @@ internal static class CrashSignals
     /// </summary>
     public static unsafe void Die(int signal)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            NativeCalls.Exit(unchecked((int)WindowsStatus(signal)));
+        }
+
         if (signal != Kill)
         {
             var action = stackalloc byte[NativeCalls.SignalActionSize];
@@ -44,4 +49,14 @@ internal static class CrashSignals
         // This thread blocks the signal: at least nothing runs on.
         NativeCalls.Exit(128 + signal);
     }
+
+    /// <summary>Windows has no signals: the same faults end a process with these status codes.</summary>
+    private static uint WindowsStatus(int signal) => signal switch
+    {
+        Ill => 0xC000001D,
+        Bus or SegmentationFault => 0xC0000005,
+        FloatingPoint => 0xC0000094,
+        Abort => 0xC0000409,
+        _ => 128 + (uint)signal,
+    };
 }

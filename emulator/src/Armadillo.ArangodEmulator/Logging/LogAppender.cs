@@ -77,6 +77,12 @@ internal sealed class LogAppender : IDisposable
             return;
         }
 
+        if (OperatingSystem.IsWindows())
+        {
+            WriteToStandardStream(line);
+            return;
+        }
+
         fixed (byte* bytes = line)
         {
             nint done = 0;
@@ -103,6 +109,19 @@ internal sealed class LogAppender : IDisposable
     }
 
     public void Dispose() => _file.Dispose();
+
+    /// <summary>Windows has no numbered descriptors. These streams have neither a buffer nor an offset of their own.</summary>
+    private void WriteToStandardStream(ReadOnlySpan<byte> line)
+    {
+        try
+        {
+            using var stream = _file.DangerousGetHandle() == Stdout ? Console.OpenStandardOutput() : Console.OpenStandardError();
+            stream.Write(line);
+        }
+        catch (IOException)
+        {
+        }
+    }
 
     private static SafeFileHandle Descriptor(int descriptor) => new(descriptor, ownsHandle: false);
 

@@ -12,7 +12,7 @@ internal sealed class ProcessMetrics(ServerContext server)
     public void Add(MetricsText text)
     {
         var figures = ProcessFigures.Read();
-        text.Add("arangodb_file_descriptors_current", Directory.GetFileSystemEntries("/proc/self/fd").Length);
+        text.Add("arangodb_file_descriptors_current", ProcessFigures.CountDescriptors());
         text.Add("arangodb_file_descriptors_limit", NativeCalls.OpenFilesLimits().Soft);
         text.Add("arangodb_process_statistics_minor_page_faults_total", figures.MinorFaults);
         text.Add("arangodb_process_statistics_major_page_faults_total", figures.MajorFaults);

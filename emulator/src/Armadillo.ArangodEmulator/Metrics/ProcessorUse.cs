@@ -38,6 +38,15 @@ internal sealed class ProcessorUse
 
     private static Times Read()
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            // .NET reports the times of this process only, so everything else counts as idle.
+            var all = Environment.TickCount64 * Environment.ProcessorCount;
+            var usage = Environment.CpuUsage;
+            var (user, system) = ((long)usage.UserTime.TotalMilliseconds, (long)usage.PrivilegedTime.TotalMilliseconds);
+            return new Times(user, system, all - user - system, 0, all);
+        }
+
         // cpu user nice system idle iowait irq softirq steal; what guests used is counted as user, too.
         using var reader = new StreamReader("/proc/stat");
         long[] times =

@@ -46,6 +46,12 @@ internal sealed class StopRequests : IDisposable
             }));
         }
 
+        if (OperatingSystem.IsWindows())
+        {
+            // There, SIGHUP stands for a console that is being closed.
+            return;
+        }
+
         _registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>
         {
             context.Cancel = true;

@@ -72,14 +72,17 @@ internal sealed class DataDirectory : IDisposable
         try
         {
             // Opening takes a shared lock already and fails against the exclusive one of another server.
-            stream = new FileStream(name, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            // On Windows the lock is that no other process may write.
+            var share = OperatingSystem.IsWindows() ? FileShare.Read : FileShare.ReadWrite;
+            stream = new FileStream(name, FileMode.OpenOrCreate, FileAccess.ReadWrite, share | FileShare.Delete);
         }
         catch (IOException)
         {
             throw Locked(name);
         }
 
-        if (NativeCalls.FileLock((int)stream.SafeFileHandle.DangerousGetHandle(), NativeCalls.LockExclusiveNoWait) != 0)
+        if (!OperatingSystem.IsWindows()
+            && NativeCalls.FileLock((int)stream.SafeFileHandle.DangerousGetHandle(), NativeCalls.LockExclusiveNoWait) != 0)
         {
             stream.Dispose();
             throw Locked(name);

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Armadillo.ArangodEmulator.Storage;
 
-/// <summary>The calls to libc that the framework has no equivalent for.</summary>
+/// <summary>The calls to the operating system that the framework has no equivalent for.</summary>
 internal static partial class NativeCalls
 {
     public const int LockExclusiveNoWait = 2 | 4;
@@ -13,7 +13,11 @@ internal static partial class NativeCalls
     /// <summary>Size of struct sigaction on 64-bit Linux: handler, mask of 128 bytes, flags, restorer.</summary>
     public const int SignalActionSize = 8 + 128 + 8 + 8;
 
-    private const int OpenFilesResource = 7;
+    /// <summary>The most handles that Windows gives to a process.</summary>
+    private const ulong WindowsHandleLimit = 1 << 24;
+
+    /// <summary>RLIMIT_NOFILE.</summary>
+    private static int OpenFilesResource => OperatingSystem.IsMacOS() ? 8 : 7;
 
     [StructLayout(LayoutKind.Sequential)]
     private struct Limit
@@ -52,11 +56,27 @@ internal static partial class NativeCalls
     public static partial int ProtectMemory(nint address, nuint length, int protection);
 
     /// <summary>Leaves without finalizers and exit handlers, which could hang.</summary>
-    [LibraryImport("libc", EntryPoint = "_exit")]
-    public static partial void Exit(int code);
+    public static void Exit(int code)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            const nint CurrentProcess = -1;
+            _ = TerminateProcess(CurrentProcess, code);
+        }
+        else
+        {
+            ExitAtOnce(code);
+        }
+    }
 
-    public static (ulong Soft, ulong Hard) OpenFilesLimits() =>
-        GetLimit(OpenFilesResource, out var limit) == 0 ? (limit.Soft, limit.Hard) : (0, 0);
+    public static (ulong Soft, ulong Hard) OpenFilesLimits() => OperatingSystem.IsWindows() ? (WindowsHandleLimit, WindowsHandleLimit)
+        : GetLimit(OpenFilesResource, out var limit) == 0 ? (limit.Soft, limit.Hard) : (0, 0);
+
+    [LibraryImport("libc", EntryPoint = "_exit")]
+    private static partial void ExitAtOnce(int code);
+
+    [LibraryImport("kernel32.dll")]
+    private static partial int TerminateProcess(nint process, int code);
 
     [LibraryImport("libc", EntryPoint = "getrlimit", SetLastError = true)]
     private static partial int GetLimit(int resource, out Limit limit);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Armadillo.ArangodEmulator.Logging;
 using Armadillo.ArangodEmulator.Server;
@@ -21,7 +22,7 @@ internal sealed class PidFile : IDisposable
         if (File.Exists(path)
             && int.TryParse(File.ReadAllText(path).Trim(), CultureInfo.InvariantCulture, out var pid)
             && pid != Environment.ProcessId
-            && NativeCalls.Kill(pid, 0) == 0)
+            && IsRunning(pid))
         {
             throw new FatalException(
                 LogIds.Unknown, "startup", $"pid-file '{path}' exists and server with pid {pid} is still running", ExitCodes.AlreadyRunning);
@@ -32,4 +33,22 @@ internal sealed class PidFile : IDisposable
     }
 
     public void Dispose() => File.Delete(_path);
+
+    private static bool IsRunning(int pid)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            return NativeCalls.Kill(pid, 0) == 0;
+        }
+
+        try
+        {
+            Process.GetProcessById(pid).Dispose();
+            return true;
+        }
+        catch (ArgumentException)
+        {
+            return false;
+        }
+    }
 }

@@ -1,8 +1,15 @@
 using System.Globalization;
 using System.Runtime.Versioning;
 using Armadillo.Testing.Guardian;
+using Armadillo.Testing.Native;
 
 [assembly: SupportedOSPlatform("linux")]
+
+// On Windows job objects own the servers, and this program only sends Ctrl+C: armadillo-guardian <pid of the server>
+if (HostPlatform.IsWindows)
+{
+    return WindowsConsole.Interrupt(int.Parse(args[0], CultureInfo.InvariantCulture));
+}
 
 // Started as: armadillo-guardian <pid of the host> <start time of the host>
 var hostPid = int.Parse(args[0], CultureInfo.InvariantCulture);

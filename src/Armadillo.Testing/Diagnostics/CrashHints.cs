@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;
+using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.Diagnostics;
 
@@ -22,6 +24,7 @@ internal static partial class CrashHints
         { ExitCode: 0 } => "exited with code 0, but nothing had asked it to stop",
         { ExitCode: 126 } => "the program could not be executed",
         { ExitCode: 127 } => "the program was not found",
+        { ExitCode: { } code } => WindowsExitCodes.Explain(code),
         _ => null,
     };
 
@@ -38,7 +41,7 @@ internal static partial class CrashHints
             return $"give it more with {nameof(ContainerSpec)}.{nameof(ContainerSpec.MemoryBytes)}, or let it use less.";
         }
 
-        if (report.Exit.Signal == ProcessSignal.Kill)
+        if (report.Exit.Signal == ProcessSignal.Kill && !HostPlatform.IsWindows)
         {
             return "if nobody killed it, the kernel's log names it: dmesg | grep -i 'killed process'.";
         }
@@ -63,7 +66,9 @@ internal static partial class CrashHints
             return $"it wrote no log line; does it log to a file of its own below {report.Directory}?";
         }
 
-        return report.Exit.ExitCode > 0 && report.Location is null && report.Circumstances.Count == 0 ? "run the command line below in a shell to see it fail by itself." : null;
+        return report.Exit.ExitCode is > 0 or < WindowsExitCodes.Killed && report.Location is null && report.Circumstances.Count == 0
+            ? $"run the command line below in {(HostPlatform.IsWindows ? "PowerShell" : "a shell")} to see it fail by itself."
+            : null;
     }
 
     /// <summary>The process that listens on the port that the program names when it complains.</summary>

@@ -206,7 +206,9 @@ internal sealed class InstanceStart(InstanceParts parts)
                 WorkingDirectory = plan.WorkingDirectory,
                 StandardOutputPath = plan.StandardOutputPath,
                 StandardErrorPath = plan.StandardErrorPath,
+                SharesErrorFile = plan.Spec.LogFiles.Count > 0,
                 Limits = plan.Spec.Limits,
+                DropAdministratorRights = plan.Spec.DropAdministratorRights,
                 Container = plan.Container,
             };
             var launcher = plan.Container is null ? services.Launcher : parts.Host.GetContainerLauncher();

@@ -152,8 +152,8 @@ internal sealed class InstanceStop(InstanceParts parts)
         }
         catch (PlatformNotSupportedException e)
         {
-            // It cannot be asked to stop, so there is nothing to wait for, and killing it counts as clean.
-            run.IsKillRequested = true;
+            // It cannot be asked to stop, so there is nothing to wait for. A kill is clean unless the server must shut down by itself.
+            run.IsKillRequested = stop.IsSignalExitClean;
             parts.Note($"cannot be asked to end, killing it: {e.Message}");
             await run.Process.KillTreeAsync(cancellationToken).ConfigureAwait(false);
         }

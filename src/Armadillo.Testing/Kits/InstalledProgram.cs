@@ -1,4 +1,5 @@
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.Kits;
 
@@ -12,7 +13,11 @@ public static class InstalledProgram
     /// <param name="package">The package that contains it in Debian and Ubuntu, for the message.</param>
     /// <exception cref="SpecException">It is not installed. The message says how to install it.</exception>
     public static string Find(string name, string package) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries).Concat(_directories)
-            .Select(directory => Path.Combine(directory, HostPlatform.GetExecutableFileName(name))).FirstOrDefault(File.Exists)
-        ?? throw new SpecException(name, [$"'{name}' is not installed: it is neither on PATH nor in {string.Join(", ", _directories)}. On Debian and Ubuntu: apt-get install {package}. Or give an image."]);
+        SearchPath.Directories.Concat(HostPlatform.IsWindows ? [] : _directories)
+            .SelectMany(directory => SearchPath.GetCandidates(Path.Combine(directory, name))).FirstOrDefault(File.Exists)
+        ?? throw new SpecException(name, [$"'{name}' is not installed: {Advise(package)} Or give an image."]);
+
+    private static string Advise(string package) => HostPlatform.IsWindows
+        ? "it is not on PATH. Install it and add its directory to PATH."
+        : $"it is neither on PATH nor in {string.Join(", ", _directories)}. On Debian and Ubuntu: apt-get install {package}.";
 }

@@ -1,3 +1,4 @@
+using System.Security.AccessControl;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
@@ -10,6 +11,14 @@ internal static class AppendingFile
     /// <exception cref="IOException">It cannot be opened.</exception>
     public static unsafe FileStream Open(string path)
     {
+        if (HostPlatform.IsWindows)
+        {
+            // Without the right to write elsewhere, Windows ignores the offset.
+            const FileSystemRights Rights = FileSystemRights.AppendData | FileSystemRights.Synchronize;
+            const FileShare Share = FileShare.ReadWrite | FileShare.Delete;
+            return new FileInfo(path).Create(FileMode.Append, Rights, Share, bufferSize: 1, FileOptions.None, fileSecurity: null);
+        }
+
         if (!HostPlatform.IsLinux)
         {
             return new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);

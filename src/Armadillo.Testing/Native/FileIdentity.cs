@@ -25,7 +25,7 @@ internal static class FileIdentity
     }
 }
 
-/// <summary>What Windows knows of files and .NET does not tell. Follows the documents of Windows; nobody has tried it.</summary>
+/// <summary>What Windows knows of files and .NET does not tell.</summary>
 [SupportedOSPlatform("windows")]
 internal static unsafe partial class WindowsFile
 {

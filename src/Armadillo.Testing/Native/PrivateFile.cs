@@ -1,11 +1,12 @@
 namespace Armadillo.Testing.Native;
 
-/// <summary>Files and directories that only the current user can read. On Windows they inherit the permissions of the parent directory.</summary>
+/// <summary>Files and directories that only the current user can read.</summary>
 internal static class PrivateFile
 {
     private const UnixFileMode UserReadWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    public static bool IsPrivate(string path) => HostPlatform.IsPosix && File.GetUnixFileMode(path) == UserReadWrite;
+    public static bool IsPrivate(string path) =>
+        HostPlatform.IsWindows ? WindowsAcl.IsPrivate(path) : HostPlatform.IsPosix && File.GetUnixFileMode(path) == UserReadWrite;
 
     public static async Task WriteAsync(string path, string text, CancellationToken cancellationToken)
     {
@@ -15,7 +16,7 @@ internal static class PrivateFile
             options.UnixCreateMode = UserReadWrite;
         }
 
-        var writer = new StreamWriter(path, options);
+        var writer = HostPlatform.IsWindows ? new StreamWriter(WindowsAcl.CreatePrivateFile(path)) : new StreamWriter(path, options);
         await using (writer.ConfigureAwait(false))
         {
             await writer.WriteAsync(text.AsMemory(), cancellationToken).ConfigureAwait(false);
@@ -31,9 +32,9 @@ internal static class PrivateFile
             Directory.CreateDirectory(path, UserReadWrite | UnixFileMode.UserExecute);
             File.SetUnixFileMode(path, UserReadWrite | UnixFileMode.UserExecute);
         }
-        else
+        else if (HostPlatform.IsWindows)
         {
-            Directory.CreateDirectory(path);
+            WindowsAcl.MakePrivate(Directory.CreateDirectory(path));
         }
     }
 }

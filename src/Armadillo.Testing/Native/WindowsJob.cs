@@ -1,40 +1,107 @@
-using System.Diagnostics;
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using Microsoft.Win32.SafeHandles;
 
 namespace Armadillo.Testing.Native;
 
 /// <summary>
-/// A job object of Windows, which ends its processes and their descendants when this process has ended, however it did. When this process belongs to a job itself,
-/// this one becomes a part of that. Follows the documents of Windows; nobody has tried it.
+/// A job object of Windows: a process with all its descendants. No other process inherits the handle, so Windows kills them when this
+/// process has ended, however it did.
 /// </summary>
 [SupportedOSPlatform("windows")]
-internal static unsafe partial class WindowsJob
+internal sealed unsafe partial class WindowsJob() : SafeHandleZeroOrMinusOneIsInvalid(ownsHandle: true)
 {
+    private const int ProcessIdList = 3;
     private const int ExtendedLimitInformation = 9;
+    private const int MoreData = 234;
     private const uint KillOnJobClose = 0x2000;
 
-    /// <summary>Not inherited by any process, so Windows closes it with the end of this one.</summary>
-    private static readonly Lazy<nint> _job = new(Create);
+    /// <summary>Otherwise a crashed process lives on while Windows Error Reporting shows its dialog.</summary>
+    private const uint DieOnUnhandledException = 0x400;
 
-    /// <summary>Adds a process, best before it starts others: only later ones follow it. Does nothing when Windows refuses.</summary>
-    public static void Add(Process process) => _ = _job.Value != 0 && Assign(_job.Value, process.SafeHandle) != 0;
+    /// <summary>SYNCHRONIZE, PROCESS_QUERY_INFORMATION and PROCESS_SUSPEND_RESUME.</summary>
+    private const uint ProcessAccess = 0x100000 | 0x400 | 0x800;
 
-    private static nint Create()
+    /// <exception cref="Win32Exception">Windows refused.</exception>
+    public static WindowsJob Create()
     {
-        var job = CreateObject(0, 0);
-        var limits = new JobLimits { Flags = KillOnJobClose };
-        return SetInformation(job, ExtendedLimitInformation, &limits, (uint)sizeof(JobLimits)) == 0 ? 0 : job;
+        var job = new WindowsJob();
+        job.SetHandle(CreateObject(0, 0));
+        var limits = new JobLimits { Flags = KillOnJobClose | DieOnUnhandledException };
+        if (job.IsInvalid || SetInformation(job, ExtendedLimitInformation, &limits, (uint)sizeof(JobLimits)) == 0)
+        {
+            var error = new Win32Exception();
+            job.Dispose();
+            throw error;
+        }
+
+        return job;
+    }
+
+    /// <summary>Begins to kill all its processes.</summary>
+    public void Terminate(int exitCode) => _ = TerminateObject(this, exitCode);
+
+    /// <summary>Opens the processes that run in it. The caller disposes them.</summary>
+    public List<WindowsProcess> OpenProcesses()
+    {
+        List<WindowsProcess> processes = [];
+        foreach (var pid in ListProcessIds())
+        {
+            // It may have exited meanwhile, and its PID may belong to another process.
+            var process = new WindowsProcess(OpenProcess(ProcessAccess, 0, pid), pid);
+            if (!process.IsInvalid && IsProcessInJob(process, this, out var isInJob) != 0 && isInJob != 0 && !process.HasExited)
+            {
+                processes.Add(process);
+            }
+            else
+            {
+                process.Dispose();
+            }
+        }
+
+        return processes;
+    }
+
+    protected override bool ReleaseHandle() => WindowsProcess.CloseHandle(handle) != 0;
+
+    private int[] ListProcessIds()
+    {
+        // JOBOBJECT_BASIC_PROCESS_ID_LIST: two counts, then the PIDs.
+        for (var size = 1024; ; size *= 4)
+        {
+            fixed (byte* list = new byte[size])
+            {
+                if (QueryInformation(this, ProcessIdList, list, size, 0) != 0)
+                {
+                    return Array.ConvertAll(new Span<nint>(list + 8, ((int*)list)[1]).ToArray(), pid => (int)pid);
+                }
+            }
+
+            if (Marshal.GetLastPInvokeError() != MoreData)
+            {
+                throw new Win32Exception();
+            }
+        }
     }
 
     [LibraryImport("kernel32.dll", EntryPoint = "CreateJobObjectW", SetLastError = true)]
     private static partial nint CreateObject(nint security, nint name);
 
     [LibraryImport("kernel32.dll", EntryPoint = "SetInformationJobObject", SetLastError = true)]
-    private static partial int SetInformation(nint job, int kind, JobLimits* information, uint length);
+    private static partial int SetInformation(SafeHandle job, int kind, JobLimits* information, uint length);
 
-    [LibraryImport("kernel32.dll", EntryPoint = "AssignProcessToJobObject", SetLastError = true)]
-    private static partial int Assign(nint job, SafeHandle process);
+    [LibraryImport("kernel32.dll", EntryPoint = "QueryInformationJobObject", SetLastError = true)]
+    private static partial int QueryInformation(SafeHandle job, int kind, byte* information, int length, nint returnedLength);
+
+    [LibraryImport("kernel32.dll", EntryPoint = "TerminateJobObject")]
+    private static partial int TerminateObject(SafeHandle job, int exitCode);
+
+    [LibraryImport("kernel32.dll")]
+    private static partial int IsProcessInJob(SafeHandle process, SafeHandle job, out int isInJob);
+
+    [LibraryImport("kernel32.dll")]
+    private static partial nint OpenProcess(uint access, int isInheritable, int pid);
 }
 
 /// <summary>JOBOBJECT_EXTENDED_LIMIT_INFORMATION.</summary>

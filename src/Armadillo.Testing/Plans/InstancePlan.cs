@@ -1,3 +1,4 @@
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Specs;
@@ -57,10 +58,11 @@ public sealed record InstancePlan
     /// <summary>Full paths of the log files that the program writes itself; names may contain <c>*</c>.</summary>
     internal IEnumerable<string> LogFilePatterns => Spec.LogFiles.Select(file => Path.GetFullPath(Placeholders.Fill(file, Allocation), WorkingDirectory));
 
-    /// <summary>The command line, quoted so that it can be pasted into a POSIX shell.</summary>
-    public string CommandLine => Container is null
-        ? string.Join(' ', new[] { Program }.Concat(Arguments).Where(_ => Spec.External is null).Select(Quote))
-        : ContainerPlanner.BuildCommandLine(this, []);
+    /// <summary>The command line, quoted so that it can be pasted into a POSIX shell, on Windows into PowerShell.</summary>
+    public string CommandLine => Container is not null ? ContainerPlanner.BuildCommandLine(this, [])
+        : Spec.External is not null ? ""
+        : HostPlatform.IsWindows ? PowerShellText.Call(Program, Arguments)
+        : string.Join(' ', Arguments.Prepend(Program).Select(Quote));
 
     /// <summary>Tells a mask the secrets in its arguments, its variables and what it offers.</summary>
     internal void AddSecretsTo(SecretMask mask) => mask.AddInstance(Arguments, Environment.Concat(Access), [Spec.Name, Spec.Role]);

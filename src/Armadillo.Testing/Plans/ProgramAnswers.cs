@@ -173,8 +173,8 @@ internal sealed class ProgramAnswers(IServiceProvider services, string directory
             var exit = await process.Exited.WaitAsync(cancellationToken).ConfigureAwait(false);
             return new ProgramAnswer(
                 exit.ExitCode ?? 128 + (exit.Signal?.Number ?? 0),
-                await File.ReadAllTextAsync(launch.StandardOutputPath, cancellationToken).ConfigureAwait(false),
-                await File.ReadAllTextAsync(launch.StandardErrorPath, cancellationToken).ConfigureAwait(false));
+                await ReadOutputAsync(launch.StandardOutputPath, cancellationToken).ConfigureAwait(false),
+                await ReadOutputAsync(launch.StandardErrorPath, cancellationToken).ConfigureAwait(false));
         }
         finally
         {
@@ -182,6 +182,13 @@ internal sealed class ProgramAnswers(IServiceProvider services, string directory
             File.Delete(launch.StandardOutputPath);
             File.Delete(launch.StandardErrorPath);
         }
+    }
+
+    /// <summary>A descendant may still have the file open, which Windows allows only if the reader does.</summary>
+    private static async Task<string> ReadOutputAsync(string path, CancellationToken cancellationToken)
+    {
+        using var reader = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        return await reader.ReadToEndAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns a stored answer. When it cannot be read, asking again is always right.</summary>

@@ -24,7 +24,7 @@ internal interface IServerProcess
     /// <summary>Sends a signal to the process itself. Returns <see langword="false"/> when it has already exited.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The signal's number is not 1 to 64.</exception>
     /// <exception cref="InvalidOperationException">The system refused, for example because the process changed its user.</exception>
-    /// <exception cref="PlatformNotSupportedException">The system has no such signal: Windows knows SIGKILL only.</exception>
+    /// <exception cref="PlatformNotSupportedException">Windows has nothing that stands for this signal.</exception>
     ValueTask<bool> SignalAsync(ProcessSignal signal, CancellationToken cancellationToken);
 
     /// <summary>

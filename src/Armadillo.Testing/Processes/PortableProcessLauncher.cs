@@ -1,14 +1,15 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Diagnostics;
-using Armadillo.Testing.Native;
+using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging;
 
 namespace Armadillo.Testing.Processes;
 
 /// <summary>
-/// Launches with <see cref="Process"/>, for systems without a guardian. Its limits: <see cref="ProcessLauncherKind.Portable"/>.
+/// Launches with <see cref="Process"/>, for POSIX systems without a guardian. Its limits: <see cref="ProcessLauncherKind.Portable"/>.
 /// </summary>
+[UnsupportedOSPlatform("windows")]
 internal sealed partial class PortableProcessLauncher : IProcessLauncher
 {
     private const string DefaultSignalOption = "--default-signal";
@@ -21,7 +22,7 @@ internal sealed partial class PortableProcessLauncher : IProcessLauncher
 
     private readonly string _launcherId = Guid.NewGuid().ToString("N");
     private readonly ConcurrentDictionary<int, PortableServerProcess> _running = new();
-    private readonly Lazy<PortableGuardian?> _guardian = new(() => HostPlatform.IsPosix ? PortableGuardian.TryStart() : null);
+    private readonly Lazy<PortableGuardian?> _guardian = new(PortableGuardian.TryStart);
     private readonly TimeProvider _timeProvider;
     private readonly ILogger _logger;
     private int _lastInstanceId;
@@ -48,15 +49,10 @@ internal sealed partial class PortableProcessLauncher : IProcessLauncher
                 launch, "the portable launcher cannot set limits. Use the Linux launcher, or ask for no limits.");
         }
 
-        var program = HostPlatform.IsPosix ? ProgramFile.Resolve(launch) : launch.FileName;
+        var program = ProgramFile.Resolve(launch);
         LaunchPaths.Check(launch);
         var instanceId = Interlocked.Increment(ref _lastInstanceId);
         var process = await PortableStartThread.RunAsync(() => Start(launch, program, instanceId)).ConfigureAwait(false);
-        if (HostPlatform.IsWindows)
-        {
-            WindowsJob.Add(process);
-        }
-
         var server = new PortableServerProcess(process, launch, _timeProvider);
         _running[instanceId] = server;
         _guardian.Value?.Add(server.Identity.Pid);
@@ -105,7 +101,6 @@ internal sealed partial class PortableProcessLauncher : IProcessLauncher
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        HostPlatform.DetachFromConsoleInterrupt(startInfo);
         startInfo.Environment.Clear();
         foreach (var (name, value) in launch.Environment)
         {
@@ -127,7 +122,7 @@ internal sealed partial class PortableProcessLauncher : IProcessLauncher
 
     private static string? FindEnv()
     {
-        if (!HostPlatform.IsPosix || SearchPath.Find("env") is not { } env)
+        if (SearchPath.Find("env") is not { } env)
         {
             return null;
         }

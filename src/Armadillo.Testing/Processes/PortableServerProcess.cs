@@ -1,10 +1,12 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Runtime.Versioning;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Processes;
 
 /// <summary>A direct child of this process, without a guardian.</summary>
+[UnsupportedOSPlatform("windows")]
 internal sealed class PortableServerProcess : IServerProcess
 {
     private static readonly TimeSpan _outputTimeout = TimeSpan.FromSeconds(1);
@@ -42,17 +44,6 @@ internal sealed class PortableServerProcess : IServerProcess
             return ValueTask.FromResult(false);
         }
 
-        if (!HostPlatform.IsPosix)
-        {
-            if (signal != ProcessSignal.Kill)
-            {
-                throw new PlatformNotSupportedException($"Windows cannot send {signal.Name}; only SIGKILL is possible.");
-            }
-
-            _process.Kill();
-            return ValueTask.FromResult(true);
-        }
-
         return ValueTask.FromResult(HostPlatform.IsLinux
             ? ProcessHandle.Signal(Identity.Pid, Identity.StartTicks, signal.Number)
             : Posix.Kill(Identity.Pid, signal.Number) == 0);
@@ -68,7 +59,7 @@ internal sealed class PortableServerProcess : IServerProcess
     /// <inheritdoc/>
     public async ValueTask SuspendAsync(CancellationToken cancellationToken)
     {
-        if (!await SignalAsync(ProcessSignal.Stop, cancellationToken).ConfigureAwait(false) || !HostPlatform.IsPosix)
+        if (!await SignalAsync(ProcessSignal.Stop, cancellationToken).ConfigureAwait(false))
         {
             return;
         }
@@ -105,13 +96,7 @@ internal sealed class PortableServerProcess : IServerProcess
         }
     }
 
-    private void ResumeDescendants()
-    {
-        if (HostPlatform.IsPosix)
-        {
-            _descendants?.Resume();
-        }
-    }
+    private void ResumeDescendants() => _descendants?.Resume();
 
     private async Task ReleaseAsync(Task pump)
     {

@@ -1,11 +1,12 @@
 using System.Globalization;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing;
 
 /// <summary>How a process ended. At most one of <see cref="ExitCode"/> and <see cref="Signal"/> is set; neither when the exit code
 /// is unknown, for example because only the parent of the process gets it.</summary>
-/// <param name="ExitCode">Code given to exit(2), 0 to 255; <see langword="null"/> when a signal ended the process.</param>
+/// <param name="ExitCode">Code given to exit(2), 0 to 255, on Windows any; <see langword="null"/> when a signal ended the process.</param>
 /// <param name="Signal">Signal that ended the process; <see langword="null"/> when it exited by itself.</param>
 /// <param name="CoreDumped">Whether the kernel wrote a core file.</param>
 /// <param name="Time">When the exit was noticed (UTC).</param>
@@ -23,6 +24,7 @@ public sealed record ProcessExit(int? ExitCode, ProcessSignal? Signal, bool Core
     /// <inheritdoc/>
     public override string ToString() => Signal is { } signal
         ? $"killed by {signal.Name}{(CoreDumped ? ", core dumped" : "")}{(IsOutOfMemory ? ", out of memory" : "")}"
+        : ExitCode is { } status && WindowsExitCodes.IsStatus(status) ? $"exit code 0x{status:X8}"
         : ExitCode is { } code ? string.Create(CultureInfo.InvariantCulture, $"exit code {code}") : "ended, exit code unknown";
 }
 

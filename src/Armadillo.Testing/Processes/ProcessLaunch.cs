@@ -27,8 +27,14 @@ internal sealed record ProcessLaunch
     /// <summary>File that standard error is appended to; created when missing. May equal <see cref="StandardOutputPath"/>.</summary>
     public required string StandardErrorPath { get; init; }
 
+    /// <summary>Whether the test host appends to <see cref="StandardErrorPath"/>, too. Default: no.</summary>
+    public bool SharesErrorFile { get; init; }
+
     /// <summary>Limits of the process. Default: those of the test host.</summary>
     public ProcessLimits Limits { get; init; } = ProcessLimits.None;
+
+    /// <summary>Whether it gets a restricted token on Windows. Default: no.</summary>
+    public bool DropAdministratorRights { get; init; }
 
     /// <summary>The container to start it in. Default: none.</summary>
     public ContainerLaunch? Container { get; init; }

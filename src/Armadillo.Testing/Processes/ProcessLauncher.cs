@@ -21,7 +21,7 @@ public enum ProcessLauncherKind
 
     /// <summary>
     /// The portable launcher: exits above 128 are read as signals, core dumps are not detected, and processes that detached
-    /// themselves are not found. Tested on Linux only. On Windows no signal can ask a server to end: without a <c>StopSpec.Request</c> it is killed.
+    /// themselves are not found. On Windows it is the same as <see cref="Automatic"/>, which uses job objects there.
     /// </summary>
     Portable,
 }
@@ -54,13 +54,18 @@ internal static class ProcessLauncher
     {
         timeProvider ??= TimeProvider.System;
         loggerFactory ??= NullLoggerFactory.Instance;
+        if (kind != ProcessLauncherKind.Linux && HostPlatform.IsWindows)
+        {
+            return new WindowsProcessLauncher(timeProvider, new FaultTolerantLogger(loggerFactory.CreateLogger<WindowsProcessLauncher>()));
+        }
+
         if (kind != ProcessLauncherKind.Portable && HostPlatform.IsLinux && Environment.Is64BitProcess
             && File.Exists("/proc/self/stat") && DotnetMuxer.Find() is { } muxer)
         {
             return new LinuxProcessLauncher(muxer, coreBytes, timeProvider, new FaultTolerantLogger(loggerFactory.CreateLogger<LinuxProcessLauncher>()));
         }
 
-        return kind == ProcessLauncherKind.Linux
+        return kind == ProcessLauncherKind.Linux || !HostPlatform.IsPosix
             ? throw new PlatformNotSupportedException(
                 "The Linux launcher needs 64-bit Linux, /proc, and dotnet beside the running framework, at DOTNET_ROOT or on PATH.")
             : new PortableProcessLauncher(timeProvider, new FaultTolerantLogger(loggerFactory.CreateLogger<PortableProcessLauncher>()));

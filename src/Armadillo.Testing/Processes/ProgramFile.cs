@@ -158,11 +158,16 @@ internal static class ProgramFile
 internal static class SearchPath
 {
     internal static IEnumerable<string> Directories =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
+        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+            .Select(directory => HostPlatform.IsWindows ? directory.Trim('"') : directory);
 
     /// <summary>First program of that name on PATH; <see langword="null"/> when there is none.</summary>
     internal static string? Find(string fileName) =>
-        Directories.Select(directory => Path.Combine(directory, HostPlatform.GetExecutableFileName(fileName))).FirstOrDefault(IsExecutable);
+        Directories.SelectMany(directory => GetCandidates(Path.Combine(directory, fileName))).FirstOrDefault(IsExecutable);
+
+    /// <summary>The files that the path of a command may stand for: on Windows, those with the extensions of PATHEXT.</summary>
+    internal static IEnumerable<string> GetCandidates(string path) =>
+        HostPlatform.IsWindows ? WindowsExecutable.GetFileNames(path, Environment.GetEnvironmentVariable("PATHEXT")) : [path];
 
     /// <summary>Whether anybody may execute the file; the system decides about the rest at launch.</summary>
     internal static bool IsExecutable(string path) => File.Exists(path)

@@ -9,7 +9,7 @@ internal static class ProgramLocator
         if (program.Contains(Path.DirectorySeparatorChar, StringComparison.Ordinal) || program.Contains(Path.AltDirectorySeparatorChar, StringComparison.Ordinal))
         {
             var path = Path.GetFullPath(program);
-            return File.Exists(path) ? path : null;
+            return SearchPath.GetCandidates(path).Append(path).FirstOrDefault(File.Exists);
         }
 
         return SearchPath.Find(program);

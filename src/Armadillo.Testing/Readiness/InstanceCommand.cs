@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Native;
+using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.Readiness;
 
@@ -27,8 +29,8 @@ internal sealed class InstanceCommand(string program, IReadOnlyList<string> argu
         using var process = Start();
         try
         {
-            var output = process.StandardOutput.ReadToEndAsync(cancellationToken);
-            var error = process.StandardError.ReadToEndAsync(cancellationToken);
+            var output = ReadToEndAsync(process.StandardOutput, cancellationToken);
+            var error = ReadToEndAsync(process.StandardError, cancellationToken);
             await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
             return new CommandResult(process.ExitCode, await output.ConfigureAwait(false) + await error.ConfigureAwait(false));
         }
@@ -41,14 +43,28 @@ internal sealed class InstanceCommand(string program, IReadOnlyList<string> argu
         }
     }
 
+    /// <summary>The pipes of a process are synchronous on Windows: an asynchronous read would block a thread of the pool.</summary>
+    private static Task<string> ReadToEndAsync(StreamReader reader, CancellationToken cancellationToken) => HostPlatform.IsWindows
+        ? Task.Factory.StartNew(reader.ReadToEnd, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .WaitAsync(cancellationToken)
+        : reader.ReadToEndAsync(cancellationToken);
+
+    private ProcessStartInfo CreateWindowsStartInfo()
+    {
+        var command = WindowsCommandLine.Create(ProgramLocator.Find(program) ?? program, _arguments);
+        var startInfo = new ProcessStartInfo(command.Executable, command.Arguments) { CreateNoWindow = true };
+        foreach (var (name, value) in command.Variables)
+        {
+            startInfo.Environment[name] = value;
+        }
+
+        return startInfo;
+    }
+
     private Process Start()
     {
-        var startInfo = new ProcessStartInfo(program, _arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var startInfo = HostPlatform.IsWindows ? CreateWindowsStartInfo() : new ProcessStartInfo(program, _arguments);
+        startInfo.RedirectStandardInput = startInfo.RedirectStandardOutput = startInfo.RedirectStandardError = true;
         var process = Process.Start(startInfo)!;
         process.StandardInput.Close();
         return process;

@@ -7,6 +7,10 @@ namespace Armadillo.Testing;
 /// <summary>Immutable description of one server process.</summary>
 public sealed record InstanceSpec
 {
+    /// <summary>Windows translates its text, but many runtimes add the number.</summary>
+    private static readonly string[] _portConflictTexts =
+        ["address already in use", "only one usage of each socket address", "WSAEADDRINUSE", "error 10048", "Exception (10048)"];
+
     /// <summary>Name, unique in the topology, for example <c>dbserver-1</c>.</summary>
     public required string Name { get; init; }
 
@@ -134,6 +138,12 @@ public sealed record InstanceSpec
     /// </summary>
     public bool ResetDataDirectory { get; init; }
 
+    /// <summary>
+    /// Whether its process runs without the rights of an administrator on Windows, for a server that refuses an elevated user. Processes
+    /// on other systems and containers keep their user. Default: no.
+    /// </summary>
+    public bool DropAdministratorRights { get; init; }
+
     /// <summary>How much slower it is than usual, because it runs under another program.</summary>
     internal double TimeoutMultiplier { get; init; } = 1;
 
@@ -176,10 +186,10 @@ public sealed record InstanceSpec
 
     /// <summary>
     /// Whether a crash during the start means that another process has the port; the topology is then started again on a
-    /// fresh plan. Default: a log line says <c>address already in use</c>.
+    /// fresh plan. Default: a log line says <c>address already in use</c>, or has the text or number of that error on Windows.
     /// </summary>
     public Func<ProcessExit, IReadOnlyList<string>, bool> IsPortConflict { get; init; } =
-        static (_, lines) => lines.Any(line => line.Contains("address already in use", StringComparison.OrdinalIgnoreCase));
+        static (_, lines) => lines.Any(line => _portConflictTexts.Any(text => line.Contains(text, StringComparison.OrdinalIgnoreCase)));
 
     /// <summary>Whether a log line is important and shown to the user: errors, warnings, crashes. Default: none is.</summary>
     public Func<string, bool> IsImportantLogLine { get; init; } = static _ => false;

@@ -7,7 +7,10 @@ public sealed record StopSpec
 {
     private readonly ProcessSignal? _signal;
 
-    /// <summary>The signal that asks for a graceful stop. Default: the one that the image of its container names, otherwise SIGTERM.</summary>
+    /// <summary>
+    /// The signal that asks for a graceful stop. Default: the one that the image of its container names, otherwise SIGTERM. A process on
+    /// Windows gets Ctrl+C for SIGTERM and SIGINT, and is killed in place of other signals.
+    /// </summary>
     public ProcessSignal Signal
     {
         get => _signal ?? ProcessSignal.Terminate;

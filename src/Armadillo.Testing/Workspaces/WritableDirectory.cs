@@ -17,12 +17,20 @@ internal static class WritableDirectory
         }
         catch (Exception e) when (e is UnauthorizedAccessException or IOException)
         {
-            if (!HostPlatform.IsPosix || !Directory.Exists(directory))
+            if (!Directory.Exists(directory))
             {
                 throw;
             }
 
-            MakeWritable(new DirectoryInfo(directory));
+            if (HostPlatform.IsPosix)
+            {
+                MakeWritable(new DirectoryInfo(directory));
+            }
+            else
+            {
+                ClearReadOnly(new DirectoryInfo(directory));
+            }
+
             Directory.Delete(directory, recursive: true);
         }
     }
@@ -36,6 +44,20 @@ internal static class WritableDirectory
         }
 
         Delete(directory);
+    }
+
+    /// <summary>Windows deletes neither a file nor a directory with this attribute.</summary>
+    private static void ClearReadOnly(FileSystemInfo entry)
+    {
+        if (entry.Attributes.HasFlag(FileAttributes.ReadOnly))
+        {
+            entry.Attributes &= ~FileAttributes.ReadOnly;
+        }
+
+        if (entry is DirectoryInfo { LinkTarget: null } directory)
+        {
+            Array.ForEach(directory.GetFileSystemInfos(), ClearReadOnly);
+        }
     }
 
     [UnsupportedOSPlatform("windows")]

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.Tests.Processes;
 
@@ -13,6 +14,14 @@ public sealed class WindowsStructureTests
         Assert.Equal(16, Marshal.OffsetOf<JobLimits>(nameof(JobLimits.Flags)));
         Assert.Equal(64, Marshal.OffsetOf<JobLimits>(nameof(JobLimits.Counters)));
         Assert.Equal(112, Marshal.OffsetOf<JobLimits>(nameof(JobLimits.ProcessMemory)));
+    }
+
+    [Fact]
+    public void Startup_information_of_a_process()
+    {
+        Assert.Equal(112, Marshal.SizeOf<WindowsStartup>());
+        Assert.Equal(60, Marshal.OffsetOf<WindowsStartup>(nameof(WindowsStartup.Flags)));
+        Assert.Equal(80, Marshal.OffsetOf<WindowsStartup>(nameof(WindowsStartup.Input)));
     }
 
     [Fact]

@@ -9,7 +9,6 @@ namespace Armadillo.Testing.Processes.Guarding;
 /// <param name="AssemblyPath">The assembly.</param>
 /// <param name="ConfigurationPath">Its runtime configuration.</param>
 /// <param name="TemporaryDirectory">Where they are when they are not in the cache.</param>
-[SupportedOSPlatform("linux")]
 internal sealed record GuardianFiles(string? NativePath, string AssemblyPath, string ConfigurationPath, string? TemporaryDirectory)
 {
     private const int CompareBufferSize = 64 * 1024;
@@ -17,8 +16,10 @@ internal sealed record GuardianFiles(string? NativePath, string AssemblyPath, st
 
     private static readonly string _nativePrefix = $"armadillo-guardian-{HostPlatform.LinuxRuntimeIdentifier}-";
 
+    [SupportedOSPlatform("linux")]
     internal static GuardianFiles Unpack(string runtimeVersion) => Unpack(runtimeVersion, FindUserCache());
 
+    [SupportedOSPlatform("linux")]
     internal static GuardianFiles Unpack(string runtimeVersion, string? cache)
     {
         if (cache is not null)
@@ -41,6 +42,32 @@ internal sealed record GuardianFiles(string? NativePath, string AssemblyPath, st
         return UnpackInto(Directory.CreateTempSubdirectory("armadillo-").FullName, runtimeVersion, isTemporary: true);
     }
 
+    /// <summary>Unpacks only the assembly, with a configuration that dotnet finds by its name.</summary>
+    [SupportedOSPlatform("windows")]
+    internal static GuardianFiles UnpackPortable()
+    {
+        try
+        {
+            return UnpackTo(Directory.CreateDirectory(Path.Combine(HostPlatform.CacheDirectory, "armadillo-testing")), isTemporary: false);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The cache is read-only, or another test host has just written the file and runs it.
+            return UnpackTo(Directory.CreateTempSubdirectory("armadillo-"), isTemporary: true);
+        }
+
+        static GuardianFiles UnpackTo(DirectoryInfo directory, bool isTemporary)
+        {
+            var assembly = FindAssemblyResource();
+            var configuration = new MemoryStream(Encoding.UTF8.GetBytes(CreateRuntimeConfiguration("10.0.0")));
+            return new(
+                NativePath: null,
+                WriteIfChanged(directory.FullName, assembly, OpenResource(assembly)),
+                WriteIfChanged(directory.FullName, Path.ChangeExtension(assembly, ".runtimeconfig.json"), configuration),
+                isTemporary ? directory.FullName : null);
+        }
+    }
+
     /// <summary>Removes what was unpacked for this launcher alone; the cache stays.</summary>
     internal void Release()
     {
@@ -60,8 +87,7 @@ internal sealed record GuardianFiles(string? NativePath, string AssemblyPath, st
         // The build puts a hash of the content into each name.
         var resources = typeof(GuardianFiles).Assembly.GetManifestResourceNames();
         var native = Array.Find(resources, static name => name.StartsWith(_nativePrefix, StringComparison.Ordinal));
-        var assembly = Array.Find(resources, static name => name.StartsWith("armadillo-guardian-", StringComparison.Ordinal) && name.EndsWith(".dll", StringComparison.Ordinal))
-            ?? throw new ProcessLaunchException("Armadillo.Testing.dll lacks its guardian; the package is damaged, reinstall it.");
+        var assembly = FindAssemblyResource();
         var configuration = new MemoryStream(Encoding.UTF8.GetBytes(CreateRuntimeConfiguration(runtimeVersion)));
         return new(
             native is null ? null : WriteIfChanged(directory, native, OpenResource(native)),
@@ -69,6 +95,10 @@ internal sealed record GuardianFiles(string? NativePath, string AssemblyPath, st
             WriteIfChanged(directory, $"{Path.GetFileNameWithoutExtension(assembly)}-{runtimeVersion}.runtimeconfig.json", configuration),
             isTemporary ? directory : null);
     }
+
+    private static string FindAssemblyResource() => typeof(GuardianFiles).Assembly.GetManifestResourceNames().FirstOrDefault(static name =>
+            name.StartsWith("armadillo-guardian-", StringComparison.Ordinal) && name.EndsWith(".dll", StringComparison.Ordinal))
+        ?? throw new ProcessLaunchException("Armadillo.Testing.dll lacks its guardian; the package is damaged, reinstall it.");
 
     /// <summary>Writes a file unless it exists with the same content: a truncated or changed one is replaced.</summary>
     private static string WriteIfChanged(string directory, string name, Stream content)
@@ -82,7 +112,13 @@ internal sealed record GuardianFiles(string? NativePath, string AssemblyPath, st
 
         var temporaryPath = $"{path}.{Guid.NewGuid():N}";
         source.Position = 0;
-        using (var file = new FileStream(temporaryPath, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly }))
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (HostPlatform.IsPosix)
+        {
+            options.UnixCreateMode = OwnerOnly;
+        }
+
+        using (var file = new FileStream(temporaryPath, options))
         {
             source.CopyTo(file);
         }

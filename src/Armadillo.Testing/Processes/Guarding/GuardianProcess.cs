@@ -67,10 +67,12 @@ internal sealed record DotnetMuxer(string Path, string RuntimeVersion)
     /// <summary>Searches beside the runtime of this process, then in DOTNET_ROOT, then on PATH.</summary>
     internal static DotnetMuxer? Find()
     {
+        var fileName = HostPlatform.GetExecutableFileName("dotnet");
+
         // <root>/shared/Microsoft.NETCore.App/<version>/ - unless this program is self-contained.
         var runtime = new DirectoryInfo(RuntimeEnvironment.GetRuntimeDirectory());
         var currentDotnet = runtime.Parent?.Parent?.Parent is { } root && runtime.Parent.Name == "Microsoft.NETCore.App"
-            ? System.IO.Path.Combine(root.FullName, "dotnet")
+            ? System.IO.Path.Combine(root.FullName, fileName)
             : null;
         if (currentDotnet is not null && File.Exists(currentDotnet))
         {
@@ -79,7 +81,7 @@ internal sealed record DotnetMuxer(string Path, string RuntimeVersion)
 
         var roots = (Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 } dotnetRoot ? [dotnetRoot] : Array.Empty<string>())
             .Concat(SearchPath.Directories);
-        return roots.Select(directory => System.IO.Path.Combine(directory, "dotnet")).FirstOrDefault(File.Exists) is { } dotnet
+        return roots.Select(directory => System.IO.Path.Combine(directory, fileName)).FirstOrDefault(File.Exists) is { } dotnet
             ? new DotnetMuxer(dotnet, "10.0.0")
             : null;
     }

@@ -107,8 +107,13 @@ internal sealed class ArangodQuestions(Arangod arangod)
 
     private SpecException CreateException(string question, ProgramAnswer answer)
     {
-        var exit = $"exit code {answer.ExitCode}" + (ArangodExitCodes.Explain(answer.ExitCode) is { } meaning ? $" ({meaning})" : "");
-        var lines = SplitLines($"{answer.Output}\n{answer.Errors}").TakeLast(5)
+        var exit = new ProcessExit(answer.ExitCode, null, CoreDumped: false, default)
+            + (ArangodExitCodes.Explain(answer.ExitCode) is { } meaning ? $" ({meaning})" : "");
+
+        // The frames of a stack would push out the exception above them.
+        var lines = SplitLines($"{answer.Output}\n{answer.Errors}")
+            .Where(line => !line.StartsWith("at ", StringComparison.Ordinal) && !line.StartsWith("--- End of ", StringComparison.Ordinal))
+            .TakeLast(5)
             .Prepend($"{arangod} was asked '{question}' and ended with {exit}.");
         return new SpecException("ArangoDB", [string.Join(Environment.NewLine, lines)]);
     }

@@ -36,6 +36,11 @@ internal static class EmulatorLocator
     {
         var name = OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet";
         var program = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", name));
+        if (!File.Exists(program) && OperatingSystem.IsWindows() && Environment.GetEnvironmentVariable("DOTNET_ROOT") is { } root)
+        {
+            program = Path.Combine(root, name);
+        }
+
         return File.Exists(program) ? program : "dotnet";
     }
 }

@@ -15,6 +15,7 @@ internal static class CommandRunner
         IReadOnlyDictionary<string, string>? environment = null, string workingDirectory = "")
     {
         var startInfo = new ProcessStartInfo(program, arguments) { WorkingDirectory = workingDirectory, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
+        startInfo.CreateNoWindow = true;
         foreach (var name in ShellVariables.Names)
         {
             startInfo.Environment.Remove(name);
@@ -28,8 +29,8 @@ internal static class CommandRunner
         using var process = Process.Start(startInfo)!;
         try
         {
-            var output = process.StandardOutput.ReadToEndAsync(cancellationToken);
-            var error = process.StandardError.ReadToEndAsync(cancellationToken);
+            var output = ReadToEndAsync(process.StandardOutput, cancellationToken);
+            var error = ReadToEndAsync(process.StandardError, cancellationToken);
             process.StandardInput.Close();
             await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
             return (process.ExitCode, (await output.ConfigureAwait(false) + await error.ConfigureAwait(false)).Trim());
@@ -42,4 +43,10 @@ internal static class CommandRunner
             }
         }
     }
+
+    /// <summary>The pipes of a process are synchronous on Windows: an asynchronous read would block a thread of the pool.</summary>
+    private static Task<string> ReadToEndAsync(StreamReader reader, CancellationToken cancellationToken) => OperatingSystem.IsWindows()
+        ? Task.Factory.StartNew(reader.ReadToEnd, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+            .WaitAsync(cancellationToken)
+        : reader.ReadToEndAsync(cancellationToken);
 }

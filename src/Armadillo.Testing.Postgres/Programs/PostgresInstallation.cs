@@ -20,8 +20,13 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
         "/opt/homebrew/opt/postgresql@*/bin",
         "/usr/local/opt/postgresql@*/bin",
         "/Applications/Postgres.app/Contents/Versions/*/bin",
-        @"C:\Program Files\PostgreSQL\*\bin",
+        (Environment.GetEnvironmentVariable("ProgramW6432") ?? @"C:\Program Files") + @"\PostgreSQL\*\bin",
     ];
+
+    private static string NotInstalledText => "PostgreSQL is not installed: 'postgres' and 'initdb' are neither on PATH nor "
+        + (OperatingSystem.IsWindows()
+            ? @"in Program Files\PostgreSQL. Install it from https://www.postgresql.org/download/windows/, or give an image."
+            : "where distributions put them. On Debian and Ubuntu: apt-get install postgresql.");
 
     public string ServerPath => GetPath("postgres");
 
@@ -34,6 +39,18 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
         .Select(path => Path.GetFullPath(path, ProgramDirectory));
 
     public string GetPath(string program) => Path.Combine(ProgramDirectory, OperatingSystem.IsWindows() ? program + ".exe" : program);
+
+    /// <summary>Asks a server for a fast shutdown, without waiting for it.</summary>
+    /// <exception cref="InvalidOperationException">pg_ctl has failed.</exception>
+    public async Task RequestStopAsync(IInstanceInfo server, CancellationToken cancellationToken)
+    {
+        string[] arguments = ["stop", "--no-wait", "--mode=fast", "-D", ((Instance)server).Directories.Data];
+        var (exitCode, output) = await CommandRunner.RunAsync(GetPath("pg_ctl"), arguments, cancellationToken).ConfigureAwait(false);
+        if (exitCode != 0)
+        {
+            throw new InvalidOperationException(output);
+        }
+    }
 
     /// <summary>Finds the installation that the spec requires.</summary>
     /// <exception cref="SpecException">It is not installed; the message lists what is installed, or how to install it.</exception>
@@ -54,7 +71,7 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
 
         var installations = FindAll();
         return installations.FirstOrDefault(installation => version is null ? installation.Version >= MinVersion : installation.Version == version) ?? throw CreateException(installations.Count == 0
-            ? "PostgreSQL is not installed: 'postgres' and 'initdb' are neither on PATH nor where distributions put them. On Debian and Ubuntu: apt-get install postgresql."
+            ? NotInstalledText
             : string.Create(CultureInfo.InvariantCulture, $"PostgreSQL {(version is null ? $"{MinVersion} or later" : version)} is not installed. There is: {string.Join(", ", installations.Select(installation => $"{installation.Version} in {installation.ProgramDirectory}"))}."));
 
         static SpecException CreateException(string problem) => new("Postgres", [$"{problem} To use an installation in another directory, set {nameof(PostgresSpec.ProgramDirectory)}."]);

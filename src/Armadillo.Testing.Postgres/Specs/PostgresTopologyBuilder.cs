@@ -156,7 +156,15 @@ internal static partial class PostgresTopologyBuilder
             HarmlessLogTexts = _harmlessLogTexts,
 
             // SIGTERM would wait until every client has disconnected.
-            Stop = new StopSpec { Signal = ProcessSignal.Interrupt, IsSignalExitClean = false },
+            Stop = new StopSpec
+            {
+                Signal = ProcessSignal.Interrupt,
+                IsSignalExitClean = false,
+
+                // Ctrl+C would reach all processes of the server, and SIGINT means something else to each of them.
+                Request = OperatingSystem.IsWindows() && installation is not null ? installation.RequestStopAsync : null,
+            },
+            DropAdministratorRights = OperatingSystem.IsWindows(),
         };
     }
 

@@ -1,0 +1,60 @@
+using System.IO.Compression;
+using Armadillo.Testing.Commands;
+
+namespace Armadillo.Testing.Windows.Tests;
+
+/// <summary>Runs the tour and each class of Armadillo.Testing.Windows.Scenarios under Wine, one at a time.</summary>
+public sealed class WindowsTests(Wine wine) : IClassFixture<Wine>
+{
+    private const string Scenarios = "Armadillo.Testing.Windows.Scenarios";
+
+    [WineFact]
+    public async Task The_tour_passes()
+    {
+        var output = Path.GetRelativePath(Path.Combine(AppContext.BaseDirectory, "../../.."), AppContext.BaseDirectory);
+
+        var tour = await wine.RunDotnetAsync(Path.Combine(Checkout.Root, "samples/ClusterTour", output, "ClusterTour.dll"), ["--plain"]);
+
+        Assert.True(tour.ExitCode == 0, tour.Output);
+    }
+
+    [WineFact]
+    public Task Executables_and_batch_files_are_launched() => AssertPassesAsync("LaunchScenarios");
+
+    [WineFact]
+    public Task Servers_stop_gracefully() => AssertPassesAsync("StopScenarios");
+
+    [WineFact]
+    public Task Crashes_are_explained() => AssertPassesAsync("CrashScenarios");
+
+    [WineFact]
+    public Task Faults_of_processes_and_links_take_effect() => AssertPassesAsync("FaultScenarios");
+
+    [WineFact]
+    public Task Nothing_outlives_the_test_host() => AssertPassesAsync("HostDeathScenarios");
+
+    [WineFact]
+    public async Task A_failure_bundle_has_the_logs_without_secrets()
+    {
+        var run = await wine.RunDotnetAsync(Checkout.GetTestAssembly(Scenarios), [.. Select("FailureScenarios"), "-explicit", "only"]);
+
+        Assert.True(run.Output.Contains("It fails on purpose.", StringComparison.Ordinal), run.Output);
+        using var bundle = ZipFile.OpenRead(Assert.Single(Directory.GetFiles(wine.FailureDirectory, "*.Failure*.failure.zip")));
+        var text = string.Concat(bundle.Entries.Select(entry => new StreamReader(entry.Open()).ReadToEnd()));
+        Assert.Contains("the key is ***", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("made-up-secret", text, StringComparison.Ordinal);
+
+        // An ordinary file beside the secret has this text.
+        Assert.Contains("Microsoft.Hosting.Lifetime[0]", text, StringComparison.Ordinal);
+    }
+
+    private static string[] Select(string scenarioClass) => ["-noColor", "-class", $"{Scenarios}.{scenarioClass}"];
+
+    private async Task AssertPassesAsync(string scenarioClass, params (string Name, string? Value)[] variables)
+    {
+        var run = await wine.RunDotnetAsync(Checkout.GetTestAssembly(Scenarios), Select(scenarioClass), variables);
+
+        Assert.True(run.ExitCode == 0, run.Output);
+        Assert.Matches("Total: [1-9][0-9]*, Errors: 0, Failed: 0, Skipped: 0", run.Output);
+    }
+}

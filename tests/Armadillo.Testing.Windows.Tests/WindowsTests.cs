@@ -33,6 +33,14 @@ public sealed class WindowsTests(Wine wine) : IClassFixture<Wine>
     [WineFact]
     public Task Nothing_outlives_the_test_host() => AssertPassesAsync("HostDeathScenarios");
 
+    [WineContainerFact]
+    public async Task A_kit_runs_from_an_image()
+    {
+        using var engine = new EngineRelay();
+
+        await AssertPassesAsync("ImageScenarios", ("DOCKER_HOST", engine.Address), ("ARMADILLO_CONTAINERS__PULL", "Never"));
+    }
+
     [WineFact]
     public async Task A_failure_bundle_has_the_logs_without_secrets()
     {

@@ -17,7 +17,9 @@ public sealed class FaultScenarios(LinkedServer system, IFaults faults) : IClass
         {
             response = Web.HttpClient.GetStringAsync("/");
             using var process = Process.GetProcessById(Web.ProcessId!.Value);
-            Assert.All(process.Threads.Cast<ProcessThread>(), thread => Assert.True(WindowsThread.IsSuspended(thread.Id)));
+            var suspensions = process.Threads.Cast<ProcessThread>().Select(thread => WindowsThread.CountSuspensions(thread.Id)).ToList();
+            Assert.Contains(1, suspensions);
+            Assert.DoesNotContain(0, suspensions);
             Assert.False(response.IsCompleted);
         }
 

@@ -8,13 +8,13 @@ internal static class WindowsThread
 {
     private const uint SuspendAndResume = 2;
 
-    /// <summary>Only a further suspension reports how many there are.</summary>
-    public static bool IsSuspended(int id)
+    /// <summary>Returns how often it is suspended, or -1 when it has ended. Only a further suspension reports that.</summary>
+    public static int CountSuspensions(int id)
     {
         using var thread = OpenThread(SuspendAndResume, 0, id);
         var earlierSuspensions = SuspendThread(thread);
         _ = ResumeThread(thread);
-        return earlierSuspensions > 0;
+        return earlierSuspensions;
     }
 
     [DllImport("kernel32.dll")]

@@ -81,6 +81,9 @@ public sealed class Wine : IAsyncLifetime
             // Otherwise the runtime dies under Wine 8 when it frees dynamic methods.
             ["DOTNET_EnableWriteXorExecute"] = "0",
 
+            // Leases of ports are not shared between Wine and Linux, where other tests run at the same time.
+            ["ARMADILLO_PORTS"] = "16000-17999",
+
             // The scenarios are no part of the report of a CI system.
             ["GITHUB_ACTIONS"] = null,
             ["GITLAB_CI"] = null,

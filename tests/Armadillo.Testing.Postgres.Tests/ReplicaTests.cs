@@ -57,8 +57,16 @@ public sealed class ReplicaTests
             await server.Replicas[0].PauseReplayAsync();
             await main.ExecuteAsync(Insert);
             await server.Replicas[1].WaitForCatchUpAsync();
-            var timeout = await Assert.ThrowsAsync<WaitTimeoutException>(() => server.WaitForReplicasAsync(_shortTimeout));
-            Assert.Matches("postgres-replica-1 is [0-9]+ bytes of the log behind: its replay is paused", timeout.Message);
+
+            // On a busy machine, a short wait can end before its first query.
+            var message = "";
+            for (var attempt = 1; attempt <= 8 && !message.Contains("bytes of the log", StringComparison.Ordinal); attempt++)
+            {
+                var timeout = attempt * _shortTimeout;
+                message = (await Assert.ThrowsAsync<WaitTimeoutException>(() => server.WaitForReplicasAsync(timeout))).Message;
+            }
+
+            Assert.Matches("postgres-replica-1 is [0-9]+ bytes of the log behind: its replay is paused", message);
             Assert.Equal(2, await main.Replicas[0].ExecuteScalarAsync<long>(Count));
         }));
 

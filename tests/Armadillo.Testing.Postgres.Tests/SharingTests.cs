@@ -17,6 +17,10 @@ public sealed class SharingTests
         await using var seeded = new Seeded("a");
         await using var seededAlike = new Seeded("a");
         await using var seededDifferently = new Seeded("b");
+        foreach (var fixture in new ITopologyFixture[] { plain, alsoPlain, seeded, seededAlike, seededDifferently })
+        {
+            await fixture.StartAsync();
+        }
 
         Assert.Same(plain.Topology, alsoPlain.Topology);
         Assert.NotSame(plain.Topology, seeded.Topology);

@@ -34,7 +34,7 @@ public sealed class NewProjectTests(Installation installation)
     {
         string[] used =
         [
-            Installation.ToolPackage, Installation.TemplatePackage, Containers,
+            Installation.ToolPackage, Installation.TemplatePackage, Containers, FailurePointPackageTests.Package,
             .. _packagesOfTemplate, .. _kitsBeyondTemplate, .. _adapters.Values,
         ];
 

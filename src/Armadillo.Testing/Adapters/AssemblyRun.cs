@@ -155,6 +155,11 @@ public sealed class AssemblyRun : IAsyncDisposable
         problems.ThrowIfAny();
     }
 
+    /// <summary>Returns when a wait ends that belongs to no topology.</summary>
+    internal Deadline GetDeadline(TimeSpan timeout) => IsDebugging || timeout == Timeout.InfiniteTimeSpan ? Deadline.Never : Deadline.After(
+        timeout * _services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.TimeoutMultiplier,
+        _services.GetRequiredService<TimeProvider>());
+
     internal void Add(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Add(fixture));
 
     internal void Remove(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Remove(fixture));

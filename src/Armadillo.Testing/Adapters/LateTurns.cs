@@ -111,6 +111,7 @@ internal sealed class LateTurns(AssemblyRun assemblyRun, ITestRun run, IReadOnly
             new BaselineReset(turn),
             new ClientState(turn),
             new ServerState(turn),
+            new FailurePointResults(turn),
         ];
         foreach (var step in steps)
         {

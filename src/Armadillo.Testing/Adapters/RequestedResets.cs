@@ -121,6 +121,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
             new BaselineReset(turn),
             new ClientState(turn),
             new ServerState(turn),
+            new FailurePointResults(turn),
         ];
         foreach (var step in steps)
         {

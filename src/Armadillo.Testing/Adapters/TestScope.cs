@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Reflection;
 using Armadillo.Testing.Adapters.Steps;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -19,6 +20,7 @@ public sealed class TestScope
     private readonly Stack<TestStep> _begunSteps = [];
     private readonly LateTurns _lateTurns;
     private readonly ResourceOwner _owner;
+    private readonly LocalFailurePoints _failurePoints;
     private TestBody? _body;
 
     private TestScope(
@@ -36,6 +38,8 @@ public sealed class TestScope
                 .Select(testBed => new Turn(testBed, run, TestResources.CanShare(testClass, testBed, fixtures))),
         ];
         _lateTurns = new LateTurns(assemblyRun, run, _turns);
+        _failurePoints = new LocalFailurePoints(
+            assemblyRun.Services.GetRequiredService<TimeProvider>(), NoteOnTimelines, assemblyRun.GetDeadline);
         _owner = ResourceOwner.ForTest(run.Test.DisplayName);
         foreach (var fixture in fixtures.Concat(held).Where(one => _turns.Any(turn => turn.TestBed == one.TestBed && !turn.IsShared)))
         {
@@ -51,6 +55,7 @@ public sealed class TestScope
     {
         _lateTurns.Enter();
         _owner.Enter();
+        _failurePoints.Enter();
     }
 
     /// <summary>Adds to the framework's constructor arguments what the framework cannot supply: services and fixtures.</summary>
@@ -74,7 +79,7 @@ public sealed class TestScope
     /// <summary>Returns what a test class asks for in its constructor.</summary>
     /// <param name="type">Type of the parameter.</param>
     /// <exception cref="TestServiceException">No fixture has such a service, or several have one; the message contains the remedy.</exception>
-    public object Resolve(Type type) => _services.Resolve(type);
+    public object Resolve(Type type) => type == typeof(FailurePointSet) ? _failurePoints.Set : _services.Resolve(type);
 
     /// <summary>
     /// Waits for the body of the test. When an instance crashes and the test does not accept that within a second, the test is
@@ -107,6 +112,9 @@ public sealed class TestScope
         }
 
         var end = new TestEnd(outcome, failure);
+        var points = _failurePoints.Set.Points;
+        _failurePoints.Set.Remove(points);
+        FailurePointResults.Report(points, end);
         await _lateTurns.EndAsync(end).ConfigureAwait(false);
         foreach (var step in _begunSteps)
         {
@@ -181,7 +189,16 @@ public sealed class TestScope
         .. _turns.Select(turn => new ClientState(turn)),
         new TestResources(_turns, _run, _testClass, _services),
         .. _turns.Select(turn => new ServerState(turn)),
+        .. _turns.Select(turn => new FailurePointResults(turn)),
     ];
+
+    private void NoteOnTimelines(string text)
+    {
+        foreach (var turn in _turns)
+        {
+            turn.Topology.Events.Append(new Note(text) { Test = _run.Test.DisplayName });
+        }
+    }
 
     private async Task EndStepsAsync(TestEnd end)
     {

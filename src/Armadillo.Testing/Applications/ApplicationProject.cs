@@ -43,6 +43,10 @@ internal sealed class ApplicationProject
     /// <summary>Whether it listens on a port.</summary>
     public bool IsWebApplication { get; }
 
+    /// <summary>Whether it references the package with which an application marks its failure points.</summary>
+    public bool HasFailurePoints => Path.ChangeExtension(AssemblyPath, ".deps.json") is var dependencies && File.Exists(dependencies)
+        && File.ReadAllText(dependencies).Contains("\"Armadillo.FailurePoints/", StringComparison.Ordinal);
+
     /// <summary>Where its <c>appsettings.json</c> and <c>wwwroot</c> are: the project's directory, as for <c>dotnet run</c>.</summary>
     public string ContentDirectory { get; }
 

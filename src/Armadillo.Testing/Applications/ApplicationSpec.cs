@@ -23,6 +23,9 @@ public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
     /// <inheritdoc cref="InstanceSpec.RestartAfterEachTest"/>
     public bool RestartAfterEachTest { get; init; }
 
+    /// <inheritdoc cref="DotnetApplicationSpec.ObserveActivities"/>
+    public bool ObserveActivities { get; init; }
+
     /// <summary>Changes the resulting instance: limits, health, stop signal. Default: unchanged.</summary>
     public Func<InstanceSpec, InstanceSpec> Adjust { get; init; } = static instance => instance;
 
@@ -46,6 +49,7 @@ public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
             Environment = Environment,
             Readiness = Readiness,
             RestartAfterEachTest = RestartAfterEachTest,
+            ObserveActivities = ObserveActivities,
             Adjust = instance => Adjust(instance with
             {
                 Name = Name,

@@ -22,6 +22,12 @@ public sealed record DotnetApplicationSpec : ITopologySpec
     /// <inheritdoc cref="InstanceSpec.RestartAfterEachTest"/>
     public bool RestartAfterEachTest { get; init; }
 
+    /// <summary>
+    /// Whether the start and the end of each database command, HTTP request and published message is a failure point, with no change to
+    /// the application. It must target .NET 10. Default: no.
+    /// </summary>
+    public bool ObserveActivities { get; init; }
+
     /// <summary>Changes the resulting instance: limits, health, stop signal. Default: unchanged.</summary>
     public Func<InstanceSpec, InstanceSpec> Adjust { get; init; } = static instance => instance;
 
@@ -56,6 +62,8 @@ public sealed record DotnetApplicationSpec : ITopologySpec
             Name = project.Name.ToLowerInvariant(),
             Role = "application",
             RestartAfterEachTest = RestartAfterEachTest,
+            HasFailurePoints = ObserveActivities || project.HasFailurePoints,
+            ObservesActivities = ObserveActivities,
             Program = ApplicationProject.Host,
             Arguments = plan => [.. ApplicationOutput.GetArguments(project.AssemblyPath), .. Arguments.Select(text => fill(text, plan))],
             Environment = plan => GetVariables(project).Concat(endpoints?.GetVariables(plan.Self) ?? []).Concat(serverVariables)

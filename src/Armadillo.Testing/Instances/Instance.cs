@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Readiness;
@@ -59,6 +60,9 @@ public sealed class Instance : IInstanceInfo
 
     /// <summary>All connections to it, for a fault such as <c>DropResponsesAsync</c>. Its methods select some of them.</summary>
     public ConnectionSelection Connections => new(this);
+
+    /// <summary>The failure points of a .NET application.</summary>
+    public FailurePointSet FailurePoints => _parts.FailurePoints.Set;
 
     /// <summary>Its directories.</summary>
     public InstanceDirectories Directories => Plan.Allocation.Directories;

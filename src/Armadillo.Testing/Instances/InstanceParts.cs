@@ -33,6 +33,7 @@ internal sealed class InstanceParts
         Exit = new InstanceExit(this);
         Stop = new InstanceStop(this);
         Faults = new InstanceFaults(this);
+        FailurePoints = new InstanceFailurePoints(this);
     }
 
     public Instance Instance { get; }
@@ -59,6 +60,8 @@ internal sealed class InstanceParts
     public InstanceStop Stop { get; }
 
     public InstanceFaults Faults { get; }
+
+    public InstanceFailurePoints FailurePoints { get; }
 
     public TestClients Clients { get; } = new();
 

@@ -194,6 +194,7 @@ internal sealed class InstanceStart(InstanceParts parts)
         var directories = plan.Allocation.Directories;
         var hasDebugger = services.AttachesDebugger && plan.Container is null;
         var isHeld = hasDebugger || (services.Options.PauseForDebugger == DebuggerPause.BeforeStart && plan.Container is null);
+        var failurePoints = parts.FailurePoints.Listen();
         IServerProcess process;
         try
         {
@@ -202,7 +203,7 @@ internal sealed class InstanceStart(InstanceParts parts)
                 Name = parts.Name,
                 FileName = plan.Program,
                 Arguments = plan.Arguments,
-                Environment = parts.Sanitizers.Environment,
+                Environment = parts.FailurePoints.Activate(parts.Sanitizers.Environment, failurePoints),
                 WorkingDirectory = plan.WorkingDirectory,
                 StandardOutputPath = plan.StandardOutputPath,
                 StandardErrorPath = plan.StandardErrorPath,
@@ -220,6 +221,7 @@ internal sealed class InstanceStart(InstanceParts parts)
             logSubscriptions.ForEach(subscription => subscription.Dispose());
             output.Dispose();
             error.Dispose();
+            failurePoints?.Dispose();
             throw;
         }
 
@@ -239,6 +241,7 @@ internal sealed class InstanceStart(InstanceParts parts)
         }
 
         _ = parts.Exit.WatchAsync(run, crashEndsWaits, startCancellation);
+        _ = failurePoints?.ServeAsync(parts.FailurePoints.Set, process.Exited);
         if (isHeld && !hasDebugger)
         {
             DebuggerWait.WriteAttachInstructions(parts.Host.Topology, plan, process.Identity.Pid, parts.Host.Secrets);

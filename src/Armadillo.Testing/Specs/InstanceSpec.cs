@@ -144,6 +144,12 @@ public sealed record InstanceSpec
     /// </summary>
     public bool DropAdministratorRights { get; init; }
 
+    /// <summary>Whether it is a .NET application that asks the test host at its failure points.</summary>
+    internal bool HasFailurePoints { get; init; }
+
+    /// <summary>Whether a startup hook makes failure points of its activities.</summary>
+    internal bool ObservesActivities { get; init; }
+
     /// <summary>How much slower it is than usual, because it runs under another program.</summary>
     internal double TimeoutMultiplier { get; init; } = 1;
 

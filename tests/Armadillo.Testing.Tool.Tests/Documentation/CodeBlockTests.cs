@@ -14,7 +14,7 @@ public sealed partial class CodeBlockTests
         using System.Threading; using System.Threading.Tasks; using Microsoft.Extensions.DependencyInjection; using Armadillo.Testing; using Armadillo.Testing.ArangoDb;
         using Armadillo.Testing.Containers; using Armadillo.Testing.Postgres; using Armadillo.Testing.Redis; using Armadillo.Testing.RabbitMq; using Armadillo.Testing.MariaDb; using Armadillo.Testing.Kits;
         using Microsoft.AspNetCore.Hosting; using Microsoft.AspNetCore.Mvc.Testing; using Microsoft.Extensions.Logging;
-        using Microsoft.EntityFrameworkCore; using Npgsql;
+        using Microsoft.EntityFrameworkCore; using Npgsql; using Armadillo.Testing.FailurePoints;
         """;
 
     /// <summary>What the docs take for granted: the application under test, and variables whose meaning their names tell.</summary>

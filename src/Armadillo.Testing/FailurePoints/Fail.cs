@@ -1,0 +1,107 @@
+using System.Globalization;
+
+namespace Armadillo.Testing.FailurePoints;
+
+/// <summary>
+/// What a failure point does, and how often. Begin with an action such as <see cref="Crash"/>; by default it acts at every hit.
+/// </summary>
+/// <example><c>Fail.Throw().AfterSkipping(2).Once()</c></example>
+public sealed record Fail
+{
+    private Fail(FailAction action) => Action = action;
+
+    /// <summary>Kills the process at the point. That is no crash that fails the test.</summary>
+    public static Fail Crash { get; } = new(FailAction.Crash);
+
+    /// <summary>Holds the caller until the test releases it or clears the point.</summary>
+    public static Fail Pause { get; } = new(FailAction.Pause);
+
+    internal FailAction Action { get; }
+
+    internal string? Text { get; private init; }
+
+    internal TimeSpan Duration { get; private init; }
+
+    internal int Limit { get; private init; } = int.MaxValue;
+
+    internal int Skips { get; private init; }
+
+    internal (double Value, int Seed)? Probability { get; private init; }
+
+    internal bool SurvivesRestarts { get; private init; }
+
+    internal bool IsOptional { get; private init; }
+
+    /// <summary>Throws a <c>FailPointException</c>; at an activity, an <see cref="IOException"/>.</summary>
+    /// <param name="message">Default: one that names the point.</param>
+    public static Fail Throw(string? message = null) => new(FailAction.Throw) { Text = message };
+
+    /// <summary>Holds the caller for some time, or until the point is cleared.</summary>
+    public static Fail Delay(TimeSpan duration)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(duration, TimeSpan.Zero);
+        return new(FailAction.Delay) { Duration = duration };
+    }
+
+    /// <summary>Lets the point return a value, on which the code branches.</summary>
+    public static Fail Return(string value)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        return new(FailAction.Return) { Text = value };
+    }
+
+    /// <summary>Acts only once.</summary>
+    public Fail Once() => Times(1);
+
+    /// <summary>Acts at most so many times.</summary>
+    public Fail Times(int count)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
+        return this with { Limit = count };
+    }
+
+    /// <summary>Lets the first callers pass.</summary>
+    public Fail AfterSkipping(int count)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
+        return this with { Skips = count };
+    }
+
+    /// <summary>Acts on a random share of the callers. The same seed selects the same ones, by their order.</summary>
+    /// <param name="probability">Above 0, and at most 1.</param>
+    /// <param name="seed">Seed of the random numbers.</param>
+    public Fail WithProbability(double probability, int seed) => probability is > 0 and <= 1
+        ? this with { Probability = (probability, seed) }
+        : throw new ArgumentOutOfRangeException(nameof(probability), probability, "It must be above 0, and at most 1.");
+
+    /// <summary>Stays set when the process is restarted. Otherwise it belongs to the running process, or to the next one.</summary>
+    public Fail AcrossRestarts() => this with { SurvivesRestarts = true };
+
+    /// <summary>Does not fail the test when it never acts.</summary>
+    public Fail MayNotBeHit() => this with { IsOptional = true };
+
+    /// <summary>Describes it, for example <c>throw, 2 times</c>.</summary>
+    public override string ToString()
+    {
+        var culture = CultureInfo.InvariantCulture;
+        string?[] parts =
+        [
+            Action == FailAction.Delay
+                ? string.Create(culture, $"delay by {Duration.TotalMilliseconds} ms")
+                : Action.ToString().ToLowerInvariant(),
+            Skips > 0 ? string.Create(culture, $"after skipping {Skips}") : null,
+            Probability is var (value, seed) ? string.Create(culture, $"with probability {value} and seed {seed}") : null,
+            Limit == int.MaxValue ? null : Limit == 1 ? "once" : string.Create(culture, $"{Limit} times"),
+        ];
+        return string.Join(", ", parts.OfType<string>());
+    }
+}
+
+internal enum FailAction
+{
+    Throw,
+    Delay,
+    Pause,
+    Crash,
+    Return,
+}

@@ -1,0 +1,66 @@
+using System.Reflection;
+using Armadillo.FailurePoints;
+
+namespace Armadillo.Testing.FailurePoints;
+
+/// <summary>The failure points that one test sets for code in the test process. They flow with its execution context.</summary>
+internal sealed class LocalFailurePoints : IFailurePointTarget
+{
+    private static readonly AsyncLocal<LocalFailurePoints?> _current = new();
+
+    private static readonly Lazy<bool> _isAttached = new(static () =>
+        Type.GetType("Armadillo.FailurePoints.FailPoint, Armadillo.FailurePoints")
+            ?.GetMethod("Attach", BindingFlags.Static | BindingFlags.NonPublic)
+            ?.Invoke(null, [(Func<string, CancellationToken, Task<string>>)RespondAsync]) is true);
+
+    private readonly Action<string> _note;
+    private readonly Func<TimeSpan, Deadline> _getDeadline;
+
+    /// <param name="time">The clock.</param>
+    /// <param name="note">Adds a line to the timelines of the test's topologies.</param>
+    /// <param name="getDeadline">Returns when a wait ends.</param>
+    public LocalFailurePoints(TimeProvider time, Action<string> note, Func<TimeSpan, Deadline> getDeadline)
+    {
+        (Time, _note, _getDeadline) = (time, note, getDeadline);
+        Set = new FailurePointSet(this);
+    }
+
+    public FailurePointSet Set { get; }
+
+    public string Name => "the test process";
+
+    public object? CurrentRun => this;
+
+    public string Advice =>
+        "Only code that the test calls sees its points; for a WebApplicationFactory, set Server.PreserveExecutionContext to true.";
+
+    public TimeProvider Time { get; }
+
+    /// <summary>Makes these the points of everything that the caller calls.</summary>
+    public void Enter() => _current.Value = this;
+
+    public void Check(Fail fail)
+    {
+        if (fail.Action == FailAction.Crash)
+        {
+            throw new InvalidOperationException(
+                "A crash in the test process would end all tests. Run the application as a process, with ApplicationSpec<Program>.");
+        }
+
+        if (!_isAttached.Value)
+        {
+            throw new InvalidOperationException(
+                "The test process has no failure points: nothing references Armadillo.FailurePoints, or its feature switch is off.");
+        }
+    }
+
+    public Task CrashAsync() => throw new NotSupportedException();
+
+    public void Note(string text) => _note(text);
+
+    public Deadline GetDeadline(TimeSpan timeout) => _getDeadline(timeout);
+
+    private static Task<string> RespondAsync(string name, CancellationToken cancellationToken) =>
+        _current.Value?.Set.RespondAsync(new FailurePointHit("", name, name), cancellationToken)
+        ?? Task.FromResult(TestHostClient.Continue);
+}

@@ -1,0 +1,57 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using Armadillo.FailurePoints;
+
+/// <summary>
+/// Makes the start and the end of each outgoing call of an application a failure point. .NET runs it in the application's process before
+/// <c>Main</c>. It must use nothing but the framework, because the dependencies of this assembly are not available there.
+/// </summary>
+[SuppressMessage("Design", "CA1050", Justification = ".NET looks for this name without a namespace.")]
+internal static class StartupHook
+{
+    private const int MaxTextLength = 200;
+
+    public static void Initialize()
+    {
+        if (TestHostClient.FromEnvironment() is not { } client)
+        {
+            return;
+        }
+
+        // Also to sources without points, because they carry the trace id of the caller.
+        ActivitySource.AddActivityListener(new ActivityListener
+        {
+            ShouldListenTo = static source => !source.Name.StartsWith("Experimental.", StringComparison.Ordinal),
+            Sample = static (ref _) => ActivitySamplingResult.AllDataAndRecorded,
+            ActivityStarted = activity => Hit(client, activity, "before", text: null),
+            ActivityStopped = activity => Hit(client, activity, "after", Describe(activity)),
+        });
+    }
+
+    private static void Hit(TestHostClient client, Activity activity, string phase, string? text)
+    {
+        // Whether a call opens a connection depends on the pool.
+        if (activity.Kind is not (ActivityKind.Client or ActivityKind.Producer)
+            || activity.OperationName.StartsWith("CONNECT", StringComparison.Ordinal))
+        {
+            return;
+        }
+
+        var group = $"{phase} {activity.Source.Name}";
+        if (TestHostClient.Parse(client.Ask(group, text is null ? group : $"{group}: {text}")) is (TestHostClient.Throw, var message))
+        {
+            throw new IOException(message);
+        }
+    }
+
+    /// <summary>Libraries add these tags after the start. A query string may contain secrets.</summary>
+    private static string Describe(Activity activity)
+    {
+        var text = (activity.GetTagItem("db.query.text") ?? activity.GetTagItem("db.statement")) as string
+            ?? (Uri.TryCreate(activity.GetTagItem("url.full") as string, UriKind.Absolute, out var url)
+                ? $"{activity.GetTagItem("http.request.method")} {url.AbsolutePath}"
+                : activity.DisplayName);
+        text = string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        return text.Length > MaxTextLength ? text[..MaxTextLength] : text;
+    }
+}

@@ -1,0 +1,76 @@
+using Armadillo.Testing.FailurePoints;
+
+namespace Armadillo.Testing.Instances;
+
+/// <summary>Connects the failure points of an instance to its process.</summary>
+internal sealed class InstanceFailurePoints : IFailurePointTarget
+{
+    private const string HooksVariable = "DOTNET_STARTUP_HOOKS";
+
+    private readonly InstanceParts _parts;
+
+    public InstanceFailurePoints(InstanceParts parts)
+    {
+        _parts = parts;
+        Set = new FailurePointSet(this);
+    }
+
+    public FailurePointSet Set { get; }
+
+    public string Name => _parts.Name;
+
+    public object? CurrentRun => _parts.Run is { Process.Exited.IsCompleted: false } run ? run : null;
+
+    public string Advice => _parts.Plan.Spec.ObservesActivities ? "" : "Its activities are failure points only with ObserveActivities.";
+
+    public TimeProvider Time => _parts.Host.Time;
+
+    /// <summary>Returns the listener for the next launch; null when the instance has no failure points.</summary>
+    public FailurePointListener? Listen() => _parts.Plan.Spec.HasFailurePoints ? new FailurePointListener() : null;
+
+    /// <summary>Returns the environment of a launch with what activates the failure points.</summary>
+    public IReadOnlyDictionary<string, string> Activate(IReadOnlyDictionary<string, string> environment, FailurePointListener? listener)
+    {
+        if (listener is null)
+        {
+            return environment;
+        }
+
+        var variables = new Dictionary<string, string>(environment, StringComparer.Ordinal);
+        foreach (var (name, value) in listener.Variables)
+        {
+            variables[name] = value;
+        }
+
+        if (_parts.Plan.Spec.ObservesActivities)
+        {
+            var hook = typeof(InstanceFailurePoints).Assembly.Location;
+            var others = variables.GetValueOrDefault(HooksVariable);
+            variables[HooksVariable] = string.IsNullOrEmpty(others) ? hook : others + Path.PathSeparator + hook;
+        }
+
+        return variables;
+    }
+
+    public void Check(Fail fail)
+    {
+        _parts.Host.Use.ThrowIfShared($"A failure point of {Name}");
+        if (!_parts.Plan.Spec.HasFailurePoints)
+        {
+            throw new InvalidOperationException($"{Name} has no failure points of this kind. They need a .NET application in an "
+                + "ApplicationSpec or ApplicationFixture that references Armadillo.FailurePoints, or has ObserveActivities in its spec.");
+        }
+    }
+
+    /// <summary>Not as an operation of the instance: a start that waits for readiness is one, and would hold it up.</summary>
+    public Task CrashAsync()
+    {
+        var run = _parts.Run!;
+        run.IsKillRequested = true;
+        return _parts.Stop.KillAsync(run, CancellationToken.None);
+    }
+
+    public void Note(string text) => _parts.Note(text);
+
+    public Deadline GetDeadline(TimeSpan timeout) => _parts.Host.Deadlines.Within(timeout);
+}

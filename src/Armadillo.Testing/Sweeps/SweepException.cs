@@ -1,0 +1,11 @@
+namespace Armadillo.Testing.FailurePoints;
+
+/// <summary>A sweep has found points that break the invariant, or could prove nothing.</summary>
+public sealed class SweepException : Exception
+{
+    internal SweepException(string message, IReadOnlyList<string> brokenPoints, Exception? cause = null)
+        : base(message, cause) => BrokenPoints = brokenPoints;
+
+    /// <summary>The points that break the invariant, as <see cref="SweepOptions.Only"/> takes them.</summary>
+    public IReadOnlyList<string> BrokenPoints { get; }
+}

@@ -17,7 +17,7 @@ public sealed class ServerRemovalTests
     {
         var agency = new HealthyAgency();
         var failurePoints = new FailurePoints();
-        failurePoints.Add(FailurePoints.RemoveServerNoRetry);
+        failurePoints.Add(Debugging.FailurePoints.RemoveServerNoRetry);
         using var body = new MemoryStream("\"PRMR-1\""u8.ToArray());
         var context = new DefaultHttpContext { Request = { Method = "POST", Body = body, ContentLength = body.Length } };
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Authentication;
 using Armadillo.ArangodEmulator.Cluster;
-using Armadillo.ArangodEmulator.Debugging;
 using Armadillo.ArangodEmulator.Http;
 using Microsoft.AspNetCore.Http;
 
@@ -16,8 +15,8 @@ public sealed class ServerRemovalTests
     public async Task Without_retries_the_health_of_a_server_is_read_only_once()
     {
         var agency = new HealthyAgency();
-        var failurePoints = new FailurePoints();
-        failurePoints.Add(Debugging.FailurePoints.RemoveServerNoRetry);
+        var failurePoints = new ArangodEmulator.Debugging.FailurePoints();
+        failurePoints.Add(ArangodEmulator.Debugging.FailurePoints.RemoveServerNoRetry);
         using var body = new MemoryStream("\"PRMR-1\""u8.ToArray());
         var context = new DefaultHttpContext { Request = { Method = "POST", Body = body, ContentLength = body.Length } };
 

@@ -78,6 +78,13 @@ if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects == *.Kits.Tests* || $pro
   mysql=$!
 fi
 
+# Nor has it MongoDB. Only mongod is put on PATH.
+mongodb=
+if ! command -v mongod >/dev/null && grep -qs MongoDB.Driver $(printf '%s/*.csproj ' $projects); then
+  { scripts/install-conda-package.sh mongodb mongodb && ln -sf mongodb/bin/mongod artifacts/tools/mongod; } &
+  mongodb=$!
+fi
+
 # Container tests have their own engine, which starts while everything is built. If it cannot start, they are skipped, and its error is the reason.
 engine=
 if grep -rqs --include='*.cs' --include='*.csproj' ContainerFact $projects; then
@@ -110,6 +117,7 @@ wait $emulator || fail "The build failed."
 wait $format || { head -20 "$results/format"; fail "Run: dotnet format whitespace . --folder"; }
 wait $tools
 [ -z "$mysql" ] || wait "$mysql" || echo "Tests that need MySQL are skipped." >&2
+[ -z "$mongodb" ] || wait "$mongodb" || echo "Tests that need MongoDB are skipped." >&2
 if [ -d emulator/artifacts/native ]; then
   find tests samples emulator/tests -path "*/bin/$configuration/*/arangod-emulator" -type d -exec cp -au emulator/artifacts/native/. {} \;
 fi

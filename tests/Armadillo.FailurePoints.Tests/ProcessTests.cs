@@ -30,7 +30,7 @@ public sealed class ProcessTests(Web web) : IClassFixture<Web>
         await using (var point = await Points.SetAsync(Name, Fail.Return("a b\nç").AfterSkipping(1).Times(2)))
         {
             Assert.Equal(["passed", "a b\nç", "a b\nç", "passed"], await HitAsync(Name, 4));
-            Assert.Equal(2, point.HitCount);
+            Assert.Equal(2, await point.CountHitsAsync());
         }
 
         await using (await Points.SetAsync("na*", Fail.Throw("on purpose")))
@@ -69,7 +69,7 @@ public sealed class ProcessTests(Web web) : IClassFixture<Web>
         pause.ReleaseOne();
 
         Assert.Equal(("passed", "passed"), (await first, await web.HitAsync("wait")));
-        Assert.Equal((false, 1), (second.IsCompleted, delay.HitCount));
+        Assert.Equal((false, 1), (second.IsCompleted, await delay.CountHitsAsync()));
         await pause.DisposeAsync();
         Assert.Equal("passed", await second);
     }
@@ -99,7 +99,7 @@ public sealed class ProcessTests(Web web) : IClassFixture<Web>
 
         using var response = await web["web"].HttpClient.GetAsync("/call");
 
-        Assert.Equal((500, 1), ((int)response.StatusCode, point.HitCount));
+        Assert.Equal((500, 1), ((int)response.StatusCode, await point.CountHitsAsync()));
     }
 
     [Fact]

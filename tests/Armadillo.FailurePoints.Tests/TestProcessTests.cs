@@ -18,7 +18,7 @@ public sealed class TestProcessTests(FailurePointSet points)
         Assert.Null(await ofOtherTest);
         Assert.Equal("The failure point 'shared' was hit.", Assert.Throws<FailPointException>(() => FailPoint.Hit("shared")).Message);
         await Assert.ThrowsAsync<FailPointException>(() => Task.Run(async () => await FailPoint.HitAsync("shared")));
-        Assert.Equal(2, point.HitCount);
+        Assert.Equal(2, await point.CountHitsAsync());
     }
 
     [Fact]

@@ -1,8 +1,11 @@
 using System.Text;
 using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.MongoDb;
 using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Redis;
 using Microsoft.Extensions.DependencyInjection;
+using MongoDB.Bson;
+using MongoDB.Driver;
 using MySqlConnector;
 using RabbitMQ.Client;
 using StackExchange.Redis;
@@ -144,6 +147,22 @@ public sealed class KitImageTests : ContainerTest
             await using var command = new MySqlCommand("SELECT h FROM t", connection);
 
             Assert.Equal(9, await command.ExecuteScalarAsync());
+        });
+    }
+
+    [MongoImageFact]
+    public async Task A_test_has_a_MongoDB_database_in_a_container()
+    {
+        const string Image = "armadillo-tests/mongo:8";
+        var executable = MongoImageFactAttribute.Executable!;
+        await DebianImage.CreateAsync(Image, executable, "/usr/share/zoneinfo/Asia/Tokyo", Path.GetDirectoryName(executable)!);
+
+        await UseAsync<TestMongoDb>(new MongoDbSpec { Image = Image }, async database =>
+        {
+            var orders = new MongoClient(database.ConnectionString).GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
+            await orders.InsertOneAsync([]);
+
+            Assert.Equal(1, await orders.CountDocumentsAsync("{}"));
         });
     }
 

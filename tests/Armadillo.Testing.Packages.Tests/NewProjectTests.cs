@@ -10,7 +10,8 @@ public sealed class NewProjectTests(Installation installation)
     private const string Containers = "Armadillo.Testing.Containers";
 
     private static readonly string[] _templateServers = ["arangodb", "postgres", "redis", "program"];
-    private static readonly string[] _kitsBeyondTemplate = ["Armadillo.Testing.MariaDb", "Armadillo.Testing.RabbitMq"];
+    private static readonly string[] _kitsBeyondTemplate =
+        ["Armadillo.Testing.MariaDb", "Armadillo.Testing.MongoDb", "Armadillo.Testing.RabbitMq"];
 
     private static readonly string[] _packagesOfTemplate =
     [
@@ -59,7 +60,7 @@ public sealed class NewProjectTests(Installation installation)
 
     [Fact]
     public async Task The_other_kits_work_when_their_packages_are_added() =>
-        AssertPassed(2, await RunUserTestsAsync("KitTests", _kitsBeyondTemplate));
+        AssertPassed(3, await RunUserTestsAsync("KitTests", _kitsBeyondTemplate));
 
     [ContainerFact]
     public async Task Containers_work_when_their_package_is_added() =>

@@ -168,7 +168,7 @@ public sealed partial class ArchitectureTests
 
     private static string GetThisFilePath([CallerFilePath] string path = "") => path;
 
-    [GeneratedRegex("arango|postgres|pgbouncer|redis|rabbitmq|mariadb", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("arango|postgres|pgbouncer|redis|rabbitmq|mariadb|mongo", RegexOptions.IgnoreCase)]
     private static partial Regex KitNames();
 
     [GeneratedRegex("(?<!:)//.*")]

@@ -120,7 +120,7 @@ public sealed partial class CommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("is neither single, agency, cluster, mariadb, postgres, rabbitmq or redis nor a file", "up", "nothing")]
+    [InlineData("is neither single, agency, cluster, mariadb, mongodb, postgres, rabbitmq or redis nor a file", "up", "nothing")]
     [InlineData("--dbservers is an option of: armadillo up cluster", "up", "redis", "--dbservers", "3")]
     [InlineData("--server is an option of: armadillo up single, agency or cluster", "up", "postgres", "--server", "emulator")]
     [InlineData("--coordinators: ", "up", "cluster", "--server", "emulator", "--coordinators", "many")]

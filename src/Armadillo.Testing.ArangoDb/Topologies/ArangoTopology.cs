@@ -25,10 +25,17 @@ public abstract partial class ArangoTopology : IAsyncDisposable
         _connection = new ArangoTopologyClient(topology, spec.CreateSecrets().GetToken(topology.Workspace.Directory), () => ArangoHttpClientFactory.CreateClient(topology, spec.Http2, spec.UnixSockets), time);
         _session = spec.RenewToken is { } renewToken ? new UserSession(Token!, renewToken, token => _connection.Token = token, time) : null;
         Spec = spec;
-        _servers = new ServerList(() => GetInstances(topology, spec), instance => new ArangoServer(instance, _connection, spec.Arangod!, spec.Credentials));
+        _servers = new ServerList(() => GetInstances(topology, spec), CreateServer);
         TopologyFailurePoints = new TopologyFailurePoints(topology, Servers);
         Changes = new TemporaryChanges(topology.Events);
         topology.CrashReports.AddDetails(_ => TopologyFailurePoints.Describe().Concat(Changes.Describe()).Concat(AgencyDumpFiles.StartWritingAfterCrash(topology, Servers, Token)));
+
+        ArangoServer CreateServer(Instance instance)
+        {
+            var server = new ArangoServer(instance, _connection, spec.Arangod!, spec.Credentials);
+            instance.FailurePoints.UseServer(new ServerFailurePoints(server, () => TopologyFailurePoints!));
+            return server;
+        }
     }
 
     /// <summary>The topology with its instances, events, crashes and directory.</summary>

@@ -113,7 +113,7 @@ public sealed class TestScope
 
         var end = new TestEnd(outcome, failure);
         var points = _failurePoints.Set.Points;
-        _failurePoints.Set.Remove(points);
+        await _failurePoints.Set.RemoveAsync(points, CancellationToken.None).ConfigureAwait(false);
         FailurePointResults.Report(points, end);
         await _lateTurns.EndAsync(end).ConfigureAwait(false);
         foreach (var step in _begunSteps)

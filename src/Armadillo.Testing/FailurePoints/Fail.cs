@@ -26,7 +26,7 @@ public sealed record Fail
 
     internal int Skips { get; private init; }
 
-    internal (double Value, int Seed)? Probability { get; private init; }
+    internal (double Value, int? Seed)? Probability { get; private init; }
 
     internal bool SurvivesRestarts { get; private init; }
 
@@ -50,6 +50,10 @@ public sealed record Fail
         return new(FailAction.Return) { Text = value };
     }
 
+    /// <summary>Turns on a point of a server, whose code decides what happens there.</summary>
+    /// <param name="data">Arguments of the point, in the format of the server. Default: none.</param>
+    public static Fail Enable(string? data = null) => new(FailAction.Enable) { Text = data };
+
     /// <summary>Acts only once.</summary>
     public Fail Once() => Times(1);
 
@@ -69,8 +73,8 @@ public sealed record Fail
 
     /// <summary>Acts on a random share of the callers. The same seed selects the same ones, by their order.</summary>
     /// <param name="probability">Above 0, and at most 1.</param>
-    /// <param name="seed">Seed of the random numbers.</param>
-    public Fail WithProbability(double probability, int seed) => probability is > 0 and <= 1
+    /// <param name="seed">Seed of the random numbers. Default: none, so each run selects others.</param>
+    public Fail WithProbability(double probability, int? seed = null) => probability is > 0 and <= 1
         ? this with { Probability = (probability, seed) }
         : throw new ArgumentOutOfRangeException(nameof(probability), probability, "It must be above 0, and at most 1.");
 
@@ -90,7 +94,8 @@ public sealed record Fail
                 ? string.Create(culture, $"delay by {Duration.TotalMilliseconds} ms")
                 : Action.ToString().ToLowerInvariant(),
             Skips > 0 ? string.Create(culture, $"after skipping {Skips}") : null,
-            Probability is var (value, seed) ? string.Create(culture, $"with probability {value} and seed {seed}") : null,
+            Probability is var (value, _) ? string.Create(culture, $"with probability {value}") : null,
+            Probability is (_, { } seed) ? string.Create(culture, $"seed {seed}") : null,
             Limit == int.MaxValue ? null : Limit == 1 ? "once" : string.Create(culture, $"{Limit} times"),
         ];
         return string.Join(", ", parts.OfType<string>());
@@ -104,4 +109,5 @@ internal enum FailAction
     Pause,
     Crash,
     Return,
+    Enable,
 }

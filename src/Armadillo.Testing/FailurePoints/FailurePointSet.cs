@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Armadillo.FailurePoints;
 
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>
-/// The failure points of an application: <c>FailurePoints</c> of its instance, or for code in the test process, what the test class asks
-/// for in its constructor. The points of a test are cleared after it, and one that never acted fails it.
+/// The failure points of an application or a server: <c>FailurePoints</c> of its instance, or for code in the test process, what the test
+/// class asks for in its constructor. The points of a test are cleared after it, and one that never acted fails it.
 /// </summary>
 public sealed class FailurePointSet
 {
@@ -16,6 +17,7 @@ public sealed class FailurePointSet
     private readonly IFailurePointTarget _target;
     private readonly ConcurrentDictionary<string, bool> _passedNames = [];
     private ImmutableList<ActiveFailurePoint> _points = [];
+    private IServerFailurePoints? _server;
 
     internal FailurePointSet(IFailurePointTarget target) => _target = target;
 
@@ -25,37 +27,45 @@ public sealed class FailurePointSet
     /// <summary>The points that were set and not removed, including those that are cleared.</summary>
     internal IReadOnlyList<ActiveFailurePoint> Points => _points;
 
-    /// <summary>Sets a failure point. It acts on every caller that arrives after this call. The process need not be running.</summary>
-    /// <param name="name">The name in the application's code. With <c>*</c> at its end, all names that begin like it.</param>
-    /// <param name="fail">What it does, for example <c>Fail.Crash.Once()</c>.</param>
+    /// <summary>Sets a failure point. It acts on every caller that arrives after this call. An application need not be running.</summary>
+    /// <param name="name">The name in the code. For an application, <c>*</c> at its end means all names that begin like it.</param>
+    /// <param name="fail">What it does, for example <c>Fail.Crash.Once()</c>; for a server, <c>Fail.Enable()</c>.</param>
     /// <param name="cancellationToken">Cancels it.</param>
-    /// <exception cref="InvalidOperationException">The application has no failure points, or cannot do that.</exception>
-    public Task<ActiveFailurePoint> SetAsync(string name, Fail fail, CancellationToken cancellationToken = default)
+    /// <exception cref="InvalidOperationException">The instance has no failure points, or cannot set this one now.</exception>
+    /// <exception cref="NotSupportedException">The instance lacks the action or the mode; the message names it.</exception>
+    public async Task<ActiveFailurePoint> SetAsync(string name, Fail fail, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(fail);
         cancellationToken.ThrowIfCancellationRequested();
-        return Task.FromResult(Set(
-            name, fail, hit => hit.Name == name || (name is [.., '*'] && hit.Name.StartsWith(name[..^1], StringComparison.Ordinal))));
+        return _server is { } server
+            ? await SetOnServerAsync(server, name, fail, cancellationToken).ConfigureAwait(false)
+            : Set(name, fail, hit => hit.Name == name || (name is [.., '*'] && hit.Name.StartsWith(name[..^1], StringComparison.Ordinal)));
     }
+
+    /// <summary>Connects these points to a server that has its own. For kits.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public void UseServer(IServerFailurePoints server) => _server = server ?? throw new ArgumentNullException(nameof(server));
 
     internal ActiveFailurePoint Set(string name, Fail fail, Func<FailurePointHit, bool> matches)
     {
         _target.Check(fail);
-        var point = new ActiveFailurePoint(name, fail, _target, matches, () => ExplainMiss(name));
-        ImmutableInterlocked.Update(ref _points, all => all.Add(point));
-        _target.Note($"failure point '{name}' set: {fail}");
-        return point;
+        return fail.Action == FailAction.Enable
+            ? throw new NotSupportedException($"Fail.Enable is for the points of a server. For {_target.Name}, say what the point does.")
+            : Add(new ApplicationFailurePoint(name, fail, _target, matches, () => ExplainMiss(name)));
     }
 
     /// <summary>Clears and forgets points. The callers that they hold get an exception, so that they do no more work.</summary>
-    internal void Remove(IReadOnlyList<ActiveFailurePoint> points)
+    internal async Task RemoveAsync(IReadOnlyList<ActiveFailurePoint> points, CancellationToken cancellationToken)
     {
         ImmutableInterlocked.Update(ref _points, all => all.RemoveRange(points));
-        foreach (var point in points)
+        foreach (var point in points.OfType<ApplicationFailurePoint>())
         {
-            point.Clear(ActiveFailurePoint.Compose(TestHostClient.Throw, $"The test that set the failure point '{point.Name}' has ended."));
+            var message = $"The test that set the failure point '{point.Name}' has ended.";
+            point.Clear(ApplicationFailurePoint.Compose(TestHostClient.Throw, message));
         }
+
+        await Task.WhenAll(points.Select(point => point.ClearAsync(cancellationToken))).ConfigureAwait(false);
     }
 
     /// <summary>Returns the response to a caller. The oldest point that acts decides.</summary>
@@ -67,8 +77,35 @@ public sealed class FailurePointSet
         }
 
         Passed?.Invoke(hit);
-        return _points.Select(point => point.TryAct(hit, cancellationToken)).FirstOrDefault(response => response is not null)
-            ?? Task.FromResult(TestHostClient.Continue);
+        return _points.OfType<ApplicationFailurePoint>().Select(point => point.TryAct(hit, cancellationToken))
+            .FirstOrDefault(response => response is not null) ?? Task.FromResult(TestHostClient.Continue);
+    }
+
+    private async Task<ActiveFailurePoint> SetOnServerAsync(
+        IServerFailurePoints server, string name, Fail fail, CancellationToken cancellationToken)
+    {
+        _target.CheckAccess();
+        var mode = new ServerFailMode(fail, _target.Name);
+        if (_target.CurrentRun is null || _target.IsSuspended)
+        {
+            throw new InvalidOperationException($"The failure point '{name}' cannot be set, because {_target.Name} is not running.");
+        }
+
+        if (_points.OfType<ServerFailurePoint>().FirstOrDefault(point => point.IsSet && point.Name == name) is { } other)
+        {
+            throw new InvalidOperationException($"The {other} is still set, and a server has one mode for each name. Dispose it first.");
+        }
+
+        var created = new ServerFailurePoint(name, fail, _target, server);
+        await server.SetAsync(name, mode, cancellationToken).ConfigureAwait(false);
+        return Add(created);
+    }
+
+    private ActiveFailurePoint Add(ActiveFailurePoint point)
+    {
+        ImmutableInterlocked.Update(ref _points, all => all.Add(point));
+        _target.Note($"failure point '{point.Name}' set: {point.Fail}");
+        return point;
     }
 
     private string ExplainMiss(string name) => Spelling.FindNearest(name, _passedNames.Keys) switch

@@ -9,12 +9,17 @@ internal interface IFailurePointTarget
     /// <summary>Identifies the running process; null when none runs.</summary>
     object? CurrentRun { get; }
 
+    bool IsSuspended { get; }
+
     /// <summary>Says why a point that the process has never passed may be out of reach; empty when nothing is known.</summary>
     string Advice { get; }
 
     TimeProvider Time { get; }
 
-    /// <exception cref="InvalidOperationException">The point could not work.</exception>
+    /// <exception cref="InvalidOperationException">Other tests use the process, too.</exception>
+    void CheckAccess();
+
+    /// <exception cref="InvalidOperationException">The point of an application could not work.</exception>
     void Check(Fail fail);
 
     /// <summary>Kills the process and waits for its exit, which is expected.</summary>

@@ -31,6 +31,8 @@ internal sealed class LocalFailurePoints : IFailurePointTarget
 
     public object? CurrentRun => this;
 
+    public bool IsSuspended => false;
+
     public string Advice =>
         "Only code that the test calls sees its points; for a WebApplicationFactory, set Server.PreserveExecutionContext to true.";
 
@@ -38,6 +40,10 @@ internal sealed class LocalFailurePoints : IFailurePointTarget
 
     /// <summary>Makes these the points of everything that the caller calls.</summary>
     public void Enter() => _current.Value = this;
+
+    public void CheckAccess()
+    {
+    }
 
     public void Check(Fail fail)
     {

@@ -61,7 +61,7 @@ public sealed class Instance : IInstanceInfo
     /// <summary>All connections to it, for a fault such as <c>DropResponsesAsync</c>. Its methods select some of them.</summary>
     public ConnectionSelection Connections => new(this);
 
-    /// <summary>The failure points of a .NET application.</summary>
+    /// <summary>The failure points of a .NET application, or of a server whose kit offers them.</summary>
     public FailurePointSet FailurePoints => _parts.FailurePoints.Set;
 
     /// <summary>Its directories.</summary>

@@ -21,6 +21,8 @@ internal sealed class InstanceFailurePoints : IFailurePointTarget
 
     public object? CurrentRun => _parts.Run is { Process.Exited.IsCompleted: false } run ? run : null;
 
+    public bool IsSuspended => _parts.State == InstanceState.Suspended;
+
     public string Advice => _parts.Plan.Spec.ObservesActivities ? "" : "Its activities are failure points only with ObserveActivities.";
 
     public TimeProvider Time => _parts.Host.Time;
@@ -52,9 +54,11 @@ internal sealed class InstanceFailurePoints : IFailurePointTarget
         return variables;
     }
 
+    public void CheckAccess() => _parts.Host.Use.ThrowIfShared($"A failure point of {Name}");
+
     public void Check(Fail fail)
     {
-        _parts.Host.Use.ThrowIfShared($"A failure point of {Name}");
+        CheckAccess();
         if (!_parts.Plan.Spec.HasFailurePoints)
         {
             throw new InvalidOperationException($"{Name} has no failure points of this kind. They need a .NET application in an "

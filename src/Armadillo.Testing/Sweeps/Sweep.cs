@@ -108,7 +108,7 @@ internal sealed class Sweep(
         }
         finally
         {
-            application.FailurePoints.Remove([active]);
+            await application.FailurePoints.RemoveAsync([active], CancellationToken.None).ConfigureAwait(false);
         }
 
         if (!options.Throw)

@@ -1,4 +1,5 @@
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.FailurePoints;
 
 namespace Armadillo.Testing.ArangoDb.Tests.FailurePoints;
 
@@ -14,6 +15,23 @@ public sealed class FailurePointsTests : IAsyncLifetime
     {
         await _cluster.DisposeAsync();
         await _lab.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task The_points_of_an_instance_are_those_of_its_server_and_refuse_what_it_lacks()
+    {
+        var server = _cluster.DbServers[0];
+        var points = server.Instance.FailurePoints;
+
+        await using (var point = await points.SetAsync("Some::place", Fail.Enable()))
+        {
+            Assert.Equal(["Some::place"], await _cluster.FailurePoints.ListAsync(server));
+            await Assert.ThrowsAsync<NotSupportedException>(() => point.WaitForHitAsync());
+        }
+
+        var refusal = await Assert.ThrowsAsync<NotSupportedException>(() => points.SetAsync("Some::place", Fail.Enable().Once()));
+        Assert.StartsWith("dbserver-1 does not support Once", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(await _cluster.FailurePoints.ListAsync(server));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Armadillo.Testing;
 using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.MongoDb;
 using Armadillo.Testing.RabbitMq;
 using MySqlConnector;
 using Xunit;
@@ -35,4 +36,11 @@ public sealed class QueueTests(TestVirtualHost host) : IClassFixture<Broker>
 {
     [Fact]
     public async Task The_virtual_host_has_no_queues() => Assert.Empty(await host.GetQueueLengthsAsync());
+}
+
+// Without a server, which not every machine can install.
+public sealed class DocumentTests
+{
+    [Fact]
+    public void The_kit_has_its_BSON_library() => Assert.Equal("enable, once", CommandFailure.Error(1, "insert").Once().ToString());
 }

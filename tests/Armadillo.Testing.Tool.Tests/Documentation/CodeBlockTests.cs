@@ -15,6 +15,7 @@ public sealed partial class CodeBlockTests
         using Armadillo.Testing.Containers; using Armadillo.Testing.Postgres; using Armadillo.Testing.Redis; using Armadillo.Testing.RabbitMq; using Armadillo.Testing.MariaDb; using Armadillo.Testing.Kits;
         using Microsoft.AspNetCore.Hosting; using Microsoft.AspNetCore.Mvc.Testing; using Microsoft.Extensions.Logging;
         using Microsoft.EntityFrameworkCore; using Npgsql; using Armadillo.Testing.FailurePoints;
+        using Armadillo.Testing.MongoDb; using MongoDB.Bson; using MongoDB.Driver;
         """;
 
     /// <summary>What the docs take for granted: the application under test, and variables whose meaning their names tell.</summary>

@@ -1,0 +1,40 @@
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.MongoDb;
+using MongoDB.Bson;
+using MongoDB.Driver;
+
+namespace Outbox.Tests;
+
+public sealed class ReplicaSet : MongoDbFixture
+{
+    protected override MongoDbSpec Configure(MongoDbSpec spec) => spec with { Members = 3 };
+}
+
+public sealed class RetriedWriteTests(MongoDbServer mongo) : IClassFixture<ReplicaSet>
+{
+    [MongoFact]
+    public async Task A_write_whose_response_is_lost_is_retried_and_applied_once()
+    {
+        var stock = new MongoClient(mongo.ConnectionString).GetDatabase("shop").GetCollection<BsonDocument>("stock");
+        await stock.InsertOneAsync(new("count", 10));
+        var primary = await mongo.WaitForPrimaryAsync();
+
+        // The server commits the write, and then closes the connection.
+        await using var point = await primary.FailurePoints.SetAsync("onPrimaryTransactionalWrite", Fail.Enable().Once());
+        await stock.UpdateOneAsync("{}", "{ $inc: { count: -1 } }");
+
+        Assert.Equal(1, await point.CountHitsAsync());
+        Assert.Equal(9, (await stock.Find("{}").SingleAsync())["count"]);
+    }
+}
+
+/// <summary>Skips a test where MongoDB is not installed.</summary>
+public sealed class MongoFactAttribute : FactAttribute
+{
+    public MongoFactAttribute()
+    {
+        var directories = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
+        var executable = OperatingSystem.IsWindows() ? "mongod.exe" : "mongod";
+        Skip = directories.Any(directory => File.Exists(Path.Combine(directory, executable))) ? null : "needs mongod on PATH";
+    }
+}

@@ -1,0 +1,33 @@
+using Armadillo.Testing.FailurePoints;
+using MongoDB.Bson;
+
+namespace Armadillo.Testing.MongoDb;
+
+/// <summary>What the failure point <c>failCommand</c> does, for <see cref="MongoDbServer.FailCommandAsync"/>.</summary>
+public static class CommandFailure
+{
+    /// <summary>Responds with an error instead of running the command.</summary>
+    /// <param name="code">The error code, for example 11000 for a duplicate key.</param>
+    /// <param name="commands">Names of commands, for example <c>insert</c>.</param>
+    public static Fail Error(int code, params IReadOnlyList<string> commands) => Create(commands, new("errorCode", code));
+
+    /// <summary>Closes the connection instead of running the command.</summary>
+    /// <param name="commands">Names of commands, for example <c>insert</c>.</param>
+    public static Fail CloseConnection(params IReadOnlyList<string> commands) => Create(commands, new("closeConnection", true));
+
+    /// <summary>Runs the command after a delay.</summary>
+    /// <param name="duration">The delay.</param>
+    /// <param name="commands">Names of commands, for example <c>find</c>.</param>
+    public static Fail Delay(TimeSpan duration, params IReadOnlyList<string> commands)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(duration, TimeSpan.Zero);
+        return Create(commands, new() { { "blockConnection", true }, { "blockTimeMS", (long)Math.Ceiling(duration.TotalMilliseconds) } });
+    }
+
+    private static Fail Create(IReadOnlyList<string> commands, BsonDocument data)
+    {
+        ArgumentNullException.ThrowIfNull(commands);
+        ArgumentOutOfRangeException.ThrowIfZero(commands.Count);
+        return Fail.Enable(data.Add("failCommands", new BsonArray(commands)).ToString());
+    }
+}

@@ -1,0 +1,94 @@
+using System.Globalization;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.MongoDb.FailurePoints;
+using Armadillo.Testing.MongoDb.Protocol;
+
+namespace Armadillo.Testing.MongoDb;
+
+/// <summary>A running MongoDB server or replica set. After each test that asks for it, it is back at its baseline.</summary>
+[ExclusiveAccess]
+public sealed class MongoDbServer
+{
+    private const int StepDownSeconds = 20;
+
+    private static readonly TimeSpan _dropTimeout = TimeSpan.FromSeconds(30);
+
+    private int _databaseCount;
+
+    internal MongoDbServer(Topology topology, IReadOnlyList<Instance> members)
+    {
+        (Topology, Members) = (topology, members);
+        foreach (var member in members)
+        {
+            member.FailurePoints.UseServer(new MemberFailurePoints(member));
+        }
+    }
+
+    /// <summary>The processes: kill them, isolate them, set their failure points.</summary>
+    public IReadOnlyList<Instance> Members { get; }
+
+    /// <summary>The first member, which is the only one of a single server.</summary>
+    public Instance Instance => Members[0];
+
+    /// <summary>Connection string for any driver, with all members and the database of the spec.</summary>
+    public string ConnectionString => Instance.Access["connectionString"];
+
+    internal Topology Topology { get; }
+
+    /// <summary>Waits until exactly one running member is the primary, and returns it.</summary>
+    /// <param name="timeout">Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="WaitTimeoutException">There is none, or several; the message has the role of each member.</exception>
+    public Task<Instance> WaitForPrimaryAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Topology.WaitForLeaderAsync(Members, timeout, cancellationToken);
+
+    /// <summary>Makes the primary hand over to a secondary that has caught up, and returns the new primary.</summary>
+    /// <exception cref="InvalidOperationException">It is a single server, or no secondary can take over.</exception>
+    public async Task<Instance> StepDownAsync(CancellationToken cancellationToken = default)
+    {
+        if (Members.Count == 1)
+        {
+            throw new InvalidOperationException($"{Instance.Name} has no secondary. Set {nameof(MongoDbSpec.Members)} in its spec to 3.");
+        }
+
+        var primary = await WaitForPrimaryAsync(null, cancellationToken).ConfigureAwait(false);
+        await MongoConnection.RunAsync(primary, new("replSetStepDown", StepDownSeconds), cancellationToken).ConfigureAwait(false);
+        return await Topology.WaitForNewLeaderAsync(primary, null, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Sets the failure point <c>failCommand</c> on the primary.</summary>
+    /// <param name="fail">For example <c>CommandFailure.CloseConnection("insert").Once()</c>.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public async Task<ActiveFailurePoint> FailCommandAsync(Fail fail, CancellationToken cancellationToken = default)
+    {
+        var primary = await WaitForPrimaryAsync(null, cancellationToken).ConfigureAwait(false);
+        return await primary.FailurePoints.SetAsync("failCommand", fail, cancellationToken).ConfigureAwait(false);
+    }
+
+    internal async Task<MongoConnection> ConnectToPrimaryAsync(CancellationToken cancellationToken) => await MongoConnection
+        .OpenAsync(await WaitForPrimaryAsync(null, cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+
+    /// <summary>No name is used twice, so a late write of one test cannot reach another.</summary>
+    internal TestMongoDb CreateDatabase()
+    {
+        var name = string.Create(CultureInfo.InvariantCulture, $"armadillo_test_{Interlocked.Increment(ref _databaseCount)}");
+        return new TestMongoDb(name, MongoUrl.WithDatabase(ConnectionString, name));
+    }
+
+    /// <summary>Repeated, because an election may interrupt it.</summary>
+    internal Task DropAsync(TestMongoDb database) => Topology.WaitForAsync(
+        $"the database {database.Name} is dropped",
+        async token =>
+        {
+            using var primary = await ConnectToPrimaryAsync(token).ConfigureAwait(false);
+            await Transactions.AbortAsync(primary, database.Name, token).ConfigureAwait(false);
+            return await primary.RunAsync(database.Name, new("dropDatabase", 1), token).ConfigureAwait(false);
+        },
+        timeout: _dropTimeout);
+
+    internal async Task<IReadOnlyList<string>> DescribeAsync(CancellationToken cancellationToken)
+    {
+        var status = await MongoConnection.RunAsync(Instance, new("replSetGetStatus", 1), cancellationToken).ConfigureAwait(false);
+        return [.. Members.Zip(status["members"].AsBsonArray, (member, state) => $"{member.Name}: {state}")];
+    }
+}

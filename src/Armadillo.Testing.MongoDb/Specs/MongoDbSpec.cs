@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MongoDb.Baselines;
+using Armadillo.Testing.MongoDb.Specs;
+using Microsoft.Extensions.DependencyInjection;
+
+[assembly: UpCommand<Armadillo.Testing.MongoDb.MongoDbSpec>("mongodb")]
+
+namespace Armadillo.Testing.MongoDb;
+
+/// <summary>A MongoDB server or replica set for tests, version 5 or later. Immutable; change it with <c>with</c>.</summary>
+public sealed record MongoDbSpec : ITopologySpec
+{
+    [FingerprintIgnore]
+    private ImmutableHashSet<string> _assignedProperties = [];
+
+    /// <summary>Name of the first member; the others get the suffixes <c>-2</c>, <c>-3</c> and so on. Default: <c>mongodb</c>.</summary>
+    public string Name { get; init; } = "mongodb";
+
+    /// <summary>Runs the servers from an image, for example <c>mongo:8</c>. Default: none.</summary>
+    public string? Image { get; init => field = Assign(value); }
+
+    /// <summary>The executable: a path, or a name on PATH. Default: <c>mongod</c>.</summary>
+    public string? Executable { get; init => field = Assign(value); }
+
+    /// <summary>Number of members, 1 to 7. A single server is a replica set, too, so that it has transactions. Default: 1.</summary>
+    public int Members { get; init => field = Assign(value); } = 1;
+
+    /// <summary>The database of the connection string. Default: <c>test</c>.</summary>
+    public string Database { get; init => field = Assign(value); } = "test";
+
+    /// <summary>Server parameters, as for <c>--setParameter</c>. They override those of this library. Default: none.</summary>
+    public IReadOnlyDictionary<string, string> Settings { get; init => field = Assign(value); } = new Dictionary<string, string>();
+
+    /// <summary>More arguments of each server. Default: none.</summary>
+    public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
+
+    /// <inheritdoc/>
+    public TopologySpec ToTopologySpec() => MongoDbTopologyBuilder.Build(this);
+
+    /// <summary>Whether both describe the same servers, so that fixtures can share them.</summary>
+    public bool Equals(MongoDbSpec? other) => SpecEquality.AreEqual(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Name, Image, Members);
+
+    static bool ITopologySpec.SharesEqualServers => true;
+
+    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
+
+    void ITopologySpec.AddServices(IServiceCollection services) => services
+        .AddKit<MongoDbSpec, MongoDbServer>(static (topology, spec) =>
+            new MongoDbServer(topology, [.. MongoDbTopologyBuilder.GetMemberNames(spec).Select(name => topology[name])]))
+        .WithTestResource(
+            static (server, _) => Task.FromResult(server.CreateDatabase()), static (server, database) => server.DropAsync(database))
+        .WithBaseline(static server => new MongoDbBaseline(server))
+        .WithBundleSection("MongoDB members", static server => server.Instance, static (server, token) => server.DescribeAsync(token));
+
+    static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<MongoDbSpec>("MongoDb");
+
+    private T Assign<T>(T value, [CallerMemberName] string property = "")
+    {
+        _assignedProperties = _assignedProperties.Add(property);
+        return value;
+    }
+}

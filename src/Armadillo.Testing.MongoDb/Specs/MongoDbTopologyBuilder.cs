@@ -1,0 +1,110 @@
+using System.Globalization;
+using Armadillo.Testing.MongoDb.Protocol;
+
+namespace Armadillo.Testing.MongoDb.Specs;
+
+/// <summary>Builds the topology of a spec.</summary>
+internal static class MongoDbTopologyBuilder
+{
+    /// <summary>More cannot vote.</summary>
+    private const int MaxMembers = 7;
+
+    private const string ForbiddenInNames = "/\\. \"$\0";
+
+    /// <summary>Options on which the kit relies, or with which it could not connect.</summary>
+    private static readonly string[] _reservedOptions =
+        ["--port", "--bind_ip", "--dbpath", "--replSet", "--auth", "--keyFile", "--tlsMode", "--fork", "--logpath"];
+
+    /// <summary>By default each member takes half of the memory, and allocates 300 MB of journal files.</summary>
+    private static readonly Dictionary<string, string> _defaultOptions = new()
+    {
+        ["--wiredTigerCacheSizeGB"] = "0.25",
+        ["--wiredTigerEngineConfigString"] = "log=(prealloc=false,file_max=2MB)",
+    };
+
+    private static readonly Dictionary<string, string> _defaultSettings = new()
+    {
+        ["enableTestCommands"] = "1",
+        ["shutdownTimeoutMillisForSignaledShutdown"] = "0",
+        ["diagnosticDataCollectionEnabled"] = "false",
+    };
+
+    public static IEnumerable<string> GetMemberNames(MongoDbSpec spec) => Enumerable.Range(1, spec.Members)
+        .Select(number => number == 1 ? spec.Name : string.Create(CultureInfo.InvariantCulture, $"{spec.Name}-{number}"));
+
+    /// <exception cref="SpecException">The spec is invalid.</exception>
+    public static TopologySpec Build(MongoDbSpec spec)
+    {
+        if (FindProblems(spec).ToList() is [_, ..] problems)
+        {
+            throw new SpecException("MongoDB", problems);
+        }
+
+        var isListening = Condition.LogLine("Waiting for connections");
+        var member = new InstanceSpec
+        {
+            Name = spec.Name,
+            Role = spec.Name,
+
+            // In an image, it replaces the entry point, which would run it as a user without access to the directory.
+            Program = spec.Executable ?? "mongod",
+            Container = spec.Image is null ? null : new ContainerSpec(spec.Image),
+            Scheme = "mongodb",
+            Arguments = plan => GetArguments(spec, plan.Self),
+            Access = plan => GetAccess(spec, plan),
+            Readiness = isListening.Then(spec.Members == 1 ? ReplicaSet.FormedAlone : Condition.Tcp()),
+            Leader = ReplicaSet.IsPrimary,
+            LeaderMayChange = true,
+            IsImportantLogLine = static line => line.Contains("\"s\":\"F\"", StringComparison.Ordinal),
+        };
+        return new TopologySpec
+        {
+            Name = spec.Name,
+            Source = spec,
+            Instances = [.. GetMemberNames(spec).Select(name => member with { Name = name })],
+            Readiness = spec.Members == 1 ? null : ReplicaSet.Formed,
+        };
+    }
+
+    private static IEnumerable<string> FindProblems(MongoDbSpec spec)
+    {
+        if (spec.Members is < 1 or > MaxMembers)
+        {
+            yield return string.Create(CultureInfo.InvariantCulture, $"Members is {spec.Members}; it must be from 1 to {MaxMembers}.");
+        }
+
+        if (spec.Database.Length is 0 or > 63 || spec.Database.Any(ForbiddenInNames.Contains))
+        {
+            yield return $"Database is '{spec.Database}'; it must have 1 to 63 characters, without spaces and any of / \\ . \" $.";
+        }
+
+        foreach (var option in _reservedOptions.Where(option => Has(spec, option)))
+        {
+            yield return $"Arguments has {option}, which the kit sets itself or cannot work with.";
+        }
+    }
+
+    private static bool Has(MongoDbSpec spec, string option) => spec.Arguments.Any(argument => argument.Split('=')[0] == option);
+
+    /// <summary>The server refuses an option that is given twice.</summary>
+    private static IEnumerable<string> GetArguments(MongoDbSpec spec, InstanceAllocation self) =>
+    [
+        "--replSet", ReplicaSet.Name,
+        "--bind_ip", self.ListenAddress,
+        "--port", self.Port.ToString(CultureInfo.InvariantCulture),
+        "--dbpath", self.Directories.Data,
+        .. spec.Image is null && OperatingSystem.IsWindows() ? Array.Empty<string>() : ["--nounixsocket"],
+        .. _defaultOptions.Where(option => !Has(spec, option.Key)).Select(option => $"{option.Key}={option.Value}"),
+        .. spec.Settings.UnionBy(_defaultSettings, pair => pair.Key).Select(pair => $"--setParameter={pair.Key}={pair.Value}"),
+        .. spec.Arguments,
+    ];
+
+    /// <summary>A driver drops the addresses that a replica set does not advertise.</summary>
+    private static Dictionary<string, string> GetAccess(MongoDbSpec spec, PlanContext plan)
+    {
+        var ports = spec.Members == 1 ? [plan.Self.Port] : plan.GetInstancesByRole(spec.Name).Select(member => member.PeerPort);
+        var url = MongoUrl.Format(
+            [.. ports.Select(port => string.Create(CultureInfo.InvariantCulture, $"{plan.Self.Address}:{port}"))], spec.Database);
+        return new() { ["connectionString"] = url, ["url"] = url, ["database"] = spec.Database };
+    }
+}

@@ -1,0 +1,137 @@
+using Armadillo.Testing;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.DependencyInjection;
+using MongoDB.Bson;
+using MongoDB.Driver;
+
+[assembly: ArmadilloTestFramework]
+
+namespace Armadillo.Testing.MongoDb.Tests;
+
+public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : IClassFixture<MongoDbFixture>
+{
+    private readonly IMongoCollection<BsonDocument> _orders =
+        new MongoClient(database.ConnectionString).GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
+
+    [MongoFact]
+    public async Task A_single_server_has_transactions_and_keeps_them_through_a_kill()
+    {
+        using var session = await _orders.Database.Client.StartSessionAsync();
+        session.StartTransaction();
+        await _orders.InsertOneAsync(session, new("n", 1));
+        await session.CommitTransactionAsync();
+
+        await mongo.Instance.KillAsync();
+        await mongo.Instance.StartAsync();
+
+        Assert.Equal(database.Name, MongoUrl.Create(database.ConnectionString).DatabaseName);
+        Assert.Equal(1, await _orders.CountDocumentsAsync(new BsonDocument()));
+    }
+
+    [MongoFact]
+    public async Task A_failure_point_has_modes_data_and_a_count_of_its_own()
+    {
+        await using (var point = await mongo.FailCommandAsync(CommandFailure.Error(11000, "insert").Times(2)))
+        {
+            Assert.Equal([false, false, true], await InsertAsync(3));
+            await point.WaitForHitAsync(count: 2);
+        }
+
+        var skipping = await mongo.FailCommandAsync(CommandFailure.Error(11000, "insert").AfterSkipping(1));
+        Assert.Equal([true, false], await InsertAsync(2));
+        await skipping.DisposeAsync();
+
+        var briefly = CommandFailure.Delay(TimeSpan.FromMilliseconds(1), "insert");
+        await using var delay = await mongo.FailCommandAsync(briefly.WithProbability(1));
+        Assert.Equal([true], await InsertAsync(1));
+        Assert.Equal((1, 1), (await skipping.CountHitsAsync(), await delay.CountHitsAsync()));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => mongo.FailCommandAsync(CommandFailure.CloseConnection("find")));
+    }
+
+    [MongoFact]
+    public async Task What_the_server_lacks_is_refused_by_name()
+    {
+        Assert.Contains("Fail.Crash", await RefuseAsync<NotSupportedException>("failCommand", Fail.Crash));
+        Assert.Contains("a seed", await RefuseAsync<NotSupportedException>("failCommand", Fail.Enable().WithProbability(0.5, seed: 1)));
+        Assert.Contains("only one of", await RefuseAsync<NotSupportedException>("failCommand", Fail.Enable().AfterSkipping(1).Once()));
+        Assert.Contains("not a JSON document", await RefuseAsync<ArgumentException>("failCommand", Fail.Enable("{")));
+        Assert.Contains("noSuchPoint", await RefuseAsync<InvalidOperationException>("noSuchPoint", Fail.Enable()));
+
+        async Task<string> RefuseAsync<TException>(string name, Fail fail)
+            where TException : Exception =>
+            (await Assert.ThrowsAsync<TException>(() => mongo.Instance.FailurePoints.SetAsync(name, fail))).Message;
+    }
+
+    [MongoFact]
+    public async Task Dropping_the_database_of_a_test_aborts_only_its_own_open_transaction()
+    {
+        var other = mongo.CreateDatabase();
+        var client = _orders.Database.Client;
+        var ofOther = client.GetDatabase(other.Name).GetCollection<BsonDocument>("orders");
+        await ofOther.InsertOneAsync([]);
+        using var abandoned = await client.StartSessionAsync();
+        using var running = await client.StartSessionAsync();
+        abandoned.StartTransaction();
+        running.StartTransaction();
+        await ofOther.InsertOneAsync(abandoned, []);
+        await _orders.InsertOneAsync(running, []);
+
+        await mongo.DropAsync(other);
+
+        await running.CommitTransactionAsync();
+        Assert.Equal(0, await ofOther.CountDocumentsAsync(new BsonDocument()));
+        Assert.Equal(1, await _orders.CountDocumentsAsync(new BsonDocument()));
+    }
+
+    [MongoFact]
+    public async Task A_point_that_was_never_hit_fails_its_test_and_is_cleared_on_a_suspended_server()
+    {
+        await using var tests = new TestSeries<Quiet>(() => new Quiet());
+        await tests.Fixture.StartAsync();
+
+        var (_, problems) = await tests.TryRunAsync(
+            async () =>
+            {
+                await tests.Fixture.Topology["mongodb"].FailurePoints.SetAsync("failCommand", CommandFailure.Error(1, "insert"));
+                await tests.Fixture.Server.Instance.SuspendAsync();
+            },
+            [tests.Fixture]);
+
+        Assert.Equal(
+            "The failure point 'failCommand' of mongodb (enable) was never hit. If that may happen, add MayNotBeHit().",
+            Assert.IsType<FailurePointNotHitException>(Assert.Single(problems)).Message);
+        await new MongoClient(tests.Fixture.ConnectionString).GetDatabase("test").GetCollection<BsonDocument>("any").InsertOneAsync([]);
+    }
+
+    private async Task<List<bool>> InsertAsync(int count)
+    {
+        var results = new List<bool>();
+        while (results.Count < count)
+        {
+            results.Add(await Record.ExceptionAsync(() => _orders.InsertOneAsync([])) is null);
+        }
+
+        return results;
+    }
+
+    private sealed class Quiet : MongoDbFixture
+    {
+        protected override void ConfigureServices(IServiceCollection services) => services
+            .Configure<ArmadilloOptions>(options => options.Retention = Retention.Delete)
+            .Configure<TestOptions>(options => options.FailureBundles = false);
+    }
+}
+
+public sealed class SpecTests
+{
+    [Fact]
+    public void All_problems_of_a_spec_are_named()
+    {
+        var spec = new MongoDbSpec { Members = 8, Database = "a.b", Arguments = ["--auth", "--port=1"] };
+
+        var failure = Assert.Throws<SpecException>(spec.ToTopologySpec);
+
+        Assert.All(["Members is 8", "Database is 'a.b'", "--auth", "--port"], text => Assert.Contains(text, failure.Message));
+    }
+}

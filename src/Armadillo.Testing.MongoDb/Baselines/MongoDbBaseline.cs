@@ -32,7 +32,7 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
 
         if (server.Members.Count == 1)
         {
-            await SaveDataDirectoryAsync([], cancellationToken).ConfigureAwait(false);
+            await SaveDataDirectoryAsync(["mongod.lock"], cancellationToken).ConfigureAwait(false);
         }
     }
 

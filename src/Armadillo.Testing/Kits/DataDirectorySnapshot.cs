@@ -28,7 +28,7 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
         _whyMissing = "the copy is incomplete";
         try
         {
-            await CopyAsync(run is not null, cancellationToken).ConfigureAwait(false);
+            await CopyAsync(run is not null, excludedFiles, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidOperationException)
         {
@@ -87,7 +87,7 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
         await instance.Parts.Start.RunAsync(onLaunched: null, crashEndsWaits: false, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task CopyAsync(bool isRunning, CancellationToken cancellationToken)
+    private async Task CopyAsync(bool isRunning, IReadOnlyList<string> excludedFiles, CancellationToken cancellationToken)
     {
         if (Directory.Exists(directory))
         {
@@ -101,7 +101,8 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
             return;
         }
 
-        await instance.Parts.Faults.WhileSuspendedAsync(token => ServerDirectory.CopyAsync(Data, directory, token), cancellationToken)
+        await instance.Parts.Faults
+            .WhileSuspendedAsync(token => ServerDirectory.CopyAsync(Data, directory, excludedFiles, token), cancellationToken)
             .ConfigureAwait(false);
     }
 }

@@ -25,7 +25,12 @@ public static class ServerDirectory
     /// <param name="source">The directory.</param>
     /// <param name="target">An empty directory, which gets owner and mode of the source, too.</param>
     /// <param name="cancellationToken">Cancels the copying; files copied so far remain.</param>
-    public static async Task CopyAsync(string source, string target, CancellationToken cancellationToken)
+    public static Task CopyAsync(string source, string target, CancellationToken cancellationToken) =>
+        CopyAsync(source, target, unneededFiles: [], cancellationToken);
+
+    /// <summary>The same, but may leave out some files. .NET cannot copy a file that its server has locked.</summary>
+    internal static async Task CopyAsync(
+        string source, string target, IReadOnlyList<string> unneededFiles, CancellationToken cancellationToken)
     {
         if (FileOwner.NeedsCopyProgram)
         {
@@ -34,6 +39,7 @@ public static class ServerDirectory
         }
 
         var root = new DirectoryInfo(source);
+        var skipped = unneededFiles.Select(name => Path.GetFullPath(name, root.FullName)).ToHashSet();
         List<DirectoryInfo> directories = [root, .. root.EnumerateDirectories("*", new EnumerationOptions { RecurseSubdirectories = true, IgnoreInaccessible = false, AttributesToSkip = FileAttributes.ReparsePoint })];
         foreach (var directory in directories)
         {
@@ -44,7 +50,7 @@ public static class ServerDirectory
         await Parallel.ForEachAsync(directories, cancellationToken, (directory, _) =>
         {
             var parent = GetTargetPath(directory);
-            foreach (var entry in directory.EnumerateFileSystemInfos())
+            foreach (var entry in directory.EnumerateFileSystemInfos().Where(entry => !skipped.Contains(entry.FullName)))
             {
                 Copy(entry, Path.Combine(parent, entry.Name));
             }

@@ -106,6 +106,9 @@ internal static class ValueWaits
         null => "null",
         string text => $"\"{text}\"",
         ICollection items => $"[{string.Join(", ", items.Cast<object?>().Take(MaxItems))}{(items.Count > MaxItems ? ", ..." : "")}]",
-        _ => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
+        IFormattable formattable => formattable.ToString(null, CultureInfo.InvariantCulture),
+
+        // Not Convert.ToString, because some types implement IConvertible only to throw.
+        _ => value.ToString() ?? "",
     };
 }

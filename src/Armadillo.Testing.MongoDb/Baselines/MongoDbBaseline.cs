@@ -32,6 +32,8 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
 
         if (server.Members.Count == 1)
         {
+            // Without a checkpoint, the restored server would replay its oplog, in parallel and so in another order.
+            await primary.RunAsync(MongoConnection.Admin, new("fsync", 1), cancellationToken).ConfigureAwait(false);
             await SaveDataDirectoryAsync(["mongod.lock"], cancellationToken).ConfigureAwait(false);
         }
     }

@@ -46,16 +46,16 @@ internal sealed class StoredData(Catalog catalog, Dictionary<CollectionName, Lis
     /// <returns>What differs from the baseline afterwards, by the server's hashes; null when nothing does.</returns>
     public async Task<string?> RestoreAsync(MongoConnection primary, CancellationToken cancellationToken)
     {
-        for (var attempt = 0; ; attempt++)
+        var current = await Catalog.ReadAsync(primary, cancellationToken).ConfigureAwait(false);
+        for (var attempt = 1; ; attempt++)
         {
-            var current = await Catalog.ReadAsync(primary, cancellationToken).ConfigureAwait(false);
+            await UndoAsync(primary, current, cancellationToken).ConfigureAwait(false);
+            current = await Catalog.ReadAsync(primary, cancellationToken).ConfigureAwait(false);
             var change = catalog.FindChange(current);
             if (change is null || attempt == MaxAttempts)
             {
                 return change;
             }
-
-            await UndoAsync(primary, current, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -108,7 +108,9 @@ internal sealed class StoredData(Catalog catalog, Dictionary<CollectionName, Lis
                     .ConfigureAwait(false);
             }
 
-            if (now.Hash != then.Hash && now.Definition.Equals(then.Definition) && documents.TryGetValue(name, out var stored))
+            // The hash does not show the order, which also differs between members.
+            if (now.Definition.Equals(then.Definition) && documents.TryGetValue(name, out var stored)
+                && (now.Hash != then.Hash || stored.Count > 1))
             {
                 await RewriteAsync(primary, name, stored, cancellationToken).ConfigureAwait(false);
             }

@@ -6,10 +6,19 @@ namespace Armadillo.Testing.MongoDb;
 /// <summary>What the failure point <c>failCommand</c> does, for <see cref="MongoDbServer.FailCommandAsync"/>.</summary>
 public static class CommandFailure
 {
+    private const int DuplicateKey = 11000;
+
     /// <summary>Responds with an error instead of running the command.</summary>
-    /// <param name="code">The error code, for example 11000 for a duplicate key.</param>
+    /// <param name="code">
+    /// The error code, for example 11000 for a duplicate key. Some other codes need <c>errorExtraInfo</c>, without which the server aborts;
+    /// pass such data to <see cref="Fail.Enable"/>.
+    /// </param>
     /// <param name="commands">Names of commands, for example <c>insert</c>.</param>
-    public static Fail Error(int code, params IReadOnlyList<string> commands) => Create(commands, new("errorCode", code));
+    public static Fail Error(int code, params IReadOnlyList<string> commands) => Create(commands, new()
+    {
+        { "errorCode", code },
+        { "errorExtraInfo", BsonDocument.Parse("{ keyPattern: { _id: 1 }, keyValue: { _id: null } }"), code == DuplicateKey },
+    });
 
     /// <summary>Closes the connection instead of running the command.</summary>
     /// <param name="commands">Names of commands, for example <c>insert</c>.</param>

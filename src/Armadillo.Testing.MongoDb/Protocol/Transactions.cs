@@ -27,7 +27,9 @@ internal static class Transactions
     {
         var command = BsonDocument.Parse("""
             { aggregate: 1, cursor: {}, pipeline: [
-              { $currentOp: { allUsers: true, idleSessions: true } }, { $match: { 'transaction.parameters.autocommit': false } }] }
+              { $currentOp: { allUsers: true, idleSessions: true } },
+              { $match: { 'transaction.parameters.autocommit': false } },
+              { $project: { lsid: 1 } }] }
             """);
         return (await primary.ReadAsync(MongoConnection.Admin, command, cancellationToken).ConfigureAwait(false))
             .ConvertAll(operation => operation["lsid"]);

@@ -27,6 +27,7 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["agency-notice"] = ("a write in the agency until a watcher sees it, compared with a poll every 0.5 s", AgencyWatchLatency.RunAsync),
     ["container-start"] = ("redis in a container beside Testcontainers, the engine's own calls and a process", ContainerStart.RunAsync),
     ["bundle"] = ("the failure bundle of a cluster of 8 servers", BundleWriting.RunAsync),
+    ["failure-point"] = ("an inactive failure point against an empty loop", FailurePointCost.RunAsync),
     ["launch"] = ("the launcher against Process.Start", Launch.RunAsync),
 };
 if (args is not [var name] || !benchmarks.TryGetValue(name, out var benchmark))

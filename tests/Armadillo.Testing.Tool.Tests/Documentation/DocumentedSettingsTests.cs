@@ -34,6 +34,28 @@ public sealed partial class DocumentedSettingsTests : IDisposable
     /// <summary>All variables in the shell examples of one document at once, and each of its JSON files.</summary>
     public static TheoryData<string> Documents => [.. Directory.GetFiles(Path.Combine(_repository, "docs"), "*.md").Append(Path.Combine(_repository, "README.md")).Select(path => Path.GetRelativePath(_repository, path))];
 
+    [Fact]
+    public void Every_setting_is_documented_with_its_variable()
+    {
+        var documented = File.ReadLines(Path.Combine(_repository, "docs", "configuration.md"))
+            .Where(line => line.StartsWith("| `", StringComparison.Ordinal) && line.Contains("| `ARMADILLO_", StringComparison.Ordinal))
+            .Select(line => string.Join('|', line.Split('|')[1..3]).Trim())
+            .ToList();
+        var services = WithKits(new ServiceCollection()).Select(service => service.ImplementationInstance);
+        var keys = new ConfigurationKeys([.. services.OfType<RegisteredSection>()]);
+
+        // Settings that all ArangoDB specs share are documented once.
+        var expected = keys.All.Where(key => !IsInherited(key))
+            .Select(key => $"`{key.Path}` | `{keys.Aliases.FirstOrDefault(a => a.Path == key.Path)?.Variable ?? key.Variable}`").ToList();
+
+        Assert.NotEmpty(expected);
+        Assert.Empty(expected.Except(documented).Select(row => "missing: " + row));
+        Assert.Empty(documented.Except(expected).Select(row => "stale: " + row));
+
+        static bool IsInherited(ConfigurationKey key) =>
+            key.Path.Split(':') is ["ArangoDb", "Cluster" or "Agency", var name] && typeof(ArangoSpec).GetProperty(name) is not null;
+    }
+
     [Theory]
     [MemberData(nameof(Settings))]
     public void Every_setting_can_be_used_with_and_without_its_kit(string path, string value)

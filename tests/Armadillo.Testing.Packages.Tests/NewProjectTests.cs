@@ -80,7 +80,7 @@ public sealed class NewProjectTests(Installation installation)
     }
 
     [Theory]
-    [InlineData("net10.0", "6.0.11", "ARMADILLO002: Armadillo.Testing.Postgres needs Npgsql 8.0 or later, and this project uses Npgsql 6")]
+    [InlineData("net10.0", "6.0.11", "ARMADILLO004: Armadillo.Testing.Postgres needs Npgsql 8.0 or later, and this project uses Npgsql 6")]
     [InlineData("net8.0", "8.0.0", "supports: net10.0")]
     public async Task A_project_that_is_too_old_gets_a_build_error_that_says_what_is_needed(string framework, string npgsql, string error)
     {

@@ -47,7 +47,7 @@ internal static partial class SecretText
     [GeneratedRegex(@"(://[^/\s:@""]{0,100}:)[^/\s@""]{1,200}(@)")]
     private static partial Regex PasswordInAddress();
 
-    [GeneratedRegex(@"(\bpassword\s{1,9}')(?:[^']|'')*(')", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"(\b(?:password|identified\s{1,9}(?:with\s{1,9}\w{1,64}\s{1,9})?by)\s{1,9}')(?:[^']|'')*(')", RegexOptions.IgnoreCase)]
     private static partial Regex SqlPassword();
 
     [GeneratedRegex(

@@ -5,6 +5,8 @@ namespace Armadillo.Testing.Tests.Secrets;
 public sealed class SecretTextTests
 {
     [Theory]
+    [InlineData("CREATE USER app IDENTIFIED BY 'secret'", "CREATE USER app IDENTIFIED BY '***'")]
+    [InlineData("identified with caching_sha2_password by 'secret'", "identified with caching_sha2_password by '***'")]
     [InlineData("ALTER ROLE app PASSWORD 'it''s-secret' LOGIN", "ALTER ROLE app PASSWORD '***' LOGIN")]
     [InlineData("Host=a;Password='it''s-secret';Port=1", "Host=a;Password=***;Port=1")]
     [InlineData("Host=a;Password=\"say \"\"secret\"\"\";Port=1", "Host=a;Password=***;Port=1")]

@@ -31,6 +31,6 @@ public static class SweepExtensions
         ArgumentNullException.ThrowIfNull(application);
         ArgumentNullException.ThrowIfNull(action);
         ArgumentNullException.ThrowIfNull(invariant);
-        return new Sweep(fixture.ResetAsync, application, action, invariant, options ?? new(), cancellationToken).RunAsync();
+        return new CrashSweep(fixture.ResetAsync, application, action, invariant, options ?? new(), cancellationToken).RunAsync();
     }
 }

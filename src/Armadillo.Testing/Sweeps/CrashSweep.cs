@@ -10,7 +10,7 @@ namespace Armadillo.Testing.Sweeps;
 /// <summary>
 /// One sweep. A point is the n-th hit of its group within the trace of the action, so background work does not shift it.
 /// </summary>
-internal sealed class Sweep(
+internal sealed class CrashSweep(
     Func<CancellationToken, Task> resetAsync,
     Instance application,
     Func<CancellationToken, Task> actionAsync,

@@ -1,5 +1,6 @@
 using Armadillo.Testing.ArangoDb;
 using Armadillo.Testing.Scenarios;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
 namespace Armadillo.Testing.XunitV3.ScopedScenarios;
@@ -43,6 +44,13 @@ public sealed class DeclaredOnly(IFailurePoints failurePoints) : IClassFixture<D
 public sealed class AssemblyServer : ScenarioServer
 {
     public static Uri? Address { get; private set; }
+
+    /// <summary>It starts in every run, also in the one that asks for a pause and has nobody to end it.</summary>
+    protected override void ConfigureServices(IServiceCollection services)
+    {
+        base.ConfigureServices(services);
+        services.Configure<ArmadilloOptions>(options => options.PauseForDebugger = DebuggerPause.Never);
+    }
 
     protected override async Task OnStartedAsync(CancellationToken cancellationToken)
     {

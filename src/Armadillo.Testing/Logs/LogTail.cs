@@ -9,7 +9,11 @@ namespace Armadillo.Testing.Logs;
 /// </summary>
 internal sealed class LogTail : IDisposable
 {
-    private const int BufferSize = 64 * 1024;
+    /// <summary>
+    /// The array pool keeps both buffers for each thread that has read a log, and rounds their lengths up to a power of two. The decoder
+    /// needs one character more than this.
+    /// </summary>
+    private const int BufferSize = (32 * 1024) - 1;
 
     /// <summary>Longer lines continue in the next one, so that a program that never ends its line does not fill the memory.</summary>
     private const int MaxLineLength = 1024 * 1024;

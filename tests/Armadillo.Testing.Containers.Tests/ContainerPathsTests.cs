@@ -21,4 +21,12 @@ public sealed class ContainerPathsTests
     [InlineData(@"--ssl.keyfile=D:\My Keys\tls.pem", "--ssl.keyfile=/host/D/My Keys/tls.pem")]
     [InlineData(@"D:\My Keys\tls.pem.old DOMAIN\user", @"D:\My Keys\tls.pem.old DOMAIN\user")]
     public void Only_the_paths_in_a_text_change(string text, string expected) => Assert.Equal(expected, _paths.MapText(text));
+
+    [Theory]
+    [InlineData("/tmp/shop/db/copy/tmp/shop/a.sql", "/shop/db/copy/tmp/shop/a.sql")]
+    [InlineData("/shop/db/copy/tmp/shop/a.sql", "/shop/db/copy/tmp/shop/a.sql")]
+    [InlineData("/host/etc/keys/a.pem /etc/keys/a.pem", "/host/etc/keys/a.pem /host/etc/keys/a.pem")]
+    [InlineData("-D/tmp/shop/db file:///tmp/shop/a /key=/tmp/shop/b", "-D/shop/db file:///shop/a /key=/shop/b")]
+    public void A_root_in_the_middle_of_another_path_stays(string text, string expected) =>
+        Assert.Equal(expected, new ContainerPaths("/tmp/shop", ["/etc/keys"]).MapText(text));
 }

@@ -10,6 +10,9 @@ internal sealed class ContainerPaths
     /// <summary>In a text, a path ends where a shell, a list or a connection string would end it.</summary>
     private const string PathInText = """(?![\w-]|\.\w)(?:[\\/][^\\/\s"'<>|:*?;,]+)*""";
 
+    /// <summary>A root in the middle of another path is a part of that path, for example of a copy that keeps its directories.</summary>
+    private const string NotInsidePath = """(?<![\\/][^\\/\s"'<>|:*?;,=]+)""";
+
     private readonly (string Host, string Container)[] _roots;
 
     /// <summary>Creates the mapping.</summary>
@@ -47,7 +50,7 @@ internal sealed class ContainerPaths
     /// <summary>Replaces the paths in an argument, a variable or the content of a file.</summary>
     internal string MapText(string text) => !AreSeparate ? text : Regex.Replace(
         text,
-        $"(?:{string.Join('|', _roots.Select(root => Regex.Escape(root.Host)))}){PathInText}",
+        $"{NotInsidePath}(?:{string.Join('|', _roots.Select(root => Regex.Escape(root.Host)))}){PathInText}",
         path => Map(path.Value),
         RegexOptions.CultureInvariant);
 

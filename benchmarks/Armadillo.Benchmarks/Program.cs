@@ -6,6 +6,11 @@ if (args is ["once", var way])
     return 0;
 }
 
+if (args is ["check-histories", var folder])
+{
+    return HistoryChecks.Run(folder);
+}
+
 var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
 {
     ["exit-latency"] = ("from the death of an instance to the end of a pending wait", ExitLatency.RunAsync),
@@ -28,6 +33,7 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["container-start"] = ("redis in a container beside Testcontainers, the engine's own calls and a process", ContainerStart.RunAsync),
     ["bundle"] = ("the failure bundle of a cluster of 8 servers", BundleWriting.RunAsync),
     ["failure-point"] = ("an inactive failure point against an empty loop", FailurePointCost.RunAsync),
+    ["history"] = ("recording a million operations on 1,000 keys against reading the clock, and checking them", HistoryCost.RunAsync),
     ["launch"] = ("the launcher against Process.Start", Launch.RunAsync),
 };
 if (args is not [var name] || !benchmarks.TryGetValue(name, out var benchmark))
@@ -38,6 +44,7 @@ if (args is not [var name] || !benchmarks.TryGetValue(name, out var benchmark))
         Console.Error.WriteLine($"  {known,-15} {about}");
     }
 
+    Console.Error.WriteLine("  check-histories FOLDER   the verdict and time of the linearizability checker for each of Jepsen's etcd logs");
     return 64;
 }
 

@@ -3,7 +3,7 @@ using Armadillo.Testing.ArangoDb.Http;
 
 namespace Armadillo.Testing.ArangoDb.Agency;
 
-/// <summary>The condition that an agency must meet before other servers may use it.</summary>
+/// <summary>Conditions about who leads the agency.</summary>
 internal static class AgencyConditions
 {
     /// <summary>Exactly one agent leads, every agent knows all the others, and all name the same leader. The answer of a single agent is not enough.</summary>
@@ -15,6 +15,16 @@ internal static class AgencyConditions
             var agents = context.Instances.Where(instance => instance.Role == ArangoRole.Agent.ToRoleName()).ToList();
             var results = await Task.WhenAll(agents.Select(agent => GetConfigAsync(http, agent, cancellationToken))).ConfigureAwait(false);
             return Evaluate(results, size);
+        });
+
+    /// <summary>The agent claims to lead.</summary>
+    public static Condition IsLeader(TopologySecrets secrets) => Condition.When(
+        "it leads the agency",
+        async (context, cancellationToken) =>
+        {
+            var http = new ArangoHttp(context.Http, secrets.GetToken(context));
+            var (_, config, problem) = await GetConfigAsync(http, context.Target, cancellationToken).ConfigureAwait(false);
+            return config is null ? (false, problem) : (config.IsLeading && config.LeaderId == config.Id, $"in term {config.Term}");
         });
 
     internal static (bool IsMet, string Detail) Evaluate(IReadOnlyList<(string Name, AgentConfig? Config, string Problem)> results, int size)

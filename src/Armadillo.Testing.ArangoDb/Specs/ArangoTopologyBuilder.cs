@@ -75,6 +75,8 @@ internal static class ArangoTopologyBuilder
             Readiness = arangod.Image is null || role == ArangoRole.SingleServer
                 ? ServerConditions.RespondsWithRole(secrets, role)
                 : ServerConditions.RespondsWithRole(secrets, role).Then(ServerIdCopy.Made),
+            Leader = role == ArangoRole.Agent ? AgencyConditions.IsLeader(secrets) : null,
+            IsLeaderManagedByKit = true,
             Prepare = spec.Template is { } template
                 ? (context, token) => DataTemplate.CopyAsync(Path.Combine(template, spec.GetTemplateName(context.Self.Name)), context.Self.Directories.Data, token)
                 : null,

@@ -31,6 +31,9 @@ internal sealed record BundleData
 
     /// <summary>Crash reports, sanitizer reports and sections added by kits.</summary>
     public required IReadOnlyList<BundleSection> Sections { get; init; }
+
+    /// <summary>The HTML files that the test has added, by their names in the bundle.</summary>
+    public IReadOnlyList<BundleSection> Frames { get; init; } = [];
 }
 
 internal sealed record BundleInstance(

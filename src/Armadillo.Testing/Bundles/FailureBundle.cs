@@ -87,7 +87,16 @@ internal static class FailureBundle
     {
         var mask = topology.Parts.Secrets;
         mask.AddFiles();
-        var data = BundleSnapshot.Take(topology, mask, test, failure, sections);
+        var files = topology.Parts.BundleFiles.Where(file => file.Value.Test == test && File.Exists(file.Value.Path))
+            .OrderBy(file => file.Key, StringComparer.Ordinal).Select(file => (Name: file.Key, file.Value.Path)).ToList();
+        var data = BundleSnapshot.Take(topology, mask, test, failure, sections) with
+        {
+            Frames =
+            [
+                .. files.Where(file => file.Name.EndsWith(".html", StringComparison.OrdinalIgnoreCase))
+                    .Select(file => new BundleSection(file.Name, File.ReadAllText(file.Path))),
+            ],
+        };
         using var zip = new ZipArchive(File.Create(path), ZipArchiveMode.Create);
         Add("index.html", stream => stream.Write(Encoding.UTF8.GetBytes(ComposePage(data))));
         Add("events.jsonl", stream =>
@@ -102,6 +111,8 @@ internal static class FailureBundle
         {
             Add($"{CreateFileName(section.Title)}.txt", stream => stream.Write(Encoding.UTF8.GetBytes(section.Text)));
         }
+
+        files.ForEach(file => zip.CreateEntryFromFile(file.Path, $"files/{file.Name}", CompressionLevel.Fastest));
 
         // Smallest first, so that the space they do not need goes to the larger ones.
         var logs = topology.Instances.SelectMany(instance => new[] { instance.Log.StandardOutputPath, instance.Log.StandardErrorPath }.Where(File.Exists).Select(path => (instance.Name, File: new FileInfo(path))))

@@ -89,6 +89,15 @@ public sealed record InstanceSpec
     /// </summary>
     public bool LeaderMayChange { get; init; }
 
+    /// <summary>
+    /// Whether <see cref="Leader"/> only identifies the leader, because the kit waits for the election after a test itself. Default: no.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public bool IsLeaderManagedByKit { get; init; }
+
+    /// <summary>Whether the core takes care of the leader of its role.</summary>
+    internal bool HasManagedLeader => Leader is not null && !IsLeaderManagedByKit;
+
     /// <summary>Limit for the time from launch to readiness. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
 

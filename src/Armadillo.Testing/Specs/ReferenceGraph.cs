@@ -10,7 +10,7 @@ internal static class ReferenceGraph
     /// <exception cref="SpecException">An instance refers to one that does not exist, or a circle needs more than addresses.</exception>
     public static TopologySpec AddDependencies(TopologySpec spec)
     {
-        if (spec.Instances.All(instance => instance is { References.Count: 0, IsInGroup: false, Leader: null }))
+        if (spec.Instances.All(instance => instance is { References.Count: 0, IsInGroup: false, HasManagedLeader: false }))
         {
             return spec;
         }
@@ -36,7 +36,7 @@ internal static class ReferenceGraph
 
         bool ArePeers(InstanceSpec one, InstanceSpec other) =>
             (reachable[one.Name].Contains(other.Name) && reachable[other.Name].Contains(one.Name))
-            || (one.Role == other.Role && one.Leader is not null && other.Leader is not null);
+            || (one.Role == other.Role && one.HasManagedLeader && other.HasManagedLeader);
     }
 
     /// <summary>Ensures that servers offer the addresses that their circle got before they were planned.</summary>

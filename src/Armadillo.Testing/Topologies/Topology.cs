@@ -97,6 +97,39 @@ public sealed class Topology : IAsyncDisposable
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Deadline GetDeadline(TimeSpan timeout) => _parts.Deadlines.Within(timeout);
 
+    /// <summary>Returns a text without the secrets of this topology, as messages and failure bundles show it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string HideSecrets(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return _parts.Secrets.Apply(text);
+    }
+
+    /// <summary>
+    /// Adds a file to the failure bundle of the running test, which must have the topology to itself. The page of the bundle shows an
+    /// HTML file in a frame. The file is copied unchanged, so pass its texts through <see cref="HideSecrets"/>.
+    /// </summary>
+    /// <param name="name">Its path in the bundle, for example <c>chaos-1/history.jsonl</c>.</param>
+    /// <param name="path">The file. It must exist until the test has ended.</param>
+    /// <returns>Whether it was added. Without a test adapter there is no bundle.</returns>
+    public bool AddToFailureBundle(string name, string path)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(name);
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        if (name.Split('/', '\\').Any(part => part is "" or "." or ".." || part.Contains(':', StringComparison.Ordinal)))
+        {
+            throw new ArgumentException($"'{name}' is not a relative path within the bundle.", nameof(name));
+        }
+
+        if (Events.CurrentTest is not { } test)
+        {
+            return false;
+        }
+
+        _parts.BundleFiles[name] = (test, Path.GetFullPath(path));
+        return true;
+    }
+
     /// <summary>Waits for a condition about the topology as a whole.</summary>
     /// <param name="condition">The condition; it sees all instances.</param>
     /// <param name="timeout">Multiplied by the option TimeoutMultiplier.</param>

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
 using Armadillo.Testing.Disks;
@@ -67,6 +68,9 @@ internal sealed class TopologyParts : IDisposable
     public TopologyServices Services { get; }
 
     public Deadlines Deadlines { get; }
+
+    /// <summary>What a test has added to its failure bundle, by the name in the bundle.</summary>
+    public ConcurrentDictionary<string, (string Test, string Path)> BundleFiles { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Hides passwords in any text that people get to see.</summary>
     public SecretMask Secrets { get; }

@@ -25,6 +25,7 @@ internal sealed class FailureReport(Turn turn) : TestStep
         _startTime = Topology.Now;
         _runningInstances = [.. Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
         _logs = new LogSlices(Topology);
+        Topology.Parts.BundleFiles.Clear();
 
         // What parallel tests use would be counted, too.
         _usage = Options.FailureBundles && !turn.IsShared ? new ServerUsageReport(Topology) : null;

@@ -23,7 +23,8 @@ internal sealed class LeaderState(Turn turn) : TestStep
 
     public override async Task BeginAsync()
     {
-        if (!turn.IsShared && LeaderCondition.FindGroups(Topology.Instances) is { Count: > 0 } groups)
+        var members = Topology.Instances.Where(instance => instance.Plan.Spec.HasManagedLeader);
+        if (!turn.IsShared && LeaderCondition.FindGroups(members) is { Count: > 0 } groups)
         {
             _eventCount = Topology.Events.Events.Count;
             _groups = await Topology

@@ -1,0 +1,66 @@
+namespace Armadillo.Testing.Chaos.Checking;
+
+/// <summary>
+/// Finds the fewest operations that prove a violation: they contradict each other whatever became of all the others. Leaving the others out
+/// would prove nothing, because a read contradicts any history that lacks its write. So their outcome is made unknown instead.
+/// </summary>
+/// <param name="model">The model, with both of its comparers.</param>
+/// <param name="operations">The operations of one key.</param>
+/// <param name="deadEnd">Where their check has failed.</param>
+/// <param name="createBudget">Returns the budget of one more check.</param>
+internal sealed class EvidenceSearch<TState, TInput, TOutput>(
+    Model<TState, TInput, TOutput> model, Operation<TInput, TOutput>[] operations,
+    DeadEnd<TOutput> deadEnd, Func<SearchBudget> createBudget)
+{
+    /// <summary>Each attempt is a check with this many unknown operations.</summary>
+    private const int MaxOperations = 5000;
+
+    private const int MaxCandidates = 64;
+
+    private readonly int[] _begun =
+        [.. Enumerable.Range(0, operations.Length).Where(index => operations[index].Start <= operations[deadEnd.Culprit].End)];
+
+    /// <returns>The operations by their start, with the culprit last. Without a proof, those that the search suspects.</returns>
+    public (IReadOnlyList<int> Operations, bool IsProof) Find()
+    {
+        var proof = _begun.Length > MaxOperations ? null : GetCandidates().FirstOrDefault(IsProof);
+        return ([.. (proof is null ? deadEnd.Suspects : Shrink(proof)).OrderBy(index => operations[index].Start), deadEnd.Culprit],
+            proof is not null);
+    }
+
+    private IEnumerable<IReadOnlyList<int>> GetCandidates()
+    {
+        yield return [];
+        yield return [.. deadEnd.Suspects.Where(HasSucceeded)];
+
+        var since = deadEnd.Suspects.Append(deadEnd.Culprit).Min(index => operations[index].Start);
+        var earlier = _begun.Where(index => HasSucceeded(index) && index != deadEnd.Culprit)
+            .OrderBy(index => operations[index].End).ToList();
+        yield return [.. earlier.Where(index => operations[index].End >= since).Take(MaxCandidates)
+            .Union(deadEnd.Suspects.Where(HasSucceeded))];
+        yield return [.. earlier.TakeLast(MaxCandidates)];
+    }
+
+    /// <summary>Leaves out reads first, because the write that was missed says more than a read that saw it.</summary>
+    private IReadOnlyList<int> Shrink(IReadOnlyList<int> proof)
+    {
+        var reduction = new Reduction<int>(
+            [.. proof.OrderBy(index => model.IsReadOnly?.Invoke(operations[index].Input, operations[index].Output) != true)]);
+        while (reduction.Candidate is { } candidate)
+        {
+            reduction.Report(IsProof(candidate));
+        }
+
+        return reduction.Smallest;
+    }
+
+    private bool HasSucceeded(int index) => operations[index].Outcome == OperationOutcome.Succeeded;
+
+    private bool IsProof(IReadOnlyList<int> kept)
+    {
+        var weakened = Array.ConvertAll(_begun, index => index == deadEnd.Culprit || kept.Contains(index)
+            ? operations[index]
+            : operations[index] with { Outcome = OperationOutcome.Unknown, Output = default! });
+        return KeyCheck.Run(model, weakened, createBudget()).Verdict == Verdict.Violated;
+    }
+}

@@ -1,0 +1,24 @@
+namespace Armadillo.Testing.Chaos.Checking;
+
+/// <summary>What one search may use.</summary>
+/// <param name="deadline">When the whole check ends.</param>
+/// <param name="maxBytes">Its memory.</param>
+/// <param name="maxSteps">Its calls of the model. Unlike time, that gives the same result on every machine.</param>
+/// <param name="cancellationToken">Cancels the check.</param>
+internal sealed class SearchBudget(Deadline deadline, long maxBytes, long maxSteps, CancellationToken cancellationToken)
+{
+    /// <summary>The bytes that the search holds.</summary>
+    public long Bytes { get; set; }
+
+    public long Steps { get; set; }
+
+    /// <exception cref="OperationCanceledException">The check was cancelled.</exception>
+    public bool IsExhausted()
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return Bytes > maxBytes || Steps > maxSteps || deadline.HasPassed;
+    }
+
+    /// <summary>Counts memory in a list or table, which may have twice the capacity, and holds its old array while it grows.</summary>
+    public void AddGrowing(long bytes) => Bytes += 3 * bytes;
+}

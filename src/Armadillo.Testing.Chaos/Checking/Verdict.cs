@@ -1,0 +1,14 @@
+namespace Armadillo.Testing.Chaos;
+
+/// <summary>What a checker has found out about a history.</summary>
+public enum Verdict
+{
+    /// <summary>The checker could not decide, for example because it reached a limit.</summary>
+    Unknown,
+
+    /// <summary>The history is correct.</summary>
+    Valid,
+
+    /// <summary>The history is wrong.</summary>
+    Violated,
+}

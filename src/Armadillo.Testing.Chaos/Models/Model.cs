@@ -1,0 +1,67 @@
+using Armadillo.Testing.Chaos.Models;
+
+namespace Armadillo.Testing.Chaos;
+
+/// <summary>Creates the models that a history is checked against.</summary>
+public static class Model
+{
+    /// <summary>
+    /// One register with compare-and-set for each key, which makes a key-value store. Every key is absent at first, and is checked alone.
+    /// </summary>
+    public static Model<string?, RegisterCommand, RegisterResult> Register { get; } = RegisterModel.Create();
+
+    /// <summary>Creates a model from the sequential behavior of an object.</summary>
+    /// <typeparam name="TState">The state of the object. It must be immutable, and equal states should be equal.</typeparam>
+    /// <typeparam name="TInput">What a client asks for.</typeparam>
+    /// <typeparam name="TOutput">What it gets.</typeparam>
+    /// <param name="initial">The state before the first operation.</param>
+    /// <param name="step">Returns the state after an operation, and the output that the client must get. It has no side effects.</param>
+    public static Model<TState, TInput, TOutput> Create<TState, TInput, TOutput>(
+        TState initial, Func<TState, TInput, (TState State, TOutput Output)> step)
+    {
+        ArgumentNullException.ThrowIfNull(step);
+        return new(initial, step);
+    }
+}
+
+/// <summary>The behavior of an object whose operations run one after another.</summary>
+/// <typeparam name="TState">The state of the object.</typeparam>
+/// <typeparam name="TInput">What a client asks for.</typeparam>
+/// <typeparam name="TOutput">What it gets.</typeparam>
+public sealed record Model<TState, TInput, TOutput>
+{
+    internal Model(TState initial, Func<TState, TInput, (TState State, TOutput Output)> step) => (Initial, Step) = (initial, step);
+
+    /// <summary>The state before the first operation; with <see cref="Key"/>, that of each key.</summary>
+    public TState Initial { get; init; }
+
+    /// <summary>Returns the state after an operation, and its output.</summary>
+    public Func<TState, TInput, (TState State, TOutput Output)> Step { get; }
+
+    /// <summary>
+    /// Returns the key of an operation. Each key has its own state and is checked alone, which is much faster. Default: one state.
+    /// </summary>
+    public Func<TInput, object?>? Key { get; init; }
+
+    /// <summary>
+    /// Returns whether an operation with this output never changes the state, as a read. That speeds up the check. Default: any may.
+    /// </summary>
+    public Func<TInput, TOutput, bool>? IsReadOnly { get; init; }
+
+    /// <summary>Compares states. Default: collections item by item, everything else with <see cref="object.Equals(object)"/>.</summary>
+    public IEqualityComparer<TState>? StateComparer { get; init; }
+
+    /// <summary>Compares outputs. Default: as for states.</summary>
+    public IEqualityComparer<TOutput>? OutputComparer { get; init; }
+
+    /// <summary>Rewrites the operations of one key into ones that have the same verdict and are faster to check.</summary>
+    internal Func<Operation<TInput, TOutput>[], Operation<TInput, TOutput>[]>? Simplify { get; init; }
+
+    /// <summary>Whether repeating operations leads to no more states than there are operations, as for a register.</summary>
+    internal bool HasFewStates { get; init; }
+
+    /// <exception cref="ArgumentException">States or outputs can be compared only by reference.</exception>
+    internal (IEqualityComparer<TState> States, IEqualityComparer<TOutput> Outputs) GetComparers() => (
+        StateComparer ?? ValueComparer.Create<TState>(nameof(StateComparer)),
+        OutputComparer ?? ValueComparer.Create<TOutput>(nameof(OutputComparer)));
+}

@@ -1,0 +1,182 @@
+using Armadillo.Testing.Chaos.Nemeses;
+
+namespace Armadillo.Testing.Chaos;
+
+/// <summary>A kind of fault that a chaos run applies and ends again and again.</summary>
+public sealed partial class Nemesis
+{
+    private readonly string _description;
+    private readonly Action<ServerPool> _validate;
+    private readonly Func<Disruption, CancellationToken, Task> _applyAsync;
+
+    private Nemesis(string description, Action<ServerPool> validate, Func<Disruption, CancellationToken, Task> applyAsync) =>
+        (_description, _validate, _applyAsync) = (description, validate, applyAsync);
+
+    /// <summary>Kills servers with SIGKILL, and starts them again when the fault ends.</summary>
+    public static Nemesis Kill(Target target) => Of("kill", target, static (disruption, description, servers, token) =>
+        disruption.ApplyFaultsAsync(description, servers.Where(IsUp), server => disruption.Faults.KillAsync(server, token)));
+
+    /// <summary>Suspends servers with SIGSTOP, and resumes them when the fault ends.</summary>
+    public static Nemesis Suspend(Target target) => Of("suspension", target, static (disruption, description, servers, token) =>
+        disruption.ApplyFaultsAsync(description, servers.Where(IsRunning), server => disruption.Faults.SuspendAsync(server, token)));
+
+    /// <summary>Stops servers gracefully, and starts them again when the fault ends.</summary>
+    public static Nemesis Stop(Target target) => Of("stop", target, static (disruption, description, servers, _) =>
+        disruption.ApplyAsync(description, servers.Where(IsRunning), static async server =>
+        {
+            // Not cancelled, because nobody would start a server that is half stopped.
+            await server.StopAsync(CancellationToken.None).ConfigureAwait(false);
+            return async () =>
+            {
+                await StartIfStoppedAsync(server).ConfigureAwait(false);
+                return FaultEffect.Occurred;
+            };
+        }));
+
+    /// <summary>Fills the disks of servers. The fixture needs <c>[AllowDiskFaults]</c>.</summary>
+    public static Nemesis FillDisk(Target target) => Fault("full disk", target, static (faults, server) => faults.FillDiskAsync(server));
+
+    /// <summary>Applies any fault of <see cref="IFaults"/> to each server of a target.</summary>
+    /// <param name="name">The fault in words, for example <c>dropped responses</c>.</param>
+    /// <param name="target">The servers.</param>
+    /// <param name="applyAsync">For example <c>(faults, server) => faults.DropResponsesAsync(server)</c>.</param>
+    public static Nemesis Fault(string name, Target target, Func<IFaults, Instance, Task<Fault>> applyAsync)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(name);
+        ArgumentNullException.ThrowIfNull(applyAsync);
+        return Of(name, target, (disruption, description, servers, token) =>
+            disruption.ApplyFaultsAsync(description, servers, server => applyAsync(disruption.Faults, server).WaitAsync(token)));
+    }
+
+    /// <summary>Runs code of the test, for example to step down a primary. It counts as a fault that took effect.</summary>
+    /// <param name="name">The fault in words.</param>
+    /// <param name="applyAsync">Makes its choices with the random numbers that it gets. Returns what ends the fault, or null.</param>
+    public static Nemesis Custom(string name, Func<Random, CancellationToken, Task<IAsyncDisposable?>> applyAsync)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(name);
+        ArgumentNullException.ThrowIfNull(applyAsync);
+        return new(name, static _ => { }, (disruption, token) => disruption.ApplyAsync(name, [disruption], async _ =>
+        {
+            var undo = await CallAsync(disruption.Pool, $"The nemesis '{name}'", limit => applyAsync(disruption.Random, limit), token)
+                .ConfigureAwait(false);
+            return () => CallAsync(disruption.Pool, $"The end of the nemesis '{name}'", _ => UndoAsync(undo), CancellationToken.None);
+        }));
+
+        static async Task<FaultEffect> UndoAsync(IAsyncDisposable? undo)
+        {
+            if (undo is not null)
+            {
+                await undo.DisposeAsync().ConfigureAwait(false);
+            }
+
+            return FaultEffect.Occurred;
+        }
+    }
+
+    /// <summary>Applies several faults one after another, keeps them active together, and ends them in the reverse order.</summary>
+    public static Nemesis Together(params Nemesis[] nemeses)
+    {
+        ArgumentNullException.ThrowIfNull(nemeses);
+        ArgumentOutOfRangeException.ThrowIfZero(nemeses.Length, nameof(nemeses));
+        List<Nemesis> parts = [.. nemeses];
+        return new(string.Join(", and ", parts), pool => parts.ForEach(part => part.Validate(pool)), async (disruption, token) =>
+        {
+            foreach (var part in parts)
+            {
+                await part.ApplyAsync(disruption, token).ConfigureAwait(false);
+            }
+        });
+    }
+
+    /// <summary>
+    /// Returns a nemesis whose duration begins only when a server that it has not hit is the leader, however long that takes.
+    /// </summary>
+    public Nemesis UntilFailover() => new(
+        _description,
+        pool =>
+        {
+            Validate(pool);
+            Target.Leader.Validate(pool);
+        },
+        async (disruption, token) =>
+        {
+            await ApplyAsync(disruption, token).ConfigureAwait(false);
+            foreach (var others in disruption.Pool.LeaderGroups.Select(group => group.Except(disruption.Victims).ToList()))
+            {
+                await (others.Count == 0 ? Task.CompletedTask : disruption.Pool.WaitForLeaderAsync(others, token)).ConfigureAwait(false);
+            }
+        });
+
+    /// <summary>Returns a nemesis whose duration begins only when a condition holds.</summary>
+    /// <param name="description">The condition in words, for example <c>the supervision has noticed it</c>.</param>
+    /// <param name="probe">Is called again and again. An exception counts as "not yet".</param>
+    public Nemesis Until(string description, Func<CancellationToken, Task<bool>> probe)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(description);
+        ArgumentNullException.ThrowIfNull(probe);
+        return new(_description, _validate, async (disruption, token) =>
+        {
+            await ApplyAsync(disruption, token).ConfigureAwait(false);
+            await disruption.Pool.Topology.WaitForAsync(description, probe, until: null, disruption.Pool.RecoveryTimeout, token)
+                .ConfigureAwait(false);
+        });
+    }
+
+    /// <inheritdoc/>
+    public override string ToString() => _description;
+
+    /// <exception cref="InvalidOperationException">The topology lacks the servers for it.</exception>
+    internal void Validate(ServerPool pool) => _validate(pool);
+
+    internal Task ApplyAsync(Disruption disruption, CancellationToken cancellationToken) => _applyAsync(disruption, cancellationToken);
+
+    private static bool IsRunning(Instance server) => server.State == InstanceState.Running;
+
+    private static bool IsUp(Instance server) => server.State is InstanceState.Running or InstanceState.Suspended;
+
+    private static Task StartIfStoppedAsync(Instance server) =>
+        server.State is InstanceState.Stopped or InstanceState.Crashed ? server.StartAsync(CancellationToken.None) : Task.CompletedTask;
+
+    /// <summary>Creates a nemesis that hits the servers of a target.</summary>
+    private static Nemesis Of(
+        string name, Target target, Func<Disruption, string, Instance[], CancellationToken, Task> applyAsync, int minServers = 1)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        return new($"{name} of {target}", Validate, async (disruption, token) =>
+        {
+            var servers = await target.ChooseAsync(disruption.Pool, disruption.Random, token).ConfigureAwait(false);
+            disruption.Victims.UnionWith(servers);
+            await applyAsync(disruption, $"{name} of {target.Describe(servers)}", servers, token).ConfigureAwait(false);
+        });
+
+        void Validate(ServerPool pool)
+        {
+            target.Validate(pool);
+            RequireServers(pool.Servers.Count, minServers, name, pool);
+        }
+    }
+
+    private static void RequireServers(int count, int minCount, string name, ServerPool pool)
+    {
+        if (count < minCount)
+        {
+            throw new InvalidOperationException($"A {name} needs at least {minCount} servers, not {count}. {pool.Describe()}.");
+        }
+    }
+
+    /// <summary>Code of the test may hang, or ignore its token.</summary>
+    private static async Task<T> CallAsync<T>(
+        ServerPool pool, string name, Func<CancellationToken, Task<T>> codeAsync, CancellationToken cancellationToken)
+    {
+        using var limit = pool.Topology.GetDeadline(pool.RecoveryTimeout).CreateTokenSource(cancellationToken);
+        var token = limit.Token;
+        try
+        {
+            return await Task.Run(() => codeAsync(token), CancellationToken.None).WaitAsync(token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException e) when (token.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            throw new TimeoutException($"{name} did not return in time.", e);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+namespace Armadillo.Testing.Chaos.Nemeses;
+
+/// <summary>The servers that a run may disturb: those that run when it begins.</summary>
+/// <param name="topology">Their topology.</param>
+/// <param name="recoveryTimeout">The longest wait for a leader.</param>
+internal sealed class ServerPool(Topology topology, TimeSpan recoveryTimeout)
+{
+    /// <summary>The role of the instance that <see cref="Topology.CaptureTrafficAsync"/> adds.</summary>
+    private const string TrafficRole = "traffic";
+
+    public Topology Topology => topology;
+
+    public TimeSpan RecoveryTimeout => recoveryTimeout;
+
+    public IReadOnlyList<Instance> Servers { get; } =
+        [.. topology.Instances.Where(instance => instance is { State: InstanceState.Running, Role: not TrafficRole })];
+
+    /// <summary>The servers of each role that has a leader.</summary>
+    public IEnumerable<Instance[]> LeaderGroups => GroupByRole(Servers.Where(server => server.Plan.Spec.Leader is not null));
+
+    public static List<Instance[]> GroupByRole(IEnumerable<Instance> servers) =>
+        [.. servers.GroupBy(server => server.Role, StringComparer.Ordinal).Select(role => role.ToArray())];
+
+    public static string JoinNames(IEnumerable<Instance> servers) => string.Join(", ", servers.Select(server => server.Name));
+
+    /// <exception cref="WaitTimeoutException">None or several claim to lead.</exception>
+    public Task<Instance> WaitForLeaderAsync(IEnumerable<Instance> among, CancellationToken cancellationToken) =>
+        topology.WaitForLeaderAsync(among, recoveryTimeout, cancellationToken);
+
+    /// <summary>Lists the servers by role, for a message about a target that does not exist.</summary>
+    public string Describe() => $"Topology '{topology.Name}' runs "
+        + string.Join("; ", GroupByRole(Servers).Select(role => $"{JoinNames(role)} (role '{role[0].Role}')").DefaultIfEmpty("no server"));
+}

@@ -1,0 +1,20 @@
+namespace Armadillo.Testing.Chaos;
+
+/// <summary>How a chaos run has ended.</summary>
+public enum ChaosVerdict
+{
+    /// <summary>The run shows nothing: no fault took effect, hardly any operation succeeded, or the checker reached a limit.</summary>
+    Inconclusive,
+
+    /// <summary>Faults took effect, the system recovered, and the history is correct.</summary>
+    Passed,
+
+    /// <summary>The history is wrong.</summary>
+    Violated,
+
+    /// <summary>The system did not recover from a fault in time.</summary>
+    NoProgress,
+
+    /// <summary>A server exited although no fault asked for that.</summary>
+    Crashed,
+}

@@ -1,0 +1,96 @@
+using System.Globalization;
+using Armadillo.Testing.Chaos.Histories;
+using Armadillo.Testing.Chaos.Nemeses;
+using Armadillo.Testing.Chaos.Workloads;
+
+namespace Armadillo.Testing.Chaos.Runs;
+
+/// <summary>What has happened in a run, apart from its operations.</summary>
+internal sealed class RunLog
+{
+    public List<(ChaosFault Fault, FaultEffect Effect)> Faults { get; } = [];
+
+    /// <summary>The crash or the timeout that has ended the run early.</summary>
+    public Exception? Failure { get; set; }
+
+    /// <summary>When the clients were stopped, and the last reads began.</summary>
+    public TimeSpan End { get; set; } = TimeSpan.MaxValue;
+}
+
+/// <summary>A run with its verdict.</summary>
+/// <param name="Schedule">Its schedule.</param>
+/// <param name="Report">Its report, without files.</param>
+/// <param name="Workload">Has its history.</param>
+/// <param name="Evidence">The indexes of the operations that show a violation.</param>
+/// <param name="Cause">The crash that has ended it.</param>
+internal sealed record RunResult(
+    Schedule Schedule, ChaosReport Report, WorkloadRun Workload, IReadOnlyList<int> Evidence, Exception? Cause);
+
+/// <summary>Gives a run its verdict. It passes only when it has shown something.</summary>
+internal static class RunJudge
+{
+    public static RunResult Judge(
+        Schedule schedule, WorkloadRun workload, RunLog log, ChaosOptions options,
+        Func<string, string> hideSecrets, CancellationToken cancellationToken)
+    {
+        var records = workload.GetRecords().ToList();
+        var faults = log.Faults.ConvertAll(entry => entry.Effect.HasOccurred is null ? Infer(entry.Fault, records) : entry.Fault);
+        var check = workload.Check(options.Limits, cancellationToken);
+        var (verdict, summary) = log.Failure switch
+        {
+            InstanceCrashedException crash => (ChaosVerdict.Crashed, crash.Report.Summary),
+            _ when check.Verdict == Verdict.Violated => (ChaosVerdict.Violated, check.Summary),
+            { } timeout => (faults.Count == 0 ? ChaosVerdict.Inconclusive : ChaosVerdict.NoProgress, timeout.Message),
+            _ when !faults.Exists(fault => fault.TookEffect) =>
+                (ChaosVerdict.Inconclusive, $"No fault took effect. {log.Faults[0].Effect.Explanation}"),
+            _ when FindLackOfSuccess(records, faults[0].Start, log.End, options) is { } lack => (ChaosVerdict.Inconclusive, lack),
+            _ => (check.Verdict == Verdict.Valid ? ChaosVerdict.Passed : ChaosVerdict.Inconclusive, check.Summary),
+        };
+        var evidence = verdict == ChaosVerdict.Violated ? check.Evidence : [];
+        var errors = records.Select(record => record.Error).OfType<string>().CountBy(error => error)
+            .OrderByDescending(error => error.Value);
+        var report = new ChaosReport
+        {
+            Verdict = verdict,
+            Summary = hideSecrets(summary),
+            Seed = schedule.Seed,
+            Replay = schedule.Replay,
+            Faults = faults,
+            SucceededCount = records.Count(record => record.Outcome == OperationOutcome.Succeeded),
+            FailedCount = records.Count(record => record.Outcome == OperationOutcome.Failed),
+            UnknownCount = records.Count(record => record.Outcome == OperationOutcome.Unknown),
+            EvidenceOperations = [.. evidence.Select(index => workload.Summarize(index, hideSecrets))],
+            CommonError = errors.Select(error => ValueText.Shorten(hideSecrets(error.Key))).FirstOrDefault(),
+            Remarks = verdict == ChaosVerdict.Violated && log.Failure is { } early
+                ? [$"The run also ended early. {hideSecrets(early.Message)}"] : [],
+        };
+        return new RunResult(schedule, report, workload, evidence, log.Failure as InstanceCrashedException);
+    }
+
+    /// <summary>Where a server does not tell whether a fault has had an effect, a client that has noticed one does.</summary>
+    private static ChaosFault Infer(ChaosFault fault, List<OperationRecord> records) => fault with
+    {
+        TookEffect = records.Exists(
+            record => record.Outcome != OperationOutcome.Succeeded && record.Start <= fault.End && record.End >= fault.Start),
+    };
+
+    /// <summary>Operations before the first fault show nothing about the faults.</summary>
+    private static string? FindLackOfSuccess(List<OperationRecord> records, TimeSpan start, TimeSpan end, ChaosOptions options)
+    {
+        var kinds = records.Where(record => record.Start >= start && record.Start < end).GroupBy(record => record.Kind)
+            .Select(kind =>
+                (Name: kind.Key, Count: kind.Count(), Successes: kind.Count(record => record.Outcome == OperationOutcome.Succeeded)))
+            .ToList();
+        var successes = kinds.Sum(kind => kind.Successes);
+        if (kinds.Find(kind => kind.Successes == 0 || kind.Successes < options.MinSuccessShare * kind.Count) is { Name: not null } rare)
+        {
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"Hardly any {rare.Name} has succeeded since the first fault: {rare.Successes:N0} of {rare.Count:N0}.");
+        }
+
+        return successes >= options.MinSuccesses ? null : string.Create(
+            CultureInfo.InvariantCulture,
+            $"Hardly any operation has succeeded since the first fault: {successes:N0}. The minimum is {options.MinSuccesses:N0}.");
+    }
+}

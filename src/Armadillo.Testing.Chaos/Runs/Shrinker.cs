@@ -1,0 +1,100 @@
+using Armadillo.Testing.Chaos.Checking;
+using Armadillo.Testing.Chaos.Histories;
+
+namespace Armadillo.Testing.Chaos.Runs;
+
+/// <summary>
+/// Runs a schedule that has failed again with fewer faults. A run that fails is proof; one that passes may have been lucky.
+/// </summary>
+internal static class Shrinker
+{
+    private const string NeedsArrange = $"Set {nameof(ChaosOptions.Arrange)} to restore the data before each run.";
+
+    /// <param name="failed">The run that has failed.</param>
+    /// <param name="runAsync">Makes another one.</param>
+    /// <param name="canRestore">Whether the test restores the system before each run.</param>
+    /// <param name="deadline">When it gives up.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <returns>The run with the fewest faults that has failed in the same way, with a remark about the shrinking.</returns>
+    public static async Task<RunResult> ShrinkAsync(
+        RunResult failed,
+        Func<Schedule, CancellationToken, Task<RunResult>> runAsync,
+        bool canRestore,
+        Deadline deadline,
+        CancellationToken cancellationToken)
+    {
+        if (FindObstacle(failed, canRestore) is { } obstacle)
+        {
+            return AddRemark(failed, $"The schedule was not shrunk. {obstacle}");
+        }
+
+        using var limit = deadline.CreateTokenSource(cancellationToken);
+        var (smallest, runCount, ending) = (failed, 0, (string?)null);
+        try
+        {
+            var suspect = FindSuspect(failed);
+            var reduction = new Reduction<ScheduledFault>(GetApplied(failed));
+            if (reduction.Smallest.Count > 1 && !await FailsAsync([suspect]).ConfigureAwait(false))
+            {
+                while (ending is null && reduction.Candidate is { } candidate)
+                {
+                    reduction.Report(await FailsAsync(candidate).ConfigureAwait(false));
+                }
+            }
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            ending = "The time for it has run out, so fewer may do.";
+        }
+
+        var (before, after) =
+            (ValueText.Count(failed.Report.Faults.Count, "fault"), ValueText.Count(smallest.Report.Faults.Count, "fault"));
+        return AddRemark(smallest, $"Shrinking took {ValueText.Count(runCount, "run")}, and left {after} of {before}. {ending}".TrimEnd());
+
+        async Task<bool> FailsAsync(IReadOnlyList<ScheduledFault> faults)
+        {
+            var result = await runAsync(failed.Schedule with { Faults = faults }, limit.Token).ConfigureAwait(false);
+            runCount++;
+            ending = result.Report switch
+            {
+                { Verdict: ChaosVerdict.Violated } when IsWrongFromTheStart(result) =>
+                    $"It stopped, because a run was wrong before its faults. {NeedsArrange}",
+                { Faults: [] } or { Verdict: ChaosVerdict.Crashed } => $"It stopped at another failure: {result.Report.Summary}",
+                { Verdict: ChaosVerdict.NoProgress } when !canRestore => $"It stopped at another failure: {result.Report.Summary}",
+                _ => null,
+            };
+            var hasFailed = ending is null && result.Report.Verdict == failed.Report.Verdict;
+            smallest = hasFailed ? result : smallest;
+            return hasFailed;
+        }
+    }
+
+    private static string? FindObstacle(RunResult failed, bool canRestore) => failed.Report.Verdict switch
+    {
+        ChaosVerdict.Inconclusive => "An inconclusive run shows no failure.",
+        ChaosVerdict.Crashed => "After a crash the servers cannot be used.",
+        ChaosVerdict.NoProgress when !canRestore => $"The system does not work any more. Set {nameof(ChaosOptions.Arrange)} to restore it.",
+        ChaosVerdict.Violated when IsWrongFromTheStart(failed) => "The violation needs no fault.",
+        _ => null,
+    };
+
+    private static bool IsWrongFromTheStart(RunResult result) =>
+        result.Report.Faults is not [var first, ..] || result.Report.EvidenceOperations[^1].End < first.Start;
+
+    private static List<ScheduledFault> GetApplied(RunResult result) =>
+        [.. result.Schedule.Faults.Where(fault => result.Report.Faults.Any(applied => applied.Number == fault.Number))];
+
+    /// <summary>Usually one fault is enough: the first one that had not ended when the evidence began.</summary>
+    private static ScheduledFault FindSuspect(RunResult failed)
+    {
+        var report = failed.Report;
+        var suspect = report.EvidenceOperations is [var first, .., var last]
+            ? report.Faults.FirstOrDefault(fault => fault.End >= first.Start && fault.Start <= last.End)
+            : null;
+        suspect ??= report.Faults.Last(fault => report.EvidenceOperations is not [.., var culprit] || fault.Start <= culprit.End);
+        return failed.Schedule.Faults.First(fault => fault.Number == suspect.Number);
+    }
+
+    private static RunResult AddRemark(RunResult result, string remark) =>
+        result with { Report = result.Report with { Remarks = [.. result.Report.Remarks, remark] } };
+}

@@ -1,0 +1,9 @@
+namespace Armadillo.Testing.Chaos.Workloads;
+
+/// <summary>The output of an operation that returns nothing.</summary>
+internal sealed class Acknowledgement
+{
+    public static Acknowledgement Instance { get; } = new();
+
+    public override string ToString() => "ok";
+}

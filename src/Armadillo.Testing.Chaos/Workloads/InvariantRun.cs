@@ -1,0 +1,63 @@
+using Armadillo.Testing.Chaos.Histories;
+
+namespace Armadillo.Testing.Chaos.Workloads;
+
+/// <summary>The run of <see cref="Workload.Invariant"/>.</summary>
+internal sealed class InvariantRun<TState>(
+    WorkloadContext context,
+    string description,
+    Func<ChaosClient, CancellationToken, Task> change,
+    Func<ChaosClient, CancellationToken, Task<TState>> read,
+    Func<TState, bool> holds)
+    : WorkloadRun<string, object?>(context, [Change, Read], static input => input)
+{
+    private const string Change = "change";
+    private const string Read = "read";
+
+    public override async Task<bool> StepAsync(ChaosClient client, CancellationToken cancellationToken) => client.Random.Next(2) == 0
+        ? await ReadAsync(client, cancellationToken).ConfigureAwait(false)
+        : await CallAsync(client, Change, token => ChangeAsync(client, token), cancellationToken).ConfigureAwait(false) is not null;
+
+    public override Task FinishAsync(RetryAsync retryAsync) => retryAsync("the last read", ReadAsync);
+
+    /// <summary>The evidence is the first read that breaks the invariant, and the last one before it that does not.</summary>
+    public override CheckResult Check(CheckLimits limits, CancellationToken cancellationToken)
+    {
+        var reads = Enumerable.Range(0, History.Count)
+            .Where(index => History[index] is { Input: Read, Outcome: OperationOutcome.Succeeded })
+            .OrderBy(index => History[index].End).Select(index => (Index: index, Problem: FindProblem(index))).ToList();
+        var first = reads.FindIndex(entry => entry.Problem is not null);
+        if (first < 0)
+        {
+            return CheckResult.Valid($"The invariant \"{description}\" holds in {ValueText.Count(reads.Count, Read)}.");
+        }
+
+        var brokenCount = reads.Count(entry => entry.Problem is not null);
+        var summary = $"The invariant \"{description}\" is broken in {ValueText.Count(brokenCount, Read)}, "
+            + $"{(reads[^1].Problem is null ? "but not in" : "including")} the last one.{reads[first].Problem}";
+        return CheckResult.Violated(summary, History, [.. reads[Math.Max(0, first - 1)..(first + 1)].Select(entry => entry.Index)]);
+    }
+
+    /// <returns>Null when the invariant holds; otherwise what there is to add to the summary.</returns>
+    private string? FindProblem(int index)
+    {
+        try
+        {
+            return holds((TState)History[index].Output!) ? null : "";
+        }
+        catch (Exception e)
+        {
+            return $" {e.GetType().Name}: {e.Message}";
+        }
+    }
+
+    private async Task<bool> ReadAsync(ChaosClient client, CancellationToken cancellationToken) =>
+        await CallAsync(client, Read, async token => await read(client, token).ConfigureAwait(false), cancellationToken)
+            .ConfigureAwait(false) is not null;
+
+    private async Task<object?> ChangeAsync(ChaosClient client, CancellationToken cancellationToken)
+    {
+        await change(client, cancellationToken).ConfigureAwait(false);
+        return Acknowledgement.Instance;
+    }
+}

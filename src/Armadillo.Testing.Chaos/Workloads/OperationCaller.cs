@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+
+namespace Armadillo.Testing.Chaos.Workloads;
+
+/// <summary>
+/// Calls the code of the test for an operation, and classifies its outcome. That code may throw, block or ignore its token.
+/// </summary>
+/// <param name="timeout">When an operation is given up.</param>
+/// <param name="hadNoEffect">Returns whether an exception proves that the operation had no effect.</param>
+internal sealed class OperationCaller(TimeSpan timeout, Func<Exception, bool>? hadNoEffect)
+{
+    private readonly ConcurrentDictionary<Task, bool> _abandoned = [];
+
+    /// <returns>The index of the operation in the history.</returns>
+    public async Task<int> CallAsync<TInput, TOutput>(
+        History<TInput, TOutput> history,
+        int client,
+        TInput input,
+        Func<CancellationToken, Task<TOutput>> invokeAsync,
+        CancellationToken cancellationToken)
+    {
+        using var limit = Deadline.After(timeout, TimeProvider.System).CreateTokenSource(cancellationToken);
+        var token = limit.Token;
+        var index = history.Begin(client, input);
+        var call = Task.Run(() => invokeAsync(token), CancellationToken.None);
+        try
+        {
+            history.Succeed(index, await call.WaitAsync(token).ConfigureAwait(false));
+        }
+        catch (Exception) when (token.IsCancellationRequested)
+        {
+            history.Abandon(index, cancellationToken.IsCancellationRequested ? "the run was cancelled" : "timeout");
+            Watch(call);
+        }
+        catch (Exception e)
+        {
+            var error = $"{e.GetType().Name}: {e.Message}";
+            if (!IsTimeout(e) && hadNoEffect?.Invoke(e) == true)
+            {
+                history.Fail(index, error);
+            }
+            else
+            {
+                history.Abandon(index, error);
+            }
+        }
+
+        return index;
+    }
+
+    /// <summary>Gives operations that have ignored their token some time to end, so that they do not disturb what comes next.</summary>
+    public async Task WaitForAbandonedAsync() =>
+        await Task.WhenAll(_abandoned.Keys).WaitAsync(timeout, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private static bool IsTimeout(Exception? exception) =>
+        exception is TimeoutException or OperationCanceledException || (exception is not null && IsTimeout(exception.InnerException));
+
+    private void Watch(Task call)
+    {
+        _abandoned[call] = true;
+        _ = call.ContinueWith(ended => (ended.Exception, _abandoned.TryRemove(ended, out _)), TaskScheduler.Default);
+    }
+}

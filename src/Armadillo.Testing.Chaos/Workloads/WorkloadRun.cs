@@ -1,0 +1,76 @@
+using Armadillo.Testing.Chaos.Histories;
+
+namespace Armadillo.Testing.Chaos.Workloads;
+
+/// <summary>What a workload gets from its run.</summary>
+/// <param name="RunId">A name that no other run has.</param>
+/// <param name="ClientCount">The number of clients.</param>
+/// <param name="Caller">Calls the code of the test.</param>
+internal sealed record WorkloadContext(string RunId, int ClientCount, OperationCaller Caller);
+
+/// <summary>Repeats an attempt with one client after another until it returns true.</summary>
+/// <exception cref="TimeoutException">It has not in time.</exception>
+internal delegate Task RetryAsync(string goal, Func<ChaosClient, CancellationToken, Task<bool>> attemptAsync);
+
+/// <summary>A workload during one run.</summary>
+internal abstract class WorkloadRun
+{
+    /// <summary>The clock of the history.</summary>
+    public abstract TimeSpan Elapsed { get; }
+
+    /// <summary>Which kinds of operations have succeeded.</summary>
+    public abstract WorkloadProgress Progress { get; }
+
+    /// <summary>Makes and records one operation.</summary>
+    /// <returns>Whether it has succeeded.</returns>
+    public abstract Task<bool> StepAsync(ChaosClient client, CancellationToken cancellationToken);
+
+    /// <summary>Reads what has remained, after all faults and all other operations have ended.</summary>
+    public abstract Task FinishAsync(RetryAsync retryAsync);
+
+    public abstract CheckResult Check(CheckLimits limits, CancellationToken cancellationToken);
+
+    /// <summary>Returns the operations without their values.</summary>
+    public abstract IEnumerable<OperationRecord> GetRecords();
+
+    public abstract OperationSummary Summarize(int index, Func<string, string> hideSecrets);
+
+    public abstract void WriteJsonLines(Stream stream, Func<string, string> hideSecrets);
+}
+
+/// <summary>A workload that keeps its operations in a history.</summary>
+/// <param name="context">Its run.</param>
+/// <param name="kinds">The kinds of operations that must succeed, in addition to those that it turns out to make.</param>
+/// <param name="getKind">Returns the kind of an input.</param>
+internal abstract class WorkloadRun<TInput, TOutput>(WorkloadContext context, IEnumerable<string> kinds, Func<TInput, string> getKind)
+    : WorkloadRun
+{
+    public sealed override TimeSpan Elapsed => History.Elapsed;
+
+    public sealed override WorkloadProgress Progress { get; } = new(kinds);
+
+    protected History<TInput, TOutput> History { get; } = new();
+
+    protected WorkloadContext Context => context;
+
+    public sealed override IEnumerable<OperationRecord> GetRecords() => History.Select(
+        operation => new OperationRecord(getKind(operation.Input), operation.Outcome, operation.Start, operation.End, operation.Error));
+
+    public sealed override OperationSummary Summarize(int index, Func<string, string> hideSecrets) =>
+        OperationSummary.Of(History[index], hideSecrets);
+
+    public sealed override void WriteJsonLines(Stream stream, Func<string, string> hideSecrets) =>
+        HistoryFile.Write(History, stream, hideSecrets);
+
+    /// <summary>Makes and records an operation.</summary>
+    /// <returns>Its index in the history; null when it has not succeeded.</returns>
+    protected async Task<int?> CallAsync(
+        ChaosClient client, TInput input, Func<CancellationToken, Task<TOutput>> invokeAsync, CancellationToken cancellationToken)
+    {
+        var kind = getKind(input);
+        var index = await context.Caller.CallAsync(History, client.Number, input, invokeAsync, cancellationToken).ConfigureAwait(false);
+        var operation = History[index];
+        Progress.Report(new OperationRecord(kind, operation.Outcome, operation.Start, operation.End, operation.Error));
+        return operation.Outcome == OperationOutcome.Succeeded ? index : null;
+    }
+}

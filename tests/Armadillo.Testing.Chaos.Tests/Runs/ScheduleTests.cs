@@ -1,0 +1,115 @@
+using Armadillo.Testing.Chaos.Checking;
+using static Armadillo.Testing.Chaos.Tests.Runs.Nodes;
+
+namespace Armadillo.Testing.Chaos.Tests.Runs;
+
+public sealed class ScheduleTests(Nodes nodes) : IClassFixture<Nodes>
+{
+    private readonly Store _store = new();
+    private readonly HashSet<string> _applied = [];
+
+    /// <summary>Loses a value when the faults b and d have both been applied.</summary>
+    private Chaos Fragile => Chaos.On(nodes.Topology).Run(_store.Set, clients: 1).With([.. "abcdef".Select(name => Do($"{name}", () =>
+    {
+        if (_applied.Add($"{name}") && _applied.IsSupersetOf(["b", "d"]))
+        {
+            _store.Elements.Clear();
+        }
+    }))]);
+
+    private ChaosOptions Restoring => Quick with { Seed = 5, Arrange = token => Task.Run(_applied.Clear, token) };
+
+    [Fact]
+    public async Task The_same_seed_gives_the_same_faults()
+    {
+        var chaos = Chaos.On(nodes.Topology).With(Nemesis.Suspend(Target.One), Nemesis.Suspend(Target.Minority)).Run(_store.Set);
+        var duration = TimeSpan.FromMilliseconds(150);
+
+        var first = await chaos.CheckAsync(duration, Quick with { Seed = 1 });
+        var replayed = await chaos.CheckAsync(duration, Quick with { Replay = first.Replay });
+        var part = await chaos.CheckAsync(duration, Quick with { Replay = " 1:2,5." });
+        var other = await chaos.CheckAsync(duration, Quick with { Seed = 2, Replay = "1:2" });
+
+        Assert.InRange(first.Faults.Count, 5, 15);
+        Assert.Equal(Describe(first), Describe(replayed));
+        Assert.Equal([Describe(first)[1], Describe(first)[4]], Describe(part));
+        Assert.Equal(("1:2,5", "2"), (part.Replay, other.Replay));
+        Assert.NotEqual(Describe(first), Describe(other));
+    }
+
+    [Theory]
+    [InlineData("seven", "must be a seed")]
+    [InlineData("7:0", "must be a seed")]
+    [InlineData("7:7", "this schedule has only 6 faults")]
+    public async Task A_wrong_value_of_the_variable_is_refused(string value, string message) => Assert.Contains(
+        message,
+        (await Assert.ThrowsAsync<FormatException>(() => Fragile.CheckAsync(Once, Quick with { Replay = value }))).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_schedule_is_shrunk_to_the_faults_that_matter_and_these_replay_the_failure()
+    {
+        var shrunk = await FailAsync(Fragile, Restoring with { ShrinkTimeout = TimeSpan.FromMinutes(5) });
+        var replayed = await FailAsync(Fragile, Restoring with { Replay = shrunk.Replay });
+
+        Assert.Equal(["b", "d"], shrunk.Faults.Select(fault => fault.Description).Order());
+        Assert.Matches(@"Shrinking took \d+ runs, and left 2 faults of 6 faults.\nTo replay it, set \w+=5:\d,\d\.", shrunk.ToString());
+        Assert.Equal(Describe(shrunk), Describe(replayed));
+    }
+
+    [Fact]
+    public async Task Shrinking_ends_with_its_time()
+    {
+        var report = await FailAsync(Fragile, Restoring with { ShrinkTimeout = TimeSpan.FromTicks(1) });
+
+        Assert.Equal((ChaosVerdict.Violated, 6), (report.Verdict, report.Faults.Count));
+        Assert.Contains("The time for it has run out", report.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Data_that_stays_wrong_does_not_make_an_innocent_fault_the_cause()
+    {
+        var total = 100;
+        var workload = Workload.Invariant(
+            "the total is 100", (_, _) => Task.CompletedTask, (_, _) => Task.FromResult(total), sum => sum == 100);
+        var chaos = Chaos.On(nodes.Topology).With(Do("a", () => { }), Do("b", () => total = 99), Do("c", () => { })).Run(workload);
+
+        var report = await FailAsync(chaos, Quick with { ShrinkTimeout = TimeSpan.FromMinutes(5) });
+
+        Assert.Equal(3, report.Faults.Count);
+        Assert.Contains("a run was wrong before its faults. Set Arrange", report.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_reduction_keeps_exactly_the_items_that_are_needed()
+    {
+        for (var seed = 0; seed < 500; seed++)
+        {
+            var random = new Random(seed);
+            List<int> items = [.. Enumerable.Range(0, random.Next(1, 30))];
+            List<int> needed = [.. items.OrderBy(_ => random.Next()).Take(random.Next(1, 5)).Order()];
+            var reduction = new Reduction<int>(items);
+
+            while (reduction.Candidate is { } candidate)
+            {
+                Assert.NotEmpty(candidate);
+                reduction.Report(needed.TrueForAll(candidate.Contains));
+            }
+
+            Assert.Equal(needed, reduction.Smallest);
+        }
+    }
+
+    [Fact]
+    public async Task All_wrong_options_are_named_at_once()
+    {
+        var options = Quick with { FaultDuration = TimeSpan.Zero, MinSuccessShare = double.NaN };
+
+        var error = await Assert.ThrowsAsync<ArgumentException>(() => Fragile.CheckAsync(Once, options));
+
+        Assert.Matches("^FaultDuration must be .* MinSuccessShare must be", error.Message);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Chaos.On(nodes.Topology).Run(_store.Set).CheckAsync(Once));
+    }
+
+    private static List<string> Describe(ChaosReport report) => [.. report.Faults.Select(fault => $"{fault.Number} {fault.Description}")];
+}

@@ -46,8 +46,7 @@ public sealed class ClusterTests(Cluster cluster, ITestOutputHelper output) : IC
     [Fact]
     public async Task Replicated_documents_are_linearizable()
     {
-        await using var collection =
-            await cluster.Coordinators[0].CreateCollectionAsync("registers", new() { ["numberOfShards"] = 2, ["replicationFactor"] = 2 });
+        await cluster.Coordinators[0].CreateCollectionAsync("registers", new() { ["numberOfShards"] = 2, ["replicationFactor"] = 2 });
 
         var report = await Chaos.On(cluster.Topology)
             .With(Nemesis.Kill(Target.One.Of("dbserver")), Nemesis.Suspend(Target.Leader))
@@ -55,6 +54,7 @@ public sealed class ClusterTests(Cluster cluster, ITestOutputHelper output) : IC
             .CheckAsync(ShortRun.Duration, ShortRun.Options);
 
         output.WriteLine(report.ToString());
+        await cluster.Coordinators[0].SendAsync(HttpMethod.Delete, "/_api/collection/registers");
     }
 
     private async Task<string?> ReadAsync(ChaosClient client, string key, CancellationToken token)

@@ -1,0 +1,25 @@
+using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb;
+
+namespace Examples.ArangoDb.Leadership;
+
+#region docs/cluster.md
+public sealed class LeadershipTests(ArangoCluster cluster, TestDatabase database) : IClassFixture<ClusterFixture>
+{
+    [Fact]
+    public async Task Writes_go_on_while_a_server_has_resigned()
+    {
+        var coordinator = cluster.Coordinators[0];
+        await coordinator.CreateCollectionAsync("orders", new JsonObject { ["replicationFactor"] = 2 }, database.Name);
+        await cluster.WaitUntilInSyncAsync("orders", database.Name);
+        var shards = await cluster.GetShardsAsync("orders", database.Name);
+
+        await using (await cluster.ResignLeadershipAsync(shards[0].Leader!))
+        {
+            await coordinator.InsertAsync("orders", new JsonObject { ["_key"] = "tea" }, database.Name);
+
+            Assert.Single(await coordinator.QueryAsync("FOR o IN orders RETURN o", database: database.Name));
+        }
+    }
+}
+#endregion

@@ -1,0 +1,140 @@
+using System.Text.Json.Nodes;
+using Armadillo.Testing;
+using Armadillo.Testing.ArangoDb;
+
+namespace Examples.ArangoDb.Statements;
+
+public sealed class ExampleCluster : ClusterFixture
+{
+    protected override ClusterSpec Configure(ClusterSpec spec) => spec with { DbServers = 3, RotatableJwtSecret = true };
+}
+
+public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : IClassFixture<ExampleCluster>
+{
+    [Fact]
+    public async Task A_query_finds_an_inserted_document()
+    {
+        #region docs/cluster.md
+        ArangoServer coordinator = cluster.Coordinators[0];
+        await coordinator.CreateCollectionAsync("orders", new JsonObject { ["numberOfShards"] = 3 });
+        await coordinator.InsertAsync("orders", new JsonObject { ["_key"] = "tea" });
+        JsonArray keys = await coordinator.QueryAsync("FOR o IN orders RETURN o._key");
+        #endregion
+
+        Assert.Equal("tea", (string?)Assert.Single(keys));
+        await DeleteAsync("/_api/collection/orders");
+    }
+
+    [Fact]
+    public async Task Waits_end_when_their_conditions_hold()
+    {
+        await cluster.Coordinators[0].CreateCollectionAsync("orders", new JsonObject { ["numberOfShards"] = 3 });
+
+        #region docs/cluster.md
+        ArangoServer server = cluster.DbServers[0];
+        Condition joined = server.Instance.NewLogLine("is ready for business");    // from now on
+        await server.RestartAsync();
+        await cluster.Topology.WaitAsync(joined, server, TimeSpan.FromSeconds(30));
+
+        await agency.WaitForAsync(AgencyPath.Current / "Collections", value => value is not null);
+
+        await cluster.Topology.WaitAsync(
+            Condition.When(
+                "orders has three shards",
+                async (_, token) => ((await cluster.GetShardsAsync("orders", cancellationToken: token)).Count == 3, "counted")),
+            TimeSpan.FromSeconds(30));
+        #endregion
+
+        Assert.Equal(InstanceState.Running, server.State);
+        await DeleteAsync("/_api/collection/orders");
+    }
+
+    [Fact]
+    public async Task A_user_logs_in_after_the_secret_has_changed()
+    {
+        var user = new JsonObject { ["user"] = "ada", ["passwd"] = "password" };
+        await cluster.Coordinators[0].SendAsync(HttpMethod.Post, "/_api/user", user);
+
+        #region docs/cluster.md
+        string old = cluster.Token!;
+        await using (await cluster.RotateJwtSecretAsync())      // needs RotatableJwtSecret = true in the spec
+        {
+            // The servers accept tokens of both secrets; cluster.Token is a new one.
+        }
+
+        string token = await cluster.Coordinators[0].LogInAsync("ada", "password");
+        #endregion
+
+        Assert.NotEqual(old, cluster.Token);
+        Assert.NotEmpty(token);
+        await DeleteAsync("/_api/user/ada");
+    }
+
+    [Fact]
+    public async Task The_agency_applies_each_kind_of_transaction()
+    {
+        #region docs/agency.md
+        var counter = AgencyPath.Root / "arango/Testing/counter";
+        var members = AgencyPath.Root / "arango/Testing/members";
+
+        bool applied = await agency.WriteAsync([counter.Increment(), members.Push("a")], [members.Lacks("a")]);
+        JsonNode? value = await agency.UpdateAsync(counter, old => (old?.GetValue<int>() ?? 0) * 2);      // compare-and-swap
+        JsonNode? heartbeats = await agency.Transient.ReadAsync("arango/Sync/ServerStates");              // the leader's volatile store
+
+        // Writes and reads atomically.
+        AgencyTransactionResult both = await agency.TransactAsync([counter.Set(1)], [counter.Is(2)], [counter]);
+
+        // Sends several transactions in one request.
+        IReadOnlyList<bool> each = await agency.TransactAsync([new([counter.Set(1)]), new([counter.Set(2)], counter.Is(1))]);
+        #endregion
+
+        Assert.True(applied);
+        Assert.Equal(2, (int?)value);
+        Assert.True(both.IsApplied);
+        Assert.Equal([true, true], each);
+    }
+
+    [Fact]
+    public async Task A_watch_begins_with_the_current_value()
+    {
+        var output = new EndingOutput();
+
+        var end = await Assert.ThrowsAsync<EndOfStreamException>(async () =>
+        {
+            #region docs/agency.md
+            await agency.WaitForAsync(AgencyPath.Plan / "DBServers", servers => servers?.AsObject().Count == 3);
+
+            // Yields the value, then each change of it.
+            await foreach (AgencyChange change in agency.WatchAsync(AgencyPath.Supervision / "Health"))
+            {
+                output.WriteLine($"{change.Previous} became {change.Value}");
+            }
+            #endregion
+        });
+
+        Assert.Contains(" became ", end.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Two_dumps_differ_by_a_new_collection()
+    {
+        using var output = new StringWriter();
+
+        #region docs/agency.md
+        AgencyDump before = await agency.DumpAsync();
+        await cluster.Coordinators[0].CreateCollectionAsync("orders");
+        output.WriteLine(before.CompareWith(await agency.DumpAsync()).ToString());
+        #endregion
+
+        Assert.Contains("+ orders: {", output.ToString(), StringComparison.Ordinal);
+        await DeleteAsync("/_api/collection/orders");
+    }
+
+    private async Task DeleteAsync(string path) => await cluster.Coordinators[0].SendAsync(HttpMethod.Delete, path);
+
+    /// <summary>Ends a loop that is otherwise endless, at its first line.</summary>
+    private sealed class EndingOutput : StringWriter
+    {
+        public override void WriteLine(string? value) => throw new EndOfStreamException(value);
+    }
+}

@@ -1,0 +1,2 @@
+-- Valid for both PostgreSQL and MariaDB.
+CREATE TABLE orders (id serial PRIMARY KEY, product text, quantity integer);

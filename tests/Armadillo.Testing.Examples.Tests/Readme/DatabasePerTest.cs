@@ -1,0 +1,14 @@
+using Armadillo.Testing.Postgres;
+using ExampleShop;
+
+namespace Examples.Readme.DatabasePerTest;
+
+#region README.md
+public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
+
+public sealed class OrderTests(TestDatabase database) : IClassFixture<Shop>
+{
+    [Fact]
+    public async Task An_order_is_stored() => Assert.True(await new Orders(database.DataSource).PlaceAsync("tea", 2));
+}
+#endregion

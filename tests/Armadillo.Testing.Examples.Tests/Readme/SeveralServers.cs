@@ -1,0 +1,46 @@
+using System.Net;
+using System.Net.Http.Json;
+using Armadillo.Testing;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Postgres;
+using Armadillo.Testing.Redis;
+
+namespace Examples.Readme.SeveralServers;
+
+#region README.md
+public sealed class Shop() : SystemFixture(
+    new PostgresSpec { Name = "db", Migrations = Migration.FromDirectory("migrations") },
+    new RedisSpec { Name = "cache" },
+    new ApplicationSpec<Program>("web")                                          // your project
+    {
+        Environment = { ["ConnectionStrings__Shop"] = "{db:connectionString}", ["Cache"] = "{cache:address}" },
+    });
+
+public sealed class OrderTests(Shop shop) : IClassFixture<Shop>
+{
+    [Fact]
+    public async Task The_shop_takes_orders_while_the_cache_is_down()
+    {
+        await shop["cache"].KillAsync();
+
+        var response = await shop["web"].HttpClient.PostAsJsonAsync("/orders", new { Product = "tea", Quantity = 1 });
+
+        Assert.Equal(HttpStatusCode.Created, response.StatusCode);
+    }
+}
+#endregion
+
+#region README.md
+public sealed class CrashTests(Shop shop) : IClassFixture<Shop>
+{
+    [Fact]
+    public async Task The_order_survives_a_crash_after_its_commit()
+    {
+        await using var point = await shop["web"].FailurePoints.SetAsync("order-committed", Fail.Crash.Once());
+        await Assert.ThrowsAsync<HttpRequestException>(() => shop["web"].HttpClient.PostAsync("/orders", null));
+        await shop["web"].RestartAsync();
+
+        Assert.Equal("1", await shop["web"].HttpClient.GetStringAsync("/orders"));
+    }
+}
+#endregion

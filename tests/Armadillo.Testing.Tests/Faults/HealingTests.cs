@@ -16,9 +16,15 @@ public sealed class HealingTests
             async () =>
             {
                 var server = series.Fixture.Topology.Instances[0];
-                await using var kill = await series.Fixture.Topology.Faults.KillAsync(server);
-                await File.WriteAllTextAsync(Path.Combine(server.Directories.Root, "hang-once"), "");
-                series.Fixture.Topology.TestDeadline = Deadline.After(TimeSpan.Zero, TimeProvider.System);
+                var marker = Path.Combine(server.Directories.Root, "hang");
+                await using (await series.Fixture.Topology.Faults.KillAsync(server))
+                {
+                    await File.WriteAllTextAsync(marker, "");
+                    series.Fixture.Topology.TestDeadline = Deadline.After(TimeSpan.Zero, TimeProvider.System);
+                }
+
+                // The server cannot remove it: the cleanup may stop the server before it has run its first command.
+                File.Delete(marker);
             },
             [series.Fixture]);
 
@@ -145,7 +151,7 @@ public sealed class HealingTests
     }
 
     private sealed class Fragile() : SystemFixture(
-        new ServerSpec("sh", "-c", "rm hang-once || echo up; exec sleep 1000") { Name = "fragile", Readiness = Condition.LogLine("^up$") })
+        new ServerSpec("sh", "-c", "[ -e hang ] || echo up; exec sleep 1000") { Name = "fragile", Readiness = Condition.LogLine("^up$") })
     {
         protected override void ConfigureServices(IServiceCollection services)
         {

@@ -7,8 +7,14 @@ namespace Armadillo.Testing.Native;
 [SupportedOSPlatform("linux")]
 internal readonly record struct ProcStat(int Pid, int ParentPid, int Session, char State, int Nice, int ThreadCount, long StartTicks)
 {
+    /// <summary>USER_HZ is 100 on every architecture that .NET supports.</summary>
+    private const int MillisecondsPerTick = 10;
+
     /// <summary>A zombie is still listed but no longer runs. A process whose main thread has ended looks like one while other threads run.</summary>
     internal bool IsAlive => State is not ('X' or 'x') && (State != 'Z' || ThreadCount > 1);
+
+    /// <summary>CPU time of the process, and of the children that it has waited for.</summary>
+    internal TimeSpan ProcessorTime { get; init; }
 
     internal static bool TryRead(int pid, out ProcStat stat)
     {
@@ -47,7 +53,10 @@ internal readonly record struct ProcStat(int Pid, int ParentPid, int Session, ch
             rest = rest[(1 + consumed)..];
         }
 
-        stat = new ProcStat(pid, (int)fields[1], (int)fields[3], state, (int)fields[16], (int)fields[17], fields[19]);
+        stat = new ProcStat(pid, (int)fields[1], (int)fields[3], state, (int)fields[16], (int)fields[17], fields[19])
+        {
+            ProcessorTime = TimeSpan.FromMilliseconds((fields[11] + fields[12] + fields[13] + fields[14]) * MillisecondsPerTick),
+        };
         return true;
     }
 }

@@ -64,8 +64,9 @@ internal static class ThreadStates
 
             return false;
         }
-        catch (DirectoryNotFoundException)
+        catch (IOException)
         {
+            // It has exited. While it does, the error is ESRCH instead of ENOENT.
             return false;
         }
     }

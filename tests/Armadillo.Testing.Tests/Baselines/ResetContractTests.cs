@@ -100,6 +100,18 @@ public sealed class ResetContractTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_baseline_has_what_a_child_process_of_such_a_worker_creates()
+    {
+        const string Child = "import sys, time\nwhile time.process_time() < 1: pass\nopen(sys.argv[1] + '/row-0', 'w')";
+        var worker = new ServerSpec("sh", "-c", "python3 -c \"$0\" \"$1\"; exec sleep 1000", Child, "{files:directory}");
+        await using var tests = new TestSeries<Worker>(() => new Worker(worker));
+
+        await tests.RunAsync(() => Assert.Equal(["row-0"], tests.Fixture.GetServer<FileServer>().Names));
+
+        Assert.Equal(["row-0"], tests.Fixture.GetServer<FileServer>().Names);
+    }
+
+    [Fact]
     public async Task What_the_reset_of_one_server_waits_for_is_undone_on_the_others()
     {
         await using var tests = new TestSeries<Pipeline>(() => new Pipeline());

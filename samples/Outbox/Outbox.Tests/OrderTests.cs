@@ -19,7 +19,9 @@ public sealed class OrderTests(OrderSystem shop, TestDatabase database, RabbitMq
         var failure = await Assert.ThrowsAsync<SweepException>(
             () => shop.SweepAsync(_web, token => PostAsync("/naive/orders", token), AssertPublishedAsync, options));
 
-        Assert.Equal(["after Npgsql #1", "before RabbitMQ.Client.Publisher #1"], failure.BrokenPoints);
+        // The client ends its activity when it has queued the message for sending, so a crash after it may or may not lose the message.
+        var certain = failure.BrokenPoints.Where(point => point != "after RabbitMQ.Client.Publisher #1");
+        Assert.Equal(["after Npgsql #1", "before RabbitMQ.Client.Publisher #1"], certain);
         Assert.Matches("killed after Npgsql: INSERT INTO orders .*: 1 orders, 0 messages", failure.Message);
     }
 

@@ -135,6 +135,6 @@ for framework in "$@"; do
         *)
             sed -i '/^\[assembly: Armadillo/d' ./*.cs
             dotnet build --nologo -v quiet > build.log
-            grep -m1 -o "Add the line \[assembly: [A-Za-z]*\]" build.log || { cat build.log; echo "The build does not name the missing assembly line." >&2; exit 1; } ;;
+            grep -m1 -o "Add the assembly attribute \[assembly: [A-Za-z]*\]" build.log || { cat build.log; echo "The build does not name the missing assembly attribute." >&2; exit 1; } ;;
     esac
 done

@@ -71,7 +71,8 @@ internal static class Failures
                 await topology.Instances[0].KillAsync();
                 await topology.Instances[1].KillAsync();
                 using var http = new HttpClient { BaseAddress = topology.Instances[2].Endpoint, Timeout = _timeout };
-                await http.PostAsync("/_api/agency/write", new StringContent("[[{\"/shop/open\":true}]]"));
+                using var response = await http.PostAsync("/_api/agency/write", new StringContent("[[{\"/shop/open\":true}]]"));
+                response.EnsureSuccessStatusCode();
             }),
         new(
             () => CreateSpec(Redis(), Replica()) with { AllowLinkFaults = true },

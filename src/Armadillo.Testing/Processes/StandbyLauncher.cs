@@ -51,7 +51,7 @@ internal sealed class StandbyLauncher : IProcessLauncher
         catch (SocketException e)
         {
             socket.Dispose();
-            throw new ProcessLaunchException("one of them has ended", e);
+            throw new ProcessLaunchException("one of the reused servers has ended", e);
         }
 
         var launcher = new StandbyLauncher(connection, processes, servers.Count > 0 ? InstanceMarker.GetLauncherPrefix(servers[0].Marker) : null, next);
@@ -66,7 +66,7 @@ internal sealed class StandbyLauncher : IProcessLauncher
 
             if (!launcher._servers.Values.All(server => server.IsRunning))
             {
-                throw new ProcessLaunchException("one of them has ended");
+                throw new ProcessLaunchException("one of the reused servers has ended");
             }
 
             foreach (var name in completed)
@@ -79,7 +79,8 @@ internal sealed class StandbyLauncher : IProcessLauncher
         catch (Exception e)
         {
             await launcher.DisposeAsync().ConfigureAwait(false);
-            throw new ProcessLaunchException(e is TimeoutException ? "their guardian does not answer" : "one of them has ended", e);
+            throw new ProcessLaunchException(
+                e is TimeoutException ? "the guardian of the reused servers does not respond" : "one of the reused servers has ended", e);
         }
     }
 

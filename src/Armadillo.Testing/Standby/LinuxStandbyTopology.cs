@@ -271,7 +271,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
 
     private void WriteProblem(string topology, Exception exception) => writeLine($"[{topology}] Tests:KeepWarm has no effect: {GetFirstLine(exception)}");
 
-    private void WriteReason(TopologySpec spec, string reason) => writeLine($"[{spec.Name}] the servers that waited for this run are not used: {reason}");
+    private void WriteReason(TopologySpec spec, string reason) => writeLine($"[{spec.Name}] server reuse is skipped: {reason}");
 
     /// <summary>The topology with what its spec and plan were at the start.</summary>
     private sealed record Started(Topology Topology, IReadOnlyDictionary<string, string> Spec, IReadOnlyDictionary<string, string> Plan);

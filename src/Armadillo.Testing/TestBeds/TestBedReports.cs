@@ -99,8 +99,10 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
 
         var duration = Stopwatch.GetElapsedTime(startTimestamp);
         ciReport?.AddStart(topology.Name, topology.ServerDescription, duration);
+        var reuse = topology.Plan.IsContinued ? "was reused and " : "";
         ConsoleLine.Write(string.Create(
-            CultureInfo.InvariantCulture, $"[{topology.Name}] {topology.ServerDescription} {(topology.Plan.IsContinued ? "had waited for this run and " : "")}was ready after {duration.TotalSeconds:0.00} s"));
+            CultureInfo.InvariantCulture,
+            $"[{topology.Name}] {topology.ServerDescription} {reuse}was ready after {duration.TotalSeconds:0.00} s"));
     }
 
     /// <summary>Stops a topology and reports what is kept.</summary>

@@ -14,7 +14,8 @@ internal static class CrashReportText
     {
         var text = new StringBuilder(report.Summary);
         text.AppendLine();
-        var lastLines = report.LastLines.TakeLast(maxLogLines).ToList();
+        var omitsFrames = !isWhole && PrintedBacktrace.IsRepeatedIn(report);
+        var lastLines = report.LastLines.Where(line => !omitsFrames || !PrintedBacktrace.IsFrame(line.Text)).TakeLast(maxLogLines).ToList();
         var causes = report.Causes.TakeLast(isWhole ? 20 : 1).SelectMany(cause => cause.Lines).ToList();
 
         AppendLines(text, "cause", causes);

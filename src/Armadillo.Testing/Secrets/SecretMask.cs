@@ -38,6 +38,16 @@ internal sealed class SecretMask(string directory)
     /// <summary>Returns a text without secrets.</summary>
     public string Apply(string text) => SecretText.Redact(HideKnownValues(text));
 
+    /// <summary>
+    /// Returns a text without secrets, including those in files that were written after the start. It reads directories, so use it for
+    /// failures and the output of a test, not for every line of a server or every check of a condition.
+    /// </summary>
+    public string ApplyWithNewFiles(string text)
+    {
+        AddFiles();
+        return Apply(text);
+    }
+
     /// <summary>Returns a text without the known secrets. Unlike <see cref="Apply"/>, it keeps the syntax of JSON intact.</summary>
     public string HideKnownValues(string text)
     {
@@ -88,8 +98,10 @@ internal sealed class SecretMask(string directory)
         var candidates = secrets.Where(secret => secret.Trim().Length >= MinLength).ToList();
         lock (_lock)
         {
-            var spellings = candidates.Where(_knownValues.Add).SelectMany(Spell);
-            _spellings = [.. _spellings.Union(spellings, StringComparer.Ordinal).OrderByDescending(spelling => spelling.Length)];
+            if (candidates.Where(_knownValues.Add).SelectMany(Spell).ToList() is [_, ..] spellings)
+            {
+                _spellings = [.. _spellings.Union(spellings, StringComparer.Ordinal).OrderByDescending(spelling => spelling.Length)];
+            }
         }
     }
 }

@@ -6,13 +6,15 @@ namespace Armadillo.Testing.Adapters.Steps;
 /// <summary>Shows what the servers did during a failed test: in its output, and in a failure bundle with everything that is known.</summary>
 internal sealed class FailureReport(Turn turn) : TestStep
 {
+    /// <summary>The crash report names the cause, and the bundle has all that the other servers say about the consequences.</summary>
+    private const int MaxLogCharactersAfterCrash = 1000;
+
     private static readonly TimeSpan _holdTimeout = TimeSpan.FromHours(1);
 
     private LogSlices? _logs;
     private ServerUsageReport? _usage;
     private IReadOnlyList<Instance> _runningInstances = [];
     private DateTimeOffset _startTime;
-    private string? _logText;
     private string? _usageText;
     private List<BundleSection>? _sections;
 
@@ -45,7 +47,7 @@ internal sealed class FailureReport(Turn turn) : TestStep
         }
 
         // The cleanup restarts servers, whose new log lines would hide those of the failure.
-        _logText = _logs?.ToText(Options.MaxLogCharacters);
+        _logs?.End();
         _usageText = await DescribeUsageAsync().ConfigureAwait(false);
         if (Topology.CrashReports.FirstUnaccepted is null)
         {
@@ -63,8 +65,13 @@ internal sealed class FailureReport(Turn turn) : TestStep
     public override async Task EndAsync(TestEnd end)
     {
         var hasFailed = end.Outcome == TestOutcome.Failed;
-        var showsLogs = Options.LogSlices == LogSliceMode.Always || (hasFailed && Options.LogSlices == LogSliceMode.OnFailure);
-        if (showsLogs && (_logText ?? _logs?.ToText(Options.MaxLogCharacters)) is { Length: > 0 } text)
+        var logs = Options.LogSlices switch
+        {
+            LogSliceMode.Always => _logs?.ToText(Options.MaxLogCharacters, quoted: null),
+            LogSliceMode.OnFailure when hasFailed => DescribeLogsOfFailure(end),
+            _ => null,
+        };
+        if (logs is { Length: > 0 } text)
         {
             turn.Run.WriteOutput(text);
         }
@@ -73,6 +80,14 @@ internal sealed class FailureReport(Turn turn) : TestStep
         {
             await WriteBundleAsync(end).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Without a crash, the logs may be all that names the cause, so they keep their full limit.</summary>
+    private string? DescribeLogsOfFailure(TestEnd end)
+    {
+        var isBrief = Options.FailureBundles && turn.Crash is not null;
+        var quoted = new QuotedLines(Topology, [.. end.FailureChain, .. end.Problems.All]);
+        return _logs?.ToText(isBrief ? MaxLogCharactersAfterCrash : Options.MaxLogCharacters, quoted);
     }
 
     private async Task<string?> DescribeUsageAsync() => _usage is null ? null : await _usage.DescribeAsync().ConfigureAwait(false);
@@ -111,7 +126,8 @@ internal sealed class FailureReport(Turn turn) : TestStep
         var failed = Topology.Parts.Requests.Requests.Where(request => request is { HasFailed: true, IsOwn: false });
         if (!turn.IsShared && failed.LastOrDefault(request => request.Time >= _startTime) is { } request)
         {
-            turn.Run.WriteOutput($"[{Topology.Name}] the last request that failed: {request.Text} at {request.Instance}: {request.Result}");
+            var description = Topology.Parts.Secrets.ApplyWithNewFiles($"{request.Text} at {request.Instance}: {request.Result}");
+            turn.Run.WriteOutput($"[{Topology.Name}] the last request that failed: {description}");
         }
     }
 

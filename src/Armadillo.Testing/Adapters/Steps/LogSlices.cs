@@ -15,31 +15,47 @@ internal sealed class LogSlices(Topology topology)
     private const string Indent = " | ";
 
     private readonly List<(Instance Instance, LogMark Mark)> _marks = [.. topology.Instances.Select(i => (i, i.Log.Mark()))];
+    private List<(Instance Instance, LogSlice Slice)>? _slices;
 
-    /// <summary>Returns the slices as text; empty when no instance wrote a line.</summary>
+    /// <summary>Ends the slices at the current end of the logs. Otherwise they end when they are first formatted.</summary>
+    public void End() => _slices ??= Read();
+
+    /// <summary>Returns the slices as text; empty when there is no line to show.</summary>
     /// <param name="limit">Maximum number of characters without headings.</param>
-    public string ToText(int limit)
+    /// <param name="quoted">The lines to leave out; null for none.</param>
+    public string ToText(int limit, QuotedLines? quoted)
     {
-        // Those that the test has added are read from their beginning.
-        var addedInstances = topology.Instances.Except(_marks.Select(m => m.Instance)).Select(instance => (Instance: instance, Mark: instance.Log.Beginning));
-        var slices = _marks.Concat(addedInstances).Select(m => (m.Instance, Slice: m.Instance.Log.ReadSince(m.Mark, MaxReadLength))).Where(s => s.Slice.Lines.Count > 0).ToList();
+        var slices = (_slices ??= Read())
+            .Select(s => (s.Instance, s.Slice, Lines: quoted?.RemoveFrom(s.Slice.Lines, s.Instance) ?? s.Slice.Lines))
+            .Where(s => s.Lines.Count > 0).ToList();
         if (slices.Count == 0)
         {
             return "";
         }
 
-        var total = slices.Sum(s => s.Slice.Lines.Sum(l => (long)l.Text.Length + Indent.Length));
+        var total = slices.Sum(s => s.Lines.Sum(l => (long)l.Text.Length + Indent.Length));
         var share = total <= limit ? int.MaxValue : limit / slices.Count;
         var text = new StringBuilder();
-        foreach (var (instance, slice) in slices)
+        foreach (var (instance, slice, lines) in slices)
         {
-            AppendSlice(text, instance, slice, share);
+            AppendHeading(text, instance, slice, isPartlyQuoted: lines.Count < slice.Lines.Count);
+            AppendSlice(text, instance, slice with { Lines = lines }, share);
         }
 
         return text.ToString();
     }
 
-    private void AppendSlice(StringBuilder text, Instance instance, LogSlice slice, int share)
+    private List<(Instance Instance, LogSlice Slice)> Read()
+    {
+        topology.Parts.Secrets.AddFiles();
+
+        // Those that the test has added are read from their beginning.
+        var added = topology.Instances.Except(_marks.Select(m => m.Instance))
+            .Select(instance => (Instance: instance, Mark: instance.Log.Beginning));
+        return [.. _marks.Concat(added).Select(m => (m.Instance, m.Instance.Log.ReadSince(m.Mark, MaxReadLength)))];
+    }
+
+    private void AppendHeading(StringBuilder text, Instance instance, LogSlice slice, bool isPartlyQuoted)
     {
         text.Append(CultureInfo.InvariantCulture, $"--- {topology.Name} {instance.Name} logged {slice.Lines.Count} lines");
         if (slice.SkippedBytes > 0)
@@ -47,7 +63,12 @@ internal sealed class LogSlices(Topology topology)
             text.Append(CultureInfo.InvariantCulture, $" and {slice.SkippedBytes} bytes before them");
         }
 
+        text.Append(isPartlyQuoted ? ", here without what the failure message shows" : "");
         text.AppendLine(CultureInfo.InvariantCulture, $" ({instance.Log.StandardOutputPath})");
+    }
+
+    private static void AppendSlice(StringBuilder text, Instance instance, LogSlice slice, int share)
+    {
         if (share == int.MaxValue && slice.SkippedBytes == 0)
         {
             Append(text, slice.Lines);
@@ -58,6 +79,7 @@ internal sealed class LogSlices(Topology topology)
         var rest = share - importantLines.Sum(l => l.Text.Length + Indent.Length);
         var lastLines = TakeUpTo(slice.Lines.Reverse(), rest);
         lastLines.Reverse();
+        importantLines.RemoveAll(lastLines.ToHashSet().Contains);
         if (importantLines.Count > 0)
         {
             text.AppendLine(" important lines:");

@@ -32,7 +32,7 @@ public static class TestOutputLogging
         ArgumentNullException.ThrowIfNull(logging);
         ArgumentNullException.ThrowIfNull(fixture);
         logging.Services.AddSingleton<ILoggerProvider>(_ => new Provider(text =>
-            fixture.TestBed?.Reports.WriteToTests(fixture.TestBed?.Topology.Parts.Secrets.Apply(text) ?? "")));
+            fixture.TestBed?.Reports.WriteToTests(fixture.TestBed?.Topology.Parts.Secrets.ApplyWithNewFiles(text) ?? "")));
         return logging;
     }
 

@@ -107,6 +107,7 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
     /// <summary>Returns how each server differs from the dump of its baseline; nothing when none does.</summary>
     public async Task<IReadOnlyList<string>> FindDifferencesAsync(CancellationToken cancellationToken)
     {
+        topology.Parts.Secrets.AddFiles();
         var lines = new List<string>();
         foreach (var server in Captured)
         {

@@ -160,7 +160,7 @@ internal sealed class CrashSweep(
 
     private string Describe(Exception failure) => Mask(failure.Message.ReplaceLineEndings(" "));
 
-    private string Mask(string text) => application.Parts.Host.Secrets.Apply(text);
+    private string Mask(string text) => application.Parts.Host.Secrets.ApplyWithNewFiles(text);
 
     private SweepException CreateException(List<(Point Point, Exception Failure)> broken, int total)
     {

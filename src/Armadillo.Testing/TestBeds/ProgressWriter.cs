@@ -47,7 +47,7 @@ internal sealed class ProgressWriter(Action<string> write) : IDisposable
                 {
                     if (instance.Parts.IsImportant(line))
                     {
-                        write($"[{topology.Name}] {instance.Name} | {topology.Parts.Secrets.Apply(line.Text)}");
+                        write($"[{topology.Name}] {instance.Name} | {topology.Parts.Secrets.ApplyWithNewFiles(line.Text)}");
                     }
                 }));
             }
@@ -77,7 +77,10 @@ internal sealed class ProgressWriter(Action<string> write) : IDisposable
         }
 
         var address = e is InstanceStateChanged { To: nameof(InstanceState.Running) } ? $" at {topology[e.Instance!].Endpoint?.Authority}" : "";
-        write(string.Create(CultureInfo.InvariantCulture, $"[{topology.Name}] {e.Elapsed.TotalSeconds,7:0.000} s  {e.Instance ?? "",-14} {e.Describe()}{address}"));
+        var description = topology.Parts.Secrets.ApplyWithNewFiles(e.Describe());
+        write(string.Create(
+            CultureInfo.InvariantCulture,
+            $"[{topology.Name}] {e.Elapsed.TotalSeconds,7:0.000} s  {e.Instance ?? "",-14} {description}{address}"));
     }
 }
 

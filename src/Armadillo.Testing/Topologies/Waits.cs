@@ -56,6 +56,8 @@ internal sealed class Waits(TopologyParts parts) : IWaits
             parts.Workspace.Keep($"the {purpose} timed out");
         }
 
+        // Before log lines are shortened, which could leave half of a secret that was written after the start.
+        parts.Secrets.AddFiles();
         var linkFaults = parts.DescribeLinkFaults();
         var message = WaitExplanation.Compose(purpose, outcome, target, parts.Instances, linkFaults, stacks, parts.Workspace.Directory);
         return new WaitTimeoutException(parts.Secrets.Apply(message), outcome.LastObservation);

@@ -1,8 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Tests.Isolation;
+using Microsoft.Extensions.Logging;
 using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Secrets;
@@ -79,6 +81,56 @@ public sealed class SecretMaskTests : IAsyncLifetime
 
         Assert.Contains("got ***", test.Output, StringComparison.Ordinal);
         AssertHidden(test.Output);
+    }
+
+    [Theory]
+    [InlineData("output")]
+    [InlineData("timeout")]
+    [InlineData("forbidden line")]
+    public async Task A_failed_test_does_not_show_a_secret_file_that_was_written_after_the_start(string place)
+    {
+        await using var run = new AssemblyRun(static _ => { });
+        using var entered = run.Enter();
+        var spec = Shell("reader", "until [ -e go ]; do sleep 0.02; done; echo got $(cat key); exec sleep 1000") with
+        {
+            ForbiddenLogTexts = place == "forbidden line" ? ["got "] : [],
+        };
+        await using var fixture = new ShellFixture(_container.Root, spec) { Options = options => options.FailureBundles = false };
+        await fixture.StartAsync();
+        var (test, reader) = (new FakeTest("fails"), fixture.Topology["reader"]);
+        var scope = await run.BeginAsync(test, typeof(object), [fixture], []);
+
+        await SecretFile.WriteAsync(Path.Combine(reader.Directories.Root, "key"), $"rotated-key-{Trace}", CancellationToken.None);
+        await File.WriteAllTextAsync(Path.Combine(reader.Directories.Root, "go"), "");
+        await fixture.Topology.WaitAsync(Condition.LogLine("^got "), reader, TimeSpan.FromMinutes(1));
+        var failure = place == "timeout"
+            ? await Record.ExceptionAsync(
+                () => fixture.Topology.WaitAsync(Condition.LogLine("never"), reader, TimeSpan.FromMilliseconds(1)))
+            : place == "output" ? new InvalidOperationException("failed") : null;
+        var problems = await scope.EndAsync(failure is null ? TestOutcome.Passed : TestOutcome.Failed, failure);
+
+        var shown = string.Join('\n', [failure?.Message, .. problems.Select(problem => problem.Message), test.Output]);
+        Assert.Contains("got ***", shown, StringComparison.Ordinal);
+        AssertHidden(shown);
+    }
+
+    [Fact]
+    public async Task The_log_of_an_application_does_not_show_a_secret_file_that_was_written_after_the_start()
+    {
+        await using var run = new AssemblyRun(static _ => { });
+        using var entered = run.Enter();
+        await using var fixture = new ShellFixture(_container.Root, _database);
+        await fixture.StartAsync();
+        using var logging = LoggerFactory.Create(builder => builder.AddTestOutput(fixture));
+        var test = new FakeTest("logs");
+        var scope = await run.BeginAsync(test, typeof(object), [fixture], []);
+
+        var path = Path.Combine(fixture.Topology["db"].Directories.Root, "key");
+        await SecretFile.WriteAsync(path, $"rotated-key-{Trace}", CancellationToken.None);
+        logging.CreateLogger("app").Log(LogLevel.Warning, default, $"got rotated-key-{Trace}", null, static (text, _) => text);
+        await scope.EndAsync(TestOutcome.Passed, null);
+
+        Assert.Contains("app: got ***", test.Output, StringComparison.Ordinal);
     }
 
     [Theory]

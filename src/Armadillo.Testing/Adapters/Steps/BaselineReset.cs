@@ -38,7 +38,7 @@ internal sealed class BaselineReset(Turn turn) : TestStep
             .CancelOnCrashAsync(token => baseline.ResetAsync(_runningInstances, turn.CleanupTimeout / 2, token), cancellationToken)
             .ConfigureAwait(false);
         turn.TestBed.DiffersFromSpec = report.NeedsFreshTopology;
-        foreach (var line in report.Lines.Select(turn.Topology.Parts.Secrets.Apply))
+        foreach (var line in report.Lines.Select(turn.Topology.Parts.Secrets.ApplyWithNewFiles))
         {
             turn.Topology.Events.Append(new Note($"cleaned up: {line}"));
             turn.Run.WriteOutput($"[{turn.Topology.Name}] cleaned up after the test: {line}");

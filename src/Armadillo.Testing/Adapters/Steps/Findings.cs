@@ -50,7 +50,7 @@ internal sealed class Findings(Turn turn) : TestStep
             var lines = instance.Log.Find(new LogScanner(spec.ForbiddenLogTexts, spec.HarmlessLogTexts), mark, MaxLines);
             if (lines.Count > 0)
             {
-                yield return new LogTextException(instance.Name, lines);
+                yield return new LogTextException(instance.Name, [.. lines.Select(Topology.Parts.Secrets.ApplyWithNewFiles)]);
             }
         }
     }
@@ -61,7 +61,7 @@ internal sealed class Findings(Turn turn) : TestStep
         var alerts = turn.TestBed.Options.FailOnAlerts
             ? Topology.Events.Events.Skip(_eventCount).OfType<AlertRaised>().Select(alert => alert.Text).ToList()
             : [];
-        return alerts.Count > 0 ? [new AlertException(alerts)] : [];
+        return alerts.Count > 0 ? [new AlertException(alerts.ConvertAll(Topology.Parts.Secrets.ApplyWithNewFiles))] : [];
     }
 
     private IEnumerable<Exception> FindSanitizerReports()

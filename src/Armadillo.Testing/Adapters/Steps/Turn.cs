@@ -130,7 +130,7 @@ internal sealed class Turn(TestBed testBed, ITestRun run, bool isShared) : TestS
             var cause = e is OperationCanceledException && timeoutSource.IsCancellationRequested
                 ? new TimeoutException($"it took longer than {timeout.TotalSeconds:0.#} s.", e)
                 : e;
-            var message = Topology.Parts.Secrets.Apply(cause.Message);
+            var message = Topology.Parts.Secrets.ApplyWithNewFiles(cause.Message);
             if (testBed.DiffersFromSpec)
             {
                 run.WriteOutput($"[{Topology.Name}] the cleanup was not completed; the next test gets a fresh topology: {message}");

@@ -7,6 +7,7 @@ namespace Armadillo.Testing.Packages.Tests;
 [Collection(nameof(Installation))]
 public sealed class NewProjectTests(Installation installation)
 {
+    private const string Chaos = "Armadillo.Testing.Chaos";
     private const string Containers = "Armadillo.Testing.Containers";
 
     private static readonly string[] _templateServers = ["arangodb", "postgres", "redis", "program"];
@@ -35,7 +36,7 @@ public sealed class NewProjectTests(Installation installation)
     {
         string[] used =
         [
-            Installation.ToolPackage, Installation.TemplatePackage, Containers, FailurePointPackageTests.Package,
+            Installation.ToolPackage, Installation.TemplatePackage, Chaos, Containers, FailurePointPackageTests.Package,
             .. _packagesOfTemplate, .. _kitsBeyondTemplate, .. _adapters.Values,
         ];
 
@@ -61,6 +62,9 @@ public sealed class NewProjectTests(Installation installation)
     [Fact]
     public async Task The_other_kits_work_when_their_packages_are_added() =>
         AssertPassed(3, await RunUserTestsAsync("KitTests", _kitsBeyondTemplate));
+
+    [Fact]
+    public async Task Chaos_runs_work_when_their_package_is_added() => AssertPassed(1, await RunUserTestsAsync("ChaosTests", Chaos));
 
     [ContainerFact]
     public async Task Containers_work_when_their_package_is_added() =>

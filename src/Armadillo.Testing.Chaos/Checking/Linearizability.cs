@@ -37,41 +37,46 @@ public static class Linearizability
 
         // Keys are independent (Horn and Kroening). A first round with little memory keeps a hard key from hiding the violation of another.
         var undecided = SplitByKey(history, model.Key);
-        foreach (var isFirstRound in new[] { true, false })
+        var violation = undecided.Count > 1 ? CheckKeys(static count => FirstRoundBytes + (FirstRoundBytesPerOperation * count)) : null;
+        return violation ?? CheckKeys(static _ => long.MaxValue) ?? (undecided.Count == 0
+            ? CheckResult.Valid("The history is linearizable.")
+            : CheckResult.Unknown(DescribeLimit(limits, deadline.HasPassed, undecided[0].Length)));
+
+        // Returns the first violation, and leaves the keys for which the memory or the time did not suffice.
+        CheckResult? CheckKeys(Func<int, long> getMaxBytes)
         {
-            var keys = undecided;
-            undecided = [];
+            (var keys, undecided) = (undecided, []);
             foreach (var indexes in keys)
             {
                 var operations = Array.ConvertAll(indexes, index => history[index]);
-                var bytes =
-                    isFirstRound && keys.Count > 1 ? FirstRoundBytes + (FirstRoundBytesPerOperation * indexes.Length) : long.MaxValue;
-                var (verdict, deadEnd) = KeyCheck.Run(model, operations, CreateBudget(bytes, long.MaxValue));
+                var maxBytes = Math.Min(getMaxBytes(indexes.Length), limits.MaxMemoryBytes);
+                var (verdict, deadEnd) = KeyCheck.Run(model, operations, new(deadline, maxBytes, long.MaxValue, cancellationToken));
                 if (deadEnd is not null)
                 {
-                    var search = new EvidenceSearch<TState, TInput, TOutput>(
-                        model, operations, deadEnd, () => CreateBudget(EvidenceBytes, EvidenceSteps));
-                    var (evidence, isProof) = search.Find();
-                    var summary = DescribeViolation(operations[deadEnd.Culprit], deadEnd.PossibleOutput, isProof);
-                    return CheckResult.Violated(summary, history, [.. evidence.Select(index => indexes[index])]);
+                    return Explain(model, operations, indexes, deadEnd, deadline.Remaining, Math.Min(EvidenceBytes, limits.MaxMemoryBytes));
                 }
 
                 undecided.AddRange(verdict == Verdict.Unknown ? [indexes] : []);
             }
 
-            if (keys.Count == 1 && isFirstRound)
-            {
-                break;
-            }
+            return null;
         }
-
-        return undecided.Count == 0
-            ? CheckResult.Valid("The history is linearizable.")
-            : CheckResult.Unknown(DescribeLimit(limits, deadline.HasPassed, undecided[0].Length));
-
-        SearchBudget CreateBudget(long bytes, long steps) =>
-            new(deadline, Math.Min(bytes, limits.MaxMemoryBytes), steps, cancellationToken);
     }
+
+    private static CheckResult Explain<TState, TInput, TOutput>(
+        Model<TState, TInput, TOutput> model,
+        Operation<TInput, TOutput>[] operations,
+        int[] indexes,
+        DeadEnd<TOutput> deadEnd,
+        TimeSpan timeout,
+        long maxBytes) => CheckResult.Violated(() =>
+    {
+        var deadline = Deadline.After(timeout, TimeProvider.System);
+        var (evidence, isProof) = new EvidenceSearch<TState, TInput, TOutput>(
+            model, operations, deadEnd, () => new(deadline, maxBytes, EvidenceSteps, CancellationToken.None)).Find();
+        var summary = DescribeViolation(operations[deadEnd.Culprit], deadEnd.PossibleOutput, isProof);
+        return (summary, evidence.Select(index => (indexes[index], operations[index])).ToList());
+    });
 
     private static List<int[]> SplitByKey<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history, Func<TInput, object?>? getKey)
     {

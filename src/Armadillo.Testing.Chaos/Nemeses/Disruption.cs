@@ -3,7 +3,8 @@ namespace Armadillo.Testing.Chaos.Nemeses;
 /// <summary>What one fault of a schedule has done to the servers so far, and how to undo it.</summary>
 /// <param name="pool">The servers.</param>
 /// <param name="random">Makes all of its choices.</param>
-internal sealed class Disruption(ServerPool pool, Random random)
+/// <param name="getTime">Reads the clock of the history.</param>
+internal sealed class Disruption(ServerPool pool, Random random, Func<TimeSpan> getTime)
 {
     private readonly List<string> _descriptions = [];
     private readonly Stack<List<Func<Task<FaultEffect>>>> _stages = [];
@@ -19,12 +20,14 @@ internal sealed class Disruption(ServerPool pool, Random random)
 
     public string Description => string.Join(", and ", _descriptions);
 
-    public bool HasBegun => _descriptions.Count > 0;
+    /// <summary>When it first touched a server, which is after the search for its target; null until then.</summary>
+    public TimeSpan? Start { get; private set; }
 
     /// <summary>Applies the parts of a stage at once. Each returns how it is undone, which is kept even when another one fails.</summary>
     public Task ApplyAsync<T>(string description, IEnumerable<T> parts, Func<T, Task<Func<Task<FaultEffect>>>> applyAsync)
     {
         List<Func<Task<FaultEffect>>> stage = [];
+        Start ??= getTime();
         _descriptions.Add(description);
         _stages.Push(stage);
         pool.Topology.Events.Append(new Note($"chaos: {description}"));

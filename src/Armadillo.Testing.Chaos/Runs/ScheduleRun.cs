@@ -106,13 +106,12 @@ internal sealed class ScheduleRun
 
     private async Task ApplyAsync(ScheduledFault fault, CancellationToken cancellationToken)
     {
-        var disruption = new Disruption(_pool, new Random(fault.Seed));
-        var start = _workload.Elapsed;
+        var disruption = new Disruption(_pool, new Random(fault.Seed), () => _workload.Elapsed);
         var active = HoldAsync();
         await active.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var healing = disruption.HealAsync();
         await ((Task)healing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (disruption.HasBegun)
+        if (disruption.Start is { } start)
         {
             var effect =
                 healing.IsCompletedSuccessfully ? await healing.ConfigureAwait(false) : new FaultEffect(null, "It was not healed.");

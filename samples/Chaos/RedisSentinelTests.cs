@@ -12,7 +12,9 @@ public sealed class RedisSentinelTests(SentinelCluster redis, ITestOutputHelper 
         var chaos =
             Chaos.On(redis.Topology).With(Nemesis.Partition(Target.Leader).UntilFailover()).Run(Workload.Set(AddAsync, ReadAsync), 3);
 
-        var failure = await Assert.ThrowsAsync<ChaosException>(() => chaos.CheckAsync(ShortRun.Duration, ShortRun.Options));
+        // The client of the former primary is refused from then on.
+        var options = ShortRun.Options with { EveryClientMustRecover = false };
+        var failure = await Assert.ThrowsAsync<ChaosException>(() => chaos.CheckAsync(ShortRun.Duration, options));
 
         output.WriteLine(failure.Message);
         Assert.Equal(ChaosVerdict.Violated, failure.Report.Verdict);

@@ -1,8 +1,8 @@
 namespace Armadillo.Testing.Chaos.Checking;
 
 /// <summary>
-/// Finds the fewest operations that prove a violation: they contradict each other whatever became of all the others. Leaving the others out
-/// would prove nothing, because a read contradicts any history that lacks its write. So their outcome is made unknown instead.
+/// Finds the fewest operations that prove a violation: they contradict each other whatever became of the others that have not failed.
+/// Leaving these out would prove nothing, because a read contradicts any history that lacks its write. So their outcome is made unknown.
 /// </summary>
 /// <param name="model">The model, with both of its comparers.</param>
 /// <param name="operations">The operations of one key.</param>
@@ -58,9 +58,11 @@ internal sealed class EvidenceSearch<TState, TInput, TOutput>(
 
     private bool IsProof(IReadOnlyList<int> kept)
     {
-        var weakened = Array.ConvertAll(_begun, index => index == deadEnd.Culprit || kept.Contains(index)
-            ? operations[index]
-            : operations[index] with { Outcome = OperationOutcome.Unknown, Output = default! });
-        return KeyCheck.Run(model, weakened, createBudget()).Verdict == Verdict.Violated;
+        // What begins after all of them have ended cannot affect them.
+        HashSet<int> certain = [.. kept, deadEnd.Culprit];
+        var end = certain.Max(index => operations[index].End);
+        var weakened = operations.Index().Where(entry => entry.Item.Start <= end).Select(entry =>
+            certain.Contains(entry.Index) ? entry.Item : entry.Item with { Outcome = OperationOutcome.Unknown, Output = default! });
+        return KeyCheck.Run(model, [.. weakened], createBudget()).Verdict == Verdict.Violated;
     }
 }

@@ -20,7 +20,7 @@ public static class Linearizability
     /// <param name="model">Their sequential behavior.</param>
     /// <param name="limits">When the verdict is <see cref="Verdict.Unknown"/>. Default: after 60 s or 512 MiB.</param>
     /// <param name="cancellationToken">Cancels the check.</param>
-    /// <exception cref="ArgumentException">An operation ends before it starts, or the model compares by reference.</exception>
+    /// <exception cref="ArgumentException">An operation ends before it starts, or a value is compared by reference.</exception>
     /// <exception cref="InvalidOperationException">The model changes a state instead of returning a new one.</exception>
     public static CheckResult Check<TState, TInput, TOutput>(
         IReadOnlyList<Operation<TInput, TOutput>> history,
@@ -86,7 +86,7 @@ public static class Linearizability
                 throw new ArgumentException($"The operation at index {index} ends before it starts.", nameof(history)),
             var operation => operation.Outcome != OperationOutcome.Failed,
         });
-        var comparer = Models.ValueComparer.Create<object?>(nameof(getKey));
+        var comparer = new ValueComparer("let Key of the model return a string");
         return [.. indexes.GroupBy(index => getKey?.Invoke(history[index].Input), comparer).Select(key => key.ToArray())];
     }
 

@@ -109,7 +109,6 @@ internal sealed class OrderSearch
         {
             if (group[0].FirstPosition > node.Position || _isFound || _budget.IsExhausted())
             {
-                // An exhausted budget stays so, and must not be mistaken for an exhausted search.
                 return;
             }
 
@@ -168,6 +167,12 @@ internal sealed class OrderSearch
             if (Has(_mask, _order.Slots[position]))
             {
                 continue;
+            }
+
+            // A long stretch of reads is all linearized here.
+            if (_budget.IsExhausted())
+            {
+                break;
             }
 
             foreach (var other in _order.GetWindow(position))

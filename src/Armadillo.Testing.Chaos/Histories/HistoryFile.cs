@@ -19,21 +19,26 @@ internal static class HistoryFile
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase, allowIntegerValues: true) },
     };
 
+    private static readonly ValueComparer _comparer = new(remedy: "accept it as text");
+
     public static void Write<TInput, TOutput>(
         IEnumerable<Operation<TInput, TOutput>> operations, Stream stream, Func<string, string> hideSecrets)
     {
         using var writer = new StreamWriter(stream, new UTF8Encoding(false), leaveOpen: true) { NewLine = "\n" };
         foreach (var operation in operations)
         {
-            // As objects, so that a derived input keeps its own properties.
-            var line = new Line<object?, object?>
+            var (input, inputText) = ToJson(operation.Input, hideSecrets);
+            var (output, outputText) = operation.Outcome == OperationOutcome.Succeeded ? ToJson(operation.Output, hideSecrets) : default;
+            var line = new Line<JsonElement?, JsonElement?>
             {
                 Client = operation.Client,
                 Start = ToMilliseconds(operation.Start),
                 End = ToMilliseconds(operation.End),
                 Outcome = operation.Outcome,
-                Input = ToJson(operation.Input, hideSecrets),
-                Output = operation.Outcome == OperationOutcome.Succeeded ? ToJson(operation.Output, hideSecrets) : null,
+                Input = input,
+                InputText = inputText,
+                Output = output,
+                OutputText = outputText,
                 Error = operation.Error is { } error ? hideSecrets(error) : null,
             };
             writer.WriteLine(JsonSerializer.Serialize(line, _options));
@@ -73,22 +78,34 @@ internal static class HistoryFile
     private static Operation<TInput, TOutput> Parse<TInput, TOutput>(string text)
     {
         var line = JsonSerializer.Deserialize<Line<TInput, TOutput>>(text, _options) ?? throw new JsonException("It is null.");
-        return Enum.IsDefined(line.Outcome)
-            ? new(line.Client, line.Input, line.Output!, line.Outcome, ToTime(line.Start), ToTime(line.End)) { Error = line.Error }
-            : throw new JsonException("Its outcome must be succeeded, failed or unknown.");
+        var problem = (line.InputText ?? line.OutputText) is not null ? "It has a value only as text, which cannot be read again."
+            : line.Input is JsonElement && typeof(TInput) == typeof(object) ? "The type of its input is object, which says too little."
+            : line.Output is JsonElement && typeof(TOutput) == typeof(object) ? "The type of its output is object, which says too little."
+            : !text.Contains("\"input\"", StringComparison.OrdinalIgnoreCase) ? "It has no input."
+            : !Enum.IsDefined(line.Outcome) ? "Its outcome must be succeeded, failed or unknown."
+            : null;
+        return problem is null
+            ? new(line.Client, line.Input!, line.Output!, line.Outcome, ToTime(line.Start), ToTime(line.End)) { Error = line.Error }
+            : throw new JsonException(problem);
     }
 
-    /// <summary>A value that has no JSON form is written as text, because the file must not hide the failure that it documents.</summary>
-    private static JsonElement ToJson<T>(T value, Func<string, string> hideSecrets)
+    /// <summary>
+    /// A value is written as JSON if reading that gives the same value, and otherwise as text, which no check can misread.
+    /// </summary>
+    private static (JsonElement? Json, string? Text) ToJson<T>(T value, Func<string, string> hideSecrets)
     {
+        var text = ValueText.Format(value);
+        var hiddenText = hideSecrets(text);
         try
         {
-            var type = typeof(T).IsDefined(typeof(JsonDerivedTypeAttribute), inherit: false) ? typeof(T) : value?.GetType() ?? typeof(T);
-            return JsonElement.Parse(hideSecrets(JsonSerializer.Serialize(value, type, _options)));
+            var type = typeof(T) == typeof(object) && value is not null ? value.GetType() : typeof(T);
+            var json = JsonElement.Parse(hideSecrets(JsonSerializer.Serialize(value, type, _options)));
+            return hiddenText == text && _comparer.Equals(value, json.Deserialize(type, _options)) ? (json, null) : (null, hiddenText);
         }
-        catch (Exception e) when (e is JsonException or NotSupportedException or InvalidOperationException)
+        catch (Exception)
         {
-            return JsonSerializer.SerializeToElement(hideSecrets(ValueText.Format(value)), _options);
+            // The properties of a user's type may throw anything.
+            return (null, hiddenText);
         }
     }
 
@@ -106,9 +123,13 @@ internal static class HistoryFile
 
         public required OperationOutcome Outcome { get; init; }
 
-        public required TInput Input { get; init; }
+        public TInput? Input { get; init; }
+
+        public string? InputText { get; init; }
 
         public TOutput? Output { get; init; }
+
+        public string? OutputText { get; init; }
 
         public string? Error { get; init; }
     }

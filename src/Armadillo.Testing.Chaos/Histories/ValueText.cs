@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Globalization;
 
 namespace Armadillo.Testing.Chaos.Histories;
@@ -9,14 +8,26 @@ internal static class ValueText
     private const int MaxItems = 12;
     private const int MaxLength = 200;
 
-    public static string Format(object? value) => value switch
+    public static string Format(object? value)
     {
-        null => "null",
-        string text => $"\"{text}\"",
-        IEnumerable items => FormatItems([.. items.Cast<object?>()]),
-        IFormattable formattable => formattable.ToString(null, CultureInfo.InvariantCulture),
-        _ => value.ToString() ?? "",
-    };
+        try
+        {
+            return value switch
+            {
+                null => "null",
+                string text => $"\"{text}\"",
+                _ when ValueShapes.Get(value.GetType()) is ValueShape.Sequence or ValueShape.Set =>
+                    FormatItems([.. ValueShapes.GetParts(value)]),
+                IFormattable formattable => formattable.ToString(null, CultureInfo.InvariantCulture),
+                _ => value.ToString() ?? "",
+            };
+        }
+        catch (Exception e)
+        {
+            // Describing a violation must not hide it.
+            return $"{value!.GetType().Name} (its ToString threw {e.GetType().Name})";
+        }
+    }
 
     public static string Seconds(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.000} s");
 

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Chaos.Histories;
 using Armadillo.Testing.Chaos.Models;
 
 namespace Armadillo.Testing.Chaos;
@@ -48,7 +49,7 @@ public sealed record Model<TState, TInput, TOutput>
     /// </summary>
     public Func<TInput, TOutput, bool>? IsReadOnly { get; init; }
 
-    /// <summary>Compares states. Default: collections item by item, everything else with <see cref="object.Equals(object)"/>.</summary>
+    /// <summary>Compares states. Default: collections, records, tuples and JSON by their content, other types by their equality.</summary>
     public IEqualityComparer<TState>? StateComparer { get; init; }
 
     /// <summary>Compares outputs. Default: as for states.</summary>
@@ -62,6 +63,6 @@ public sealed record Model<TState, TInput, TOutput>
 
     /// <exception cref="ArgumentException">States or outputs can be compared only by reference.</exception>
     internal (IEqualityComparer<TState> States, IEqualityComparer<TOutput> Outputs) GetComparers() => (
-        StateComparer ?? ValueComparer.Create<TState>(nameof(StateComparer)),
-        OutputComparer ?? ValueComparer.Create<TOutput>(nameof(OutputComparer)));
+        StateComparer ?? ValueComparer.Create<TState>($"set {nameof(StateComparer)} of the model"),
+        OutputComparer ?? ValueComparer.Create<TOutput>($"set {nameof(OutputComparer)} of the model"));
 }

@@ -11,10 +11,13 @@ public sealed partial class Nemesis
     /// <param name="name">The name of the point.</param>
     /// <param name="fail">What it does. An application that has crashed there is started again when the fault ends.</param>
     public static Nemesis FailurePoint(Target target, string name, Fail fail) =>
-        Of(DescribePoint(name, fail), target, (disruption, description, servers, token) =>
+        Of(DescribePoint(name, fail), target, (disruption, description, servers, _) =>
             disruption.ApplyAsync(description, servers.Where(IsRunning), async server =>
             {
-                var point = await server.FailurePoints.SetAsync(name, fail.MayNotBeHit(), token).ConfigureAwait(false);
+                var point = await CallAsync(
+                    disruption.Pool, $"Setting the {description}",
+                    limit => server.FailurePoints.SetAsync(name, fail.MayNotBeHit(), limit), Uncancellable)
+                    .ConfigureAwait(false);
                 return async () =>
                 {
                     var effect = await ClearAsync(point).ConfigureAwait(false);

@@ -12,20 +12,23 @@ public sealed partial class Nemesis
     private Nemesis(string description, Action<ServerPool> validate, Func<Disruption, CancellationToken, Task> applyAsync) =>
         (_description, _validate, _applyAsync) = (description, validate, applyAsync);
 
+    /// <summary>A fault that is cancelled while it is applied may have had its effect, and would have no handle to heal it.</summary>
+    private static CancellationToken Uncancellable => CancellationToken.None;
+
     /// <summary>Kills servers with SIGKILL, and starts them again when the fault ends.</summary>
-    public static Nemesis Kill(Target target) => Of("kill", target, static (disruption, description, servers, token) =>
-        disruption.ApplyFaultsAsync(description, servers.Where(IsUp), server => disruption.Faults.KillAsync(server, token)));
+    public static Nemesis Kill(Target target) => Of("kill", target, static (disruption, description, servers, _) =>
+        disruption.ApplyFaultsAsync(description, servers.Where(IsUp), server => disruption.Faults.KillAsync(server, Uncancellable)));
 
     /// <summary>Suspends servers with SIGSTOP, and resumes them when the fault ends.</summary>
-    public static Nemesis Suspend(Target target) => Of("suspension", target, static (disruption, description, servers, token) =>
-        disruption.ApplyFaultsAsync(description, servers.Where(IsRunning), server => disruption.Faults.SuspendAsync(server, token)));
+    public static Nemesis Suspend(Target target) => Of("suspension", target, static (disruption, description, servers, _) =>
+        disruption.ApplyFaultsAsync(
+            description, servers.Where(IsRunning), server => disruption.Faults.SuspendAsync(server, Uncancellable)));
 
     /// <summary>Stops servers gracefully, and starts them again when the fault ends.</summary>
     public static Nemesis Stop(Target target) => Of("stop", target, static (disruption, description, servers, _) =>
         disruption.ApplyAsync(description, servers.Where(IsRunning), static async server =>
         {
-            // Not cancelled, because nobody would start a server that is half stopped.
-            await server.StopAsync(CancellationToken.None).ConfigureAwait(false);
+            await server.StopAsync(Uncancellable).ConfigureAwait(false);
             return async () =>
             {
                 await StartIfStoppedAsync(server).ConfigureAwait(false);
@@ -44,8 +47,9 @@ public sealed partial class Nemesis
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
         ArgumentNullException.ThrowIfNull(applyAsync);
-        return Of(name, target, (disruption, description, servers, token) =>
-            disruption.ApplyFaultsAsync(description, servers, server => applyAsync(disruption.Faults, server).WaitAsync(token)));
+        return Of(name, target, (disruption, description, servers, token) => disruption.ApplyFaultsAsync(
+            description, servers,
+            server => CallAsync(disruption.Pool, $"The nemesis '{name}'", _ => applyAsync(disruption.Faults, server), token)));
     }
 
     /// <summary>Runs code of the test, for example to step down a primary. It counts as a fault that took effect.</summary>
@@ -164,17 +168,19 @@ public sealed partial class Nemesis
         }
     }
 
-    /// <summary>Code of the test may hang, or ignore its token.</summary>
+    /// <summary>Code of the test may hang. After a cancellation its result is still awaited, because that is what undoes it.</summary>
     private static async Task<T> CallAsync<T>(
         ServerPool pool, string name, Func<CancellationToken, Task<T>> codeAsync, CancellationToken cancellationToken)
     {
-        using var limit = pool.Topology.GetDeadline(pool.RecoveryTimeout).CreateTokenSource(cancellationToken);
-        var token = limit.Token;
+        var deadline = Deadline.After(pool.RecoveryTimeout * pool.Topology.TimeoutMultiplier, TimeProvider.System);
+        using var timeout = deadline.CreateTokenSource(Uncancellable);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        var token = either.Token;
         try
         {
-            return await Task.Run(() => codeAsync(token), CancellationToken.None).WaitAsync(token).ConfigureAwait(false);
+            return await Task.Run(() => codeAsync(token), Uncancellable).WaitAsync(timeout.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException e) when (token.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException e) when (timeout.IsCancellationRequested)
         {
             throw new TimeoutException($"{name} did not return in time.", e);
         }

@@ -24,6 +24,15 @@ public sealed record ChaosOptions
     public TimeSpan RecoveryTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
+    /// Whether each client that has succeeded once must succeed again after each fault, which finds a server that stays broken. Turn it off
+    /// where a client may stay with a former primary. Default: yes.
+    /// </summary>
+    public bool EveryClientMustRecover { get; init; } = true;
+
+    /// <summary>How long a set is read again before its missing values count as lost. At least zero. Default: 3 s.</summary>
+    public TimeSpan SettleTimeout { get; init; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>
     /// Returns whether an exception proves that its operation had no effect, as a refused connection or a rolled-back transaction does.
     /// It is not asked about timeouts. Default: none does, so every exception leaves the outcome unknown.
     /// </summary>
@@ -63,6 +72,7 @@ public sealed record ChaosOptions
             (OperationTimeout > TimeSpan.Zero && OperationTimeout <= day, nameof(OperationTimeout), "more than zero and at most a day"),
             (RecoveryTimeout > TimeSpan.Zero && RecoveryTimeout <= day, nameof(RecoveryTimeout), "more than zero and at most a day"),
             (!(ShrinkTimeout <= TimeSpan.Zero || ShrinkTimeout > day), nameof(ShrinkTimeout), "more than zero and at most a day"),
+            (SettleTimeout >= TimeSpan.Zero && SettleTimeout <= day, nameof(SettleTimeout), "from zero to a day"),
             (MinSuccesses >= 1, nameof(MinSuccesses), "at least 1"),
             (MinSuccessShare is >= 0 and <= 1, nameof(MinSuccessShare), "from 0 to 1"),
             (Limits is not null, nameof(Limits), "set"),

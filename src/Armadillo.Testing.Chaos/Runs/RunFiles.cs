@@ -9,6 +9,7 @@ internal static class RunFiles
     /// <returns>The report, with the paths of the files.</returns>
     public static ChaosReport Save(Topology topology, RunResult result)
     {
+        result = result with { Report = result.Report with { Remarks = [.. result.Report.Remarks.Select(topology.HideSecrets)] } };
         try
         {
             var name = Enumerable.Range(1, int.MaxValue)
@@ -32,8 +33,9 @@ internal static class RunFiles
 
             return result.Report with { HistoryPath = history, PagePath = page };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e)
         {
+            // The verdict matters more.
             return result.Report with { Remarks = [.. result.Report.Remarks, $"The history could not be saved: {e.Message}"] };
         }
     }

@@ -10,7 +10,7 @@ internal sealed class RunLog
 {
     public List<(ChaosFault Fault, FaultEffect Effect)> Faults { get; } = [];
 
-    /// <summary>The crash or the timeout that has ended the run early.</summary>
+    /// <summary>The exception that has ended the run early.</summary>
     public Exception? Failure { get; set; }
 
     /// <summary>When the clients were stopped, and the last reads began.</summary>
@@ -29,6 +29,8 @@ internal sealed record RunResult(
 /// <summary>Gives a run its verdict. It passes only when it has shown something.</summary>
 internal static class RunJudge
 {
+    private const int MaxSummaryLength = 1200;
+
     public static RunResult Judge(
         Schedule schedule, WorkloadRun workload, RunLog log, ChaosOptions options,
         Func<string, string> hideSecrets, CancellationToken cancellationToken)
@@ -39,10 +41,10 @@ internal static class RunJudge
         var (verdict, summary) = log.Failure switch
         {
             InstanceCrashedException crash => (ChaosVerdict.Crashed, crash.Report.Summary),
-            _ when check.Verdict == Verdict.Violated => (ChaosVerdict.Violated, check.Summary),
+            _ when check.Verdict == Verdict.Violated => (ChaosVerdict.Violated, Abridge(hideSecrets(check.Summary))),
             { } timeout => (faults.Count == 0 ? ChaosVerdict.Inconclusive : ChaosVerdict.NoProgress, timeout.Message),
             _ when !faults.Exists(fault => fault.TookEffect) =>
-                (ChaosVerdict.Inconclusive, $"No fault took effect. {log.Faults[0].Effect.Explanation}"),
+                (ChaosVerdict.Inconclusive, $"No fault took effect. {log.Faults.FirstOrDefault().Effect?.Explanation}"),
             _ when FindLackOfSuccess(records, faults[0].Start, log.End, options) is { } lack => (ChaosVerdict.Inconclusive, lack),
             _ => (check.Verdict == Verdict.Valid ? ChaosVerdict.Passed : ChaosVerdict.Inconclusive, check.Summary),
         };
@@ -67,6 +69,10 @@ internal static class RunJudge
         return new RunResult(schedule, report, workload, evidence, log.Failure as InstanceCrashedException);
     }
 
+    /// <summary>Values may be large. The history has them in full.</summary>
+    private static string Abridge(string summary) =>
+        summary.Length > MaxSummaryLength ? $"{summary[..(MaxSummaryLength / 2)]} ... {summary[^(MaxSummaryLength / 2)..]}" : summary;
+
     /// <summary>Where a server does not tell whether a fault has had an effect, a client that has noticed one does.</summary>
     private static ChaosFault Infer(ChaosFault fault, List<OperationRecord> records) => fault with
     {
@@ -77,7 +83,7 @@ internal static class RunJudge
     /// <summary>Operations before the first fault show nothing about the faults.</summary>
     private static string? FindLackOfSuccess(List<OperationRecord> records, TimeSpan start, TimeSpan end, ChaosOptions options)
     {
-        var kinds = records.Where(record => record.Start >= start && record.Start < end).GroupBy(record => record.Kind)
+        var kinds = records.Where(record => record.End >= start && record.Start < end).GroupBy(record => record.Kind)
             .Select(kind =>
                 (Name: kind.Key, Count: kind.Count(), Successes: kind.Count(record => record.Outcome == OperationOutcome.Succeeded)))
             .ToList();

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.ExceptionServices;
 using System.Security.Cryptography;
 using Armadillo.Testing.Chaos.Histories;
 using Armadillo.Testing.Chaos.Nemeses;
@@ -27,7 +28,8 @@ internal sealed class ScheduleRun
         var timeout = options.OperationTimeout * pool.Topology.TimeoutMultiplier;
         _caller = new OperationCaller(timeout < _longestTimeout ? timeout : _longestTimeout, options.HadNoEffect);
         var runId = $"chaos_{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
-        _workload = workload.Begin(new WorkloadContext(runId, clientCount, _caller));
+        var settleTimeout = options.SettleTimeout * pool.Topology.TimeoutMultiplier;
+        _workload = workload.Begin(new WorkloadContext(runId, clientCount, _caller, options.EveryClientMustRecover, settleTimeout));
 
         // Not the numbers that the schedule was made of.
         var seeds = new Random(schedule.Seed ^ 0x2545F491);
@@ -53,7 +55,7 @@ internal sealed class ScheduleRun
         {
             await Topology.CancelOnCrashAsync(token => work = ApplyScheduleAsync(token), run.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is InstanceCrashedException or TimeoutException)
+        catch (Exception e) when (!run.IsCancellationRequested)
         {
             _log.Failure = e;
         }
@@ -66,9 +68,17 @@ internal sealed class ScheduleRun
             await _caller.WaitForAbandonedAsync().ConfigureAwait(false);
         }
 
-        return await Task.Run(
+        var result = await Task.Run(
             () => RunJudge.Judge(_schedule, _workload, _log, _options, Topology.HideSecrets, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
+
+        // A mistake in the test keeps its own exception, unless that would hide a violation.
+        if (_log.Failure is not (null or InstanceCrashedException or TimeoutException) && result.Report.Verdict != ChaosVerdict.Violated)
+        {
+            ExceptionDispatchInfo.Throw(_log.Failure);
+        }
+
+        return result;
     }
 
     private static Task PauseAsync(TimeSpan duration, CancellationToken cancellationToken) =>
@@ -94,8 +104,8 @@ internal sealed class ScheduleRun
         _log.End = _workload.Elapsed;
         await _workload.FinishAsync(async (goal, attemptAsync) =>
         {
-            var since = _workload.Elapsed;
-            if (!await _clients.RetryAsync(attemptAsync, Topology.GetDeadline(_options.RecoveryTimeout), cancellationToken)
+            var (since, deadline) = (_workload.Elapsed, Topology.GetDeadline(_options.RecoveryTimeout + _options.SettleTimeout));
+            if (!await _clients.RetryAsync(attemptAsync, deadline, cancellationToken)
                 .ConfigureAwait(false))
             {
                 throw new TimeoutException(

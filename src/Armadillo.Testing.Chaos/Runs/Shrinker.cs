@@ -8,7 +8,8 @@ namespace Armadillo.Testing.Chaos.Runs;
 /// </summary>
 internal static class Shrinker
 {
-    private const string NeedsArrange = $"Set {nameof(ChaosOptions.Arrange)} to restore the data before each run.";
+    private const string WrongWithoutFault = "It stopped, because a run was wrong without a fault. "
+        + $"If the data has stayed wrong from the run before, set {nameof(ChaosOptions.Arrange)} to restore it.";
 
     /// <param name="failed">The run that has failed.</param>
     /// <param name="runAsync">Makes another one.</param>
@@ -32,9 +33,13 @@ internal static class Shrinker
         var (smallest, runCount, ending) = (failed, 0, (string?)null);
         try
         {
-            var suspect = FindSuspect(failed);
             var reduction = new Reduction<ScheduledFault>(GetApplied(failed));
-            if (reduction.Smallest.Count > 1 && !await FailsAsync([suspect]).ConfigureAwait(false))
+            if (failed.Report.Verdict == ChaosVerdict.Violated)
+            {
+                await FailsAsync([]).ConfigureAwait(false);
+            }
+
+            if (ending is null && reduction.Smallest.Count > 1 && !await FailsAsync([FindSuspect(failed)]).ConfigureAwait(false))
             {
                 while (ending is null && reduction.Candidate is { } candidate)
                 {
@@ -42,9 +47,12 @@ internal static class Shrinker
                 }
             }
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (Exception e)
         {
-            ending = "The time for it has run out, so fewer may do.";
+            // Nothing may hide the failure that is known already.
+            ending = cancellationToken.IsCancellationRequested ? "It was cancelled."
+                : limit.IsCancellationRequested ? "The time for it has run out, so fewer may do."
+                : $"It stopped at an exception. {e.GetType().Name}: {e.Message}";
         }
 
         var (before, after) =
@@ -53,16 +61,14 @@ internal static class Shrinker
 
         async Task<bool> FailsAsync(IReadOnlyList<ScheduledFault> faults)
         {
+            limit.Token.ThrowIfCancellationRequested();
             var result = await runAsync(failed.Schedule with { Faults = faults }, limit.Token).ConfigureAwait(false);
             runCount++;
-            ending = result.Report switch
-            {
-                { Verdict: ChaosVerdict.Violated } when IsWrongFromTheStart(result) =>
-                    $"It stopped, because a run was wrong before its faults. {NeedsArrange}",
-                { Faults: [] } or { Verdict: ChaosVerdict.Crashed } => $"It stopped at another failure: {result.Report.Summary}",
-                { Verdict: ChaosVerdict.NoProgress } when !canRestore => $"It stopped at another failure: {result.Report.Summary}",
-                _ => null,
-            };
+            var isStuck =
+                result.Report.Verdict == ChaosVerdict.NoProgress ? !canRestore : result.Report.Faults.Count < Math.Min(1, faults.Count);
+            ending = result.Report.Verdict == ChaosVerdict.Violated && IsWrongFromTheStart(result) ? WrongWithoutFault
+                : isStuck || result.Report.Verdict == ChaosVerdict.Crashed ? $"It stopped at another failure: {result.Report.Summary}"
+                : null;
             var hasFailed = ending is null && result.Report.Verdict == failed.Report.Verdict;
             smallest = hasFailed ? result : smallest;
             return hasFailed;

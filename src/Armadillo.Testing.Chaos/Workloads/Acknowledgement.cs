@@ -1,7 +1,7 @@
 namespace Armadillo.Testing.Chaos.Workloads;
 
 /// <summary>The output of an operation that returns nothing.</summary>
-internal sealed class Acknowledgement
+internal sealed record Acknowledgement
 {
     public static Acknowledgement Instance { get; } = new();
 

@@ -12,18 +12,20 @@ internal sealed class SetRun(
 {
     private long _valueCount;
 
-    /// <summary>The last read, and the latest addition that it has seen. Every addition before that one must be in it.</summary>
-    private (int Read, int Mark)? _end;
+    /// <summary>The last read. If it is up to date, also the first addition at the end; all before that must be in it.</summary>
+    private (int Read, int? Mark)? _end;
 
     public override async Task<bool> StepAsync(ChaosClient client, CancellationToken cancellationToken) =>
         await AddAsync(client, cancellationToken).ConfigureAwait(false) is not null;
 
     /// <summary>
-    /// A read counts when it has a value that was added after all others. One that merely lags would seem to have lost them.
+    /// A read counts when it has a value that was added after all others, because one that merely lags would seem to have lost them. With
+    /// several writable servers that proves too little, so missing values get some more time.
     /// </summary>
     public override Task FinishAsync(RetryAsync retryAsync)
     {
         List<int> marks = [];
+        TimeSpan? firstCounted = null;
         return retryAsync("a last read that has a newly added value", async (client, cancellationToken) =>
         {
             marks.AddRange(await AddAsync(client, cancellationToken).ConfigureAwait(false) is { } added ? [added] : []);
@@ -31,12 +33,12 @@ internal sealed class SetRun(
             if (await CallAsync(client, command, token => ReadAsync(client, token), cancellationToken).ConfigureAwait(false) is { } index)
             {
                 var values = GetValues(index);
-                _end = marks.FindLastIndex(mark => values.Contains(History[mark].Input.Value!)) is >= 0 and var seen
-                    ? (index, marks[seen])
-                    : null;
+                var isCounted = marks.Exists(mark => values.Contains(History[mark].Input.Value!));
+                _end = isCounted ? (index, marks[0]) : firstCounted is null ? (index, null) : _end;
+                firstCounted ??= isCounted ? Elapsed : null;
             }
 
-            return _end is not null;
+            return firstCounted is not null && (FindLost().Count == 0 || Elapsed - firstCounted >= Context.SettleTimeout);
         });
     }
 
@@ -47,27 +49,36 @@ internal sealed class SetRun(
             return CheckResult.Unknown("The set could not be read at the end.");
         }
 
-        var found = GetValues(lastRead);
         var additions = Enumerable.Range(0, History.Count).Where(index => History[index].Input.Value is not null)
             .ToDictionary(index => History[index].Input.Value!, StringComparer.Ordinal);
-        var acknowledged =
-            additions.Where(addition => addition.Value <= mark && HasOutcome(addition.Value, OperationOutcome.Succeeded)).ToList();
-        var lost = acknowledged.Where(addition => !found.Contains(addition.Key)).OrderBy(addition => addition.Value).ToList();
-        var invented = found
+        var (lost, acknowledged) = (FindLost(), FindAcknowledged().Count());
+        var invented = GetValues(lastRead)
             .Where(value => value is null || !additions.TryGetValue(value, out var index) || HasOutcome(index, OperationOutcome.Failed))
             .ToList();
         string?[] problems =
         [
             lost.Count == 0 ? null : $"The set has lost {ValueText.Count(lost.Count, "acknowledged value")} of "
-                + $"{acknowledged.Count.ToString("N0", CultureInfo.InvariantCulture)}: {ValueText.Format(lost.Select(add => add.Key))}.",
+                + $"{acknowledged.ToString("N0", CultureInfo.InvariantCulture)}: "
+                + $"{ValueText.Format(lost.Select(add => History[add].Input.Value))}.",
             invented.Count == 0 ? null : $"The set has {ValueText.Count(invented.Count, "value")} that nobody added, "
                 + $"or whose addition failed: {ValueText.Format(invented)}.",
         ];
-        var evidence = lost.Select(addition => addition.Value).Take(1)
+        var evidence = lost.Take(1)
             .Concat(invented.Where(value => value is not null && additions.ContainsKey(value)).Select(value => additions[value]).Take(1));
-        return lost.Count + invented.Count == 0
-            ? CheckResult.Valid($"The set has all of its {ValueText.Count(acknowledged.Count, "acknowledged value")}, and no invented one.")
-            : CheckResult.Violated(string.Join(' ', problems.OfType<string>()), History, [.. evidence.Order(), lastRead]);
+        return lost.Count + invented.Count > 0
+            ? CheckResult.Violated(string.Join(' ', problems.OfType<string>()), History, [.. evidence.Order(), lastRead])
+            : mark is null ? CheckResult.Unknown("No read at the end was up to date.")
+            : CheckResult.Valid($"The set has all of its {ValueText.Count(acknowledged, "acknowledged value")}, and no invented one.");
+    }
+
+    private IEnumerable<int> FindAcknowledged() =>
+        Enumerable.Range(0, _end?.Mark ?? 0)
+            .Where(index => History[index] is { Input.Value: not null, Outcome: OperationOutcome.Succeeded });
+
+    private List<int> FindLost()
+    {
+        var found = GetValues(_end!.Value.Read);
+        return [.. FindAcknowledged().Where(index => !found.Contains(History[index].Input.Value!))];
     }
 
     private bool HasOutcome(int index, OperationOutcome outcome) => History[index].Outcome == outcome;

@@ -71,10 +71,10 @@ public sealed class Workload
     /// <param name="next">Returns the next input of a client.</param>
     /// <param name="invoke">Sends it to the servers.</param>
     /// <param name="kind">
-    /// Returns the kind of an input, such as <c>read</c>. Each kind must succeed for the run to pass. Default: the value of an enum,
-    /// otherwise the name of the input's type.
+    /// Returns the kind of an input, such as <c>read</c>. Each kind must succeed for the run to pass. It can be left out where the input is
+    /// an enum, a <see cref="RegisterCommand"/>, or an abstract type with a derived one for each kind.
     /// </param>
-    /// <exception cref="ArgumentException">The model compares states or outputs by reference.</exception>
+    /// <exception cref="ArgumentException">The model compares states or outputs by reference, or the kind is missing.</exception>
     public static Workload Linearizable<TState, TInput, TOutput>(
         Model<TState, TInput, TOutput> model,
         Func<ChaosClient, TInput> next,
@@ -85,6 +85,13 @@ public sealed class Workload
         ArgumentNullException.ThrowIfNull(next);
         ArgumentNullException.ThrowIfNull(invoke);
         _ = model.GetComparers();
+        if (kind is null && typeof(TInput) is { IsEnum: false, IsAbstract: false } type && type != typeof(RegisterCommand))
+        {
+            throw new ArgumentException(
+                $"The type {type.Name} does not tell reads from writes, so a run in which no read succeeds could pass. Pass {nameof(kind)}.",
+                nameof(kind));
+        }
+
         kind ??= static input => input switch
         {
             Enum value => value.ToString(),

@@ -1,30 +1,45 @@
+using System.Globalization;
+
 namespace Armadillo.Testing.Chaos.Workloads;
 
 /// <summary>An operation without its values.</summary>
-internal readonly record struct OperationRecord(string Kind, OperationOutcome Outcome, TimeSpan Start, TimeSpan End, string? Error);
+internal readonly record struct OperationRecord(
+    int Client, string Kind, OperationOutcome Outcome, TimeSpan Start, TimeSpan End, string? Error);
 
-/// <summary>Knows when each kind of operation has last succeeded. Reads alone are no progress, nor are writes that nobody reads.</summary>
-/// <param name="kinds">The kinds that are known in advance.</param>
-internal sealed class WorkloadProgress(IEnumerable<string> kinds)
+/// <summary>
+/// Knows when each kind of operation and each client has last succeeded. Reads alone are no progress, nor are writes that nobody reads.
+/// </summary>
+/// <param name="requiredKinds">
+/// The kinds that clients make all the time. Others may be rare, and count only while one is unsuccessful.
+/// </param>
+/// <param name="requiresEveryClient">Whether a client that has succeeded once must succeed again.</param>
+internal sealed class WorkloadProgress(IReadOnlyList<string> requiredKinds, bool requiresEveryClient)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, (TimeSpan? LastSuccess, string? LastError)> _kinds =
-        kinds.ToDictionary(kind => kind, _ => default((TimeSpan?, string?)), StringComparer.Ordinal);
-
+    private readonly Dictionary<string, Tally> _kinds = requiredKinds.ToDictionary(kind => kind, _ => new Tally(), StringComparer.Ordinal);
+    private readonly Dictionary<int, Tally> _clients = [];
     private (TimeSpan Since, TaskCompletionSource Source)? _waiter;
 
-    public void Report(OperationRecord operation)
+    public void Begin(string kind)
     {
         lock (_lock)
         {
-            var (lastSuccess, _) = _kinds.GetValueOrDefault(operation.Kind);
-            var isLater = operation.Outcome == OperationOutcome.Succeeded && !(lastSuccess > operation.Start);
-            _kinds[operation.Kind] = (isLater ? operation.Start : lastSuccess, operation.Error);
+            GetTally(_kinds, kind).InProgress++;
+        }
+    }
+
+    public void End(OperationRecord operation)
+    {
+        lock (_lock)
+        {
+            _kinds[operation.Kind].InProgress--;
+            _kinds[operation.Kind].Add(operation);
+            GetTally(_clients, operation.Client).Add(operation);
             ReleaseWaiter();
         }
     }
 
-    /// <summary>Completes when an operation of each kind has succeeded that began after a time. For one caller at a time.</summary>
+    /// <summary>Completes when operations that began after a time have succeeded. For one caller at a time.</summary>
     public Task WaitAsync(TimeSpan since)
     {
         var source = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -42,18 +57,52 @@ internal sealed class WorkloadProgress(IEnumerable<string> kinds)
     {
         lock (_lock)
         {
-            var missing = _kinds.Where(kind => !(kind.Value.LastSuccess >= since))
-                .Select(kind => $"no {kind.Key} has succeeded{(kind.Value.LastError is { } error ? $" (last error: {error})" : "")}");
-            return string.Join(", and ", missing.DefaultIfEmpty("no operation has ended"));
+            var kinds = FindStuckKinds(since).Select(kind => $"no {kind.Key} has succeeded{kind.Value.DescribeError()}").ToList();
+            var clients = FindStuckClients(since).OrderBy(client => client.Key).ToList();
+            var numbers = string.Join(", ", clients.Select(client => client.Key.ToString(CultureInfo.InvariantCulture)));
+            return kinds.Count > 0 ? string.Join(", and ", kinds)
+                : clients.Count > 0 ? $"no operation of client {numbers} has succeeded{clients[0].Value.DescribeError()}. "
+                    + "If a client may stay with a server that refuses it, set EveryClientMustRecover to false"
+                : "no operation has ended";
         }
     }
 
+    private static Tally GetTally<TKey>(Dictionary<TKey, Tally> tallies, TKey key)
+        where TKey : notnull => tallies.TryGetValue(key, out var tally) ? tally : tallies[key] = new();
+
+    private IEnumerable<KeyValuePair<string, Tally>> FindStuckKinds(TimeSpan since) => _kinds.Where(kind =>
+        !(kind.Value.LastSuccess >= since)
+        && (kind.Value.InProgress > 0 || kind.Value.LastError is not null || requiredKinds.Contains(kind.Key)));
+
+    private IEnumerable<KeyValuePair<int, Tally>> FindStuckClients(TimeSpan since) =>
+        _clients.Where(client => requiresEveryClient && client.Value.LastSuccess < since);
+
     private void ReleaseWaiter()
     {
-        if (_waiter is var (since, source) && _kinds.Count > 0 && _kinds.Values.All(kind => kind.LastSuccess >= since))
+        if (_waiter is var (since, source) && _kinds.Values.Any(kind => kind.LastSuccess >= since)
+            && !FindStuckKinds(since).Any() && !FindStuckClients(since).Any())
         {
             _waiter = null;
             source.SetResult();
         }
+    }
+
+    private sealed class Tally
+    {
+        public int InProgress { get; set; }
+
+        /// <summary>The latest start of an operation that has succeeded.</summary>
+        public TimeSpan? LastSuccess { get; private set; }
+
+        /// <summary>Null when the operation that ended last has succeeded.</summary>
+        public string? LastError { get; private set; }
+
+        public void Add(OperationRecord operation)
+        {
+            var isLater = operation.Outcome == OperationOutcome.Succeeded && !(LastSuccess > operation.Start);
+            (LastSuccess, LastError) = (isLater ? operation.Start : LastSuccess, operation.Error);
+        }
+
+        public string DescribeError() => LastError is null ? "" : $" (last error: {LastError})";
     }
 }

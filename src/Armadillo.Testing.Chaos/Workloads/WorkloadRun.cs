@@ -6,7 +6,10 @@ namespace Armadillo.Testing.Chaos.Workloads;
 /// <param name="RunId">A name that no other run has.</param>
 /// <param name="ClientCount">The number of clients.</param>
 /// <param name="Caller">Calls the code of the test.</param>
-internal sealed record WorkloadContext(string RunId, int ClientCount, OperationCaller Caller);
+/// <param name="RequiresEveryClient">Whether each client must succeed again after a fault.</param>
+/// <param name="SettleTimeout">How long a value that is missing at the end may take to appear.</param>
+internal sealed record WorkloadContext(
+    string RunId, int ClientCount, OperationCaller Caller, bool RequiresEveryClient, TimeSpan SettleTimeout);
 
 /// <summary>Repeats an attempt with one client after another until it returns true.</summary>
 /// <exception cref="TimeoutException">It has not in time.</exception>
@@ -42,19 +45,19 @@ internal abstract class WorkloadRun
 /// <param name="context">Its run.</param>
 /// <param name="kinds">The kinds of operations that must succeed, in addition to those that it turns out to make.</param>
 /// <param name="getKind">Returns the kind of an input.</param>
-internal abstract class WorkloadRun<TInput, TOutput>(WorkloadContext context, IEnumerable<string> kinds, Func<TInput, string> getKind)
+internal abstract class WorkloadRun<TInput, TOutput>(WorkloadContext context, IReadOnlyList<string> kinds, Func<TInput, string> getKind)
     : WorkloadRun
 {
     public sealed override TimeSpan Elapsed => History.Elapsed;
 
-    public sealed override WorkloadProgress Progress { get; } = new(kinds);
+    public sealed override WorkloadProgress Progress { get; } = new(kinds, context.RequiresEveryClient);
 
     protected History<TInput, TOutput> History { get; } = new();
 
     protected WorkloadContext Context => context;
 
-    public sealed override IEnumerable<OperationRecord> GetRecords() => History.Select(
-        operation => new OperationRecord(getKind(operation.Input), operation.Outcome, operation.Start, operation.End, operation.Error));
+    public sealed override IEnumerable<OperationRecord> GetRecords() =>
+        History.Select(operation => ToRecord(operation, getKind(operation.Input)));
 
     public sealed override OperationSummary Summarize(int index, Func<string, string> hideSecrets) =>
         OperationSummary.Of(History[index], hideSecrets);
@@ -68,9 +71,13 @@ internal abstract class WorkloadRun<TInput, TOutput>(WorkloadContext context, IE
         ChaosClient client, TInput input, Func<CancellationToken, Task<TOutput>> invokeAsync, CancellationToken cancellationToken)
     {
         var kind = getKind(input);
+        Progress.Begin(kind);
         var index = await context.Caller.CallAsync(History, client.Number, input, invokeAsync, cancellationToken).ConfigureAwait(false);
         var operation = History[index];
-        Progress.Report(new OperationRecord(kind, operation.Outcome, operation.Start, operation.End, operation.Error));
+        Progress.End(ToRecord(operation, kind));
         return operation.Outcome == OperationOutcome.Succeeded ? index : null;
     }
+
+    private static OperationRecord ToRecord(Operation<TInput, TOutput> operation, string kind) =>
+        new(operation.Client, kind, operation.Outcome, operation.Start, operation.End, operation.Error);
 }

@@ -90,7 +90,8 @@ public sealed class BruteForceTests
                 };
                 state = outcome == OperationOutcome.Succeeded || random.Next(2) == 0 ? next : state;
                 output = outcome != OperationOutcome.Succeeded ? default! : random.Next(2) == 0 ? createOutput(input, random) : output;
-                history.Add(new(index, input, output, outcome, new((3 * index) - random.Next(6)), new((3 * index) + random.Next(6))));
+                var (before, after) = (random.Next(random.Next(4) == 0 ? 20 : 6), random.Next(random.Next(4) == 0 ? 20 : 6));
+                history.Add(new(index, input, output, outcome, new((3 * index) - before), new((3 * index) + after)));
             }
 
             return [.. history.OrderBy(_ => random.Next())];

@@ -126,6 +126,37 @@ public sealed class LinearizabilityTests
     }
 
     [Fact]
+    public void A_long_stretch_of_reads_can_be_cancelled()
+    {
+        using var cancellation = new CancellationTokenSource();
+        var stepCount = 0;
+        var model = Model.Create(0, (int state, int _) =>
+        {
+            if (++stepCount == 10)
+            {
+                cancellation.Cancel();
+            }
+
+            return (state, state);
+        });
+        var reads = Enumerable.Range(0, 1000).Select(step => Succeeded(2 * step, (2 * step) + 1, 0, 0)).ToList();
+
+        Assert.Throws<OperationCanceledException>(
+            () => Linearizability.Check(reads, model with { IsReadOnly = (_, _) => true }, null, cancellation.Token));
+        Assert.Equal(10, stepCount);
+    }
+
+    [Fact]
+    public void Keys_are_compared_by_their_content_or_refused()
+    {
+        RegisterOperation[] stale = [Write(0, 1, "1"), Read(2, 3, null)];
+        var byContent = Model.Register with { Key = command => new { Table = "t", Id = command.Key.ToCharArray() } };
+
+        Assert.Equal(Verdict.Violated, Linearizability.Check(stale, byContent).Verdict);
+        Assert.Throws<ArgumentException>(() => Linearizability.Check(stale, Model.Register with { Key = _ => new Random() }));
+    }
+
+    [Fact]
     public void A_model_that_would_give_wrong_verdicts_is_refused()
     {
         Operation<int, int>[] history = [Succeeded(0, 1, 1, 1)];

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Numerics;
 using System.Text;
 using static Armadillo.Testing.Chaos.Tests.Checking.Registers;
 
@@ -84,6 +86,26 @@ public sealed class HistoryTests
         static string GetError(byte[] bytes) => Assert.Throws<FormatException>(() => Load(bytes)).Message;
     }
 
+    [Fact]
+    public void A_value_that_JSON_would_change_is_saved_as_text_and_not_read_again()
+    {
+        AssertSavedAsText(new BigInteger(12), "12");
+        AssertSavedAsText(ImmutableStack.Create(1, 2), "[2, 1]");
+        AssertSavedAsText(new Faulty(), "Faulty (its ToString threw InvalidCastException)");
+
+        static void AssertSavedAsText<T>(T output, string text)
+        {
+            var history = new History<int, T> { Succeeded(0, 1, 0, output) };
+            using var file = new MemoryStream();
+            history.WriteJsonLines(file);
+            file.Position = 0;
+
+            Assert.EndsWith($"\"outputText\":\"{text}\"}}\n", Encoding.UTF8.GetString(file.ToArray()), StringComparison.Ordinal);
+            Assert.Contains(
+                "only as text", Assert.Throws<FormatException>(() => history.AddJsonLines(file)).Message, StringComparison.Ordinal);
+        }
+    }
+
     private static string Save()
     {
         var history = new History<RegisterCommand, RegisterResult>();
@@ -99,5 +121,10 @@ public sealed class HistoryTests
         using var file = new MemoryStream(bytes);
         history.AddJsonLines(file);
         return history;
+    }
+
+    private sealed record Faulty
+    {
+        public bool AsBoolean => throw new InvalidCastException(GetType().Name);
     }
 }

@@ -25,6 +25,7 @@ public sealed class Nodes() : SystemFixture(
         QuietDuration = TimeSpan.FromMilliseconds(10),
         OperationInterval = TimeSpan.FromMilliseconds(1),
         OperationTimeout = TimeSpan.FromMinutes(1),
+        SettleTimeout = TimeSpan.Zero,
         MinSuccesses = 1,
         MinSuccessShare = 0,
         Replay = null,

@@ -77,7 +77,42 @@ public sealed class ScheduleTests(Nodes nodes) : IClassFixture<Nodes>
         var report = await FailAsync(chaos, Quick with { ShrinkTimeout = TimeSpan.FromMinutes(5) });
 
         Assert.Equal(3, report.Faults.Count);
-        Assert.Contains("a run was wrong before its faults. Set Arrange", report.ToString(), StringComparison.Ordinal);
+        Assert.Contains("a run was wrong without a fault. If the data has stayed", report.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_loss_that_needs_no_fault_blames_none()
+    {
+        var workload = Workload.Set(
+            (client, set, value, token) => value == "1" ? Task.CompletedTask : _store.AddAsync(client, set, value, token),
+            _store.ReadSetAsync);
+        var chaos = Chaos.On(nodes.Topology).With(Do("a", () => { }), Do("b", () => { })).Run(workload, clients: 1);
+
+        var report = await FailAsync(chaos, Quick with { ShrinkTimeout = TimeSpan.FromMinutes(5) });
+
+        Assert.Contains(
+            "left 2 faults of 2 faults. It stopped, because a run was wrong without", report.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_later_exception_does_not_hide_a_violation()
+    {
+        var runCount = 0;
+        var options = Quick with
+        {
+            ShrinkTimeout = TimeSpan.FromMinutes(5),
+            Arrange = _ => runCount++ == 0 ? Task.CompletedTask : throw new InvalidOperationException("the table exists"),
+        };
+        var wrong = Workload.Invariant("it is 1", (_, _) => Task.CompletedTask, (_, _) => Task.FromResult(2), value => value == 1);
+        var throwing = Chaos.On(nodes.Topology).With(Do("throwing", () => throw new InvalidOperationException("not primary")));
+
+        var inShrinking = await FailAsync(Fragile, options);
+        var inNemesis = await FailAsync(throwing.Run(wrong));
+
+        Assert.Equal((ChaosVerdict.Violated, ChaosVerdict.Violated), (inShrinking.Verdict, inNemesis.Verdict));
+        Assert.Contains("InvalidOperationException: the table exists", inShrinking.ToString(), StringComparison.Ordinal);
+        Assert.Contains("The run also ended early. not primary", inNemesis.ToString(), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => throwing.Run(_store.Set).CheckAsync(Once, Quick));
     }
 
     [Fact]

@@ -168,15 +168,57 @@ public sealed class VerdictTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
-    public async Task A_cancelled_run_heals_its_fault()
+    public async Task A_client_that_never_recovers_fails_the_run_unless_that_is_allowed()
+    {
+        var (isBroken, successes) = (false, 0);
+        var workload = Workload.Set(AddAsync, _store.ReadSetAsync);
+        var nemesis = Nemesis.Together(
+            Do("waiting", () => { }).Until("client 1 has succeeded", _ => Task.FromResult(successes > 1)),
+            Do("breaking", () => isBroken = true));
+        var chaos = Chaos.On(nodes.Topology).With(nemesis).Run(workload, clients: 2);
+
+        var report = await FailAsync(chaos, Quick with { RecoveryTimeout = TimeSpan.FromSeconds(5) });
+
+        Assert.Equal(ChaosVerdict.NoProgress, report.Verdict);
+        Assert.Contains("no operation of client 1 has succeeded (last error: IOException", report.Summary, StringComparison.Ordinal);
+        (isBroken, successes) = (false, 0);
+        await chaos.CheckAsync(Once, Quick with { EveryClientMustRecover = false });
+
+        Task AddAsync(ChaosClient client, string set, string value, CancellationToken token)
+        {
+            Interlocked.Add(ref successes, client.Number);
+            return isBroken && client.Number == 1 ? throw new IOException() : _store.AddAsync(client, set, value, token);
+        }
+    }
+
+    [Theory]
+    [InlineData("before the kill")]
+    [InlineData("in a fault of the test")]
+    [InlineData("in a custom nemesis")]
+    public async Task A_cancelled_run_heals_its_fault(string moment)
     {
         using var cancellation = new CancellationTokenSource();
-        var chaos = Chaos.On(nodes.Topology).With(Nemesis.Together(Nemesis.Kill(Target.Majority), Do("cancelling", cancellation.Cancel)));
+        var faults = nodes.Topology.Faults;
+        var nemesis = moment switch
+        {
+            "before the kill" => Nemesis.Together(Do("cancelling", cancellation.Cancel), Nemesis.Kill(Target.Majority)),
+            "in a fault of the test" => Nemesis.Fault("kill", Target.One, (_, server) => CancelAndKillAsync(server)),
+            _ => Nemesis.Custom("kill", async (_, _) => await CancelAndKillAsync(nodes["proxy"])),
+        };
+        var chaos = Chaos.On(nodes.Topology).With(nemesis).Run(_store.Set);
+        var eventCount = nodes.Topology.Events.Events.Count;
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => chaos.Run(_store.Set).CheckAsync(Once, Quick with { FaultDuration = TimeSpan.FromHours(1) }, cancellation.Token));
+            () => chaos.CheckAsync(Once, Quick with { FaultDuration = TimeSpan.FromHours(1) }, cancellation.Token));
 
-        Assert.Empty(nodes.Topology.Faults.Active);
+        Assert.Contains(nodes.Topology.Events.Events.Skip(eventCount), e => e is FaultChanged { Fault: "kill" });
+        Assert.Empty(faults.Active);
         Assert.All(nodes.Topology.Instances, instance => Assert.Equal(InstanceState.Running, instance.State));
+
+        async Task<Fault> CancelAndKillAsync(Instance server)
+        {
+            await cancellation.CancelAsync();
+            return await faults.KillAsync(server, CancellationToken.None);
+        }
     }
 }

@@ -92,6 +92,42 @@ public sealed class WorkloadTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    public async Task A_value_that_arrives_after_later_ones_is_not_lost()
+    {
+        var readCount = 0;
+        var workload = Workload.Set(
+            _store.AddAsync,
+            async (client, set, token) => (await _store.ReadSetAsync(client, set, token)).Except(++readCount < 3 ? ["1"] : []));
+        var options = Quick with { SettleTimeout = TimeSpan.FromMinutes(5) };
+
+        await Chaos.On(nodes.Topology).With(Do("nothing", () => { })).Run(workload).CheckAsync(Once, options);
+
+        Assert.Equal(3, readCount);
+    }
+
+    [Fact]
+    public async Task A_kind_of_operation_that_never_returns_keeps_the_run_from_passing()
+    {
+        var model = Model.Create(0, (int state, string _) => (state, state));
+        var readCount = 0;
+        var workload = Workload.Linearizable(model, client => client.Number == 0 ? "write" : "read", InvokeAsync, kind: input => input);
+        var nemesis = Do("nothing", () => { }).Until("a read has begun", _ => Task.FromResult(readCount > 0));
+        var options = Quick with { RecoveryTimeout = TimeSpan.FromSeconds(2) };
+
+        var report = await FailAsync(Chaos.On(nodes.Topology).With(nemesis).Run(workload, clients: 2), options);
+
+        Assert.Contains("no read has succeeded", report.Summary, StringComparison.Ordinal);
+        Assert.Throws<ArgumentException>("kind", () => Workload.Linearizable(model, _ => "write", InvokeAsync));
+
+        async Task<int> InvokeAsync(ChaosClient client, string input, CancellationToken token)
+        {
+            Interlocked.Add(ref readCount, client.Number);
+            await Task.Delay(input == "read" ? Timeout.Infinite : 0, token);
+            return 0;
+        }
+    }
+
+    [Fact]
     public async Task An_invariant_is_checked_for_every_read()
     {
         var (total, brokenReads) = (100, 0);
@@ -133,7 +169,7 @@ public sealed class WorkloadTests(Nodes nodes) : IClassFixture<Nodes>
     public async Task An_exception_outside_of_an_operation_fails_the_run_as_it_is()
     {
         var model = Model.Create(0, (int state, int input) => (state, input));
-        var workload = Workload.Linearizable(model, _ => throw new FormatException(), (_, input, _) => Task.FromResult(input));
+        var workload = Workload.Linearizable(model, _ => throw new FormatException(), (_, input, _) => Task.FromResult(input), _ => "any");
 
         await Assert.ThrowsAsync<FormatException>(
             () => Chaos.On(nodes.Topology).With(Nemesis.Kill(Target.One)).Run(workload).CheckAsync(Once, Quick));

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Http.Headers;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
@@ -75,8 +76,9 @@ internal sealed class PeerClient : IPeerClient, IDisposable
         {
             throw new HttpRequestException($"no answer from {endpoint} within {timeout.TotalSeconds:0.###} s");
         }
-        catch (IOException e)
+        catch (Exception e) when (e is IOException or SocketException)
         {
+            // HttpClient does not wrap the error of a connection that is reset right after it was accepted.
             throw new HttpRequestException(e.Message, e);
         }
     }

@@ -7,7 +7,7 @@ namespace Armadillo.Testing.Chaos.Nemeses;
 internal sealed class Disruption(ServerPool pool, Random random, Func<TimeSpan> getTime)
 {
     private readonly List<string> _descriptions = [];
-    private readonly Stack<List<Func<Task<FaultEffect>>>> _stages = [];
+    private readonly Stack<(object Source, bool NeedsEffect, List<Func<Task<FaultEffect>>> Parts)> _stages = [];
 
     public ServerPool Pool => pool;
 
@@ -17,6 +17,12 @@ internal sealed class Disruption(ServerPool pool, Random random, Func<TimeSpan> 
 
     /// <summary>The servers that it has taken out of service or cut off.</summary>
     public HashSet<Instance> Victims { get; } = [];
+
+    /// <summary>The nemesis that applies the next stage.</summary>
+    public object Source { get; set; } = new();
+
+    /// <summary>Whether a run is inconclusive when that nemesis never has an effect.</summary>
+    public bool NeedsEffect { get; set; } = true;
 
     public string Description => string.Join(", and ", _descriptions);
 
@@ -29,7 +35,7 @@ internal sealed class Disruption(ServerPool pool, Random random, Func<TimeSpan> 
         List<Func<Task<FaultEffect>>> stage = [];
         Start ??= getTime();
         _descriptions.Add(description);
-        _stages.Push(stage);
+        _stages.Push((Source, NeedsEffect, stage));
         pool.Topology.Events.Append(new Note($"chaos: {description}"));
         return Task.WhenAll(parts.Select(async part =>
         {
@@ -52,18 +58,25 @@ internal sealed class Disruption(ServerPool pool, Random random, Func<TimeSpan> 
     /// <summary>
     /// Undoes the last stage first, and the parts of a stage at once, because the members of a quorum get ready together.
     /// </summary>
-    public async Task<FaultEffect> HealAsync()
+    /// <returns>The effect of each stage.</returns>
+    public async Task<StageEffect[]> HealAsync()
     {
-        List<Task<FaultEffect[]>> stages = [];
+        List<Task<StageEffect>> stages = [];
         while (_stages.TryPop(out var stage))
         {
-            stages.Add(Task.WhenAll(stage.Select(undoAsync => undoAsync())));
-            await ((Task)stages[^1]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            stages.Insert(0, HealStageAsync(stage.Source, stage.NeedsEffect, stage.Parts));
+            await ((Task)stages[0]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        var effects = (await Task.WhenAll(stages).ConfigureAwait(false)).SelectMany(stage => stage).ToList();
-        return effects.Find(effect => effect.HasOccurred == true) ?? effects.Find(effect => effect.HasOccurred is null)
+        return await Task.WhenAll(stages).ConfigureAwait(false);
+    }
+
+    private static async Task<StageEffect> HealStageAsync(object source, bool needsEffect, List<Func<Task<FaultEffect>>> parts)
+    {
+        var effects = await Task.WhenAll(parts.Select(undoAsync => undoAsync())).ConfigureAwait(false);
+        var best = Array.Find(effects, effect => effect.HasOccurred == true) ?? Array.Find(effects, effect => effect.HasOccurred is null)
             ?? effects.FirstOrDefault() ?? new FaultEffect(false, "Its servers were not running.");
+        return new(source, needsEffect, best);
     }
 
     private static async Task<FaultEffect> HealAsync(Fault fault)
@@ -89,3 +102,6 @@ internal sealed record FaultEffect(bool? HasOccurred, string Explanation)
 {
     public static FaultEffect Occurred { get; } = new(true, "");
 }
+
+/// <summary>The effect that one nemesis has had in one fault.</summary>
+internal sealed record StageEffect(object Nemesis, bool IsRequired, FaultEffect Effect);

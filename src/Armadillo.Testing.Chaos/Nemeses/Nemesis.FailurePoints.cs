@@ -53,7 +53,17 @@ public sealed partial class Nemesis
         await point.DisposeAsync().ConfigureAwait(false);
         try
         {
-            return await point.CountHitsAsync().ConfigureAwait(false) > 0 ? FaultEffect.Occurred : new(false, $"The {point} was not hit.");
+            if (await point.CountHitsAsync().ConfigureAwait(false) == 0)
+            {
+                // Its exception suggests the nearest name that was passed.
+                await point.WaitForHitAsync(1, TimeSpan.FromTicks(1)).ConfigureAwait(false);
+            }
+
+            return FaultEffect.Occurred;
+        }
+        catch (TimeoutException e)
+        {
+            return new FaultEffect(false, e.Message);
         }
         catch (Exception e) when (e is NotSupportedException or InvalidOperationException)
         {

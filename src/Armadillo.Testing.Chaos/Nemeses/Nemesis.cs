@@ -126,13 +126,25 @@ public sealed partial class Nemesis
         });
     }
 
+    /// <summary>Returns a nemesis that may never take effect, such as a rare failure point, as long as another one does.</summary>
+    public Nemesis MayHaveNoEffect() => new(_description, _validate, async (disruption, token) =>
+    {
+        (var before, disruption.NeedsEffect) = (disruption.NeedsEffect, false);
+        await ApplyAsync(disruption, token).ConfigureAwait(false);
+        disruption.NeedsEffect = before;
+    });
+
     /// <inheritdoc/>
     public override string ToString() => _description;
 
     /// <exception cref="InvalidOperationException">The topology lacks the servers for it.</exception>
     internal void Validate(ServerPool pool) => _validate(pool);
 
-    internal Task ApplyAsync(Disruption disruption, CancellationToken cancellationToken) => _applyAsync(disruption, cancellationToken);
+    internal Task ApplyAsync(Disruption disruption, CancellationToken cancellationToken)
+    {
+        disruption.Source = this;
+        return _applyAsync(disruption, cancellationToken);
+    }
 
     private static bool IsRunning(Instance server) => server.State == InstanceState.Running;
 

@@ -3,7 +3,7 @@ namespace Armadillo.Testing.Chaos;
 /// <summary>How a chaos run has ended.</summary>
 public enum ChaosVerdict
 {
-    /// <summary>The run shows nothing: no fault took effect, hardly any operation succeeded, or the checker reached a limit.</summary>
+    /// <summary>The run shows nothing: a nemesis had no effect, hardly any operation succeeded, or the checker reached a limit.</summary>
     Inconclusive,
 
     /// <summary>Faults took effect, the system recovered, and the history is correct.</summary>

@@ -8,7 +8,8 @@ namespace Armadillo.Testing.Chaos.Runs;
 /// <summary>What has happened in a run, apart from its operations.</summary>
 internal sealed class RunLog
 {
-    public List<(ChaosFault Fault, FaultEffect Effect)> Faults { get; } = [];
+    /// <summary>The faults, whose effects are not judged yet. One that could not be healed has none.</summary>
+    public List<(ChaosFault Fault, StageEffect[] Effects)> Faults { get; } = [];
 
     /// <summary>The exception that has ended the run early.</summary>
     public Exception? Failure { get; set; }
@@ -36,15 +37,22 @@ internal static class RunJudge
         Func<string, string> hideSecrets, CancellationToken cancellationToken)
     {
         var records = workload.GetRecords().ToList();
-        var faults = log.Faults.ConvertAll(entry => entry.Effect.HasOccurred is null ? Infer(entry.Fault, records) : entry.Fault);
+        var stages = log.Faults.SelectMany(entry => entry.Effects.Select(
+            stage => (entry.Fault.Number, Stage: stage,
+            TookEffect: stage.Effect.HasOccurred ?? WasNoticed(entry.Fault, records)))).ToList();
+        var effective = stages.Where(entry => entry.TookEffect).Select(entry => entry.Number).ToHashSet();
+        var faults = log.Faults.ConvertAll(entry => entry.Fault with { TookEffect = effective.Contains(entry.Fault.Number) });
+        var idle = stages.GroupBy(entry => entry.Stage.Nemesis).Where(nemesis => !nemesis.Any(entry => entry.TookEffect))
+            .SelectMany(nemesis => nemesis).Select(entry => entry.Stage).ToList();
         var check = workload.Check(options.Limits, cancellationToken);
         var (verdict, summary) = log.Failure switch
         {
             InstanceCrashedException crash => (ChaosVerdict.Crashed, crash.Report.Summary),
             _ when check.Verdict == Verdict.Violated => (ChaosVerdict.Violated, Abridge(hideSecrets(check.Summary))),
             { } timeout => (faults.Count == 0 ? ChaosVerdict.Inconclusive : ChaosVerdict.NoProgress, timeout.Message),
-            _ when !faults.Exists(fault => fault.TookEffect) =>
-                (ChaosVerdict.Inconclusive, $"No fault took effect. {log.Faults.FirstOrDefault().Effect?.Explanation}"),
+            _ when effective.Count == 0 =>
+                (ChaosVerdict.Inconclusive, $"No fault took effect. {idle.FirstOrDefault()?.Effect.Explanation}"),
+            _ when idle.Find(stage => stage.IsRequired) is { } stage => (ChaosVerdict.Inconclusive, DescribeIdleNemesis(stage)),
             _ when FindLackOfSuccess(records, faults[0].Start, log.End, options) is { } lack => (ChaosVerdict.Inconclusive, lack),
             _ => (check.Verdict == Verdict.Valid ? ChaosVerdict.Passed : ChaosVerdict.Inconclusive, check.Summary),
         };
@@ -74,11 +82,11 @@ internal static class RunJudge
         summary.Length > MaxSummaryLength ? $"{summary[..(MaxSummaryLength / 2)]} ... {summary[^(MaxSummaryLength / 2)..]}" : summary;
 
     /// <summary>Where a server does not tell whether a fault has had an effect, a client that has noticed one does.</summary>
-    private static ChaosFault Infer(ChaosFault fault, List<OperationRecord> records) => fault with
-    {
-        TookEffect = records.Exists(
-            record => record.Outcome != OperationOutcome.Succeeded && record.Start <= fault.End && record.End >= fault.Start),
-    };
+    private static bool WasNoticed(ChaosFault fault, List<OperationRecord> records) =>
+        records.Exists(record => record.Outcome != OperationOutcome.Succeeded && record.Start <= fault.End && record.End >= fault.Start);
+
+    private static string DescribeIdleNemesis(StageEffect stage) => $"The {stage.Nemesis} never took effect. {stage.Effect.Explanation} "
+        + $"If that may happen, call {nameof(Nemesis.MayHaveNoEffect)} on the nemesis.";
 
     /// <summary>Operations before the first fault show nothing about the faults.</summary>
     private static string? FindLackOfSuccess(List<OperationRecord> records, TimeSpan start, TimeSpan end, ChaosOptions options)

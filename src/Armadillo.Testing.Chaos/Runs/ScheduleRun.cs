@@ -123,10 +123,9 @@ internal sealed class ScheduleRun
         await ((Task)healing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (disruption.Start is { } start)
         {
-            var effect =
-                healing.IsCompletedSuccessfully ? await healing.ConfigureAwait(false) : new FaultEffect(null, "It was not healed.");
+            var effects = healing.IsCompletedSuccessfully ? await healing.ConfigureAwait(false) : [];
             var description = Topology.HideSecrets(disruption.Description);
-            _log.Faults.Add((new ChaosFault(fault.Number, description, start, _workload.Elapsed, effect.HasOccurred == true), effect));
+            _log.Faults.Add((new ChaosFault(fault.Number, description, start, _workload.Elapsed, TookEffect: false), effects));
         }
 
         // What went wrong first is the cause.

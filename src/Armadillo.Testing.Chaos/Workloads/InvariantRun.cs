@@ -34,7 +34,8 @@ internal sealed class InvariantRun<TState>(
 
         var brokenCount = reads.Count(entry => entry.Problem is not null);
         var summary = $"The invariant \"{description}\" is broken in {ValueText.Count(brokenCount, Read)}, "
-            + $"{(reads[^1].Problem is null ? "but not in" : "including")} the last one.{reads[first].Problem}";
+            + $"{(reads[^1].Problem is null ? "but not in" : "including")} the last one.{reads[first].Problem} "
+            + (first == 0 ? "The first wrong read:" : "The last correct read, and the first wrong one:");
         return CheckResult.Violated(summary, History, [.. reads[Math.Max(0, first - 1)..(first + 1)].Select(entry => entry.Index)]);
     }
 

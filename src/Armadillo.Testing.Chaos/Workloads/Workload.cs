@@ -88,7 +88,7 @@ public sealed class Workload
         if (kind is null && typeof(TInput) is { IsEnum: false, IsAbstract: false } type && type != typeof(RegisterCommand))
         {
             throw new ArgumentException(
-                $"The type {type.Name} does not tell reads from writes, so a run in which no read succeeds could pass. Pass {nameof(kind)}.",
+                $"The type {type.Name} does not tell reads from writes, so a run could pass without a read. Pass {nameof(kind)}.",
                 nameof(kind));
         }
 

@@ -40,11 +40,16 @@ public sealed class ApplicationTests(Web web, FailurePointSet points) : IClassFi
     }
 
     [Fact]
-    public async Task A_point_that_is_never_hit_has_no_effect()
+    public async Task A_point_that_is_never_hit_makes_the_run_inconclusive_although_other_faults_took_effect()
     {
-        var failure = await Assert.ThrowsAsync<ChaosException>(() => RunAsync(Nemesis.FailurePoint(Target.One, "typo", Fail.Throw())));
+        var (typo, other) = (Nemesis.FailurePoint(Target.One, "addding", Fail.Throw()), Nemesis.Suspend(Target.One));
 
-        Assert.Equal("No fault took effect. The failure point 'typo' of web (throw) was not hit.", failure.Report.Summary);
+        var failure = await Assert.ThrowsAsync<ChaosException>(() => RunAsync(Nemesis.Together(typo, other)));
+        var allowed = await RunAsync(Nemesis.Together(typo.MayHaveNoEffect(), other));
+
+        Assert.Equal((ChaosVerdict.Inconclusive, ChaosVerdict.Passed), (failure.Report.Verdict, allowed.Verdict));
+        Assert.Matches(
+            "^The failure point 'addding' .* never took effect.* nearest name that was passed is 'adding'", failure.Report.Summary);
     }
 
     private Nemesis UntilError(Nemesis nemesis) => nemesis.Until("a client has noticed it", _ => Task.FromResult(_errorCount > 0));

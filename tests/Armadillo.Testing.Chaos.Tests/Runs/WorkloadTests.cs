@@ -143,7 +143,7 @@ public sealed class WorkloadTests(Nodes nodes) : IClassFixture<Nodes>
         var broken = await FailAsync(chaos.With(Nemesis.Together(leak, Do("repairing", () => total = 100))));
 
         Assert.StartsWith("The invariant \"the total is 100\" holds in", correct.Summary, StringComparison.Ordinal);
-        Assert.Matches(@"^The invariant .* is broken in \d+ reads?, but not in the last one.$", broken.Summary);
+        Assert.Matches(@"^The invariant .* is broken in \d+ reads?, but not in the last one. The last correct read", broken.Summary);
         Assert.Matches(@"read -> \[60, 40\], .*\n.*read -> \[60, 39\], during fault 1$", string.Join('\n', broken.Evidence));
     }
 

@@ -45,6 +45,16 @@ public sealed class FailureOutputTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_output_names_the_file_that_has_the_lines()
+    {
+        var (_, output) = await FailAsync(
+            TimeOutAsync, Server("prices", "exec >&2"), Server("stock", "echo one; exec >&2"), Server("orders", "true"));
+
+        Assert.Matches(@"prices logged 1 lines \(.*/prices/log/stderr.log\)", output);
+        Assert.Matches(@"stock logged 2 lines \(.*/stock/log\)", output);
+    }
+
+    [Fact]
     public async Task After_a_crash_the_output_leaves_long_logs_to_the_bundle_but_keeps_important_lines()
     {
         var noisy = Server("prices", $"echo ERROR lost orders; {Noise}") with

@@ -64,7 +64,13 @@ internal sealed class LogSlices(Topology topology)
         }
 
         text.Append(isPartlyQuoted ? ", here without what the failure message shows" : "");
-        text.AppendLine(CultureInfo.InvariantCulture, $" ({instance.Log.StandardOutputPath})");
+        var path = slice.Lines.Select(line => line.Source).Distinct().ToList() switch
+        {
+            [LogSource.Output] => instance.Log.StandardOutputPath,
+            [LogSource.Error] => instance.Log.StandardErrorPath,
+            _ => Path.GetDirectoryName(instance.Log.StandardOutputPath),
+        };
+        text.AppendLine(CultureInfo.InvariantCulture, $" ({path})");
     }
 
     private static void AppendSlice(StringBuilder text, Instance instance, LogSlice slice, int share)

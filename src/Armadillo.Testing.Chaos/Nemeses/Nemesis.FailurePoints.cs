@@ -14,16 +14,16 @@ public sealed partial class Nemesis
         Of(DescribePoint(name, fail), target, (disruption, description, servers, _) =>
             disruption.ApplyAsync(description, servers.Where(IsRunning), async server =>
             {
-                var point = await CallAsync(
-                    disruption.Pool, $"Setting the {description}",
-                    limit => server.FailurePoints.SetAsync(name, fail.MayNotBeHit(), limit), Uncancellable)
-                    .ConfigureAwait(false);
+                var point = await disruption.Pool.CallAsync($"Setting the {description}", SetAsync, Uncancellable).ConfigureAwait(false);
                 return async () =>
                 {
                     var effect = await ClearAsync(point).ConfigureAwait(false);
                     await StartIfStoppedAsync(server).ConfigureAwait(false);
                     return effect;
                 };
+
+                Task<ActiveFailurePoint> SetAsync(CancellationToken token) =>
+                    server.FailurePoints.SetAsync(name, fail.MayNotBeHit(), token);
             }));
 
     /// <summary>Sets a failure point of code that runs in the test process, and clears it when the fault ends.</summary>

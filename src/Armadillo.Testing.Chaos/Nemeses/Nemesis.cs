@@ -49,7 +49,7 @@ public sealed partial class Nemesis
         ArgumentNullException.ThrowIfNull(applyAsync);
         return Of(name, target, (disruption, description, servers, token) => disruption.ApplyFaultsAsync(
             description, servers,
-            server => CallAsync(disruption.Pool, $"The nemesis '{name}'", _ => applyAsync(disruption.Faults, server), token)));
+            server => disruption.Pool.CallAsync($"The nemesis '{name}'", _ => applyAsync(disruption.Faults, server), token)));
     }
 
     /// <summary>Runs code of the test, for example to step down a primary. It counts as a fault that took effect.</summary>
@@ -61,9 +61,9 @@ public sealed partial class Nemesis
         ArgumentNullException.ThrowIfNull(applyAsync);
         return new(name, static _ => { }, (disruption, token) => disruption.ApplyAsync(name, [disruption], async _ =>
         {
-            var undo = await CallAsync(disruption.Pool, $"The nemesis '{name}'", limit => applyAsync(disruption.Random, limit), token)
+            var undo = await disruption.Pool.CallAsync($"The nemesis '{name}'", limit => applyAsync(disruption.Random, limit), token)
                 .ConfigureAwait(false);
-            return () => CallAsync(disruption.Pool, $"The end of the nemesis '{name}'", _ => UndoAsync(undo), CancellationToken.None);
+            return () => disruption.Pool.CallAsync($"The end of the nemesis '{name}'", _ => UndoAsync(undo), CancellationToken.None);
         }));
 
         static async Task<FaultEffect> UndoAsync(IAsyncDisposable? undo)
@@ -177,24 +177,6 @@ public sealed partial class Nemesis
         if (count < minCount)
         {
             throw new InvalidOperationException($"A {name} needs at least {minCount} servers, not {count}. {pool.Describe()}.");
-        }
-    }
-
-    /// <summary>Code of the test may hang. After a cancellation its result is still awaited, because that is what undoes it.</summary>
-    private static async Task<T> CallAsync<T>(
-        ServerPool pool, string name, Func<CancellationToken, Task<T>> codeAsync, CancellationToken cancellationToken)
-    {
-        var deadline = Deadline.After(pool.RecoveryTimeout * pool.Topology.TimeoutMultiplier, TimeProvider.System);
-        using var timeout = deadline.CreateTokenSource(Uncancellable);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var token = either.Token;
-        try
-        {
-            return await Task.Run(() => codeAsync(token), Uncancellable).WaitAsync(timeout.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException e) when (timeout.IsCancellationRequested)
-        {
-            throw new TimeoutException($"{name} did not return in time.", e);
         }
     }
 }

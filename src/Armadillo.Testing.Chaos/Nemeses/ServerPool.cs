@@ -27,6 +27,26 @@ internal sealed class ServerPool(Topology topology, TimeSpan recoveryTimeout)
     public Task<Instance> WaitForLeaderAsync(IEnumerable<Instance> among, CancellationToken cancellationToken) =>
         topology.WaitForLeaderAsync(among, recoveryTimeout, cancellationToken);
 
+    /// <summary>
+    /// Calls code of the test, which may hang. It is still awaited after a cancellation, because it may be changing servers.
+    /// </summary>
+    /// <exception cref="TimeoutException">It has not returned within the time for a recovery.</exception>
+    public async Task<T> CallAsync<T>(string name, Func<CancellationToken, Task<T>> codeAsync, CancellationToken cancellationToken)
+    {
+        var deadline = Deadline.After(recoveryTimeout * topology.TimeoutMultiplier, TimeProvider.System);
+        using var timeout = deadline.CreateTokenSource(CancellationToken.None);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        var token = either.Token;
+        try
+        {
+            return await Task.Run(() => codeAsync(token), CancellationToken.None).WaitAsync(timeout.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException e) when (timeout.IsCancellationRequested)
+        {
+            throw new TimeoutException($"{name} did not return in time.", e);
+        }
+    }
+
     /// <summary>Lists the servers by role, for a message about a target that does not exist.</summary>
     public string Describe() => $"Topology '{topology.Name}' runs "
         + string.Join("; ", GroupByRole(Servers).Select(role => $"{JoinNames(role)} (role '{role[0].Role}')").DefaultIfEmpty("no server"));

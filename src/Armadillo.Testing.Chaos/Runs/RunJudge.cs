@@ -33,24 +33,22 @@ internal static class RunJudge
     private const int MaxSummaryLength = 1200;
 
     public static RunResult Judge(
-        Schedule schedule, WorkloadRun workload, RunLog log, ChaosOptions options,
-        Func<string, string> hideSecrets, CancellationToken cancellationToken)
+        Schedule schedule,
+        WorkloadRun workload,
+        RunLog log,
+        ChaosOptions options,
+        Func<string, string> hideSecrets,
+        CancellationToken cancellationToken)
     {
         var records = workload.GetRecords().ToList();
-        var stages = log.Faults.SelectMany(entry => entry.Effects.Select(
-            stage => (entry.Fault.Number, Stage: stage,
-            TookEffect: stage.Effect.HasOccurred ?? WasNoticed(entry.Fault, records)))).ToList();
-        var effective = stages.Where(entry => entry.TookEffect).Select(entry => entry.Number).ToHashSet();
-        var faults = log.Faults.ConvertAll(entry => entry.Fault with { TookEffect = effective.Contains(entry.Fault.Number) });
-        var idle = stages.GroupBy(entry => entry.Stage.Nemesis).Where(nemesis => !nemesis.Any(entry => entry.TookEffect))
-            .SelectMany(nemesis => nemesis).Select(entry => entry.Stage).ToList();
+        var (faults, idle) = JudgeFaults(log, records);
         var check = workload.Check(options.Limits, cancellationToken);
         var (verdict, summary) = log.Failure switch
         {
             InstanceCrashedException crash => (ChaosVerdict.Crashed, crash.Report.Summary),
             _ when check.Verdict == Verdict.Violated => (ChaosVerdict.Violated, Abridge(hideSecrets(check.Summary))),
             { } timeout => (faults.Count == 0 ? ChaosVerdict.Inconclusive : ChaosVerdict.NoProgress, timeout.Message),
-            _ when effective.Count == 0 =>
+            _ when !faults.Exists(fault => fault.TookEffect) =>
                 (ChaosVerdict.Inconclusive, $"No fault took effect. {idle.FirstOrDefault()?.Effect.Explanation}"),
             _ when idle.Find(stage => stage.IsRequired) is { } stage => (ChaosVerdict.Inconclusive, DescribeIdleNemesis(stage)),
             _ when FindLackOfSuccess(records, faults[0].Start, log.End, options) is { } lack => (ChaosVerdict.Inconclusive, lack),
@@ -72,9 +70,24 @@ internal static class RunJudge
             EvidenceOperations = [.. evidence.Select(index => workload.Summarize(index, hideSecrets))],
             CommonError = errors.Select(error => ValueText.Shorten(hideSecrets(error.Key))).FirstOrDefault(),
             Remarks = verdict == ChaosVerdict.Violated && log.Failure is { } early
-                ? [$"The run also ended early. {hideSecrets(early.Message)}"] : [],
+                ? [$"The run also ended early. {hideSecrets(early.Message)}"]
+                : [],
         };
         return new RunResult(schedule, report, workload, evidence, log.Failure as InstanceCrashedException);
+    }
+
+    /// <returns>The faults with their effects, and what each nemesis that never had one says about that.</returns>
+    private static (List<ChaosFault> Faults, List<StageEffect> Idle) JudgeFaults(RunLog log, List<OperationRecord> records)
+    {
+        var stages = (
+            from entry in log.Faults
+            from stage in entry.Effects
+            select (entry.Fault, Stage: stage, TookEffect: stage.Effect.HasOccurred ?? WasNoticed(entry.Fault, records))).ToList();
+        var effectiveFaults = stages.Where(entry => entry.TookEffect).Select(entry => entry.Fault).ToHashSet();
+        var effectiveNemeses = stages.Where(entry => entry.TookEffect).Select(entry => entry.Stage.Nemesis).ToHashSet();
+        return (
+            log.Faults.ConvertAll(entry => entry.Fault with { TookEffect = effectiveFaults.Contains(entry.Fault) }),
+            [.. stages.Select(entry => entry.Stage).Where(stage => !effectiveNemeses.Contains(stage.Nemesis))]);
     }
 
     /// <summary>Values may be large. The history has them in full.</summary>

@@ -43,11 +43,7 @@ internal sealed class ScheduleRun
     public async Task<RunResult> RunAsync(CancellationToken cancellationToken)
     {
         Topology.Events.Append(new Note($"chaos: run with {ReportText.SeedVariable}={_schedule.Replay}"));
-        if (_options.Arrange is { } arrangeAsync)
-        {
-            await Topology.CancelOnCrashAsync(arrangeAsync, cancellationToken).ConfigureAwait(false);
-        }
-
+        await _pool.CallAsync(nameof(ChaosOptions.Arrange), ArrangeAsync, cancellationToken).ConfigureAwait(false);
         using var run = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var work = Task.CompletedTask;
         _clients.Start(run);
@@ -84,6 +80,12 @@ internal sealed class ScheduleRun
     private static Task PauseAsync(TimeSpan duration, CancellationToken cancellationToken) =>
         Task.Delay(duration, TimeProvider.System, cancellationToken);
 
+    private async Task<bool> ArrangeAsync(CancellationToken cancellationToken)
+    {
+        await (_options.Arrange?.Invoke(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+        return true;
+    }
+
     private async Task ApplyScheduleAsync(CancellationToken cancellationToken)
     {
         await WaitForProgressAsync("Even before the first fault", cancellationToken).ConfigureAwait(false);
@@ -105,8 +107,7 @@ internal sealed class ScheduleRun
         await _workload.FinishAsync(async (goal, attemptAsync) =>
         {
             var (since, deadline) = (_workload.Elapsed, Topology.GetDeadline(_options.RecoveryTimeout + _options.SettleTimeout));
-            if (!await _clients.RetryAsync(attemptAsync, deadline, cancellationToken)
-                .ConfigureAwait(false))
+            if (!await _clients.RetryAsync(attemptAsync, deadline, cancellationToken).ConfigureAwait(false))
             {
                 throw new TimeoutException(
                     $"After all faults, {goal} has not succeeded for {ValueText.Seconds(_workload.Elapsed - since)}.");

@@ -7,6 +7,7 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// <summary>What a test can change on PgBouncer's console: settings, and databases that are paused or disabled.</summary>
 internal sealed class PgBouncerBaseline(Topology topology, Instance instance, PgBouncerConsole console) : ServerBaseline(topology, instance)
 {
+    private readonly PgBouncerDatabases _databases = new(instance, console);
     private IReadOnlyList<string> _state = [];
     private object? _run;
 
@@ -75,12 +76,11 @@ internal sealed class PgBouncerBaseline(Topology topology, Instance instance, Pg
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
         var settings = await console.ExecuteAsync("SHOW CONFIG", cancellationToken).ConfigureAwait(false);
-        var databases = await console.ExecuteAsync("SHOW DATABASES", cancellationToken).ConfigureAwait(false);
+        var databases = await _databases.DescribeAsync(cancellationToken).ConfigureAwait(false);
         return
         [
             .. settings.Select(row => $"the setting {row["key"]} = {row["value"]}"),
-            .. databases.Where(row => row["paused"] != "0").Select(row => $"database {row["name"]} paused"),
-            .. databases.Where(row => row["disabled"] != "0").Select(row => $"database {row["name"]} disabled"),
+            .. databases,
             .. console.IsPausedAsWhole ? ["all databases paused"] : Array.Empty<string>(),
         ];
     }

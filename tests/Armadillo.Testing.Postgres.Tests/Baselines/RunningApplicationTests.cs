@@ -204,6 +204,30 @@ public sealed class RunningApplicationTests
     }
 
     [Fact]
+    public async Task A_database_that_PgBouncer_hides_because_it_is_idle_does_not_stay_paused()
+    {
+        await using var tests = new TestSeries<Shop>(() => new Shop { HasPgBouncer = true });
+        var console = tests.Fixture.GetServer<PostgresServer>().PgBouncerConsole!;
+
+        Assert.Contains("the test left database idle paused", await RunAsync("PAUSE idle"), StringComparison.Ordinal);
+        Assert.Contains("the test left database idle disabled", await RunAsync("DISABLE idle"), StringComparison.Ordinal);
+        Assert.Equal("", await RunAsync("PAUSE idle", "RESUME idle"));
+
+        Task<string> RunAsync(params string[] commands) => tests.RunAsync(async () =>
+        {
+            foreach (var command in commands)
+            {
+                await console.ExecuteAsync(command);
+            }
+
+            await tests.Fixture.Topology.WaitForAsync(
+                "the database is hidden",
+                token => console.ExecuteAsync("SHOW DATABASES", token),
+                rows => rows.All(row => row["name"] != "idle"));
+        });
+    }
+
+    [Fact]
     public async Task A_transaction_that_a_test_leaves_open_behind_PgBouncer_is_rolled_back()
     {
         await using var tests = new TestSeries<Shop>(() => new Shop(StartWith("SELECT 1")) { HasPgBouncer = true });

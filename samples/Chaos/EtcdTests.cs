@@ -19,11 +19,9 @@ public sealed class EtcdTests(EtcdCluster etcd, ITestOutputHelper output) : ICla
     [Fact]
     public async Task Serializable_reads_are_stale_on_a_member_that_is_cut_off()
     {
-        var failure = await Assert.ThrowsAsync<ChaosException>(() => RunAsync(serializable: true));
+        var report = await ShortRun.FindViolationAsync(() => RunAsync(serializable: true), output);
 
-        output.WriteLine(failure.Message);
-        Assert.Equal(ChaosVerdict.Violated, failure.Report.Verdict);
-        Assert.Contains(": read ", failure.Report.Evidence[^1], StringComparison.Ordinal);
+        Assert.Contains(": read ", report.Evidence[^1], StringComparison.Ordinal);
     }
 
     private static byte[] Encode(string text) => Encoding.UTF8.GetBytes(text);

@@ -25,11 +25,9 @@ public sealed class MongoDbTests(MongoDbServer mongo, Topology topology, ITestOu
     [Fact]
     public async Task Writes_that_only_the_primary_has_acknowledged_are_rolled_back()
     {
-        var failure = await Assert.ThrowsAsync<ChaosException>(() => RunAsync(WriteConcern.W1));
+        var report = await ShortRun.FindViolationAsync(() => RunAsync(WriteConcern.W1), output);
 
-        output.WriteLine(failure.Message);
-        Assert.Equal(ChaosVerdict.Violated, failure.Report.Verdict);
-        Assert.StartsWith("The set has lost", failure.Report.Summary, StringComparison.Ordinal);
+        Assert.StartsWith("The set has lost", report.Summary, StringComparison.Ordinal);
     }
 
     private async Task<ChaosReport> RunAsync(WriteConcern writeConcern)

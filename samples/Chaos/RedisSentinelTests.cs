@@ -14,11 +14,9 @@ public sealed class RedisSentinelTests(SentinelCluster redis, ITestOutputHelper 
 
         // The client of the former primary is refused from then on.
         var options = ShortRun.Options with { EveryClientMustRecover = false };
-        var failure = await Assert.ThrowsAsync<ChaosException>(() => chaos.CheckAsync(ShortRun.Duration, options));
+        var report = await ShortRun.FindViolationAsync(() => chaos.CheckAsync(ShortRun.Duration, options), output);
 
-        output.WriteLine(failure.Message);
-        Assert.Equal(ChaosVerdict.Violated, failure.Report.Verdict);
-        Assert.StartsWith("The set has lost", failure.Report.Summary, StringComparison.Ordinal);
+        Assert.StartsWith("The set has lost", report.Summary, StringComparison.Ordinal);
     }
 
     private Task AddAsync(ChaosClient client, string set, string value, CancellationToken token) =>

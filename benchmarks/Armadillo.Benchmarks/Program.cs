@@ -44,7 +44,7 @@ if (args is not [var name] || !benchmarks.TryGetValue(name, out var benchmark))
         Console.Error.WriteLine($"  {known,-15} {about}");
     }
 
-    Console.Error.WriteLine("  check-histories FOLDER   the verdict and time of the linearizability checker for each of Jepsen's etcd logs");
+    Console.Error.WriteLine("  check-histories FOLDER   the verdict and time of the checker for each of Jepsen's etcd logs");
     return 64;
 }
 

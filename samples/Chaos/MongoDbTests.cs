@@ -1,6 +1,7 @@
 using Armadillo.Testing;
 using Armadillo.Testing.Chaos;
 using Armadillo.Testing.MongoDb;
+using Armadillo.Testing.MongoDb.Tests;
 using MongoDB.Bson;
 using MongoDB.Driver;
 
@@ -14,7 +15,7 @@ public sealed class ReplicaSet : MongoDbFixture
 
 public sealed class MongoDbTests(MongoDbServer mongo, Topology topology, ITestOutputHelper output) : IClassFixture<ReplicaSet>
 {
-    [Fact]
+    [MongoFact]
     public async Task Majority_writes_survive()
     {
         var report = await RunAsync(WriteConcern.WMajority);
@@ -22,7 +23,7 @@ public sealed class MongoDbTests(MongoDbServer mongo, Topology topology, ITestOu
         output.WriteLine(report.ToString());
     }
 
-    [Fact]
+    [MongoFact]
     public async Task Writes_that_only_the_primary_has_acknowledged_are_rolled_back()
     {
         var report = await ShortRun.FindViolationAsync(() => RunAsync(WriteConcern.W1), output);

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Xunit.Abstractions;
 
 namespace Armadillo.Conformance;
 
@@ -12,6 +13,13 @@ internal static class ConformanceData
     public static bool IsRequested => !string.IsNullOrEmpty(Folder);
 
     private static string? Folder => Environment.GetEnvironmentVariable(Variable);
+
+    /// <summary>Whether the variable is set, and the folder has the optional file that the attribute of a test names.</summary>
+    public static bool CanRun(IAttributeInfo attribute)
+    {
+        var optionalFile = attribute.GetNamedArgument<string?>(nameof(ConformanceFactAttribute.OptionalFile));
+        return IsRequested && (optionalFile is null || File.Exists(Path.Combine(Folder!, optionalFile)));
+    }
 
     /// <summary>Returns the absolute path of a file or directory in the folder, and throws if it does not exist.</summary>
     public static string GetPath(string relativePath)

@@ -6,8 +6,7 @@ using Armadillo.ArangodEmulator.Http.Statistics;
 namespace Armadillo.ArangodEmulator.Metrics;
 
 /// <summary>
-/// Metrics in Prometheus' text form. Names, types and help texts are those of a recorded 3.12 answer of a single server, for what
-/// only members of a cluster have those of the documentation.
+/// Metrics in Prometheus' text form. Names and types are those of a real 3.12 server; the help texts are the emulator's own.
 /// </summary>
 internal sealed class MetricsText(string role)
 {

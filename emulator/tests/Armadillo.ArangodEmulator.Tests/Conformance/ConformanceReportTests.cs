@@ -10,7 +10,7 @@ public sealed class ConformanceReportTests(ConformanceServers servers, ITestOutp
 {
     private const string Variable = "UPDATE_CONFORMANCE";
 
-    [ConformanceFact]
+    [ConformanceFact(OptionalFile = RequestScript.FileName)]
     public async Task The_page_about_conformance_says_what_is_true()
     {
         var report = await ReportAsync();

@@ -35,9 +35,11 @@ internal sealed record RequestStep(
 /// <summary>The requests that lead to the answers of one transcript.</summary>
 internal sealed partial record RequestScript(string Name, IReadOnlyList<RequestStep> Steps)
 {
+    /// <summary>The file of the conformance data that has the requests. Recordings contain only responses.</summary>
+    public const string FileName = "http-requests-3.12.txt";
+
     public static IReadOnlyDictionary<string, RequestScript> All { get; } =
-        Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Conformance", "http-requests-3.12.txt")))
-            .ToDictionary(static s => s.Name);
+        Parse(ConformanceData.ReadText(FileName).ReplaceLineEndings("\n")).ToDictionary(static s => s.Name);
 
     private static IEnumerable<RequestScript> Parse(string text)
     {

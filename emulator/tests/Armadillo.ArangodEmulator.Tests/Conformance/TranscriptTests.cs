@@ -6,7 +6,7 @@ public sealed class TranscriptTests(ConformanceServers servers)
 {
     public static TheoryData<string> Names => [.. RecordedAnswers.All.Select(static r => r.Name)];
 
-    [ConformanceTheory]
+    [ConformanceTheory(OptionalFile = RequestScript.FileName)]
     [MemberData(nameof(Names))]
     public async Task A_recorded_answer_is_given_or_it_is_known_why_not(string name)
     {
@@ -23,7 +23,7 @@ public sealed class TranscriptTests(ConformanceServers servers)
         Assert.True(known.Kind == DisagreementKind.NotEmulated == result.NotEmulated, $"{name} is known as {known.Kind}: {result}");
     }
 
-    [ConformanceFact]
+    [ConformanceFact(OptionalFile = RequestScript.FileName)]
     public void Every_request_belongs_to_a_recorded_answer_and_every_known_disagreement_to_at_least_one()
     {
         var names = RecordedAnswers.All.Select(static r => r.Name).ToHashSet(StringComparer.Ordinal);

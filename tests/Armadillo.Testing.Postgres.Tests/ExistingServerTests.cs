@@ -1,47 +1,9 @@
-using System.Text.RegularExpressions;
 using Armadillo.Testing.Postgres.Existing;
-using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Tests.Baselines;
-using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 
 namespace Armadillo.Testing.Postgres.Tests;
-
-/// <summary>Stands for a server that others run, with their users and data.</summary>
-public sealed partial class ForeignServer : IAsyncLifetime
-{
-    private readonly ServiceProvider _services = new ServiceCollection().AddArmadillo().AddPostgres().BuildServiceProvider();
-    private PostgresServer _server = null!;
-
-    public string ConnectionString => _server.SuperuserConnectionString;
-
-    public IReadOnlyDictionary<string, string> Access => _server.Instance.Access;
-
-    public async Task InitializeAsync() => _server = await _services.GetRequiredService<IPostgresStarter>().StartAsync(
-        new PostgresSpec { Migrations = [Migration.FromSql("CREATE ROLE accountant; CREATE TABLE invoices AS SELECT 42 AS amount")] });
-
-    public async Task DisposeAsync()
-    {
-        await _server.DisposeAsync();
-        await _services.DisposeAsync();
-    }
-
-    public async Task<string> DumpAsync()
-    {
-        using var pause = await _server.Queue.PauseAsync();
-        var (exitCode, dump) = await CommandRunner.RunAsync(
-            _server.Installation!.GetPath("pg_dumpall"),
-            ["--no-sync", $"--dbname={Access["superuserUrl"]}"],
-            default,
-            new Dictionary<string, string> { ["PGPASSWORD"] = _server.Access.SuperuserPassword });
-        Assert.True(exitCode == 0, dump);
-        return RandomKey().Replace(dump, "");
-    }
-
-    [GeneratedRegex(@"^\\(un)?restrict .*$", RegexOptions.Multiline)]
-    private static partial Regex RandomKey();
-}
 
 public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<ForeignServer>, IAsyncLifetime
 {
@@ -87,6 +49,43 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
                 Assert.Equal("1 2 77kB", await QueryAsync(tests.Fixture.ConnectionString, state));
                 var copy = await tests.Fixture.CreateDatabaseAsync();
                 Assert.Equal("1 2 77kB", await copy.ExecuteScalarAsync<string>(state));
+                await QueryAsync(tests.Fixture.ConnectionString, change);
+            }));
+        }
+    }
+
+    [Fact]
+    public async Task What_the_fast_path_cannot_write_needs_the_slow_path_only_after_a_change()
+    {
+        var migration = Migration.FromSql("""
+            CREATE MATERIALIZED VIEW totals AS SELECT 1 AS id, count(*) AS r FROM notes;
+            CREATE UNIQUE INDEX ON totals (id);
+            CREATE MATERIALIZED VIEW unfilled AS SELECT 1 WITH NO DATA;
+            CREATE TABLE audited AS SELECT 1 AS id;
+            CREATE FUNCTION record() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO notes DEFAULT VALUES; RETURN NULL; END $$;
+            CREATE TRIGGER recorded AFTER INSERT OR DELETE ON audited EXECUTE FUNCTION record();
+            ALTER TABLE audited ENABLE ALWAYS TRIGGER recorded;
+            CREATE FUNCTION ignore() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN END $$;
+            CREATE EVENT TRIGGER ignored ON ddl_command_end EXECUTE FUNCTION ignore();
+            ALTER EVENT TRIGGER ignored ENABLE ALWAYS;
+            """);
+        var spec = _spec with { Migrations = [.. _spec.Migrations, migration] };
+        await using var tests = new TestSeries<VerifiedFixture>(() => new VerifiedFixture { InitialSpec = spec });
+        (string Change, string Output)[] changes =
+        [
+            ("DELETE FROM notes", "^$"),
+            ("DELETE FROM notes; REFRESH MATERIALIZED VIEW CONCURRENTLY totals", "slow reset[^\n]*view public.totals [^\n]*$"),
+            ("REFRESH MATERIALIZED VIEW unfilled", "slow reset[^\n]*$"),
+            ("UPDATE audited SET id = 2", "slow reset[^\n]*public.audited [^\n]*$"),
+            ("SELECT nextval('notes_id_seq')", "slow reset[^\n]*public.notes_id_seq [^\n]*$"),
+            ("UPDATE notes SET text = 'changed'", "^$"),
+        ];
+        foreach (var (change, expected) in changes)
+        {
+            Assert.Matches(expected, await tests.RunAsync(async () =>
+            {
+                var state = "SELECT concat_ws(' ', text, r, audited.id) FROM notes, totals, audited";
+                Assert.Equal("welcome 1 1", await QueryAsync(tests.Fixture.ConnectionString, state));
                 await QueryAsync(tests.Fixture.ConnectionString, change);
             }));
         }

@@ -17,6 +17,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
     private readonly StoredRows _rows = new(Path.Combine(directory, id.ToString(CultureInfo.InvariantCulture)));
     private readonly StoredSequences _sequences = new();
     private readonly TableGrowth _growth = new();
+    private readonly UnwritableRelations _unwritable = new();
     private Dictionary<string, string> _checksums = [];
     private List<Relation> _capturedRelations = [];
 
@@ -45,6 +46,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
         await _rows.SaveAsync(connection, _relations.Where(relation => relation.Kind == RelationKind.Table), cancellationToken)
             .ConfigureAwait(false);
         await _growth.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
+        await _unwritable.CaptureAsync(connection, _relations, cancellationToken).ConfigureAwait(false);
         var sequences = _relations.Where(IsSequence).Concat(BlockSequences);
         await _sequences.SaveAsync(connection, sequences, cancellationToken).ConfigureAwait(false);
     }
@@ -98,8 +100,8 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
                 return obstacle;
             }
 
-            var added = changed.FindAll(relation =>
-                relation.Kind is RelationKind.Table or RelationKind.Sequence && !locked.Exists(other => other.Id == relation.Id));
+            var added = changed.FindAll(relation => relation.Kind is RelationKind.Table or RelationKind.Sequence
+                && !UnwritableRelations.Contains(relation) && !locked.Exists(other => other.Id == relation.Id));
             if (added.Count == 0 || round > MaxLockRounds)
             {
                 // An application that never stops writing: the next reset undoes the rest.
@@ -152,13 +154,18 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
     {
         var names = changed.Where(relation => relation.Kind == RelationKind.Catalog).Select(relation => relation.Name).ToHashSet();
         var checksums = await catalogs.HashAsync(connection, names.Contains, cancellationToken).ConfigureAwait(false);
-        return SystemCatalogs.FindChanged(_checksums, checksums) is { } changedCatalogs
-            ? $"the test changed the schema of database {name} ({changedCatalogs})"
-            : changed.Find(relation => relation.Kind == RelationKind.MaterializedView) is { } view
-            ? $"materialized view {view.Name} of database {name} may have been refreshed"
-            : changed.Find(relation => relation is { RunsCodeOnReset: true, Kind: not RelationKind.BlockSequence }) is { } other
-            ? $"{other.Name} of database {name} changed, and a trigger or rule that is enabled ALWAYS or REPLICA would act on its reset"
-            : null;
+        if (SystemCatalogs.FindChanged(_checksums, checksums) is { } changedCatalogs)
+        {
+            return $"the test changed the schema of database {name} ({changedCatalogs})";
+        }
+
+        return await _unwritable.FindChangedAsync(connection, changed, cancellationToken).ConfigureAwait(false) switch
+        {
+            null => null,
+            { Kind: RelationKind.MaterializedView } view => $"materialized view {view.Name} of database {name} was refreshed",
+            var other =>
+                $"{other.Name} of database {name} changed, and a trigger or rule that is enabled ALWAYS or REPLICA would act on its reset",
+        };
     }
 
     private async Task RewriteAsync(

@@ -10,10 +10,10 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// </summary>
 internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBaseline(server)
 {
+    private readonly HashSet<uint> _reportedDatabases = [];
     private string? _snapshotObstacle;
 
-    protected override string OwnDatabases =>
-        $"{RunObjects.FilterDatabases(Names.Prefix)} AND NOT starts_with(datname, '{SnapshotPrefix}')";
+    private RunDatabases RunDatabases => ((PostgresLease)Instance.Plan.Lease!).Databases;
 
     private PostgresNames Names => Server.Access.Names;
 
@@ -31,6 +31,25 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
         return lines;
     }
 
+    protected override async Task<string> FilterOwnDatabasesAsync(CancellationToken cancellationToken)
+    {
+        var ids = new List<uint>();
+        var databases = await Client.QueryAsync(ServerDatabase.Query, ServerDatabase.Read, cancellationToken).ConfigureAwait(false);
+        foreach (var database in databases)
+        {
+            if (RunDatabases.Contains(database))
+            {
+                ids.Add(database.Id);
+            }
+            else if (database.Owner == Names.User && _reportedDatabases.Add(database.Id))
+            {
+                Note($"database {database.Name} is neither reset nor removed, because nothing proves that the tests created it");
+            }
+        }
+
+        return $"oid = ANY (ARRAY[{string.Join(", ", ids)}]::oid[]) AND NOT starts_with(datname, '{SnapshotPrefix}')";
+    }
+
     protected override Task<WalReader> FollowLogAsync(CancellationToken cancellationToken) =>
         Task.FromResult(WalReader.CreateUnavailable(Client));
 
@@ -42,10 +61,11 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
     {
         // A database that the queue is creating would look like one of the test.
         using var pause = await Server.Queue.PauseAsync().ConfigureAwait(false);
-        var roles = RunObjects.SelectRoles(Names.Prefix);
+        var isOwn = await FilterOwnDatabasesAsync(cancellationToken).ConfigureAwait(false);
+        var roles = RoleMark.SelectRoles(Names.Prefix);
         return await Client.QueryAsync(
             $"""
-            WITH own AS (SELECT * FROM pg_database WHERE {OwnDatabases} AND oid NOT IN ({TestDatabaseIds}))
+            WITH own AS (SELECT * FROM pg_database WHERE {isOwn} AND oid NOT IN ({TestDatabaseIds}))
             SELECT 'databases', concat_ws(' ', oid, datname, datdba, datallowconn, datconnlimit, shobj_description(oid, 'pg_database'),
                 ARRAY(SELECT item::text FROM unnest(datacl) item ORDER BY 1)) FROM own
             UNION ALL SELECT 'settings of databases or roles', setting::text FROM pg_db_role_setting setting
@@ -71,7 +91,9 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
         {
             foreach (var database in OpenDatabases)
             {
-                await CopyAsync(database.Name, GetSnapshot(database), "ALLOW_CONNECTIONS false", cancellationToken).ConfigureAwait(false);
+                var snapshot = GetSnapshot(database);
+                await CopyAsync(database.Name, snapshot, $"ALLOW_CONNECTIONS false {RunDatabases.Sign(snapshot)}", cancellationToken)
+                    .ConfigureAwait(false);
             }
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.ObjectInUse)
@@ -88,8 +110,9 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
                 $"{Instance.Name} is an existing server without a copy of the baseline, because {_snapshotObstacle}");
         }
 
+        var isOwn = await FilterOwnDatabasesAsync(cancellationToken).ConfigureAwait(false);
         var current = await Client.QueryAsync(
-            $"SELECT datname::text FROM pg_database WHERE {OwnDatabases} AND NOT datistemplate AND oid NOT IN ({TestDatabaseIds})",
+            $"SELECT datname::text FROM pg_database WHERE {isOwn} AND NOT datistemplate AND oid NOT IN ({TestDatabaseIds})",
             row => row.GetString(0),
             cancellationToken).ConfigureAwait(false);
         await Client.ExecuteAsync(current.Select(BuildDropStatement), cancellationToken).ConfigureAwait(false);

@@ -51,9 +51,6 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     /// <summary>The databases that have a fast path.</summary>
     protected IReadOnlyList<DatabaseBaseline> OpenDatabases => _databases;
 
-    /// <summary>A condition on <c>pg_database</c> that holds for those of the topology.</summary>
-    protected virtual string OwnDatabases => "true";
-
     protected string TestDatabaseIds => SelectTestDatabases(server, "oid");
 
     /// <summary>Identifies the launch of the server. An existing server has only one.</summary>
@@ -164,6 +161,9 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         return await PostgresDump.ReadAsync(server, replica: null, SelectTestDatabases(server, "datname::text"), file, cancellationToken)
             .ConfigureAwait(false);
     }
+
+    /// <summary>Returns a condition on <c>pg_database</c> that holds for those of the topology.</summary>
+    protected virtual Task<string> FilterOwnDatabasesAsync(CancellationToken cancellationToken) => Task.FromResult("true");
 
     protected virtual async Task<WalReader> FollowLogAsync(CancellationToken cancellationToken)
     {
@@ -287,9 +287,10 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     {
         _databases.Clear();
         _closedDatabases.Clear();
+        var isOwn = await FilterOwnDatabasesAsync(cancellationToken).ConfigureAwait(false);
         var databases = await Client.QueryAsync(
             $"SELECT oid, datname::text, datallowconn, datistemplate FROM pg_database "
-                + $"WHERE {OwnDatabases} AND oid NOT IN ({TestDatabaseIds})",
+                + $"WHERE {isOwn} AND oid NOT IN ({TestDatabaseIds})",
             row => (Id: row.GetFieldValue<uint>(0), Name: row.GetString(1), IsOpen: row.GetBoolean(2), IsTemplate: row.GetBoolean(3)),
             cancellationToken).ConfigureAwait(false);
         foreach (var (id, name, isOpen, isTemplate) in databases)

@@ -69,10 +69,12 @@ internal static partial class TemplateDatabase
                 CommandTimeout = 0,
             };
             await (migration.Code is null
-                ? RunAsync(migration, new ClientPrograms(plan.GetInstallation(), server), database, server, cancellationToken)
+                ? RunAsync(migration, CreatePrograms(), database, server, cancellationToken)
                 : RunCodeAsync(migration, database, cancellationToken)).ConfigureAwait(false);
             await database.CloseConnectionsAsync().ConfigureAwait(false);
         }
+
+        ClientPrograms CreatePrograms() => new(plan.GetInstallation(), server) { Port = access.Port };
     }
 
     /// <summary>Closes the migrated template, and creates its first copy.</summary>

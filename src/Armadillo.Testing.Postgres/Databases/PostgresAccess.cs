@@ -27,6 +27,9 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
 
     public PostgresAddress Address { get; init; } = PostgresAddress.Loopback;
 
+    /// <summary>Returns the option of CREATE DATABASE that proves who created a database of this name. An own server needs none.</summary>
+    public Func<string, string> SignDatabase { get; init; } = static _ => "";
+
     /// <summary>The password of the user of the tests.</summary>
     public string TestPassword { get => field ?? DerivedPassword; init; }
 
@@ -95,12 +98,16 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
     }
 
     /// <summary>The statements that create a copy of the template, with its settings and privileges.</summary>
-    public string[] BuildCloneStatements(int number, string strategy) =>
-    [
-        $"CREATE DATABASE {Names.GetCopy(number)} TEMPLATE {Names.Template} OWNER {Quote(Names.User)} STRATEGY {strategy}",
-        BuildCopySettingsStatement(Names.Template, Names.GetCopy(number)),
-        BuildCopyPrivilegesStatement(Names.Template, Names.GetCopy(number)),
-    ];
+    public string[] BuildCloneStatements(int number, string strategy)
+    {
+        var name = Names.GetDatabase(number);
+        return
+        [
+            $"CREATE DATABASE {Quote(name)} TEMPLATE {Names.Template} OWNER {Quote(Names.User)} STRATEGY {strategy} {SignDatabase(name)}",
+            BuildCopySettingsStatement(Names.Template, name),
+            BuildCopyPrivilegesStatement(Names.Template, name),
+        ];
+    }
 
     /// <summary>The statement that gives a copy what <c>ALTER DATABASE … SET</c> has set for its source. CREATE DATABASE does not copy it.</summary>
     public static string BuildCopySettingsStatement(string source, string copy) =>

@@ -30,6 +30,18 @@ internal sealed class PostgresAddress
     /// <summary>Returns the host and the options of a connection string.</summary>
     public static PostgresAddress From(NpgsqlConnectionStringBuilder builder) => new(new(builder.ConnectionString));
 
+    /// <summary>Returns the address of a proxy on this machine that does the encryption and the login. Other options stay.</summary>
+    public PostgresAddress ThroughProxy()
+    {
+        var options = new NpgsqlConnectionStringBuilder(_options?.ConnectionString) { Host = Loopback.Host, SslMode = SslMode.Disable };
+        foreach (var key in options.Keys.Intersect(["Channel Binding", "Require Auth", "SSL Negotiation"]).ToList())
+        {
+            options.Remove(key);
+        }
+
+        return new PostgresAddress(options);
+    }
+
     public NpgsqlConnectionStringBuilder CreateBuilder(int port, string database, string user, string password)
     {
         var builder = new NpgsqlConnectionStringBuilder(_options?.ConnectionString)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using Armadillo.Testing.Postgres.Confinement;
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
@@ -21,7 +22,8 @@ internal sealed class PostgresLease : IPostgresLease
     {
         (Credentials, _request) = (credentials, request);
         var builder = credentials.CreateSuperuserBuilder(Names.MaintenanceDatabase);
-        (builder.ApplicationName, builder.Pooling, builder.Enlist, builder.TcpKeepAlive) = (Mark, false, false, true);
+        builder.ApplicationName = RunCleanup.SessionPrefix + Names.Prefix;
+        (builder.Pooling, builder.Enlist, builder.TcpKeepAlive) = (false, false, true);
         _session = new NpgsqlConnection(builder.ConnectionString);
     }
 
@@ -31,9 +33,10 @@ internal sealed class PostgresLease : IPostgresLease
 
     public IReadOnlyList<string> Notes => _notes;
 
-    private PostgresNames Names => Credentials.Names;
+    /// <summary>Tells the databases of this run from those of others. It exists once the user has a name.</summary>
+    public RunDatabases Databases { get; private set; } = null!;
 
-    private string Mark => RunObjects.GetMark(Names.Prefix);
+    private PostgresNames Names => Credentials.Names;
 
     private string User => PostgresAccess.Quote(Names.User);
 
@@ -86,38 +89,34 @@ internal sealed class PostgresLease : IPostgresLease
     public async Task MigrateAsync(MigrationPlan plan, Instance server, CancellationToken cancellationToken)
     {
         var earlierRoles = await QueryAsync("SELECT oid::text FROM pg_roles", cancellationToken).ConfigureAwait(false);
-        try
+
+        // It stays open until the template is complete, so that a transaction which a migration has left open is noticed.
+        var proxy = new MigrationProxy(Credentials.CreateSuperuserBuilder(Names.Template), Names.Template, Names.Prefix);
+        await using (proxy.ConfigureAwait(false))
         {
-            await TemplateDatabase.MigrateAsync(plan, Credentials, server, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            await MarkRolesOfMigrationsAsync(earlierRoles).ConfigureAwait(false);
+            var confined = Credentials with { Port = proxy.Port, Address = Credentials.Address.ThroughProxy() };
+            await TemplateDatabase.MigrateAsync(plan, confined, server, cancellationToken).ConfigureAwait(false);
+            await TemplateDatabase.CompleteAsync(Credentials, FilterRolesOfMigrations(earlierRoles), "wal_log", cancellationToken)
+                .ConfigureAwait(false);
         }
 
-        var ofMigrations = $"oid IN ({RunObjects.SelectRoles(Names.Prefix)}) OR oid IN ({SelectRolesOfTemplate()}) AND "
-            + $"starts_with(shobj_description(oid, 'pg_authid'), '{RunObjects.GetMark("")}')";
-        await TemplateDatabase.CompleteAsync(Credentials, $"({ofMigrations})", "wal_log", cancellationToken).ConfigureAwait(false);
-        string?[] statements =
-        [
-            _request.IsSuperuser ? $"ALTER ROLE {User} SUPERUSER" : null,
-            Names.MainDatabase == Names.GetCopy(1)
-                ? null
-                : $"ALTER DATABASE {Names.GetCopy(1)} RENAME TO {PostgresAccess.Quote(Names.MainDatabase)}",
-        ];
-        await Credentials.AdministerAsync(cancellationToken, [.. statements.OfType<string>()]).ConfigureAwait(false);
+        if (_request.IsSuperuser)
+        {
+            await Credentials.AdministerAsync(cancellationToken, $"ALTER ROLE {User} SUPERUSER").ConfigureAwait(false);
+        }
     }
 
     public async ValueTask DisposeAsync()
     {
         // With another connection, because a test may have ended the session. That stays open, so that no other run does the same work.
         await using var closesSession = _session.ConfigureAwait(false);
+        using var databases = Databases;
         var builder = Credentials.CreateSuperuserBuilder(Names.MaintenanceDatabase);
         (builder.Pooling, builder.Enlist) = (false, false);
         var connection = new NpgsqlConnection(builder.ConnectionString);
         await using var closesConnection = connection.ConfigureAwait(false);
         await connection.OpenAsync().ConfigureAwait(false);
-        await RunObjects.RemoveAsync(connection, Names.Prefix, Names.User, CancellationToken.None).ConfigureAwait(false);
+        await new RunCleanup(connection, Credentials, CancellationToken.None).RemoveOwnAsync(databases).ConfigureAwait(false);
     }
 
     private SpecException CreateException(string problem) => new(
@@ -141,7 +140,7 @@ internal sealed class PostgresLease : IPostgresLease
     /// <summary>Takes the names that the spec asks for, unless others have them: parallel fixtures and the server's own users do.</summary>
     private async Task ChooseNamesAsync(CancellationToken cancellationToken)
     {
-        await RunObjects.RemoveAbandonedAsync(_session, cancellationToken).ConfigureAwait(false);
+        _notes.AddRange(await new RunCleanup(_session, Credentials, cancellationToken).RemoveAbandonedAsync().ConfigureAwait(false));
         Credentials = Credentials with
         {
             Names = Names with
@@ -151,6 +150,8 @@ internal sealed class PostgresLease : IPostgresLease
                     ?? Names.MainDatabase,
             },
         };
+        Databases = new RunDatabases(Names.Prefix, Names.User);
+        Credentials = Credentials with { SignDatabase = Databases.Sign };
 
         async Task<string?> ClaimAsync(string kind, string? name, string takenNames)
         {
@@ -179,7 +180,7 @@ internal sealed class PostgresLease : IPostgresLease
         await _session.ExecuteAsync(
             [
                 $"CREATE ROLE {User} LOGIN SUPERUSER CREATEDB {SqlText.PasswordClause(Credentials.TestPassword)}",
-                $"COMMENT ON ROLE {User} IS '{Mark}'",
+                "DO " + SqlText.Literal(RoleMark.BuildBlock(Names.Prefix, $"rolname = {SqlText.Literal(Names.User)}")),
             ],
             cancellationToken).ConfigureAwait(false);
         foreach (var (name, value) in _request.Settings)
@@ -190,7 +191,7 @@ internal sealed class PostgresLease : IPostgresLease
         await _session.ExecuteAsync(
             [
                 $"CREATE DATABASE {Names.Template} OWNER {User} TEMPLATE template0 ENCODING 'UTF8' "
-                    + $"LOCALE_PROVIDER libc LOCALE {SqlText.Literal(_request.Locale)}",
+                    + $"LOCALE_PROVIDER libc LOCALE {SqlText.Literal(_request.Locale)} {Databases.Sign(Names.Template)}",
             ],
             cancellationToken).ConfigureAwait(false);
     }
@@ -215,19 +216,16 @@ internal sealed class PostgresLease : IPostgresLease
         }
     }
 
-    /// <summary>A new role is provably that of a migration only if it has objects or privileges in the template.</summary>
-    private async Task MarkRolesOfMigrationsAsync(List<string> earlierRoles)
-    {
-        var roles = await QueryAsync(
-            $"""
-            SELECT rolname::text FROM pg_roles
-            WHERE oid NOT IN ({string.Join(", ", earlierRoles)}) AND shobj_description(oid, 'pg_authid') IS NULL
-                AND oid IN ({SelectRolesOfTemplate()})
-            """,
-            CancellationToken.None).ConfigureAwait(false);
-        var statements = roles.Select(role => $"COMMENT ON ROLE {PostgresAccess.Quote(role)} IS '{Mark}'");
-        await _session.ExecuteAsync(statements, CancellationToken.None).ConfigureAwait(false);
-    }
+    /// <summary>
+    /// Returns a condition on <c>pg_roles</c> for those that the tests may use with SET ROLE: the ones that the migrations have created,
+    /// and the ones in the template that are new or that they have created in another run.
+    /// </summary>
+    private string FilterRolesOfMigrations(List<string> earlierRoles) =>
+        $"""
+        (oid IN ({RoleMark.SelectRoles(Names.Prefix)}) OR oid IN ({SelectRolesOfTemplate()}) AND (
+            oid NOT IN ({string.Join(", ", earlierRoles)}) OR oid IN (SELECT oid FROM ({RoleMark.Query}) marked)
+            OR starts_with(shobj_description(oid, 'pg_authid'), '{RunCleanup.SessionPrefix}')))
+        """;
 
     private string SelectRolesOfTemplate() =>
         $"""

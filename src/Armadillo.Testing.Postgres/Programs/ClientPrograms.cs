@@ -11,6 +11,9 @@ internal sealed class ClientPrograms(PostgresInstallation? installation, Instanc
     /// <summary>Where a server in a container has its socket, which needs no password.</summary>
     public const string SocketDirectory = "/var/run/postgresql";
 
+    /// <summary>The port to connect to. Default: that of the server.</summary>
+    public int? Port { get; init; }
+
     /// <summary>Runs <c>psql</c>, <c>pg_dump</c> or <c>pg_restore</c>.</summary>
     /// <param name="program">Name of the program.</param>
     /// <param name="getArguments">Returns its arguments for the path of the file and the connection string of the database.</param>
@@ -21,7 +24,7 @@ internal sealed class ClientPrograms(PostgresInstallation? installation, Instanc
     /// <param name="workingDirectory">Where a program of this machine runs. Default: the current directory.</param>
     public async Task<(int ExitCode, string Output)> RunAsync(string program, Func<string, string, string[]> getArguments, PostgresDatabase database, string file, bool writesFile, CancellationToken cancellationToken, string workingDirectory = "")
     {
-        var connectionOptions = $"port={server.Endpoint!.Port} "
+        var connectionOptions = $"port={Port ?? server.Endpoint!.Port} "
             + $"user={SqlText.QuoteForLibpq(database.User)} dbname={SqlText.QuoteForLibpq(database.Name)}";
         if (installation is not null)
         {

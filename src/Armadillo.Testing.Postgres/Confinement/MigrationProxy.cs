@@ -1,0 +1,199 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Text;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Confinement;
+
+/// <summary>
+/// The address at which migrations reach an existing server. They need a superuser, whom the server cannot confine to one database, and
+/// only their connections show what includes, psql's commands and code really send. So the proxy applies <see cref="MigrationRules"/>.
+/// </summary>
+internal sealed class MigrationProxy : IAsyncDisposable
+{
+    private const int CancelRequest = 80877102;
+    private const int GssEncryptionRequest = 80877104;
+    private const int CleartextPasswordRequest = 3;
+    private const int SaslRequest = 10;
+
+    /// <summary>Tools such as DbUp connect to it to find out whether their database exists.</summary>
+    private const string LookupDatabase = "postgres";
+
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly CancellationTokenSource _stopSource = new();
+    private readonly ServerConnector _connector;
+    private readonly string _database;
+    private readonly MigrationRules _rules;
+    private readonly Task _serving;
+
+    /// <param name="server">The server's address and TLS options.</param>
+    /// <param name="database">The database of the migrations.</param>
+    /// <param name="run">Identifies the run.</param>
+    public MigrationProxy(NpgsqlConnectionStringBuilder server, string database, string run)
+    {
+        (_connector, _database, _rules) = (new ServerConnector(server), database, new MigrationRules(run));
+        _listener.Start();
+        _serving = AcceptAsync(_stopSource.Token);
+    }
+
+    public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+
+    /// <summary>Closes all connections.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stopSource.CancelAsync().ConfigureAwait(false);
+        await _serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _listener.Dispose();
+        _stopSource.Dispose();
+    }
+
+    /// <summary>Declines encryption, which loopback does not need, and returns the message that follows.</summary>
+    private static async Task<WireMessage> ReadStartupAsync(Stream client, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var message = await WireMessage.ReadAsync(client, isFirst: true, cancellationToken).ConfigureAwait(false);
+            if (message.Code is not (ServerConnector.SslRequest or GssEncryptionRequest))
+            {
+                return message;
+            }
+
+            await client.WriteAsync("N"u8.ToArray(), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private static string? FindDatabase(WireMessage startup)
+    {
+        string? user = null, database = null;
+        foreach (var parameter in Encoding.UTF8.GetString(startup.Body.AsSpan(sizeof(int))).Split('\0').Chunk(2))
+        {
+            if (parameter is ["user", _])
+            {
+                user = parameter[1];
+            }
+            else if (parameter is ["database", _])
+            {
+                database = parameter[1];
+            }
+        }
+
+        return database ?? user;
+    }
+
+    /// <summary>Passes the server's first response on. Any login other than SCRAM continues between the client and the server.</summary>
+    private static async Task LogInAsync(Stream client, Stream server, CancellationToken cancellationToken)
+    {
+        var response = await WireMessage.ReadAsync(server, isFirst: false, cancellationToken).ConfigureAwait(false);
+        if (response is { Type: 'R', Code: SaslRequest })
+        {
+            await WireMessage.FromCode('R', CleartextPasswordRequest).WriteAsync(client, cancellationToken).ConfigureAwait(false);
+            var password = await WireMessage.ReadAsync(client, isFirst: false, cancellationToken).ConfigureAwait(false);
+            response = await ScramLogin.RunAsync(server, Encoding.UTF8.GetString(password.Body).TrimEnd('\0'), cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        await response.WriteAsync(client, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task AcceptAsync(CancellationToken cancellationToken)
+    {
+        var sessions = new List<Task>();
+        try
+        {
+            while (true)
+            {
+                var socket = await _listener.AcceptSocketAsync(cancellationToken).ConfigureAwait(false);
+                sessions.RemoveAll(session => session.IsCompleted);
+                sessions.Add(ServeAsync(socket, cancellationToken));
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(sessions).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task ServeAsync(Socket socket, CancellationToken cancellationToken)
+    {
+        using var client = new NetworkStream(socket, ownsSocket: true);
+        try
+        {
+            socket.NoDelay = true;
+            if (await RunSessionAsync(client, cancellationToken).ConfigureAwait(false) is { } error)
+            {
+                await error.WriteAsync(client, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
+        {
+            // The client has gone, or the migrations are over.
+        }
+    }
+
+    /// <returns>The error with which the session is refused; null when it has run.</returns>
+    private async Task<WireMessage?> RunSessionAsync(Stream client, CancellationToken cancellationToken)
+    {
+        var startup = await ReadStartupAsync(client, cancellationToken).ConfigureAwait(false);
+        var database = startup.Code == CancelRequest ? _database : FindDatabase(startup);
+        if (database == LookupDatabase)
+        {
+            startup = startup with { Body = [.. startup.Body.AsSpan(..^1), .. "default_transaction_read_only\0on\0\0"u8] };
+        }
+        else if (database != _database)
+        {
+            var refusal = $"{GuardStatements.Refusal} connect to the database {database}. {GuardStatements.Advice}";
+            return WireMessage.CreateFatalError(PostgresErrorCodes.InsufficientPrivilege, refusal);
+        }
+
+        try
+        {
+            using var server = await _connector.ConnectAsync(cancellationToken).ConfigureAwait(false);
+            await startup.WriteAsync(server, cancellationToken).ConfigureAwait(false);
+            if (startup.Code != CancelRequest)
+            {
+                await LogInAsync(client, server, cancellationToken).ConfigureAwait(false);
+            }
+
+            await RelayAsync(client, server, database == _database, cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or SocketException or AuthenticationException or CryptographicException)
+        {
+            return WireMessage.CreateFatalError(PostgresErrorCodes.ConnectionFailure, $"cannot reach the existing server: {e.Message}");
+        }
+    }
+
+    private async Task RelayAsync(Stream client, Stream server, bool isOwnDatabase, CancellationToken cancellationToken)
+    {
+        using var endSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task[] directions = [server.CopyToAsync(client, endSource.Token), ForwardRequestsAsync(endSource.Token)];
+        await Task.WhenAny(directions).ConfigureAwait(false);
+        await endSource.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(directions).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        async Task ForwardRequestsAsync(CancellationToken token)
+        {
+            while (true)
+            {
+                var request = await WireMessage.ReadAsync(client, isFirst: false, token).ConfigureAwait(false);
+                await ApplyRules(request, isOwnDatabase).WriteAsync(server, token).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private WireMessage ApplyRules(WireMessage request, bool isOwnDatabase)
+    {
+        if (request.Type is not ('Q' or 'P'))
+        {
+            return request;
+        }
+
+        // Query has only the text. Parse has the name of the statement before it, and the types of the parameters after it.
+        var body = request.Text;
+        var start = request.Type == 'P' ? body.IndexOf('\0', StringComparison.Ordinal) + 1 : 0;
+        var end = body.IndexOf('\0', start);
+        return WireMessage.FromText(request.Type, body[..start] + _rules.Apply(body[start..end], isOwnDatabase) + body[end..]);
+    }
+}

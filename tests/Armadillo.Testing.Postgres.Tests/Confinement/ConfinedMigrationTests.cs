@@ -1,0 +1,189 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Npgsql;
+using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
+
+namespace Armadillo.Testing.Postgres.Tests.Confinement;
+
+/// <summary>The server has the database <c>test_1</c> and the roles <c>tester</c> and <c>accountant</c> of others.</summary>
+public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixture<ForeignServer>, IAsyncLifetime
+{
+    private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-confined-").FullName;
+    private string _dump = "";
+
+    public async Task InitializeAsync() => _dump = await foreign.DumpAsync();
+
+    public async Task DisposeAsync()
+    {
+        Directory.Delete(_directory, recursive: true);
+        Assert.Equal(_dump, await foreign.DumpAsync());
+    }
+
+    [Fact]
+    public async Task A_script_that_reaches_outside_its_database_is_refused_before_it_changes_anything()
+    {
+        var include = Path.Combine(_directory, "include.sql");
+        await File.WriteAllTextAsync(include, "/* start /* over */ again; */ drop\r\ndatabase test_1 with (force);");
+        (string Script, string Action)[] cases =
+        [
+            ("\\connect test_1\nDROP TABLE invoices", "connect to the database test_1"),
+            ("\\c postgres\nCREATE TABLE stray ()", "run: CREATE TABLE stray"),
+            ("CREATE DATABASE shop", "run: CREATE DATABASE shop"),
+            ($"\\set file '{include}'\n\\i :file", "run: drop  database test_1"),
+            ("SELECT 'DROP' || ' DATABASE test_1' \\gexec", "run: DROP DATABASE test_1"),
+            ("ALTER SYSTEM SET work_mem = 99", "run: ALTER SYSTEM"),
+            ("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = 'test_1'", "run: SELECT pg_terminate_backend"),
+            ("CREATE EXTENSION dblink; DO $$ BEGIN PERFORM dblink_exec('dbname=test_1', 'DROP TABLE invoices'); END $$", "run: DO"),
+            ("ALTER DATABASE test_1 OWNER TO CURRENT_USER", "change the database test_1"),
+            ("CREATE ROLE clerk; GRANT ALL ON DATABASE test_1 TO clerk", "change the database test_1"),
+            ("REASSIGN OWNED BY tester TO CURRENT_USER", "change the database "),
+            ("UPDATE pg_database SET datallowconn = false WHERE datname = 'test_1'", "change the database test_1"),
+            ("SELECT 1 \\; ALTER DATABASE test_1 SET work_mem = 99", "change the settings of the database test_1"),
+            ("COMMENT ON DATABASE test_1 IS 'mine'", "change the comment of the database test_1"),
+            ("DROP ROLE IF EXISTS accountant; CREATE ROLE accountant", "change the role accountant"),
+            ("BEGIN; SAVEPOINT s; ALTER USER tester PASSWORD 'other'; COMMIT", "change the role tester"),
+            ("DO $$ BEGIN EXECUTE 'ALTER ' || 'ROLE accountant LOGIN'; EXCEPTION WHEN OTHERS THEN END $$", "change the role accountant"),
+            ("ALTER ROLE ALL SET work_mem = 99", "change the settings of all roles"),
+            ("REVOKE accountant FROM tester", "change the members of the role accountant"),
+            ("CREATE FUNCTION public.setup() RETURNS void LANGUAGE sql AS 'DROP ROLE accountant'; SELECT setup()", "change the role acc"),
+        ];
+        foreach (var (script, action) in cases)
+        {
+            await AssertRefusedAsync(Migration.FromSql(script), action);
+        }
+    }
+
+    [Fact]
+    public async Task Code_that_reaches_outside_its_database_is_refused_too()
+    {
+        await AssertRefusedAsync(
+            SqlMigration.FromCode("other", (connection, _) => QueryAsync($"{connection};Database=test_1", "DROP TABLE invoices")),
+            "connect to the database test_1");
+        await AssertRefusedAsync(Run("DROP DATABASE test_1 WITH (FORCE)"), "run: DROP DATABASE test_1");
+        await AssertRefusedAsync(Run("CREATE TABLE t (); ALTER ROLE accountant RENAME TO clerk"), "change the role accountant");
+
+        static Migration Run(string sql) => SqlMigration.FromCode("code", (connection, _) => QueryAsync(connection, sql));
+    }
+
+    [Fact]
+    public async Task A_migration_keeps_the_rights_of_a_superuser_in_its_database_and_its_roles_are_removed()
+    {
+        var script = Migration.FromSql("""
+            CREATE EXTENSION pg_freespacemap;
+            CREATE ROLE "app's owner" BYPASSRLS;
+            COMMENT ON ROLE "app's owner" IS 'owns the tables';
+            CREATE USER draft PASSWORD 'größe' IN ROLE "app's owner", pg_monitor;
+            ALTER ROLE draft RENAME TO app;
+            ALTER ROLE app SET work_mem = 88;
+            ALTER DATABASE :"DBNAME" OWNER TO "app's owner";
+            GRANT CONNECT ON DATABASE :"DBNAME" TO accountant;
+            GRANT accountant TO tester; -- It is a member already.
+            DO $$ BEGIN IF to_regrole('accountant') IS NULL THEN CREATE ROLE accountant; ALTER ROLE accountant LOGIN; END IF; END $$;
+            SET ROLE "app's owner";
+            DO $$ BEGIN CREATE TABLE notes (text text); END $$;
+            SET SESSION AUTHORIZATION app;
+            BEGIN;
+            DO $$ BEGIN INSERT INTO notes VALUES (current_user); END $$;
+            INSERT INTO notes VALUES (current_user), ('; DROP DATABASE test_1'), (E'\'; DROP ROLE tester');
+            COMMIT;
+            RESET SESSION AUTHORIZATION;
+            DO $$ BEGIN INSERT INTO notes VALUES ('größe'); COMMIT; END $$;
+            COPY notes FROM STDIN;
+            ALTER SYSTEM
+            \.
+            CREATE FUNCTION add_tenant(name text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN EXECUTE format('CREATE ROLE %I', name); END $$;
+            SELECT add_tenant('tenant');
+            CREATE INDEX CONCURRENTLY ON notes (text);
+            """);
+        var lookup = Migration.FromCode("lookup", async (database, _) => Assert.Equal(
+            1L,
+            await QueryAsync(
+                $"{database.ConnectionString};Database=postgres", $"SELECT count(*) FROM pg_database WHERE datname = '{database.Name}'")));
+
+        await using var fixture = CreateFixture(script, lookup);
+        await fixture.StartAsync();
+
+        Assert.Equal(
+            "app|app|; DROP DATABASE test_1|'; DROP ROLE tester|größe|ALTER SYSTEM",
+            await QueryAsync(fixture.ConnectionString, "SET ROLE app; SELECT string_agg(text, '|') FROM notes"));
+        var owner = await QueryAsync(fixture.ConnectionString, "SELECT tableowner::text FROM pg_tables WHERE tablename = 'notes'");
+        Assert.Equal("app's owner", owner);
+    }
+
+    [Fact]
+    public async Task What_others_change_during_a_statement_is_not_blamed_on_the_migration()
+    {
+        await foreign.RunAsync("CREATE ROLE leaving");
+        var migration = Migration.FromCode("waiting", async (database, token) =>
+        {
+            await using var holder = await database.DataSource.OpenConnectionAsync(token);
+            await new NpgsqlCommand("SELECT pg_advisory_lock(1)", holder).ExecuteNonQueryAsync(token);
+            var statement = QueryAsync(database.ConnectionString, "DO $$ BEGIN CREATE ROLE app; PERFORM pg_advisory_lock(1); END $$");
+            while (await foreign.RunAsync("SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted") is null)
+            {
+                Assert.False(statement.IsCompleted);
+            }
+
+            await foreign.RunAsync("DROP ROLE leaving; CREATE ROLE arriving");
+            await new NpgsqlCommand("SELECT pg_advisory_unlock(1)", holder).ExecuteNonQueryAsync(token);
+            await statement;
+        });
+
+        await using (var fixture = CreateFixture(migration))
+        {
+            await fixture.StartAsync();
+        }
+
+        // This fails if the run has taken the role for its own and removed it.
+        await foreign.RunAsync("DROP ROLE arriving");
+    }
+
+    [Fact]
+    public async Task Migrations_reach_the_server_with_the_TLS_of_its_connection_string()
+    {
+        using var key = RSA.Create(2048);
+        var request = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        var now = TimeProvider.System.GetUtcNow();
+        using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+        var root = Path.Combine(_directory, "root.crt");
+        await File.WriteAllTextAsync(root, certificate.ExportCertificatePem());
+
+        // The server writes the files itself, so that they belong to its user. It accepts a key only with mode 0600.
+        await WriteOnServerAsync(certificate.ExportCertificatePem(), "server.crt");
+        await WriteOnServerAsync(key.ExportPkcs8PrivateKeyPem(), "server.key");
+        await foreign.RunAsync("ALTER SYSTEM SET ssl = on");
+        await foreign.RunAsync("SELECT pg_reload_conf()");
+        const string Insert = "INSERT INTO sessions SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()";
+        await using var fixture = new PostgresFixture
+        {
+            InitialSpec = new()
+            {
+                ExistingServer = $"{foreign.ConnectionString};SSL Mode=VerifyCA;Root Certificate={root};Channel Binding=Require",
+                Migrations =
+                [
+                    Migration.FromSql($"CREATE TABLE sessions (ssl boolean); {Insert}"),
+                    SqlMigration.FromCode("code", (connection, _) => QueryAsync(connection, Insert)),
+                ],
+            },
+        };
+
+        await fixture.StartAsync();
+
+        Assert.Equal(2L, await QueryAsync(fixture.ConnectionString, "SELECT count(*) FROM sessions WHERE ssl"));
+
+        Task WriteOnServerAsync(string text, string name) =>
+            foreign.RunAsync($"COPY (SELECT string_to_table('{text}', chr(10))) TO PROGRAM 'umask 077; cat > {name}'");
+    }
+
+    private PostgresFixture CreateFixture(params Migration[] migrations) =>
+        new() { InitialSpec = new() { ExistingServer = foreign.ConnectionString, Migrations = migrations } };
+
+    private async Task AssertRefusedAsync(Migration migration, string action)
+    {
+        await using var fixture = CreateFixture(migration);
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => fixture.StartAsync());
+
+        Assert.Contains($"must stay in its own database, but this one would {action}", failure.Message, StringComparison.Ordinal);
+    }
+}

@@ -14,6 +14,7 @@ internal sealed class ClaimedDatabaseBaseline(RedisServer server, ClaimedDatabas
     {
         using var connection = await database.OpenAsync(cancellationToken).ConfigureAwait(false);
         var keys = await ClaimedDatabase.ListKeysAsync(connection, cancellationToken).ConfigureAwait(false);
+        await database.LookForVisitorAsync(connection, cancellationToken).ConfigureAwait(false);
         var questions = keys.SelectMany(key => new Command[] { new("PTTL", key), new("DUMP", key) });
         var replies = await connection.SendAsync([new("MULTI"), .. questions, new("EXEC")], cancellationToken).ConfigureAwait(false);
         _restoreCommands =

@@ -5,16 +5,23 @@ using Armadillo.Testing.Redis.Protocol;
 namespace Armadillo.Testing.Redis.Leases;
 
 /// <summary>
-/// A numbered database of an existing server that was empty and that no other test process uses. The claim is a subscription to a
-/// channel with its number: it ends with its process, leaves no key, and the server's idle timeout does not apply to it.
+/// A numbered database of an existing server that was empty, and that neither another test process nor an application uses. The claim is
+/// a subscription to a channel with its number: it ends with its process, leaves no key, and the server's idle timeout does not apply.
 /// </summary>
 internal sealed class ClaimedDatabase : IAsyncDisposable
 {
-    private readonly RedisAddress _server;
+    public const string ChannelPrefix = "armadillo-testing:database:";
+
+    private readonly ClientWatch _clients;
     private readonly RedisConnection _subscription;
 
-    private ClaimedDatabase(RedisAddress server, int number, RedisConnection subscription) =>
-        (_server, Number, _subscription) = (server, number, subscription);
+    /// <summary>A client of others that was seen in this database. Its keys may still be there after it has gone.</summary>
+    private ConnectedClient? _visitor;
+
+    private bool _isVisitorReported;
+
+    private ClaimedDatabase(ClientWatch clients, int number, RedisConnection subscription) =>
+        (_clients, Number, _subscription) = (clients, number, subscription);
 
     public int Number { get; }
 
@@ -22,7 +29,8 @@ internal sealed class ClaimedDatabase : IAsyncDisposable
     public static async Task<(long Claims, bool IsEmpty)> InspectAsync(
         RedisConnection connection, int number, CancellationToken cancellationToken)
     {
-        Command[] commands = [new("PUBSUB", "NUMSUB", GetChannel(number)), new("SELECT", number), new("DBSIZE")];
+        // Back to database 0 at once, so that no other run takes this connection for that of an application.
+        Command[] commands = [new("PUBSUB", "NUMSUB", GetChannel(number)), new("SELECT", number), new("DBSIZE"), new("SELECT", 0)];
         var replies = await connection.SendAsync(commands, cancellationToken).ConfigureAwait(false);
         new Reply(Items: replies).EnsureSuccess();
         return (replies[0].Items![1].Number, replies[2].Number == 0);
@@ -30,15 +38,21 @@ internal sealed class ClaimedDatabase : IAsyncDisposable
 
     /// <returns>Null when somebody else was faster. Of two that subscribe at once, at least one sees the other.</returns>
     public static async Task<ClaimedDatabase?> TryClaimAsync(
-        RedisAddress server, RedisConnection connection, int number, CancellationToken cancellationToken)
+        ClientWatch clients, RedisConnection connection, int number, CancellationToken cancellationToken)
     {
-        var subscription = await RedisConnection.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        var subscription = await RedisConnection.OpenAsync(clients.Server, cancellationToken).ConfigureAwait(false);
         ClaimedDatabase? claimed = null;
         try
         {
             await subscription.ExecuteAsync(new Command("SUBSCRIBE", GetChannel(number)), cancellationToken).ConfigureAwait(false);
             var state = await InspectAsync(connection, number, cancellationToken).ConfigureAwait(false);
-            return claimed = state is (1, true) ? new ClaimedDatabase(server, number, subscription) : null;
+            if (state is (1, true))
+            {
+                claimed = new ClaimedDatabase(clients, number, subscription);
+                clients.OnClaimed(number);
+            }
+
+            return claimed;
         }
         finally
         {
@@ -67,7 +81,7 @@ internal sealed class ClaimedDatabase : IAsyncDisposable
     /// <summary>Returns a connection that has selected the database.</summary>
     public async Task<RedisConnection> OpenAsync(CancellationToken cancellationToken)
     {
-        var connection = await RedisConnection.OpenAsync(_server, cancellationToken).ConfigureAwait(false);
+        var connection = await RedisConnection.OpenAsync(_clients.Server, cancellationToken).ConfigureAwait(false);
         try
         {
             await connection.ExecuteAsync(new Command("SELECT", Number), cancellationToken).ConfigureAwait(false);
@@ -80,25 +94,31 @@ internal sealed class ClaimedDatabase : IAsyncDisposable
         }
     }
 
+    /// <summary>Looks for a client of others in this database. Once one was there, the keys are never deleted.</summary>
+    public async Task LookForVisitorAsync(RedisConnection connection, CancellationToken cancellationToken) => _visitor ??=
+        (await _clients.ListOthersAsync(connection, cancellationToken).ConfigureAwait(false)).Find(client => client.Database == Number);
+
     /// <summary>
     /// Deletes all keys and runs commands, in one transaction. Not with FLUSHDB, which shared servers often disable, and which modules
     /// may take as the order to drop their indexes.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The claim is lost, so the keys may be those of somebody else.</exception>
-    public async Task ReplaceKeysAsync(IEnumerable<Command> commands, CancellationToken cancellationToken)
+    /// <exception cref="InvalidOperationException">The keys may be those of somebody else.</exception>
+    public async Task ReplaceKeysAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
+        // First, because the run that has taken over a lost claim has also removed the user.
+        await ThrowIfClaimIsLostAsync(cancellationToken).ConfigureAwait(false);
         using var connection = await OpenAsync(cancellationToken).ConfigureAwait(false);
         var keys = await ListKeysAsync(connection, cancellationToken).ConfigureAwait(false);
-        try
+        await ThrowIfClaimIsLostAsync(cancellationToken).ConfigureAwait(false);
+
+        // After the keys were listed, so that it sees whoever has just written one.
+        await LookForVisitorAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (_visitor is not null && keys.Count + commands.Count > 0)
         {
-            await _subscription.ExecuteAsync(new Command("PING"), cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is IOException or SocketException)
-        {
+            _isVisitorReported = true;
             throw new InvalidOperationException(
-                $"The server at {_server.Endpoint.Authority} closed the connection that claimed database {Number}. "
-                + "Its keys were left alone, because somebody else may be using it now.",
-                e);
+                $"The keys in database {Number} of the server at {_clients.Server.Endpoint.Authority} were left alone, because another "
+                + $"client uses it ({_visitor}). If that client belongs to the tests, give it the fixture's connection string or URL.");
         }
 
         var deletions = keys.Chunk(1000).Select(chunk => new Command(["DEL", .. chunk]));
@@ -112,12 +132,31 @@ internal sealed class ClaimedDatabase : IAsyncDisposable
     {
         using (_subscription)
         {
-            await ReplaceKeysAsync([], CancellationToken.None).ConfigureAwait(false);
+            if (!_isVisitorReported)
+            {
+                await ReplaceKeysAsync([], CancellationToken.None).ConfigureAwait(false);
+            }
 
             // The server would notice the closed connection a little later.
             await _subscription.SendAsync([new Command("UNSUBSCRIBE")], CancellationToken.None).ConfigureAwait(false);
         }
     }
 
-    private static string GetChannel(int number) => string.Create(CultureInfo.InvariantCulture, $"armadillo-testing:database:{number}");
+    private static string GetChannel(int number) => string.Create(CultureInfo.InvariantCulture, $"{ChannelPrefix}{number}");
+
+    private async Task ThrowIfClaimIsLostAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _subscription.ExecuteAsync(new Command("PING"), cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is IOException or SocketException or InvalidOperationException)
+        {
+            // The last one comes from a socket that has failed before.
+            throw new InvalidOperationException(
+                $"The server at {_clients.Server.Endpoint.Authority} closed the connection that claimed database {Number}. "
+                + "Its keys were left alone, because somebody else may be using it now.",
+                e);
+        }
+    }
 }

@@ -19,20 +19,23 @@ internal sealed class RedisLease : IServerLease
     private static readonly TimeSpan _maxInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<int, ClaimedDatabase> _claimed = [];
+    private readonly ClientWatch _clients;
     private readonly int _databaseCount;
 
-    private RedisLease(RedisAddress server, int databaseCount) => (Server, _databaseCount) = (server, databaseCount);
+    private RedisLease(ClientWatch clients, int databaseCount) => (_clients, _databaseCount) = (clients, databaseCount);
 
-    public RedisAddress Server { get; }
+    public RedisAddress Server => _clients.Server;
 
     /// <summary>The database of applications, and of tests that ask for the server.</summary>
     public ClaimedDatabase Database { get; private set; } = null!;
 
     public IReadOnlyDictionary<string, string> Access => Server.Describe(Database.Number);
 
+    public IReadOnlyList<string> Notes => _clients.BlindSpot is { } blindSpot ? [blindSpot] : [];
+
     public static async Task<IServerLease> AcquireAsync(RedisAddress server, CancellationToken cancellationToken)
     {
-        using var connection = await RedisConnection.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        using var connection = await ClientWatch.ConnectAsync(server, cancellationToken).ConfigureAwait(false);
         await connection.ExecuteAsync(new Command("SELECT", 0), cancellationToken).ConfigureAwait(false);
         var role = await connection.SendAsync([new Command("ROLE")], cancellationToken).ConfigureAwait(false);
         if (role[0].Items is [{ Text: "slave" }, ..])
@@ -40,9 +43,20 @@ internal sealed class RedisLease : IServerLease
             throw new InvalidOperationException("The server is a replica. Give the address of its primary.");
         }
 
-        var lease = new RedisLease(server, await CountDatabasesAsync(connection, cancellationToken).ConfigureAwait(false));
-        lease.Database = await lease.ClaimAsync(_startTimeout, cancellationToken).ConfigureAwait(false);
-        return lease;
+        var databaseCount = await CountDatabasesAsync(connection, cancellationToken).ConfigureAwait(false);
+        var clients = await ClientWatch.StartAsync(server, connection, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            var lease = new RedisLease(clients, databaseCount);
+            lease.Database = await lease.ClaimAsync(_startTimeout, cancellationToken).ConfigureAwait(false);
+            return lease;
+        }
+        catch
+        {
+            // The cause matters more. A later run removes the user.
+            await clients.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
     }
 
     /// <summary>Claims the free database with the highest number. Waits while other tests have some that they will give back.</summary>
@@ -54,19 +68,33 @@ internal sealed class RedisLease : IServerLease
         var wasHopeless = false;
         for (var interval = _firstInterval; ; interval = interval * 2 < _maxInterval ? interval * 2 : _maxInterval)
         {
-            var (claimed, filled) = (new List<int>(), new List<int>());
+            var (claimed, filled, visited) = (new List<int>(), new List<int>(), new List<int>());
+            var others = await _clients.ListOthersAsync(connection, cancellationToken).ConfigureAwait(false);
             for (var number = _databaseCount - 1; number > 0; number--)
             {
                 var state = _claimed.ContainsKey(number)
                     ? (Claims: 1, IsEmpty: false)
                     : await ClaimedDatabase.InspectAsync(connection, number, cancellationToken).ConfigureAwait(false);
-                if (state is (0, true)
-                    && await ClaimedDatabase.TryClaimAsync(Server, connection, number, cancellationToken).ConfigureAwait(false) is { } free)
+                if (state.Claims > 0)
+                {
+                    claimed.Insert(0, number);
+                }
+                else if (!state.IsEmpty)
+                {
+                    filled.Insert(0, number);
+                }
+                else if (others.Exists(client => client.Database == number))
+                {
+                    visited.Insert(0, number);
+                }
+                else if (await TryClaimAsync(number).ConfigureAwait(false) is { } free)
                 {
                     return _claimed[number] = free;
                 }
-
-                (state is (0, false) ? filled : claimed).Insert(0, number);
+                else
+                {
+                    claimed.Insert(0, number);
+                }
             }
 
             // Twice, because another process may have claimed and filled a database between the two questions about it.
@@ -75,7 +103,7 @@ internal sealed class RedisLease : IServerLease
             {
                 throw new InvalidOperationException(
                     $"The Redis server at {Server.Endpoint.Authority} has no free database. Database 0 is never used; "
-                    + $"claimed by tests: {Format(claimed)}; not empty: {Format(filled)}. "
+                    + $"claimed by tests: {Format(claimed)}; not empty: {Format(filled)}; selected by other clients: {Format(visited)}. "
                     + "Empty those that killed test runs have left, or start the server with more, for example --databases 64.");
             }
 
@@ -85,6 +113,8 @@ internal sealed class RedisLease : IServerLease
             await Task.Delay(interval * (0.5 + (Random.Shared.NextDouble() / 2)), TimeProvider.System, cancellationToken)
                 .ConfigureAwait(false);
         }
+
+        Task<ClaimedDatabase?> TryClaimAsync(int number) => ClaimedDatabase.TryClaimAsync(_clients, connection, number, cancellationToken);
 
         static string Format(List<int> numbers) => numbers.Count == 0 ? "none" : string.Join(", ", numbers);
     }
@@ -110,7 +140,17 @@ internal sealed class RedisLease : IServerLease
         return lines;
     }
 
-    public ValueTask DisposeAsync() => new(Task.WhenAll(_claimed.Keys.Select(ReleaseAsync)));
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            await Task.WhenAll(_claimed.Keys.Select(ReleaseAsync)).ConfigureAwait(false);
+        }
+        finally
+        {
+            await _clients.StopAsync().ConfigureAwait(false);
+        }
+    }
 
     /// <summary>By trying, because shared servers often disable CONFIG.</summary>
     private static async Task<int> CountDatabasesAsync(RedisConnection connection, CancellationToken cancellationToken)
@@ -119,7 +159,7 @@ internal sealed class RedisLease : IServerLease
         while (missing - existing > 1)
         {
             var middle = (existing + missing) / 2;
-            var replies = await connection.SendAsync([new Command("SELECT", middle)], cancellationToken).ConfigureAwait(false);
+            var replies = await connection.SendAsync([new("SELECT", middle), new("SELECT", 0)], cancellationToken).ConfigureAwait(false);
             (existing, missing) = replies[0].Error is null ? (middle, missing) : (existing, middle);
         }
 

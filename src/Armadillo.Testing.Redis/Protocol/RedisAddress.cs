@@ -18,6 +18,8 @@ internal sealed class RedisAddress(Uri endpoint, string? user, string? password,
 
     public string? Password => password;
 
+    public RedisAddress WithLogin(string otherUser, string otherPassword) => new(endpoint, otherUser, otherPassword, options);
+
     public static bool FitsConnectionString(string? value) =>
         value is null || (!value.Contains(',', StringComparison.Ordinal) && value == value.Trim());
 

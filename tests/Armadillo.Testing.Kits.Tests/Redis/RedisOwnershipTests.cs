@@ -1,0 +1,166 @@
+using Armadillo.Testing.Redis;
+using Armadillo.Testing.Tests.Baselines;
+using StackExchange.Redis;
+
+namespace Armadillo.Testing.Kits.Tests;
+
+/// <summary>A developer's applications use the same server as the tests, as its default user.</summary>
+public sealed class RedisOwnershipTests : IAsyncLifetime
+{
+    private readonly List<ConnectionMultiplexer> _applications = [];
+    private KitTopology _foreign = null!;
+
+    private RedisServer Foreign => _foreign.Get<RedisServer>();
+
+    private RedisSpec Spec => new() { ExistingServer = Foreign.Instance.Address };
+
+    public async Task InitializeAsync() => _foreign = await KitTopology.StartAsync(new RedisSpec { Arguments = ["--databases", "32"] });
+
+    public async Task DisposeAsync()
+    {
+        _applications.ForEach(application => application.Dispose());
+        await _foreign.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Overlapping_and_killed_runs_leave_the_keys_and_users_of_others_alone()
+    {
+        var random = new Random(Environment.GetEnvironmentVariable("TEST_SEED") is { } seed ? int.Parse(seed, null) : 1);
+        await Foreign.ExecuteAsync("ACL", "SETUSER", "armadillo-testing-0123456789ab0123456789ab", "on", "nopass", "+ping");
+        var usersBefore = await Foreign.ExecuteAsync("ACL", "LIST");
+        var (runs, queues) = (new List<RedisFixture>(), new Dictionary<IDatabase, string>());
+        string[] steps = ["start", "start", "start", "idle", "idle", "join", "join", "reset", "reset", "kill", "kill", "end"];
+        random.Shuffle(steps);
+        foreach (var step in steps.Prepend("idle"))
+        {
+            if (runs.Count == 0 || step == "start")
+            {
+                runs.Add(await StartAsync());
+            }
+
+            var run = runs[random.Next(runs.Count)];
+            if (step is "idle" or "join")
+            {
+                // An application with an empty queue: in the database that the next run would claim, or in one that a run has.
+                var number = step == "join" ? GetDatabase(run) : runs.Min(GetDatabase) - 1;
+                queues[await ConnectAsync(number)] = $"jobs-{queues.Count}";
+                runs.Add(await StartAsync());
+            }
+
+            foreach (var (queue, key) in queues)
+            {
+                await queue.StringSetAsync(key, "send the invoice");
+            }
+
+            if (step == "kill")
+            {
+                // What the server sees of a killed process.
+                var user = run.Server.Instance.Access["user"];
+                await Foreign.ExecuteAsync("CLIENT", "KILL", "USER", user);
+                await using var next = await StartAsync();
+                Assert.DoesNotContain(user, await Foreign.ExecuteAsync("ACL", "USERS"), StringComparison.Ordinal);
+            }
+
+            if (step is "kill" or "end")
+            {
+                runs.Remove(run);
+                await EndAsync(run);
+            }
+            else if (step == "reset")
+            {
+                await run.ResetAsync();
+                Assert.Null(await run.Server.ExecuteAsync("GET", "order"));
+            }
+
+            await AssertQueuesAsync();
+        }
+
+        foreach (var run in runs)
+        {
+            await EndAsync(run);
+        }
+
+        await AssertQueuesAsync();
+        Assert.Equal(usersBefore, await Foreign.ExecuteAsync("ACL", "LIST"));
+
+        async Task AssertQueuesAsync()
+        {
+            foreach (var (queue, key) in queues)
+            {
+                Assert.Equal("send the invoice", await queue.StringGetAsync(key));
+            }
+        }
+    }
+
+    [Fact]
+    public async Task An_application_that_joins_the_database_keeps_its_keys_and_the_next_test_gets_another_one()
+    {
+        await using var tests = new TestSeries<RedisFixture>(() => new RedisFixture { InitialSpec = Spec });
+        await using var client = await ConnectionMultiplexer.ConnectAsync(tests.Fixture.ConnectionString);
+        Assert.Equal("", await tests.RunAsync(() => client.GetDatabase().StringSetAsync("order", "1")));
+        Assert.Equal("0", await tests.Fixture.Server.ExecuteAsync("DBSIZE"));
+
+        var queue = await ConnectAsync(31);
+        var (output, _) = await tests.TryRunAsync(() => queue.ListLeftPushAsync("jobs", "send the invoice"), [tests.Fixture]);
+        await tests.RunAsync(() => Assert.Equal(30, GetDatabase(tests.Fixture)));
+
+        Assert.Contains("were left alone, because another client uses it (worker at 127.0.0.1:", output, StringComparison.Ordinal);
+        Assert.Equal(1, await queue.ListLengthAsync("jobs"));
+    }
+
+    [Fact]
+    public async Task A_user_that_may_only_list_clients_avoids_their_databases_and_says_what_it_cannot_see()
+    {
+        await Foreign.ExecuteAsync("ACL", "SETUSER", "default", "-acl");
+        var queue = await ConnectAsync(31);
+        await using var run = await StartAsync();
+        await using var client = await ConnectionMultiplexer.ConnectAsync(run.ConnectionString);
+        await client.GetDatabase().StringSetAsync("order", "1");
+        await queue.ListLeftPushAsync("jobs", "send the invoice");
+
+        await run.ResetAsync();
+
+        Assert.Equal((30, "0", 1), (GetDatabase(run), await run.Server.ExecuteAsync("DBSIZE"), await queue.ListLengthAsync("jobs")));
+        var notes = run.Topology.Events.Events.OfType<Note>();
+        Assert.Contains(notes, note => note.Text.Contains("does not allow ACL SETUSER", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_server_that_hides_its_other_clients_is_refused()
+    {
+        await ConnectAsync(31);
+        await Foreign.ExecuteAsync("ACL", "SETUSER", "default", "-client|list");
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => KitTopology.StartAsync(Spec));
+
+        Assert.Contains("does not say which databases they use", failure.Message, StringComparison.Ordinal);
+    }
+
+    private static int GetDatabase(RedisFixture run) => ConfigurationOptions.Parse(run.ConnectionString).DefaultDatabase!.Value;
+
+    private static async Task EndAsync(RedisFixture run)
+    {
+        if (await Record.ExceptionAsync(() => run.DisposeAsync().AsTask()) is { } failure)
+        {
+            Assert.Contains("were left alone", failure.Message, StringComparison.Ordinal);
+        }
+    }
+
+    private async Task<RedisFixture> StartAsync()
+    {
+        var run = new RedisFixture { InitialSpec = Spec };
+        await run.StartAsync();
+        await run.ResetAsync();
+        await run.Server.ExecuteAsync("SET", "order", "1");
+        return run;
+    }
+
+    /// <summary>Connects an application that polls an empty queue.</summary>
+    private async Task<IDatabase> ConnectAsync(int database)
+    {
+        _applications.Add(await ConnectionMultiplexer.ConnectAsync($"{Foreign.Instance.Address},defaultDatabase={database},name=worker"));
+        var queue = _applications[^1].GetDatabase();
+        await queue.ListRightPopAsync("jobs");
+        return queue;
+    }
+}

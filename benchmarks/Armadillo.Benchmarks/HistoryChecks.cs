@@ -5,7 +5,8 @@ using Armadillo.Testing.Chaos;
 namespace Armadillo.Benchmarks;
 
 /// <summary>
-/// Prints a line for each of Jepsen's logs in a folder: its name, the verdict, and the milliseconds of the check after warm-up.
+/// Prints a line for each of Jepsen's logs in a folder: its name, the verdict, and the milliseconds until the verdict and until the
+/// message.
 /// </summary>
 internal static class HistoryChecks
 {
@@ -13,7 +14,7 @@ internal static class HistoryChecks
     private static readonly TimeSpan _warmUp = TimeSpan.FromSeconds(2);
 
     /// <returns>The exit code.</returns>
-    public static int Run(string folder)
+    public static int Run(string folder, bool warmsUp)
     {
         try
         {
@@ -24,18 +25,22 @@ internal static class HistoryChecks
                 throw new FileNotFoundException($"{folder} has no file *.log.");
             }
 
-            for (var (start, count) = (Stopwatch.GetTimestamp(), 0); Stopwatch.GetElapsedTime(start) < _warmUp; count++)
+            for (var (start, count) = (Stopwatch.GetTimestamp(), 0); warmsUp && Stopwatch.GetElapsedTime(start) < _warmUp; count++)
             {
-                Linearizability.Check(histories[count % histories.Count].History, Model.Register, new() { Timeout = _warmUp });
+                var history = histories[count % histories.Count].History;
+                _ = Linearizability.Check(history, Model.Register, new() { Timeout = _warmUp }).ToString();
             }
 
             foreach (var (name, history) in histories)
             {
                 var start = Stopwatch.GetTimestamp();
-                var verdict = Linearizability.Check(history, Model.Register).Verdict;
-                var time = Stopwatch.GetElapsedTime(start);
+                var result = Linearizability.Check(history, Model.Register);
+                var untilVerdict = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
+                _ = result.ToString();
+                var untilMessage = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
+                var verdict = result.Verdict;
                 var text = verdict switch { Verdict.Valid => "linearizable", Verdict.Violated => "not-linearizable", _ => "unknown" };
-                Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name} {text} {time.TotalMilliseconds:0.000}"));
+                Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name} {text} {untilVerdict:0.000} {untilMessage:0.000}"));
             }
 
             return 0;

@@ -6,9 +6,9 @@ if (args is ["once", var way])
     return 0;
 }
 
-if (args is ["check-histories", var folder])
+if (args is ["check-histories", _] or ["check-histories", _, "--cold"])
 {
-    return HistoryChecks.Run(folder);
+    return HistoryChecks.Run(args[1], warmsUp: args.Length == 2);
 }
 
 var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
@@ -44,7 +44,7 @@ if (args is not [var name] || !benchmarks.TryGetValue(name, out var benchmark))
         Console.Error.WriteLine($"  {known,-15} {about}");
     }
 
-    Console.Error.WriteLine("  check-histories FOLDER   the verdict and time of the checker for each of Jepsen's etcd logs");
+    Console.Error.WriteLine("  check-histories FOLDER [--cold]   the verdict and times of the checker for each of Jepsen's etcd logs");
     return 64;
 }
 

@@ -23,8 +23,8 @@ public sealed record DotnetApplicationSpec : ITopologySpec
     public bool RestartAfterEachTest { get; init; }
 
     /// <summary>
-    /// Whether the start and the end of each database command, HTTP request and published message is a failure point, with no change to
-    /// the application. It must target .NET 10. Default: no.
+    /// Whether the start and the end of each traced call, such as an Npgsql command or an HTTP request, is a failure point, with no change
+    /// to the application. Npgsql's COMMIT, Redis commands and acknowledgements are not traced. It must target .NET 10. Default: no.
     /// </summary>
     public bool ObserveActivities { get; init; }
 

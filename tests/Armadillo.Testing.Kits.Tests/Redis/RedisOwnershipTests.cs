@@ -45,6 +45,7 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
                 var number = step == "join" ? GetDatabase(run) : runs.Min(GetDatabase) - 1;
                 queues[await ConnectAsync(number)] = $"jobs-{queues.Count}";
                 runs.Add(await StartAsync());
+                Assert.NotEqual(number, GetDatabase(runs[^1]));
             }
 
             foreach (var (queue, key) in queues)
@@ -61,15 +62,16 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
                 Assert.DoesNotContain(user, await Foreign.ExecuteAsync("ACL", "USERS"), StringComparison.Ordinal);
             }
 
-            if (step is "kill" or "end")
-            {
-                runs.Remove(run);
-                await EndAsync(run);
-            }
-            else if (step == "reset")
+            var isVisited = queues.Keys.Any(queue => queue.Database == GetDatabase(run));
+            if (step == "reset" && !isVisited)
             {
                 await run.ResetAsync();
                 Assert.Null(await run.Server.ExecuteAsync("GET", "order"));
+            }
+            else if (step is "reset" or "kill" or "end")
+            {
+                runs.Remove(run);
+                await EndAsync(run);
             }
 
             await AssertQueuesAsync();

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Connections;
+using Armadillo.Testing.MariaDb.Ownership;
 using Armadillo.Testing.MariaDb.Scripts;
 
 namespace Armadillo.Testing.MariaDb;
@@ -41,9 +42,28 @@ public sealed record MariaDbMigration
             : FromSql(migration.Sql!);
     }
 
-    internal Task RunAsync(ServerContext server, CancellationToken cancellationToken) => _code is not null
-        ? _code(server.Instance.Access["connectionString"], cancellationToken)
-        : ReadScript().RunAsync(server, cancellationToken);
+    internal Task RunAsync(ServerContext server, CancellationToken cancellationToken)
+    {
+        if (server.IsExisting)
+        {
+            return new MainDatabase(server).MigrateAsync(MigrateAsync, cancellationToken);
+        }
+
+        return MigrateAsync();
+
+        async Task<bool> MigrateAsync()
+        {
+            if (_code is not null)
+            {
+                await _code(server.Instance.Access["connectionString"], cancellationToken).ConfigureAwait(false);
+                return false;
+            }
+
+            var script = ReadScript();
+            await script.RunAsync(server, cancellationToken).ConfigureAwait(false);
+            return server.IsExisting && script.CreatesDatabaseAgain();
+        }
+    }
 
     /// <summary>Returns the existing files that it reads.</summary>
     internal IEnumerable<string> FindInputFiles()

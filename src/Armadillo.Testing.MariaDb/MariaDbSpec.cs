@@ -6,6 +6,7 @@ using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Copies;
 using Armadillo.Testing.MariaDb.Existing;
 using Armadillo.Testing.MariaDb.Launch;
+using Armadillo.Testing.MariaDb.Ownership;
 using Armadillo.Testing.MariaDb.Reset;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -41,7 +42,7 @@ public sealed record MariaDbSpec : ITopologySpec
 
     /// <summary>
     /// Whether <see cref="User"/> has all global privileges, and not only those on the main database and the test databases. Default: only
-    /// <c>root</c> has them.
+    /// <c>root</c> has them. On an <see cref="ExistingServer"/>, it gets them after the migrations.
     /// </summary>
     public bool? Superuser { get; init => field = Assign(value); }
 
@@ -81,6 +82,9 @@ public sealed record MariaDbSpec : ITopologySpec
             ? []
             : [CreateStep("time zones", static (server, token) => new ClientPrograms(server).LoadTimeZonesAsync(token))];
         SeedStep[] database = existing is not null ? [] : [CreateStep(Database ?? DefaultName, CreateLaunch().CreateDatabaseAsync)];
+        SeedStep[] privileges = existing is { IsSuperuser: true }
+            ? [CreateStep("privileges", static (server, token) => new MainDatabase(server).PromoteUserAsync(token))]
+            : [];
         return new TopologySpec
         {
             Name = Name,
@@ -94,6 +98,7 @@ public sealed record MariaDbSpec : ITopologySpec
                 .. timeZones,
                 .. database,
                 .. Migrations.Select(migration => CreateStep($"migration '{migration.Name}'", migration.RunAsync)),
+                .. privileges,
                 CreateStep("template", static (server, token) => new DatabaseTemplate(server).SaveAsync(token)),
             ],
         };

@@ -26,6 +26,28 @@ internal sealed class Account(string user)
     public Task GrantEverythingAsync(SqlSession session, CancellationToken cancellationToken) =>
         session.ExecuteAsync($"GRANT ALL ON *.* TO {Quoted} WITH GRANT OPTION", cancellationToken);
 
+    /// <summary>Grants the fewest global privileges with which it can load the views, triggers and routines of a dump.</summary>
+    public async Task AllowStoredProgramsAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        // Their names depend on the product and its version.
+        string[] forDefiners = ["SET USER", "SET_USER_ID", "SET_ANY_DEFINER", "ALLOW_NONEXISTENT_DEFINER"];
+        var known = await session.QueryAsync("SHOW PRIVILEGES", cancellationToken).ConfigureAwait(false);
+        var privileges = known.Select(row => row[0].ToUpperInvariant()).Intersect(forDefiners).ToList();
+        const string BinaryLogNeedsSuper = "SELECT @@log_bin AND NOT @@log_bin_trust_function_creators";
+        if (privileges.Count == 0 || await session.QueryAsync(BinaryLogNeedsSuper, cancellationToken).ConfigureAwait(false) is [["1"]])
+        {
+            privileges.Add("SUPER");
+        }
+
+        if (session.Product.IsMySql)
+        {
+            // Without it, root cannot be the definer.
+            privileges.Add("SYSTEM_USER");
+        }
+
+        await session.ExecuteAsync($"GRANT {string.Join(", ", privileges)} ON *.* TO {Quoted}", cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Grants all privileges on one database.</summary>
     public async Task GrantAsync(SqlSession session, string database, CancellationToken cancellationToken)
     {
@@ -36,10 +58,18 @@ internal sealed class Account(string user)
         await session.ExecuteAsync($"GRANT ALL ON {pattern}.* TO {Quoted}", cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Ends all its connections.</summary>
-    public async Task DisconnectAsync(SqlSession session, CancellationToken cancellationToken)
+    /// <summary>Ends its connections, to one database or to any.</summary>
+    public async Task DisconnectAsync(SqlSession session, string? database, CancellationToken cancellationToken)
     {
-        var query = $"SELECT id FROM information_schema.processlist WHERE {SqlText.IsExactly("user", user)}";
+        // The list does not tell this account from one with the same name and another host.
+        var hasName = SqlText.IsExactly("user", user);
+        var query = $"SELECT id FROM information_schema.processlist WHERE {hasName} "
+            + $"AND NOT EXISTS (SELECT 1 FROM mysql.user WHERE {hasName} AND host <> '%')";
+        if (database is not null)
+        {
+            query += $" AND {SqlText.IsExactly("db", database)}";
+        }
+
         foreach (var connection in await session.QueryAsync(query, cancellationToken).ConfigureAwait(false))
         {
             await session.KillAsync(connection[0], cancellationToken).ConfigureAwait(false);

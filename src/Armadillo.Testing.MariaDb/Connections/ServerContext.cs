@@ -13,7 +13,10 @@ internal sealed record ServerContext(Instance Instance, Product Product)
     public required bool IsSuperuser { get; init; }
 
     /// <summary>Whether others run the server, so that only <see cref="Database"/>, its copies and <see cref="User"/> may change.</summary>
-    public bool IsExisting { get; init; }
+    public bool IsExisting => Lease is not null;
+
+    /// <summary>The name of the lease on an existing server; <see langword="null"/> on one that it has started.</summary>
+    public string? Lease { get; init; }
 
     /// <summary>Returns the connection string for the kit's own work.</summary>
     public required Func<string> GetAdministrator { get; init; }

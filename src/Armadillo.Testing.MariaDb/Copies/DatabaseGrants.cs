@@ -11,11 +11,16 @@ internal static partial class DatabaseGrants
     public static async Task<List<string>> ReadAsync(SqlSession session, string database, CancellationToken cancellationToken) =>
         [.. (await FindAsync(session, database, cancellationToken).ConfigureAwait(false)).Select(grant => grant.Value)];
 
-    /// <summary>Revokes all privileges on a database and its objects.</summary>
-    public static async Task RevokeAsync(SqlSession session, string database, CancellationToken cancellationToken)
+    /// <summary>Revokes the privileges on a database and its objects: those of one account for any host, or else all.</summary>
+    public static async Task RevokeAsync(SqlSession session, string database, string? user, CancellationToken cancellationToken)
     {
         var grants = await FindAsync(session, database, cancellationToken).ConfigureAwait(false);
         grants.AddRange(await FindAsync(session, Account.EscapeWildcards(database), cancellationToken).ConfigureAwait(false));
+        if (user is not null)
+        {
+            grants.RemoveAll(grant => grant.Groups["grantee"].Value != $"{SqlText.Quote(user)}@`%`");
+        }
+
         foreach (var grant in grants.DistinctBy(grant => grant.Value))
         {
             var target = $"ON {grant.Groups["object"]} FROM {grant.Groups["grantee"]}";

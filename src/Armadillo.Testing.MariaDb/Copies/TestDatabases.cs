@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using Armadillo.Testing.MariaDb.Accounts;
 using Armadillo.Testing.MariaDb.Connections;
+using Armadillo.Testing.MariaDb.Ownership;
 using Armadillo.Testing.MariaDb.Sql;
 using MySqlConnector;
 
@@ -18,6 +20,13 @@ internal sealed class TestDatabases(ServerContext server)
     public async Task<string> CreateAsync(CancellationToken cancellationToken)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"{server.CopyPrefix}{Interlocked.Increment(ref _lastNumber)}");
+        if (server.Lease is { } lease)
+        {
+            // Others could guess the next number.
+            name += $"_{RandomNumberGenerator.GetHexString(12, lowercase: true)}";
+            await ReserveAsync(new LeaseRecord(lease), name, cancellationToken).ConfigureAwait(false);
+        }
+
         await _template.CopyAsync(name, cancellationToken).ConfigureAwait(false);
         if (!server.IsSuperuser)
         {
@@ -39,16 +48,47 @@ internal sealed class TestDatabases(ServerContext server)
         // Each variation of the connection string has a pool of its own, and an open transaction would block the drop.
         var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
         await using var disposesSession = session.ConfigureAwait(false);
-        var user = server.IsExisting ? $" AND {SqlText.IsExactly("user", server.User)}" : "";
+        if (server.Lease is { } lease)
+        {
+            await DropRecordedAsync(session, new LeaseRecord(lease), name, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
         var connections = await session.QueryAsync(
-            $"SELECT id FROM information_schema.processlist WHERE db = {SqlText.Literal(name)}{user}", cancellationToken)
-            .ConfigureAwait(false);
+            $"SELECT id FROM information_schema.processlist WHERE db = {SqlText.Literal(name)}", cancellationToken).ConfigureAwait(false);
         foreach (var connection in connections)
         {
             await session.KillAsync(connection[0], cancellationToken).ConfigureAwait(false);
         }
 
-        await DatabaseGrants.RevokeAsync(session, name, cancellationToken).ConfigureAwait(false);
+        await DatabaseGrants.RevokeAsync(session, name, user: null, cancellationToken).ConfigureAwait(false);
         await session.ExecuteAsync($"DROP DATABASE IF EXISTS {SqlText.Quote(name)}", cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task ReserveAsync(LeaseRecord record, string name, CancellationToken cancellationToken)
+    {
+        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        await using var disposesSession = session.ConfigureAwait(false);
+        await record.ThrowIfNotOwnedAsync(session, LeaseRecord.User, server.User, cancellationToken).ConfigureAwait(false);
+        await record.ReserveAsync(session, LeaseRecord.Database, name, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task DropRecordedAsync(SqlSession session, LeaseRecord record, string name, CancellationToken cancellationToken)
+    {
+        // Otherwise the lease has ended, and dropped it.
+        if (!await record.OwnsAsync(session, LeaseRecord.Database, name, cancellationToken).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        if (await record.OwnsAsync(session, LeaseRecord.User, server.User, cancellationToken).ConfigureAwait(false))
+        {
+            await new Account(server.User).DisconnectAsync(session, name, cancellationToken).ConfigureAwait(false);
+            await DatabaseGrants.RevokeAsync(session, name, server.User, cancellationToken).ConfigureAwait(false);
+        }
+
+        await session.ExecuteAsync($"SET lock_wait_timeout = 10; DROP DATABASE IF EXISTS {SqlText.Quote(name)}", cancellationToken)
+            .ConfigureAwait(false);
+        await record.ForgetDatabaseAsync(session, name, cancellationToken).ConfigureAwait(false);
     }
 }

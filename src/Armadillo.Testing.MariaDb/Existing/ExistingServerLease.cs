@@ -4,6 +4,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Accounts;
 using Armadillo.Testing.MariaDb.Clients;
 using Armadillo.Testing.MariaDb.Connections;
+using Armadillo.Testing.MariaDb.Ownership;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.Specs;
 using MySqlConnector;
@@ -20,7 +21,7 @@ internal sealed class ExistingServerLease : IServerLease
     private const string LimitWaits = "SET lock_wait_timeout = 10";
 
     private readonly string _name = LeaseName.Create();
-    private readonly LeasedObjects _created = new([], []);
+    private readonly LeaseRecord _record;
     private readonly LeaseRequest _request;
     private readonly SqlSession _session;
     private readonly List<string> _notes = [];
@@ -31,6 +32,7 @@ internal sealed class ExistingServerLease : IServerLease
     private ExistingServerLease(LeaseRequest request, SqlSession session, PlanContext plan)
     {
         (_request, _session, Database) = (request, session, request.Database ?? _name);
+        _record = new LeaseRecord(_name);
 
         // The prefix satisfies the usual password policies.
         var password = request.Password ?? $"Aa1-{RandomNumberGenerator.GetHexString(28, lowercase: true)}";
@@ -54,7 +56,7 @@ internal sealed class ExistingServerLease : IServerLease
     public ServerContext GetContext(Instance server) => new(server, _session.Product)
     {
         IsSuperuser = _request.IsSuperuser,
-        IsExisting = true,
+        Lease = _name,
         GetAdministrator = () => _request.Administrator,
         AdministratorOptionsPath = _administratorOptionsPath,
 
@@ -71,23 +73,13 @@ internal sealed class ExistingServerLease : IServerLease
         var session = await SqlSession.OpenAsync(_request.Administrator, CancellationToken.None).ConfigureAwait(false);
         await using var disposesSession = session.ConfigureAwait(false);
         await session.ExecuteAsync(LimitWaits, CancellationToken.None).ConfigureAwait(false);
-        if (!holdsLock && !await LeasedObjects.TryLockAsync(session, _name, CancellationToken.None).ConfigureAwait(false))
+        if (!holdsLock && !await AbandonedLeases.TryLockAsync(session, _name, CancellationToken.None).ConfigureAwait(false))
         {
             // Another run is removing the objects.
             return;
         }
 
-        var leases = await LeasedObjects.FindAsync(session, CancellationToken.None).ConfigureAwait(false);
-        var objects = leases.GetValueOrDefault(_name) ?? new LeasedObjects([], []);
-
-        // A test may have removed a marker. Without the lock, however, the names may belong to another run by now.
-        if (holdsLock)
-        {
-            objects.Databases.UnionWith(_created.Databases);
-            objects.Users.UnionWith(_created.Users);
-        }
-
-        await objects.RemoveAsync(session, CancellationToken.None).ConfigureAwait(false);
+        _notes.AddRange(await _record.RemoveAllAsync(session, CancellationToken.None).ConfigureAwait(false));
     }
 
     private static async Task<IServerLease> AcquireAsync(LeaseRequest request, PlanContext plan, CancellationToken cancellationToken)
@@ -97,7 +89,7 @@ internal sealed class ExistingServerLease : IServerLease
         try
         {
             await session.ExecuteAsync(LimitWaits, cancellationToken).ConfigureAwait(false);
-            await LeasedObjects.RemoveAbandonedAsync(session, cancellationToken).ConfigureAwait(false);
+            lease._notes.AddRange(await AbandonedLeases.RemoveAsync(session, cancellationToken).ConfigureAwait(false));
 
             // Not cancelled halfway, so that what was created is known.
             await lease.CreateObjectsAsync(CancellationToken.None).ConfigureAwait(false);
@@ -127,11 +119,23 @@ internal sealed class ExistingServerLease : IServerLease
 
     private async Task CreateObjectsAsync(CancellationToken cancellationToken)
     {
-        if (!await LeasedObjects.TryLockAsync(_session, _name, cancellationToken).ConfigureAwait(false))
+        if (!await AbandonedLeases.TryLockAsync(_session, _name, cancellationToken).ConfigureAwait(false))
         {
             throw new InvalidOperationException($"The server did not grant the lock '{_name}'.");
         }
 
+        await _record.CreateAsync(_session, cancellationToken).ConfigureAwait(false);
+        await CreateDatabaseAsync(cancellationToken).ConfigureAwait(false);
+        var account = await CreateUserAsync(cancellationToken).ConfigureAwait(false);
+        await account.GrantAsync(_session, Database, cancellationToken).ConfigureAwait(false);
+        if (_request.IsSuperuser)
+        {
+            await account.AllowStoredProgramsAsync(_session, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<Account> CreateUserAsync(CancellationToken cancellationToken)
+    {
         // An account for any host would also capture logins that are meant for one of the same name. The lock keeps other runs from
         // the name until it is in the table.
         var userHash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(_login.User)))[..32];
@@ -143,19 +147,29 @@ internal sealed class ExistingServerLease : IServerLease
             _login = _login with { User = _name };
         }
 
-        await CreateDatabaseAsync(cancellationToken).ConfigureAwait(false);
+        if (_login.User == _name)
+        {
+            await _record.ReserveAsync(_session, LeaseRecord.User, _name, cancellationToken).ConfigureAwait(false);
+        }
+
         var account = new Account(_login.User);
         await account.CreateAsync(_session, _login.Password, cancellationToken).ConfigureAwait(false);
-        _created.Users.Add(_login.User);
+        if (_login.User != _name)
+        {
+            await _record.MarkUserAsync(_session, _login.User, cancellationToken).ConfigureAwait(false);
+        }
+
         await _session.ExecuteAsync($"DO release_lock('armadillo user {userHash}')", cancellationToken).ConfigureAwait(false);
-        await LeasedObjects.MarkUserAsync(_session, _name, account, cancellationToken).ConfigureAwait(false);
-        await (_request.IsSuperuser
-            ? account.GrantEverythingAsync(_session, cancellationToken)
-            : account.GrantAsync(_session, Database, cancellationToken)).ConfigureAwait(false);
+        return account;
     }
 
     private async Task CreateDatabaseAsync(CancellationToken cancellationToken)
     {
+        if (Database == _name)
+        {
+            await _record.ReserveAsync(_session, LeaseRecord.Database, _name, cancellationToken).ConfigureAwait(false);
+        }
+
         try
         {
             // MariaDB before 11.6 has latin1 as its default, unless an option file says otherwise.
@@ -172,10 +186,9 @@ internal sealed class ExistingServerLease : IServerLease
             return;
         }
 
-        _created.Databases.Add(Database);
         if (Database != _name)
         {
-            await LeasedObjects.MarkDatabaseAsync(_session, _name, Database, cancellationToken).ConfigureAwait(false);
+            await _record.MarkDatabaseAsync(_session, Database, cancellationToken).ConfigureAwait(false);
         }
     }
 }

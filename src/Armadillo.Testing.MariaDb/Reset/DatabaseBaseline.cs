@@ -1,6 +1,7 @@
 using Armadillo.Testing.MariaDb.Accounts;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Copies;
+using Armadillo.Testing.MariaDb.Ownership;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
@@ -17,11 +18,18 @@ internal sealed class DatabaseBaseline(Topology topology, ServerContext server, 
 
     private Account Account => new(Server.User);
 
+    private MainDatabase Proof => new(Server);
+
     private DatabaseTemplate Dump => new(Server, Path.Combine(StorageDirectory, "baseline.sql"));
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
     {
         var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
+        if (await Proof.FindDoubtAsync(session, cancellationToken).ConfigureAwait(false) is { } doubt)
+        {
+            return doubt;
+        }
+
         var reason = await ReadLoginAsync(session, cancellationToken).ConfigureAwait(false) != _login
             ? "the user was changed"
             : await _database.CompareDefinitionsAsync(session, Retry, cancellationToken).ConfigureAwait(false);
@@ -49,11 +57,13 @@ internal sealed class DatabaseBaseline(Topology topology, ServerContext server, 
     {
         var session = await SqlSession.OpenAsync(Server, cancellationToken).ConfigureAwait(false);
         await using var disposesSession = session.ConfigureAwait(false);
-        await Account.DisconnectAsync(session, cancellationToken).ConfigureAwait(false);
+        await Proof.ThrowIfInDoubtAsync(session, cancellationToken).ConfigureAwait(false);
+        await Account.DisconnectAsync(session, database: null, cancellationToken).ConfigureAwait(false);
         var positions = await _database.Rows.ReadKeptPositionsAsync(_ => Task.FromResult(session), cancellationToken).ConfigureAwait(false);
         var drop = $"SET lock_wait_timeout = 10; DROP DATABASE IF EXISTS {SqlText.Quote(Server.Database)}";
         await session.ExecuteAsync(drop, cancellationToken).ConfigureAwait(false);
         await Dump.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        await Proof.MarkAgainAsync(session, cancellationToken).ConfigureAwait(false);
         await session.ExecuteAsync($"{string.Concat(positions)}DO 0", cancellationToken).ConfigureAwait(false);
         if (await TryResetAsync(cancellationToken).ConfigureAwait(false) is { } reason)
         {

@@ -13,6 +13,9 @@ namespace Armadillo.Testing.MariaDb.Scripts;
 /// <param name="directory">Where its relative paths start.</param>
 internal sealed partial class MigrationScript(string name, byte[] content, string directory)
 {
+    private const string ExistingServerHint = "On an ExistingServer, a migration can change only its own database. "
+        + "Set Superuser if it needs a DEFINER, or triggers and functions with the binary log.";
+
     private static readonly UTF8Encoding _strictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     public static MigrationScript FromText(string sql) => new("SQL", _strictUtf8.GetBytes(sql), AppContext.BaseDirectory);
@@ -20,20 +23,30 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
     public static MigrationScript FromFile(string path)
     {
         // Latin-1 maps each byte to one character and back, whatever the real encoding is.
-        var text = Encoding.Latin1.GetString(ScriptEncoding.RemoveByteOrderMark(File.ReadAllBytes(path)));
+        var text = Encoding.Latin1.GetString(ScriptEncoding.ReadFile(path));
         return new(path, Encoding.Latin1.GetBytes(MigrationFiles.RemoveDownPart(text)), Path.GetDirectoryName(path)!);
     }
 
     public IReadOnlyList<IncludedFile> FindIncludes() => ScriptIncludes.Find(Encoding.UTF8.GetString(content), directory);
 
+    public bool CreatesDatabaseAgain() =>
+        ReadScripts(FindIncludes()).Exists(script => ScriptReach.CreatesDatabaseAgain(Encoding.Latin1.GetString(script.Content)));
+
     public async Task RunAsync(ServerContext server, CancellationToken cancellationToken)
     {
         var includes = FindIncludes();
-        List<(string Name, byte[] Content)> scripts =
-            [(name, content), .. includes.Where(file => file.IsScript).Select(file => (file.Path, File.ReadAllBytes(file.Path)))];
+        var scripts = ReadScripts(includes);
+        scripts.Skip(1).ToList().ForEach(script => ScriptEncoding.ThrowIfWide(script.Content, script.Name));
         if (!scripts.Exists(script => ScriptEncoding.NamesOtherEncoding(script.Content)))
         {
             scripts.ForEach(script => ScriptEncoding.ThrowIfInvalid(script.Content, script.Name));
+        }
+
+        if (server.IsExisting)
+        {
+            var texts = scripts.ConvertAll(script => (script.Name, Text: Encoding.UTF8.GetString(script.Content)));
+            var reach = await ScriptReach.ReadAsync(server, texts.Select(script => script.Text), cancellationToken).ConfigureAwait(false);
+            texts.ForEach(script => reach.ThrowIfOutside(script.Text, script.Name));
         }
 
         var isOneBatch = NeedsServerToSplit();
@@ -49,12 +62,14 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
             Files = [.. includes.Select(file => file.Path)],
         };
         var result = await new ClientPrograms(server).RunAsync(command, cancellationToken).ConfigureAwait(false);
-        var invalidText = scripts.Select(script => ScriptEncoding.FindInvalidLine(script.Content) is { } line
+        var data = includes.Where(file => !file.IsScript).Select(file => (Name: file.Path, Content: File.ReadAllBytes(file.Path)));
+        var invalidText = scripts.Concat(data).Select(script => ScriptEncoding.FindInvalidLine(script.Content) is { } line
             ? $"{script.Name}, line {line} is the first that is not valid UTF-8. {ScriptEncoding.Remedy}"
             : null);
         if (result.ExitCode != 0)
         {
-            var hint = result.Error.Contains("Incorrect string value", StringComparison.Ordinal) ? invalidText.Max()
+            var hint = InvalidText().IsMatch(result.Error) ? invalidText.Max()
+                : server.IsExisting && MissingGlobalPrivilege().IsMatch(result.Error) ? ExistingServerHint
                 : !server.IsSuperuser && MissingGlobalPrivilege().IsMatch(result.Error) ? "Set Superuser to allow this."
                 : null;
             throw new InvalidDataException($"{DescribeError(result.Error, isOneBatch)} {hint}".TrimEnd());
@@ -66,6 +81,10 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
             throw new InvalidDataException($"{name}: the server replaced text. {warning}. {invalidText.Max()}".TrimEnd());
         }
     }
+
+    /// <summary>Returns this script, followed by those that it includes.</summary>
+    private List<(string Name, byte[] Content)> ReadScripts(IEnumerable<IncludedFile> includes) =>
+        [(name, content), .. includes.Where(file => file.IsScript).Select(file => (file.Path, File.ReadAllBytes(file.Path)))];
 
     /// <summary>
     /// Tools such as goose and dbmate send a file as a whole, so their files have <c>BEGIN ... END</c> without <c>DELIMITER</c>. The client
@@ -92,6 +111,9 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
 
     [GeneratedRegex("^ERROR (1227|1419) ", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
     private static partial Regex MissingGlobalPrivilege();
+
+    [GeneratedRegex(@"Incorrect string value|Invalid \w+ character string")]
+    private static partial Regex InvalidText();
 
     [GeneratedRegex(@";\s*END\b", RegexOptions.IgnoreCase)]
     private static partial Regex BlockEnd();

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Sql;
 
 namespace Armadillo.Testing.MariaDb.Scripts;
@@ -10,22 +11,27 @@ internal static partial class ScriptEncoding
 {
     public const string Remedy = "Save the file as UTF-8, or name its encoding at the top, for example with 'SET NAMES latin1;'.";
 
-    private static readonly Encoding[] _encodingsWithMark =
-    [
-        new UTF8Encoding(encoderShouldEmitUTF8Identifier: true),
-        new UTF32Encoding(bigEndian: false, byteOrderMark: true, throwOnInvalidCharacters: true),
-        new UTF32Encoding(bigEndian: true, byteOrderMark: true, throwOnInvalidCharacters: true),
-        new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true),
-        new UnicodeEncoding(bigEndian: true, byteOrderMark: true, throwOnInvalidBytes: true),
-    ];
-
     /// <summary>Removes a byte order mark, and converts UTF-16 and UTF-32, which the client cannot read. Other bytes stay.</summary>
-    public static byte[] RemoveByteOrderMark(byte[] file) => Array.Find(_encodingsWithMark, e => file.StartsWith(e.Preamble)) switch
+    public static byte[] ReadFile(string path)
     {
-        null => file,
-        UTF8Encoding encoding => file[encoding.Preamble.Length..],
-        var encoding => Encoding.UTF8.GetBytes(encoding.GetString(file.AsSpan(encoding.Preamble.Length))),
-    };
+        var file = File.ReadAllBytes(path);
+        if (HasWideMark(file))
+        {
+            return Encoding.UTF8.GetBytes(TextFile.Read(path));
+        }
+
+        ThrowIfWide(file, path);
+        return file.StartsWith(Encoding.UTF8.Preamble) ? file[Encoding.UTF8.Preamble.Length..] : file;
+    }
+
+    /// <summary>Refuses UTF-16 and UTF-32 in a file that is not converted. In both, its first character has a zero byte.</summary>
+    public static void ThrowIfWide(byte[] script, string name)
+    {
+        if (HasWideMark(script) || script is [0, ..] or [_, 0, ..])
+        {
+            throw new InvalidDataException($"{name}: the text is UTF-16 or UTF-32, which the client cannot read. Save the file as UTF-8.");
+        }
+    }
 
     /// <summary>Whether a script switches to another encoding than UTF-8.</summary>
     public static bool NamesOtherEncoding(byte[] script) => OtherEncoding().IsMatch(Encoding.Latin1.GetString(script));
@@ -62,6 +68,8 @@ internal static partial class ScriptEncoding
     /// <summary>Returns the first warning in the output of the client which says that the server has replaced text.</summary>
     public static string? FindReplacement(byte[] output) =>
         ReplacementWarning().Match(Encoding.UTF8.GetString(output)) is { Success: true } warning ? warning.Value : null;
+
+    private static bool HasWideMark(byte[] file) => file is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, 0, 0xFE, 0xFF, ..];
 
     private static int GetLine(byte[] script, int offset) => script.AsSpan(0, offset).Count((byte)'\n') + 1;
 

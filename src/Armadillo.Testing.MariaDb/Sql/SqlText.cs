@@ -32,6 +32,10 @@ internal static partial class SqlText
     public static string Mask(string script) =>
         CommentOrQuotedText().Replace(script, match => new string(match.Groups["comment"].Success ? ' ' : '_', match.Length));
 
+    /// <summary>Replaces comments and strings in single quotes with spaces. Quoted names and all offsets stay the same.</summary>
+    public static string MaskValues(string script) =>
+        CommentOrQuotedText().Replace(script, match => match.ValueSpan[0] is '`' or '"' ? match.Value : new string(' ', match.Length));
+
     [GeneratedRegex($"(?<comment>{Comment})|{StringLiteral}|{QuotedName}")]
     private static partial Regex CommentOrQuotedText();
 }

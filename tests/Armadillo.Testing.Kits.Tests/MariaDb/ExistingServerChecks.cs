@@ -101,6 +101,24 @@ internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, 
         Assert.Equal("1", await MariaDbQuery.RunAsync(next.Instances[0].Access["connectionString"], "SELECT n FROM total"));
     });
 
+    /// <summary>The migration may name a definer; the global privileges come after it, also for a connection that it has pooled.</summary>
+    public Task AssertConfinesSuperuserAsync() => AssertLeavesNoTraceAsync(async () =>
+    {
+        const string Read = "SELECT id FROM theirs.notes";
+        var pooled = MariaDbMigration.FromCode("pooled", static async (connectionString, token) =>
+        {
+            await using var connection = new MySqlConnection(connectionString);
+            await connection.OpenAsync(token);
+            await Assert.ThrowsAsync<MySqlException>(() => MariaDbQuery.RunAsync(connection, Read));
+        });
+        var definer = MariaDbMigration.FromSql("CREATE DEFINER = root@localhost PROCEDURE nothing() DO 0");
+        await using var run = await KitTopology.StartAsync(Spec with { Superuser = true, Migrations = [definer, pooled] });
+
+        await using var connection = new MySqlConnection(run.Instance.Access["connectionString"]);
+        await connection.OpenAsync();
+        Assert.Equal("1", await MariaDbQuery.RunAsync(connection, Read));
+    });
+
     private async Task<string[]> DumpAsync()
     {
         string[] arguments =

@@ -48,6 +48,22 @@ public sealed class MariaDbMigrationTests : IAsyncLifetime
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("D~O~ ~0~;~", "main.sql: the text is UTF-16")]
+    [InlineData("\u00ff\u00feD~~\u00d8;~", "main.sql, line 1: the text is not valid UTF-16")]
+    [InlineData("SET NAMES latin1;\nsource wide.sql", "wide.sql: the text is UTF-16")]
+    [InlineData("CREATE TABLE t (c text); LOAD DATA LOCAL INFILE 'rows.csv' INTO TABLE t", "rows.csv, line 2 is the first")]
+    public async Task A_file_in_another_encoding_is_named(string bytes, string expected)
+    {
+        Write("wide.sql", "DO 0;", Encoding.Unicode);
+        Write("rows.csv", "Bern\nZürich\n", Encoding.Latin1);
+        var main = Write("main.sql", bytes.Replace('~', '\0'), Encoding.Latin1);
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => StartAsync(main));
+
+        Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Included_files_are_inputs_of_the_spec()
     {

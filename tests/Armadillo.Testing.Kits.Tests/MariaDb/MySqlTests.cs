@@ -69,6 +69,9 @@ public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : I
 
         await checks.AssertResetsAndCopiesAsync(checks.Spec);
         await checks.AssertRemovesOnlyAbandonedAsync();
+        await checks.AssertConfinesSuperuserAsync();
+        var developer = new DeveloperServer(MySql.Server, MySqlFactAttribute.Executable[..^1]);
+        await checks.AssertLeavesNoTraceAsync(new SeededRuns(developer, checks.Spec, seed: 7).AssertForeignDataStaysAsync);
     }
 
     [MySqlFact]

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.RabbitMq.Leases;
 using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq.Baselines;
@@ -35,6 +36,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
 
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
+        await ThrowIfReplacedAsync(cancellationToken).ConfigureAwait(false);
         _run = Instance.GetLastRun();
         _connections = await ListConnectionsAsync(cancellationToken).ConfigureAwait(false);
         var queues = await QueueStatus.ListAsync(Instance, api, cancellationToken).ConfigureAwait(false);
@@ -47,6 +49,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
     {
+        await ThrowIfReplacedAsync(cancellationToken).ConfigureAwait(false);
         if (await TryRestoreContentAsync(cancellationToken).ConfigureAwait(false) is { } reason)
         {
             return reason;
@@ -75,6 +78,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
 
     public override async Task RestoreAsync(CancellationToken cancellationToken)
     {
+        await ThrowIfReplacedAsync(cancellationToken).ConfigureAwait(false);
         if (_streamBytes != 0)
         {
             throw new InvalidOperationException($"the messages in the streams of {Instance.Name} cannot be put back");
@@ -122,6 +126,10 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
     /// <summary>The name of a connection is <c>client:port -> server:port</c>.</summary>
     [GeneratedRegex(":(?<port>[0-9]{1,5}) -> ")]
     private static partial Regex ClientPort();
+
+    /// <summary>On an existing server, somebody else may have created a virtual host with the same name meanwhile.</summary>
+    private Task ThrowIfReplacedAsync(CancellationToken cancellationToken) =>
+        (Instance.Plan.Lease as RabbitMqLease)?.ThrowIfReplacedAsync(cancellationToken) ?? Task.CompletedTask;
 
     private async Task<bool> TryRestoreWithNewStreamsAsync(CancellationToken cancellationToken)
     {
@@ -236,7 +244,8 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
     private async Task<List<string>> ListConnectionsAsync(CancellationToken cancellationToken) =>
     [
         .. from connection in await api.ListAsync(["connections"], cancellationToken).ConfigureAwait(false)
-           where api.Scope is null || (string?)connection["vhost"] == api.Scope
+           where api.Scope is null
+               || ((string?)connection["vhost"] == api.Scope && (string?)connection["user"] == Instance.Access["user"])
            select (string)connection["name"]!,
     ];
 

@@ -57,7 +57,8 @@ internal sealed class RabbitMqLease : IServerLease
         try
         {
             await lease.CheckServerAsync(request, cancellationToken).ConfigureAwait(false);
-            await LeaseLock.RemoveAbandonedAsync(request.Administrator, lease.Api, cancellationToken).ConfigureAwait(false);
+            var notes = await LeaseLock.RemoveAbandonedAsync(request.Administrator, lease.Api, cancellationToken).ConfigureAwait(false);
+            lease._notes.AddRange(notes);
             hasBegun = true;
             await lease.CreateAsync(request, cancellationToken).ConfigureAwait(false);
             return lease;
@@ -74,9 +75,29 @@ internal sealed class RabbitMqLease : IServerLease
     /// <summary>Creates the virtual host of a test, and returns its name.</summary>
     public async Task<string> CreateTestHostAsync(string suffix, CancellationToken cancellationToken)
     {
+        await ThrowIfUserWasReplacedAsync(cancellationToken).ConfigureAwait(false);
         var name = $"{_name.Text}-{suffix}";
         await CreateVirtualHostAsync(name, cancellationToken).ConfigureAwait(false);
         return name;
+    }
+
+    public async Task DeleteTestHostAsync(string name, CancellationToken cancellationToken)
+    {
+        if (await _name.OwnsAsync(Api, "vhosts", name, cancellationToken).ConfigureAwait(false))
+        {
+            await Api.DeleteAsync(["vhosts", name], cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <exception cref="InvalidOperationException">The default virtual host or the user is gone, or may be somebody else's.</exception>
+    public async Task ThrowIfReplacedAsync(CancellationToken cancellationToken)
+    {
+        if (!await _name.OwnsAsync(Api, "vhosts", _virtualHost, cancellationToken).ConfigureAwait(false))
+        {
+            throw new InvalidOperationException(LeaseName.DescribeDoubt("virtual host", _virtualHost));
+        }
+
+        await ThrowIfUserWasReplacedAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public Task<List<string>> ListVirtualHostsAsync(CancellationToken cancellationToken) =>
@@ -86,7 +107,7 @@ internal sealed class RabbitMqLease : IServerLease
     {
         try
         {
-            await _name.DeleteAllAsync(Api, CancellationToken.None).ConfigureAwait(false);
+            _notes.AddRange(await _name.DeleteAllAsync(Api, CancellationToken.None).ConfigureAwait(false));
         }
         finally
         {
@@ -100,10 +121,21 @@ internal sealed class RabbitMqLease : IServerLease
 
     private static InvalidOperationException Exists(string kind, string name) => new($"The {kind} '{name}' exists already.");
 
-    /// <summary>Creates something under the name that the spec asks for, or else under the unique name of the lease.</summary>
-    private async Task<string> CreateNamedAsync(string kind, string name, Func<string, Task<bool>> tryCreateAsync)
+    private async Task ThrowIfUserWasReplacedAsync(CancellationToken cancellationToken)
     {
-        if (await tryCreateAsync(name).ConfigureAwait(false))
+        if (!await _name.OwnsAsync(Api, "users", _user.User, cancellationToken).ConfigureAwait(false))
+        {
+            throw new InvalidOperationException(LeaseName.DescribeDoubt("user", _user.User));
+        }
+    }
+
+    /// <summary>Creates something under the name that the spec asks for, or else under the unique name of the lease.</summary>
+    private async Task<string> CreateNamedAsync(
+        string kind, string name, Func<string, Task<bool>> tryCreateAsync, CancellationToken cancellationToken)
+    {
+        var isClaimed = name == _name.Text
+            || await LeaseLock.TryClaimAsync(_name, _lock!, $"{kind} {name}", Api, cancellationToken).ConfigureAwait(false);
+        if (isClaimed && await tryCreateAsync(name).ConfigureAwait(false))
         {
             return name;
         }
@@ -160,14 +192,17 @@ internal sealed class RabbitMqLease : IServerLease
     private async Task CreateAsync(LeaseRequest request, CancellationToken cancellationToken)
     {
         _lock = await LeaseLock.TakeAsync(_name, request.Administrator, Api, cancellationToken).ConfigureAwait(false);
-        _user = Rename(await CreateNamedAsync("user", _user.User, name => _name.TryCreateUserAsync(Api, Rename(name), cancellationToken))
+        _user = Rename(await CreateNamedAsync(
+            "user", _user.User, name => _name.TryCreateUserAsync(Api, Rename(name), cancellationToken), cancellationToken)
             .ConfigureAwait(false));
         Api.Scope = _virtualHost = await CreateNamedAsync(
-            "virtual host", _virtualHost, name => _name.TryCreateVirtualHostAsync(Api, name, cancellationToken)).ConfigureAwait(false);
+            "virtual host", _virtualHost, name => _name.TryCreateVirtualHostAsync(Api, name, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
         await Api.GrantAllAsync(_virtualHost, _user.User, cancellationToken).ConfigureAwait(false);
         await Api.GrantAllAsync(_virtualHost, request.Administrator.User, cancellationToken).ConfigureAwait(false);
         if (request.Definitions is { } definitions)
         {
+            DefinitionLinks.ThrowIfOutside(definitions, _virtualHost);
             await Api.PostAsync(Api.GetScopedPath("definitions"), definitions, cancellationToken).ConfigureAwait(false);
         }
 

@@ -31,6 +31,12 @@ internal sealed class ManagementApi : IDisposable
     public async Task<JsonNode> GetAsync(IReadOnlyList<string> path, CancellationToken cancellationToken) =>
         JsonNode.Parse((await SendAsync(HttpMethod.Get, path, content: null, cancellationToken).ConfigureAwait(false))!)!;
 
+    /// <returns>The object; null when it does not exist.</returns>
+    public async Task<JsonNode?> FindAsync(IReadOnlyList<string> path, CancellationToken cancellationToken) =>
+        await SendAsync(HttpMethod.Get, path, content: null, cancellationToken, mayBeMissing: true).ConfigureAwait(false) is { } body
+            ? JsonNode.Parse(body)
+            : null;
+
     public async Task<List<JsonNode>> ListAsync(IReadOnlyList<string> path, CancellationToken cancellationToken) =>
         [.. (await GetAsync(path, cancellationToken).ConfigureAwait(false)).AsArray().OfType<JsonNode>()];
 
@@ -50,12 +56,17 @@ internal sealed class ManagementApi : IDisposable
 
     /// <returns>Whether it existed. What belongs to a client or to another object may be gone already.</returns>
     public async Task<bool> DeleteAsync(IReadOnlyList<string> path, CancellationToken cancellationToken) =>
-        await SendAsync(HttpMethod.Delete, path, content: null, cancellationToken).ConfigureAwait(false) is not null;
+        await SendAsync(HttpMethod.Delete, path, content: null, cancellationToken, mayBeMissing: true).ConfigureAwait(false) is not null;
 
     public void Dispose() => _http.Dispose();
 
     private async Task<string?> SendAsync(
-        HttpMethod method, IReadOnlyList<string> path, JsonObject? content, CancellationToken token, bool mustBeNew = false)
+        HttpMethod method,
+        IReadOnlyList<string> path,
+        JsonObject? content,
+        CancellationToken token,
+        bool mustBeNew = false,
+        bool mayBeMissing = false)
     {
         var address = $"api/{string.Join('/', path.Select(Uri.EscapeDataString))}";
 
@@ -70,7 +81,7 @@ internal sealed class ManagementApi : IDisposable
         using var response = await _http.SendAsync(request, token).ConfigureAwait(false);
         var body = await response.Content.ReadAsStringAsync(token).ConfigureAwait(false);
         return response.IsSuccessStatusCode ? body
-            : method == HttpMethod.Delete && response.StatusCode == HttpStatusCode.NotFound ? null
+            : mayBeMissing && response.StatusCode == HttpStatusCode.NotFound ? null
             : mustBeNew && response.StatusCode == HttpStatusCode.PreconditionFailed ? null
             : throw new InvalidOperationException($"RabbitMQ refused {method} /{address} with status {(int)response.StatusCode}: {body}");
     }

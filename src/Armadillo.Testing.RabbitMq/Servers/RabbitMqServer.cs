@@ -66,7 +66,8 @@ public sealed class RabbitMqServer : IDisposable
         return new TestVirtualHost(this, name);
     }
 
-    internal Task DeleteVirtualHostAsync(string name) => Api.DeleteAsync(["vhosts", name], CancellationToken.None);
+    internal Task DeleteVirtualHostAsync(string name) =>
+        _lease?.DeleteTestHostAsync(name, CancellationToken.None) ?? Api.DeleteAsync(["vhosts", name], CancellationToken.None);
 
     internal async Task<IReadOnlyDictionary<string, int>> GetQueueLengthsAsync(string virtualHost, CancellationToken cancellationToken) =>
         (await QueueStatus.ListLengthsAsync(Instance, Api, virtualHost, cancellationToken).ConfigureAwait(false))

@@ -1,14 +1,12 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.RabbitMq.Specs;
 
 /// <summary>Reads exported definitions as editors and shells save them. The server accepts only strict JSON in plain UTF-8.</summary>
 internal static class DefinitionFiles
 {
-    private static readonly UTF8Encoding _strictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-
     private static readonly JsonDocumentOptions _options =
         new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, AllowDuplicateProperties = false };
 
@@ -36,7 +34,7 @@ internal static class DefinitionFiles
         string problem;
         try
         {
-            var text = File.ReadAllText(path, _strictUtf8).TrimEnd('\x1a');
+            var text = TextFile.Read(path).TrimEnd('\x1a');
             if (JsonNode.Parse(text, documentOptions: _options) is JsonObject content && content.All(IsWellFormed))
             {
                 return content;
@@ -44,9 +42,9 @@ internal static class DefinitionFiles
 
             problem = "it must be an object with lists such as \"queues\", whose items have text as their names.";
         }
-        catch (DecoderFallbackException)
+        catch (InvalidDataException e)
         {
-            problem = "it is not valid UTF-8; save it in that encoding.";
+            throw new SpecException("RabbitMQ", [$"The definitions cannot be read: {e.Message}"], e);
         }
         catch (JsonException e)
         {

@@ -7,7 +7,7 @@ using RabbitMQ.Client;
 namespace Armadillo.Testing.Kits.Tests;
 
 /// <summary>All tests use one server, which has a queue, a message and a connection of others. Each must leave it as it was.</summary>
-public sealed class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignServer foreign)
+public sealed partial class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignServer foreign)
     : IClassFixture<ExistingRabbitMqTests.ForeignServer>, IAsyncLifetime
 {
     private const string ForeignUser = "ädmin #1";
@@ -90,19 +90,23 @@ public sealed class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignServer fo
         const string Similar = "vhosts/armadillo-0123456789abcdef-lock";
         await foreign.Server.RequestAsync($"PUT {Similar} {{}}");
         await using var killed = await KitTopology.StartAsync(Spec with { VirtualHost = "shop" });
-        var lockHost = $"{killed.Instance.Access["user"]}-lock";
-
-        // All that the server notices of a killed process is the end of its connection.
-        var connection = (await foreign.GetAsync("connections")).AsArray().Single(item => (string?)item!["vhost"] == lockHost)!;
-        await foreign.Server.RequestAsync($"DELETE connections/{Uri.EscapeDataString((string)connection["name"]!)}?disable_stats=true");
-        var isFree = Condition.When(
-            "the lock is free", async (_, _) => ((await foreign.GetAsync($"queues/{lockHost}")).AsArray().Count == 1, ""));
-        await foreign.Topology.WaitAsync(isFree, TimeSpan.FromSeconds(30));
+        await KillAsync(killed.Instance.Access["user"]);
 
         await using var next = await KitTopology.StartAsync(Spec with { VirtualHost = "shop" });
 
         Assert.DoesNotContain(killed.Instance.Access["user"], await foreign.DumpAsync(), StringComparison.Ordinal);
         await foreign.Server.RequestAsync($"DELETE {Similar}");
+    }
+
+    /// <summary>All that the server notices of a killed process is the end of its connection.</summary>
+    private async Task KillAsync(string lease)
+    {
+        var lockHost = $"{lease}-lock";
+        var connection = (await foreign.GetAsync("connections")).AsArray().Single(item => (string?)item!["vhost"] == lockHost)!;
+        await foreign.Server.RequestAsync($"DELETE connections/{Uri.EscapeDataString((string)connection["name"]!)}?disable_stats=true");
+        var isFree = Condition.When(
+            "the lock is free", async (_, _) => ((await foreign.GetAsync($"queues/{lockHost}")).AsArray().Count == 1, ""));
+        await foreign.Topology.WaitAsync(isFree, TimeSpan.FromSeconds(30));
     }
 
     public sealed class ForeignServer : IAsyncLifetime

@@ -110,6 +110,10 @@ public sealed class RabbitMqSpecTests : IDisposable
 
         File.WriteAllText(_file, Definitions, Encoding.Latin1);
         AssertRefused(new() { DefinitionsFile = _file }, "not valid UTF-8");
+        File.WriteAllBytes(_file, [.. Encoding.UTF8.Preamble, .. Encoding.Latin1.GetBytes(Definitions)]);
+        AssertRefused(new() { DefinitionsFile = _file }, "not valid UTF-8");
+        File.WriteAllBytes(_file, Encoding.Unicode.GetBytes("{}"));
+        AssertRefused(new() { DefinitionsFile = _file }, "UTF-16");
         File.WriteAllText(_file, "{\n\"users\": hidden }");
         AssertRefused(new() { DefinitionsFile = _file }, "line 2 is not valid JSON");
     }

@@ -32,13 +32,37 @@ internal sealed class AgencySettings(IReadOnlyList<ArangoServer> agents, Tempora
         }
 
         var changedAgents = GetRunningAgents();
+        if (changedAgents[0].IsExternal && newValues.Keys.Any(DelayOptions.ContainsKey))
+        {
+            throw new TestSkippedException("the agency is run by others and does not report its delays, so they could not be restored");
+        }
+
         var config = (await changedAgents[0].GetAsync(Route, cancellationToken).ConfigureAwait(false))["configuration"];
         var previousValues = newValues.Keys.ToDictionary(name => name, name => ConfigurationKeys.TryGetValue(name, out var key) ? config?[key]?.GetValue<double>() ?? 0 : GetDelay(changedAgents[0], name));
         return await changes.ApplyAsync(
             $"agency configured with {string.Join(", ", newValues.Select(s => FormattableString.Invariant($"{s.Key} {s.Value} s")))}",
             token => SendAsync(changedAgents, newValues, token),
-            token => SendAsync(TemporaryChanges.SelectRunning(changedAgents), previousValues, token),
+            token => Task.WhenAll(TemporaryChanges.SelectRunning(changedAgents).Select(agent => RestoreAsync(agent, token))),
             cancellationToken).ConfigureAwait(false);
+
+        async Task RestoreAsync(ArangoServer agent, CancellationToken token)
+        {
+            var values = new Dictionary<string, double>(previousValues);
+            if (agent.IsExternal)
+            {
+                var current = (await agent.GetAsync(Route, token).ConfigureAwait(false))["configuration"];
+                foreach (var name in newValues.Keys.Where(name => current?[ConfigurationKeys[name]]?.GetValue<double>() != newValues[name]))
+                {
+                    values.Remove(name);
+                    changes.NoteLeftAlone($"the setting {name} of {agent.Name}");
+                }
+            }
+
+            if (values.Count > 0)
+            {
+                await SendAsync([agent], values, token).ConfigureAwait(false);
+            }
+        }
     }
 
     private Task SendAsync(IEnumerable<ArangoServer> runningAgents, Dictionary<string, double> settings, CancellationToken cancellationToken) => Task.WhenAll(runningAgents.Select(async agent =>

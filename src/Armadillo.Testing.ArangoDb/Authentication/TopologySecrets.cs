@@ -85,7 +85,9 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
 
     /// <summary>Returns the superuser token of one topology; null without authentication. Random secrets differ between topologies.</summary>
     public string? GetToken(string topologyDirectory) =>
-        DeploymentToken is not null ? DeploymentToken : isEnabled ? _tokens.GetOrAdd(Trim(File.ReadAllText(GetSecretPath(topologyDirectory))), static secret => CreateToken(secret)) : null;
+        DeploymentToken ?? (isEnabled
+            ? _tokens.GetOrAdd(Trim(TextFile.Read(GetSecretPath(topologyDirectory))), static secret => CreateToken(secret))
+            : null);
 
     /// <inheritdoc cref="GetToken(string)"/>
     public string? GetToken(ConditionContext context) => GetToken(Path.GetDirectoryName(context.Instances[0].Directories.Root)!);
@@ -108,6 +110,13 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
         {
             // A token signed with the user's own secret is not written: a kept directory must not contain it.
             ValidateSecretFile(secretFile);
+            if (!File.ReadAllBytes(secretFile).AsSpan().SequenceEqual(Encoding.UTF8.GetBytes(TextFile.Read(secretFile))))
+            {
+                throw new SpecException("ArangoDB", [
+                    $"JwtSecretFile '{secretFile}' has a byte order mark, which arangod would take for a part of the secret. "
+                    + "Save the file as UTF-8 without one."]);
+            }
+
             return;
         }
 
@@ -131,7 +140,17 @@ internal sealed class TopologySecrets(bool isEnabled, string? secretFile, bool i
             throw new SpecException("ArangoDB", [$"JwtSecretFile is '{path}', which does not exist. Set it to an existing file, or remove it."]);
         }
 
-        if (Encoding.UTF8.GetByteCount(Trim(File.ReadAllText(path))) is var length and not (> 0 and <= MaxSecretLength))
+        string secret;
+        try
+        {
+            secret = Trim(TextFile.Read(path));
+        }
+        catch (InvalidDataException e)
+        {
+            throw new SpecException("ArangoDB", [$"JwtSecretFile cannot be read: {e.Message}"], e);
+        }
+
+        if (Encoding.UTF8.GetByteCount(secret) is var length and not (> 0 and <= MaxSecretLength))
         {
             throw new SpecException("ArangoDB", [$"JwtSecretFile '{path}' contains {length} bytes; a secret has 1 to {MaxSecretLength}."]);
         }

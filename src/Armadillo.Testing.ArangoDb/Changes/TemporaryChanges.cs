@@ -26,6 +26,9 @@ internal sealed class TemporaryChanges(EventLog events)
         return change;
     }
 
+    /// <summary>Says that something on a running deployment is not undone, because somebody else may have done it.</summary>
+    public void NoteLeftAlone(string description) => events.Append(new Note($"{description} is left alone: others may have set it"));
+
     /// <summary>Returns the servers on which a change must be undone: those that run. Others start with their original settings.</summary>
     /// <exception cref="ArangoRequestException">One is suspended and would keep the change. It is undone after the test, when all servers have been resumed.</exception>
     public static List<ArangoServer> SelectRunning(IEnumerable<ArangoServer> servers) =>

@@ -23,6 +23,9 @@ public sealed class FailurePoint : IAsyncDisposable
     /// <summary>Servers on which it was set.</summary>
     public IReadOnlyList<ArangoServer> Servers { get; }
 
+    /// <summary>The servers of a running deployment on which somebody else had already set it. It is not cleared there.</summary>
+    internal IReadOnlyList<ArangoServer> SetByOthers { get; init; } = [];
+
     /// <summary>Whether it was cleared on all its servers.</summary>
     public bool IsCleared => _owner.IsCleared(this);
 

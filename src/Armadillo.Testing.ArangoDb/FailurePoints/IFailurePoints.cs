@@ -32,7 +32,10 @@ public interface IFailurePoints
     /// <exception cref="ArangoRequestException">The server did not answer.</exception>
     Task<IReadOnlyList<string>> ListAsync(ArangoServer server, CancellationToken cancellationToken = default);
 
-    /// <summary>Clears all failure points of the selected servers, whoever set them. Servers that do not run are skipped.</summary>
+    /// <summary>
+    /// Clears all failure points of the selected servers, whoever set them; on a running deployment, only those that were set through this
+    /// object. Servers that do not run are skipped.
+    /// </summary>
     /// <param name="servers">Servers. Default: all.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>
     /// <exception cref="FailurePointException">The build has no failure points, or a server refused.</exception>

@@ -39,7 +39,17 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
     {
         ArgumentNullException.ThrowIfNull(servers);
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
-        var point = new FailurePoint(this, topology.Events, name, servers.SelectFrom(allServers));
+        var selected = servers.SelectFrom(allServers);
+        var setByOthers = new List<ArangoServer>();
+        foreach (var server in selected.Where(server => server.IsExternal && !IsOwn(server, name)))
+        {
+            if ((await ListAsync(server, cancellationToken).ConfigureAwait(false)).Contains(name))
+            {
+                setByOthers.Add(server);
+            }
+        }
+
+        var point = new FailurePoint(this, topology.Events, name, selected) { SetByOthers = setByOthers };
 
         // Registered before the first request, so that the cleanup after the test clears it even when a request fails.
         ImmutableInterlocked.Update(ref _activePoints, points => points.Add(point));
@@ -70,12 +80,13 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
 
     public async Task ClearAsync(ServerSelection? servers, CancellationToken cancellationToken)
     {
-        var clearedServers = await SendToRunningServersAsync(servers, HttpMethod.Delete, "failat", cancellationToken).ConfigureAwait(false);
+        var clearedServers = SelectRunning(servers);
+        await Task.WhenAll(clearedServers.Select(server => ClearAllAsync(server, cancellationToken))).ConfigureAwait(false);
         ImmutableInterlocked.Update(ref _activePoints, points => points.RemoveAll(point => point.Servers.All(clearedServers.Contains)));
     }
 
     public Task ResetRaceControlAsync(ServerSelection? servers, CancellationToken cancellationToken) =>
-        SendToRunningServersAsync(servers, HttpMethod.Delete, "raceControl", cancellationToken);
+        Task.WhenAll(SelectRunning(servers).Select(s => SendOrThrowAsync(s, HttpMethod.Delete, "raceControl", cancellationToken)));
 
     public async Task<CrashReport> CrashAsync(ArangoServer server, CancellationToken cancellationToken)
     {
@@ -107,9 +118,21 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
 
     internal async Task ClearAsync(FailurePoint point, CancellationToken cancellationToken)
     {
-        await Task.WhenAll(point.Servers.Select(server => ClearOnServerAsync(server, point.Name, cancellationToken))).ConfigureAwait(false);
+        // After the point was cleared with all others, somebody else may have set it again.
+        if (IsCleared(point) && point.Servers.Any(server => server.IsExternal))
+        {
+            return;
+        }
+
+        var servers = point.Servers.Except(point.SetByOthers).ToList();
+        await Task.WhenAll(servers.Select(server => ClearOnServerAsync(server, point.Name, cancellationToken))).ConfigureAwait(false);
         ImmutableInterlocked.Update(ref _activePoints, points => points.Remove(point));
-        foreach (var server in point.Servers)
+        foreach (var server in point.SetByOthers)
+        {
+            NoteLeftAlone(server, point.Name);
+        }
+
+        foreach (var server in servers)
         {
             topology.Events.Append(new FaultChanged($"failure point {point.Name} cleared") { Instance = server.Name });
         }
@@ -144,12 +167,34 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
         }
     }
 
-    /// <returns>The servers that received the request.</returns>
-    private async Task<IReadOnlyList<ArangoServer>> SendToRunningServersAsync(ServerSelection? servers, HttpMethod method, string path, CancellationToken cancellationToken)
+    private List<ArangoServer> SelectRunning(ServerSelection? servers) =>
+        [.. (servers ?? ServerSelection.Running).SelectFrom(allServers).Where(server => server.State == InstanceState.Running)];
+
+    private bool IsOwn(ArangoServer server, string name) =>
+        _activePoints.Exists(point => point.Name == name && point.Servers.Except(point.SetByOthers).Contains(server));
+
+    private void NoteLeftAlone(ArangoServer server, string name) =>
+        topology.Events.Append(new Note($"the failure point {name} is left alone: others may have set it") { Instance = server.Name });
+
+    private async Task ClearAllAsync(ArangoServer server, CancellationToken cancellationToken)
     {
-        var runningServers = (servers ?? ServerSelection.Running).SelectFrom(allServers).Where(s => s.State == InstanceState.Running).ToList();
-        await Task.WhenAll(runningServers.Select(s => SendOrThrowAsync(s, method, path, cancellationToken))).ConfigureAwait(false);
-        return runningServers;
+        if (!server.IsExternal)
+        {
+            await SendOrThrowAsync(server, HttpMethod.Delete, "failat", cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        foreach (var name in await ListAsync(server, cancellationToken).ConfigureAwait(false))
+        {
+            if (IsOwn(server, name))
+            {
+                await ClearOnServerAsync(server, name, cancellationToken).ConfigureAwait(false);
+            }
+            else
+            {
+                NoteLeftAlone(server, name);
+            }
+        }
     }
 
     // The whole name, including "::", is one segment of the path.

@@ -24,6 +24,9 @@ public sealed partial class ArangoServer
     /// <summary>The process with its state, log and directories.</summary>
     public Instance Instance { get; }
 
+    /// <summary>Whether it belongs to a running deployment, which others may change at any time.</summary>
+    internal bool IsExternal => Arangod.Address is not null;
+
     /// <summary>Name, for example <c>dbserver-1</c>.</summary>
     public string Name => Instance.Name;
 

@@ -10,16 +10,16 @@ public sealed partial class ArangoCluster
 
     /// <summary>Turns the supervision off, as for planned work on several servers: it neither checks their health nor replaces them.</summary>
     /// <returns>Turns it on again when disposed, at the latest after the test. The cluster itself does so after an hour.</returns>
-    public Task<TemporaryChange> StartMaintenanceAsync(CancellationToken cancellationToken = default) => Changes.ApplyAsync(
+    public Task<TemporaryChange> StartMaintenanceAsync(CancellationToken cancellationToken = default) => StartMaintenanceAsync(
         "maintenance mode of the cluster",
+        AgencyPath.Supervision / "Maintenance",
         token => SendToCoordinatorAsync(HttpMethod.Put, "/_admin/cluster/maintenance", "on", MaintenanceTimeout, token),
-        async token =>
-        {
-            // Through the agency, because no coordinator might be running.
-            await Agency.DeleteAsync(AgencyPath.Supervision / "Maintenance", token).ConfigureAwait(false);
-            await _agency.WaitForAsync(
-                [AgencyPath.Supervision / "State" / "Mode"], "the supervision works again", mode => mode?.ToString() == "Normal" ? null : $"its mode is {mode}", MaintenanceTimeout, token).ConfigureAwait(false);
-        },
+        token => _agency.WaitForAsync(
+            [AgencyPath.Supervision / "State" / "Mode"],
+            "the supervision works again",
+            mode => mode?.ToString() == "Normal" ? null : $"its mode is {mode}",
+            MaintenanceTimeout,
+            token),
         cancellationToken);
 
     /// <summary>Tells the supervision that a database server will be down for a while, so that it is not replaced.</summary>
@@ -30,15 +30,16 @@ public sealed partial class ArangoCluster
     public Task<TemporaryChange> StartMaintenanceAsync(ArangoServer server, CancellationToken cancellationToken = default)
     {
         ValidateServer(server, ArangoRole.DbServer);
-        return Changes.ApplyAsync(
+        return StartMaintenanceAsync(
             $"maintenance mode of {server.Name}",
+            AgencyPath.Target / "MaintenanceDBServers" / server.Id!,
             token => SendToCoordinatorAsync(HttpMethod.Put, $"/_admin/cluster/maintenance/{server.Id}", new JsonObject { ["mode"] = "maintenance" }, MaintenanceTimeout, token),
-            async token =>
-            {
-                await Agency.DeleteAsync(AgencyPath.Target / "MaintenanceDBServers" / server.Id!, token).ConfigureAwait(false);
-                await _agency.WaitForAsync(
-                    [AgencyPath.Current / "MaintenanceDBServers" / server.Id!], $"the maintenance of {server.Name} has ended", entry => entry is null ? null : "it continues", MaintenanceTimeout, token).ConfigureAwait(false);
-            },
+            token => _agency.WaitForAsync(
+                [AgencyPath.Current / "MaintenanceDBServers" / server.Id!],
+                $"the maintenance of {server.Name} has ended",
+                entry => entry is null ? null : "it continues",
+                MaintenanceTimeout,
+                token),
             cancellationToken);
     }
 
@@ -84,5 +85,48 @@ public sealed partial class ArangoCluster
         var outdatedServers = (servers ?? ServerSelection.Running).SelectFrom(Servers).Where(server => server.Arangod != arangod).ToList();
         return new RollingRestart(this, (server, token) => server.UpgradeAsync(arangod, Spec.Options.With(Spec.GetRoleOptions(server.Role)), token))
             .RunAsync(outdatedServers, cancellationToken);
+    }
+
+    /// <summary>Starts a maintenance, and ends it through its key in the agency, because no coordinator might be running by then.</summary>
+    private async Task<TemporaryChange> StartMaintenanceAsync(
+        string description,
+        AgencyPath key,
+        Func<CancellationToken, Task> startAsync,
+        Func<CancellationToken, Task> waitForEndAsync,
+        CancellationToken cancellationToken)
+    {
+        // On a running deployment, the key is ours only if it was absent, and only while it has the deadline that our request gave it.
+        var isOfOthers = IsDeployment && await Agency.ReadAsync(key, cancellationToken).ConfigureAwait(false) is not null;
+        JsonNode? ownValue = null;
+        return await Changes.ApplyAsync(description, ApplyAsync, UndoAsync, cancellationToken).ConfigureAwait(false);
+
+        async Task ApplyAsync(CancellationToken token)
+        {
+            if (isOfOthers)
+            {
+                return;
+            }
+
+            await startAsync(token).ConfigureAwait(false);
+            if (IsDeployment)
+            {
+                ownValue = await Agency.ReadAsync(key, CancellationToken.None).ConfigureAwait(false);
+            }
+        }
+
+        async Task UndoAsync(CancellationToken token)
+        {
+            if (!IsDeployment)
+            {
+                await Agency.DeleteAsync(key, token).ConfigureAwait(false);
+            }
+            else if (ownValue is null || !await Agency.WriteAsync([key.Delete()], [key.Is(ownValue)], token).ConfigureAwait(false))
+            {
+                Changes.NoteLeftAlone($"the {description}");
+                return;
+            }
+
+            await waitForEndAsync(token).ConfigureAwait(false);
+        }
     }
 }

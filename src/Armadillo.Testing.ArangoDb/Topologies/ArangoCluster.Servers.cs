@@ -52,6 +52,11 @@ public sealed partial class ArangoCluster
     public async Task RemoveServerAsync(ArangoServer server, CancellationToken cancellationToken = default)
     {
         ValidateServer(server, ArangoRole.DbServer, ArangoRole.Coordinator);
+        if (IsDeployment)
+        {
+            throw new TestSkippedException($"{Spec.Arangod} is run by others; this library does not remove a server from it");
+        }
+
         var id = server.Id ?? throw new InvalidOperationException($"{server.Name} has no id yet; it has never been part of the cluster.");
         await server.StopAsync(cancellationToken).ConfigureAwait(false);
         await RemoveFromClusterAsync(server.Name, server.Role, id, cancellationToken).ConfigureAwait(false);

@@ -131,11 +131,24 @@ public sealed partial class ArangoCluster
     public Task<TemporaryChange> CleanOutAsync(ArangoServer server, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ValidateServer(server, ArangoRole.DbServer);
-        return Changes.ApplyAsync(
-            $"{server.Name} cleaned out",
-            token => RunJobAsync("cleanOutServer", new JsonObject { ["server"] = server.Id }, timeout, token),
-            token => Agency.WriteAsync([(AgencyPath.Target / "CleanedServers").Erase(server.Id), (AgencyPath.Target / "ToBeCleanedServers").Erase(server.Id)], null, token),
-            cancellationToken);
+        AgencyPath[] lists = [AgencyPath.Target / "CleanedServers", AgencyPath.Target / "ToBeCleanedServers"];
+        return CleanOutUnlessOthersDidAsync();
+
+        async Task<TemporaryChange> CleanOutUnlessOthersDidAsync()
+        {
+            // The undo would take back their decision.
+            var listed = IsDeployment ? await Agency.ReadAsync(lists, cancellationToken).ConfigureAwait(false) : [];
+            if (listed.OfType<JsonArray>().Any(ids => ids.Any(id => $"{id}" == server.Id)))
+            {
+                throw new TestSkippedException($"others have cleaned out {server.Name}, or are doing so");
+            }
+
+            return await Changes.ApplyAsync(
+                $"{server.Name} cleaned out",
+                token => RunJobAsync("cleanOutServer", new JsonObject { ["server"] = server.Id }, timeout, token),
+                token => Agency.WriteAsync([.. lists.Select(list => list.Erase(server.Id))], null, token),
+                cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Returns the jobs of the supervision, including those that have ended.</summary>

@@ -29,8 +29,20 @@ public abstract partial class ArangoTopology
             },
 
             // A restart also resets them to those of the command line.
-            token => Task.WhenAll(TemporaryChanges.SelectRunning(previousLevels.Keys).Select(server => SetAsync(server, previousLevels[server], token))),
+            token => Task.WhenAll(TemporaryChanges.SelectRunning(previousLevels.Keys).Select(server => RestoreAsync(server, token))),
             cancellationToken);
+
+        async Task RestoreAsync(ArangoServer server, CancellationToken token)
+        {
+            var current = server.IsExternal ? await ReadLogLevelAsync(server, topic, token).ConfigureAwait(false) : null;
+            if (current is not null && !current.Equals($"{level}", StringComparison.OrdinalIgnoreCase))
+            {
+                Changes.NoteLeftAlone($"the log level of {topic} on {server.Name}");
+                return;
+            }
+
+            await SetAsync(server, previousLevels[server], token).ConfigureAwait(false);
+        }
 
         Task<ArangoResponse> SetAsync(ArangoServer server, string value, CancellationToken token) =>
             server.SendOrThrowAsync(HttpMethod.Put, LogLevelRoute, new JsonObject { [topic] = value }, token);

@@ -91,6 +91,9 @@ public abstract partial class ArangoTopology : IAsyncDisposable
 
     internal TimeProvider Time { get; }
 
+    /// <summary>Whether others run the servers, and may change them at any time.</summary>
+    internal bool IsDeployment => Spec.Arangod?.Address is not null;
+
     /// <summary>The databases; for the checks after each test.</summary>
     internal DatabaseNames DatabaseNames => field ??= new DatabaseNames(this);
 

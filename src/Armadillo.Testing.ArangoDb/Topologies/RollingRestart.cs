@@ -9,6 +9,12 @@ internal sealed class RollingRestart(ArangoCluster cluster, Func<ArangoServer, C
     /// <param name="cancellationToken">Cancels it between two steps.</param>
     public async Task RunAsync(IReadOnlyList<ArangoServer> servers, CancellationToken cancellationToken)
     {
+        // Before any leadership has moved for a restart that cannot happen.
+        if (servers.FirstOrDefault(server => server.IsExternal) is { } external)
+        {
+            throw new TestSkippedException($"{external.Name} is external; restart is not possible, because this library did not start it.");
+        }
+
         var leader = servers.Any(s => s.Role == ArangoRole.Agent) ? await cluster.Agency.WaitForLeaderAsync(null, cancellationToken).ConfigureAwait(false) : null;
         foreach (var server in servers.OrderBy(s => s.Role).ThenBy(s => s == leader))
         {

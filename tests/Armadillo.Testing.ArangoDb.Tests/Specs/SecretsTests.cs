@@ -75,5 +75,20 @@ public sealed class SecretsTests : IAsyncLifetime
         Assert.Empty(Directory.EnumerateDirectories(_lab.Root));
     }
 
+    [Theory]
+    [InlineData("latin1", "not valid UTF-8")]
+    [InlineData("utf-8", "byte order mark")]
+    [InlineData("utf-16", "byte order mark")]
+    public async Task A_secret_file_in_another_encoding_is_reported(string encoding, string cause)
+    {
+        var path = Path.Combine(_lab.Root, "secret");
+        await File.WriteAllTextAsync(path, "Zürich", System.Text.Encoding.GetEncoding(encoding));
+
+        var problem = await GetProblemAsync(Lab.SingleServer with { JwtSecretFile = path });
+
+        Assert.Contains(path, problem, StringComparison.Ordinal);
+        Assert.Contains(cause, problem, StringComparison.Ordinal);
+    }
+
     private async Task<string> GetProblemAsync(ArangoSpec spec) => Assert.Single((await Assert.ThrowsAsync<SpecException>(() => _lab.PlanAsync(spec))).Problems);
 }

@@ -116,7 +116,8 @@ internal sealed class PostgresLease : IPostgresLease
         var connection = new NpgsqlConnection(builder.ConnectionString);
         await using var closesConnection = connection.ConfigureAwait(false);
         await connection.OpenAsync().ConfigureAwait(false);
-        await new RunCleanup(connection, Credentials, CancellationToken.None).RemoveOwnAsync(databases).ConfigureAwait(false);
+        var cleanup = new RunCleanup(connection, Credentials, CancellationToken.None);
+        _notes.AddRange(await cleanup.RemoveOwnAsync(databases).ConfigureAwait(false));
     }
 
     private SpecException CreateException(string problem) => new(

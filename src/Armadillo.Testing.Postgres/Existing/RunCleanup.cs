@@ -20,7 +20,8 @@ internal sealed class RunCleanup(NpgsqlConnection connection, PostgresAccess acc
     private readonly List<string> _notes = [];
 
     /// <summary>Removes the databases and roles of the current run, and the roles of earlier runs that it has kept in use.</summary>
-    public async Task RemoveOwnAsync(RunDatabases databases)
+    /// <returns>What was left alone, and why.</returns>
+    public async Task<IReadOnlyList<string>> RemoveOwnAsync(RunDatabases databases)
     {
         // Until none is left, because a copy of the template may still be in the making.
         while ((await ListDatabasesAsync().ConfigureAwait(false)).FindAll(databases.Contains) is [_, ..] remaining)
@@ -31,11 +32,18 @@ internal sealed class RunCleanup(NpgsqlConnection connection, PostgresAccess acc
             }
         }
 
+        foreach (var database in (await ListDatabasesAsync().ConfigureAwait(false)).Where(database => database.Owner == access.Names.User))
+        {
+            _notes.Add($"the database '{database.Name}' and its owner were left alone, because nothing proves that the tests created it");
+        }
+
         // A role that stays keeps its mark, so the next run tries again and reports it.
         foreach (var role in await ListRolesOfEndedRunsAsync().ConfigureAwait(false))
         {
             await TryDropAsync(role).ConfigureAwait(false);
         }
+
+        return _notes;
     }
 
     /// <summary>Removes what killed test hosts have left. The current run has created nothing yet.</summary>

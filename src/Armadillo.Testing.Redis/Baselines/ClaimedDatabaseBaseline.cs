@@ -35,8 +35,13 @@ internal sealed class ClaimedDatabaseBaseline(RedisServer server, ClaimedDatabas
         return null;
     }
 
-    public override Task RestoreAsync(CancellationToken cancellationToken) =>
-        database.ReplaceKeysAsync(_restoreCommands, cancellationToken);
+    public override async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        if (await database.TryReplaceKeysAsync(_restoreCommands, cancellationToken).ConfigureAwait(false) is { } doubt)
+        {
+            throw new InvalidOperationException(doubt);
+        }
+    }
 
     /// <summary>Reads the values as a client does, because DEBUG is not for a server that others run.</summary>
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)

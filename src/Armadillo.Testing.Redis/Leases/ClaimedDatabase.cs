@@ -8,7 +8,7 @@ namespace Armadillo.Testing.Redis.Leases;
 /// A numbered database of an existing server that was empty, and that neither another test process nor an application uses. The claim is
 /// a subscription to a channel with its number: it ends with its process, leaves no key, and the server's idle timeout does not apply.
 /// </summary>
-internal sealed class ClaimedDatabase : IAsyncDisposable
+internal sealed class ClaimedDatabase
 {
     public const string ChannelPrefix = "armadillo-testing:database:";
 
@@ -17,8 +17,6 @@ internal sealed class ClaimedDatabase : IAsyncDisposable
 
     /// <summary>A client of others that was seen in this database. Its keys may still be there after it has gone.</summary>
     private ConnectedClient? _visitor;
-
-    private bool _isVisitorReported;
 
     private ClaimedDatabase(ClientWatch clients, int number, RedisConnection subscription) =>
         (_clients, Number, _subscription) = (clients, number, subscription);
@@ -102,8 +100,9 @@ internal sealed class ClaimedDatabase : IAsyncDisposable
     /// Deletes all keys and runs commands, in one transaction. Not with FLUSHDB, which shared servers often disable, and which modules
     /// may take as the order to drop their indexes.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The keys may be those of somebody else.</exception>
-    public async Task ReplaceKeysAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+    /// <returns>Why the keys were left alone; null when they were replaced.</returns>
+    /// <exception cref="InvalidOperationException">The claim is lost, so the keys may be those of somebody else.</exception>
+    public async Task<string?> TryReplaceKeysAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
         // First, because the run that has taken over a lost claim has also removed the user.
         await ThrowIfClaimIsLostAsync(cancellationToken).ConfigureAwait(false);
@@ -115,30 +114,28 @@ internal sealed class ClaimedDatabase : IAsyncDisposable
         await LookForVisitorAsync(connection, cancellationToken).ConfigureAwait(false);
         if (_visitor is not null && keys.Count + commands.Count > 0)
         {
-            _isVisitorReported = true;
-            throw new InvalidOperationException(
-                $"The keys in database {Number} of the server at {_clients.Server.Endpoint.Authority} were left alone, because another "
-                + $"client uses it ({_visitor}). If that client belongs to the tests, give it the fixture's connection string or URL.");
+            return $"the keys in database {Number} of the server at {_clients.Server.Endpoint.Authority} were left alone, because another "
+                + $"client uses it ({_visitor}); a client of the tests must connect with the fixture's connection string or URL";
         }
 
         var deletions = keys.Chunk(1000).Select(chunk => new Command(["DEL", .. chunk]));
         var replies = await connection.SendAsync([new("MULTI"), .. deletions, .. commands, new("EXEC")], cancellationToken)
             .ConfigureAwait(false);
         new Reply(Items: replies).EnsureSuccess();
+        return null;
     }
 
     /// <summary>Empties the database and gives up the claim.</summary>
-    public async ValueTask DisposeAsync()
+    /// <returns>Why the keys were left alone; null when they were deleted.</returns>
+    public async Task<string?> ReleaseAsync()
     {
         using (_subscription)
         {
-            if (!_isVisitorReported)
-            {
-                await ReplaceKeysAsync([], CancellationToken.None).ConfigureAwait(false);
-            }
+            var doubt = await TryReplaceKeysAsync([], CancellationToken.None).ConfigureAwait(false);
 
             // The server would notice the closed connection a little later.
             await _subscription.SendAsync([new Command("UNSUBSCRIBE")], CancellationToken.None).ConfigureAwait(false);
+            return doubt;
         }
     }
 

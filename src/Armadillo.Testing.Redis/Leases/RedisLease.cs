@@ -19,10 +19,18 @@ internal sealed class RedisLease : IServerLease
     private static readonly TimeSpan _maxInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentDictionary<int, ClaimedDatabase> _claimed = [];
+    private readonly ConcurrentQueue<string> _notes = [];
     private readonly ClientWatch _clients;
     private readonly int _databaseCount;
 
-    private RedisLease(ClientWatch clients, int databaseCount) => (_clients, _databaseCount) = (clients, databaseCount);
+    private RedisLease(ClientWatch clients, int databaseCount)
+    {
+        (_clients, _databaseCount) = (clients, databaseCount);
+        if (clients.BlindSpot is { } blindSpot)
+        {
+            _notes.Enqueue(blindSpot);
+        }
+    }
 
     public RedisAddress Server => _clients.Server;
 
@@ -31,7 +39,7 @@ internal sealed class RedisLease : IServerLease
 
     public IReadOnlyDictionary<string, string> Access => Server.Describe(Database.Number);
 
-    public IReadOnlyList<string> Notes => _clients.BlindSpot is { } blindSpot ? [blindSpot] : [];
+    public IReadOnlyList<string> Notes => [.. _notes];
 
     public static async Task<IServerLease> AcquireAsync(RedisAddress server, CancellationToken cancellationToken)
     {
@@ -119,8 +127,13 @@ internal sealed class RedisLease : IServerLease
         static string Format(List<int> numbers) => numbers.Count == 0 ? "none" : string.Join(", ", numbers);
     }
 
-    public Task ReleaseAsync(int number) =>
-        _claimed.TryRemove(number, out var database) ? database.DisposeAsync().AsTask() : Task.CompletedTask;
+    public async Task ReleaseAsync(int number)
+    {
+        if (_claimed.TryRemove(number, out var database) && await database.ReleaseAsync().ConfigureAwait(false) is { } doubt)
+        {
+            _notes.Enqueue(doubt);
+        }
+    }
 
     /// <summary>Lists the first keys of the claimed databases, and nothing of the others.</summary>
     public async Task<IReadOnlyList<string>> DescribeKeysAsync(CancellationToken cancellationToken)

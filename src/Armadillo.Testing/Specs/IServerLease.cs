@@ -9,6 +9,9 @@ public interface IServerLease : IAsyncDisposable
     /// <summary>What tests and other servers get, for example a <c>connectionString</c>. See <see cref="InstanceSpec.Access"/>.</summary>
     IReadOnlyDictionary<string, string> Access { get; }
 
-    /// <summary>Where it differs from the spec, for the output of the test run. Default: nowhere.</summary>
+    /// <summary>
+    /// Where the lease differs from the spec, and what it has left alone. The test run prints these notes after the start, and later ones
+    /// when the lease has been disposed. Default: none.
+    /// </summary>
     IReadOnlyList<string> Notes => [];
 }

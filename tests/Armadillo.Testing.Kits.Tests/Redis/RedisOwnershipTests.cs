@@ -53,25 +53,23 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
                 await queue.StringSetAsync(key, "send the invoice");
             }
 
+            var isVisited = queues.Keys.Any(queue => queue.Database == GetDatabase(run));
             if (step == "kill")
             {
-                // What the server sees of a killed process.
-                var user = run.Server.Instance.Access["user"];
-                await Foreign.ExecuteAsync("CLIENT", "KILL", "USER", user);
-                await using var next = await StartAsync();
-                Assert.DoesNotContain(user, await Foreign.ExecuteAsync("ACL", "USERS"), StringComparison.Ordinal);
+                runs.Remove(run);
+                await KillAsync(run);
             }
-
-            var isVisited = queues.Keys.Any(queue => queue.Database == GetDatabase(run));
-            if (step == "reset" && !isVisited)
+            else if (step == "reset" && !isVisited)
             {
                 await run.ResetAsync();
                 Assert.Null(await run.Server.ExecuteAsync("GET", "order"));
             }
-            else if (step is "reset" or "kill" or "end")
+            else if (step is "reset" or "end")
             {
+                var lease = run.Server.Instance.Plan.Lease!;
                 runs.Remove(run);
-                await EndAsync(run);
+                await run.DisposeAsync();
+                Assert.Equal(isVisited, lease.Notes.Any(note => note.Contains("were left alone", StringComparison.Ordinal)));
             }
 
             await AssertQueuesAsync();
@@ -79,7 +77,7 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
 
         foreach (var run in runs)
         {
-            await EndAsync(run);
+            await run.DisposeAsync();
         }
 
         await AssertQueuesAsync();
@@ -140,14 +138,6 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
 
     private static int GetDatabase(RedisFixture run) => ConfigurationOptions.Parse(run.ConnectionString).DefaultDatabase!.Value;
 
-    private static async Task EndAsync(RedisFixture run)
-    {
-        if (await Record.ExceptionAsync(() => run.DisposeAsync().AsTask()) is { } failure)
-        {
-            Assert.Contains("were left alone", failure.Message, StringComparison.Ordinal);
-        }
-    }
-
     private async Task<RedisFixture> StartAsync()
     {
         var run = new RedisFixture { InitialSpec = Spec };
@@ -155,6 +145,18 @@ public sealed class RedisOwnershipTests : IAsyncLifetime
         await run.ResetAsync();
         await run.Server.ExecuteAsync("SET", "order", "1");
         return run;
+    }
+
+    /// <summary>Closes all connections of a run, which is what the server sees of a killed process, and starts the next run.</summary>
+    private async Task KillAsync(RedisFixture run)
+    {
+        var user = run.Server.Instance.Access["user"];
+        await Foreign.ExecuteAsync("CLIENT", "KILL", "USER", user);
+
+        await using var next = await StartAsync();
+
+        Assert.DoesNotContain(user, await Foreign.ExecuteAsync("ACL", "USERS"), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<TopologyStopException>(() => run.DisposeAsync().AsTask());
     }
 
     /// <summary>Connects an application that polls an empty queue.</summary>

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Chaos.Histories;
 
@@ -48,8 +49,7 @@ internal static class HistoryFile
     /// <exception cref="FormatException">A line is not an operation.</exception>
     public static List<Operation<TInput, TOutput>> Read<TInput, TOutput>(Stream stream)
     {
-        // Text that is not valid must not turn into replacement characters, which would make different values equal.
-        using var reader = new StreamReader(stream, new UTF8Encoding(false, throwOnInvalidBytes: true), leaveOpen: true);
+        using var reader = new StringReader(ReadText(stream));
         var operations = new List<Operation<TInput, TOutput>>();
         var number = 1;
         try
@@ -62,10 +62,6 @@ internal static class HistoryFile
                 }
             }
         }
-        catch (DecoderFallbackException e)
-        {
-            throw new FormatException("The history is not UTF-8, and has no byte order mark.", e);
-        }
         catch (Exception e) when (e is JsonException or OverflowException or NotSupportedException)
         {
             throw new FormatException(
@@ -73,6 +69,21 @@ internal static class HistoryFile
         }
 
         return operations;
+    }
+
+    /// <summary>Text that is not valid must not turn into replacement characters, which would make different values equal.</summary>
+    private static string ReadText(Stream stream)
+    {
+        using var content = new MemoryStream();
+        stream.CopyTo(content);
+        try
+        {
+            return TextFile.Decode(content.GetBuffer().AsSpan(0, (int)content.Length), (stream as FileStream)?.Name ?? "The history");
+        }
+        catch (InvalidDataException e)
+        {
+            throw new FormatException(e.Message, e);
+        }
     }
 
     private static Operation<TInput, TOutput> Parse<TInput, TOutput>(string text)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Containers.Compose;
 
@@ -21,7 +22,7 @@ internal static partial class ComposeText
         ["w"] = 604_800_000,
     };
 
-    /// <summary>Returns the text of a file that is written in UTF-8, or in UTF-16 with a mark at its beginning.</summary>
+    /// <summary>Returns the text of a file in an encoding that <see cref="TextFile"/> accepts.</summary>
     /// <exception cref="SpecException">It cannot be read, or has another encoding.</exception>
     internal static string ReadFile(string file, ComposeProblems problems)
     {
@@ -35,20 +36,12 @@ internal static partial class ComposeText
             throw new SpecException("Compose", [e.Message], e);
         }
 
-        try
+        if (TextFile.FindProblem(bytes, out var text) is var (line, problem))
         {
-            return bytes switch
-            {
-                [0xFF, 0xFE, ..] => Encoding.Unicode.GetString(bytes, 2, bytes.Length - 2),
-                [0xFE, 0xFF, ..] => Encoding.BigEndianUnicode.GetString(bytes, 2, bytes.Length - 2),
-                [0xEF, 0xBB, 0xBF, ..] => new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(bytes, 3, bytes.Length - 3),
-                _ => new UTF8Encoding(false, throwOnInvalidBytes: true).GetString(bytes),
-            };
+            throw problems.CreateException(file, line, problem);
         }
-        catch (DecoderFallbackException e)
-        {
-            throw problems.CreateException(file, bytes.AsSpan(0, e.Index).Count((byte)'\n') + 1, "this character is not UTF-8. Save the file with the encoding UTF-8.", e);
-        }
+
+        return text;
     }
 
     /// <summary>Returns an absolute path. The home directory may be written as <c>~</c>.</summary>

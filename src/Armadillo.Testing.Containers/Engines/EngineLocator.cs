@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Containers.Engines;
@@ -146,7 +147,11 @@ internal static class EngineLocator
     {
         try
         {
-            return JsonNode.Parse(File.ReadAllText(file)) ?? new JsonObject();
+            return JsonNode.Parse(TextFile.ReadLeniently(file)) ?? new JsonObject();
+        }
+        catch (InvalidDataException e)
+        {
+            throw new ProcessLaunchException(e.Message, e);
         }
         catch (System.Text.Json.JsonException e)
         {

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Enumeration;
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Containers.Images;
 
@@ -77,7 +78,18 @@ internal static class BuildContext
 
     private static string Clean(string pattern) => (pattern.StartsWith("./", StringComparison.Ordinal) ? pattern[2..] : pattern).Trim('/');
 
-    private static IReadOnlyList<(Regex Pattern, bool Includes)> ReadRules(string file) => File.Exists(file) ? ParseRules(File.ReadLines(file)) : [];
+    /// <exception cref="InvalidDataException">A rule is in another encoding, so it would not exclude its files.</exception>
+    private static IReadOnlyList<(Regex Pattern, bool Includes)> ReadRules(string file)
+    {
+        if (!File.Exists(file))
+        {
+            return [];
+        }
+
+        var lines = File.ReadAllLines(file);
+        TextFile.ThrowIfMisread(string.Concat(lines.Where(line => !line.TrimStart().StartsWith('#'))), file);
+        return ParseRules(lines);
+    }
 
     /// <summary>One asterisk matches within a directory, two match across directories. Everything below a match matches too.</summary>
     private static Regex ToRegex(string pattern)

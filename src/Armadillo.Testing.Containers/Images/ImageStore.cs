@@ -175,7 +175,7 @@ internal sealed class ImageStore(EngineConnection connection, ContainerOptions o
         {
             cause = new TimeoutException(string.Create(CultureInfo.InvariantCulture, $"not complete after {options.PullTimeout.TotalSeconds:0} s, the option Containers:PullTimeout"), e);
         }
-        catch (Exception e) when (EngineError.IsEngineError(e) || e is UnauthorizedAccessException)
+        catch (Exception e) when (EngineError.IsEngineError(e) || e is UnauthorizedAccessException or InvalidDataException)
         {
             cause = e;
         }

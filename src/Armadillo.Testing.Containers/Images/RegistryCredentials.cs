@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.Kits;
 using Docker.DotNet.Models;
 
 namespace Armadillo.Testing.Containers.Images;
@@ -19,19 +20,20 @@ internal static class RegistryCredentials
             ? configuredDirectory
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".docker");
         var file = Path.Combine(directory, "config.json");
-        return await FindInAsync($"the variable {Variable}", () => Task.FromResult(Environment.GetEnvironmentVariable(Variable))).ConfigureAwait(false)
-            ?? await FindInAsync(file, async () => File.Exists(file) ? await File.ReadAllTextAsync(file, cancellationToken).ConfigureAwait(false) : null).ConfigureAwait(false)
+        return await FindInAsync($"the variable {Variable}", () => Environment.GetEnvironmentVariable(Variable)).ConfigureAwait(false)
+            ?? await FindInAsync(file, () => File.Exists(file) ? TextFile.ReadLeniently(file) : null).ConfigureAwait(false)
             ?? new AuthConfig();
 
-        async Task<AuthConfig?> FindInAsync(string source, Func<Task<string?>> readAsync)
+        async Task<AuthConfig?> FindInAsync(string source, Func<string?> read)
         {
             try
             {
-                return await readAsync().ConfigureAwait(false) is { Length: > 0 } text && JsonNode.Parse(text) is { } configuration
+                return read() is { Length: > 0 } text && JsonNode.Parse(text) is { } configuration
                     ? await FindAsync(configuration, registry, cancellationToken).ConfigureAwait(false)
                     : null;
             }
-            catch (Exception e) when (e is System.Text.Json.JsonException or IOException or UnauthorizedAccessException or FormatException or Win32Exception or TimeoutException or InvalidOperationException)
+            catch (Exception e) when (e is System.Text.Json.JsonException or IOException or UnauthorizedAccessException or FormatException
+                or InvalidDataException or Win32Exception or TimeoutException or InvalidOperationException)
             {
                 // The image may be public; if it is not, the registry's error follows this line.
                 report($"the credentials for {registry} in {source} cannot be used: {e.Message}");

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Postgres.Commands;
 
@@ -44,8 +45,12 @@ internal sealed record ApplicationFile
         try
         {
             file = new FileInfo(path).Length <= MaxLength
-                ? JsonSerializer.Deserialize<ApplicationFile>(File.ReadAllText(path), _options)
+                ? JsonSerializer.Deserialize<ApplicationFile>(TextFile.ReadJson(path), _options)
                 : throw new FormatException($"{path} is larger than 1 MB, so it is no description of an application.");
+        }
+        catch (InvalidDataException e)
+        {
+            throw new FormatException(e.Message, e);
         }
         catch (JsonException e)
         {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tool.Errors;
 
 namespace Armadillo.Testing.Tool.Starting;
@@ -14,12 +15,16 @@ internal static class ServerFile
     {
         try
         {
-            var text = File.ReadAllText(path);
+            var text = TextFile.ReadJson(path);
             using var document = JsonDocument.Parse(text, new JsonDocumentOptions { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true });
             var servers = document.RootElement.ValueKind == JsonValueKind.Array ? JsonSerializer.Deserialize<List<ServerDefinition>>(text, _jsonOptions)! : [JsonSerializer.Deserialize<ServerDefinition>(text, _jsonOptions)!];
             return servers.Find(server => server is { Image: null, Port: not null }) is { Port: var port }
                 ? throw new ToolException($"{path}: 'port' is the port in a container and needs 'image'. A program gets a free port with {{port}} in its arguments; port {port} cannot be fixed.")
                 : new ServerFileSpec(Path.GetFileNameWithoutExtension(path), servers);
+        }
+        catch (InvalidDataException e)
+        {
+            throw new ToolException(e.Message);
         }
         catch (JsonException e)
         {

@@ -1,3 +1,5 @@
+using System.Text;
+using Armadillo.Testing.Kits;
 using Microsoft.Extensions.Configuration;
 
 namespace Armadillo.Testing.Configuration;
@@ -57,10 +59,14 @@ internal sealed class ArmadilloConfiguration
         {
             try
             {
-                using var stream = File.OpenRead(path);
+                using var stream = new MemoryStream(Encoding.UTF8.GetBytes(TextFile.ReadJson(path)));
                 values.Add(new ConfigurationBuilder().AddJsonStream(stream).Build(), path, Path.GetDirectoryName(path)!);
             }
-            catch (Exception e) when (e is FormatException or InvalidDataException or IOException or UnauthorizedAccessException or System.Text.Json.JsonException)
+            catch (InvalidDataException e)
+            {
+                values.Problems.Add(e.Message);
+            }
+            catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException or System.Text.Json.JsonException)
             {
                 values.Problems.Add($"The file {path} cannot be read: {(e.InnerException ?? e).Message}");
             }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text;
+using System.Text.Json;
 
 namespace Armadillo.Testing.Kits;
 
@@ -33,6 +34,20 @@ public static class TextFile
     /// <exception cref="UnauthorizedAccessException">The user may not read it.</exception>
     public static string Read(string path) => Decode(File.ReadAllBytes(path), path);
 
+    /// <summary>Returns the text of a JSON file. Unlike <see cref="Read"/>, it accepts any bytes in comments.</summary>
+    /// <inheritdoc cref="Read"/>
+    public static string ReadJson(string path)
+    {
+        var content = File.ReadAllBytes(path);
+        if (FindProblem(content, out var text) is null)
+        {
+            return text;
+        }
+
+        BlankComments(content);
+        return Decode(content, path);
+    }
+
     /// <summary>Returns the text of a file that is already in memory, without its byte order mark.</summary>
     /// <param name="content">All bytes of the file.</param>
     /// <param name="name">What the message calls the file.</param>
@@ -45,6 +60,24 @@ public static class TextFile
         }
 
         return text;
+    }
+
+    /// <summary>Returns the text of a file in which only ASCII matters. Invalid UTF-8 becomes U+FFFD.</summary>
+    /// <exception cref="InvalidDataException">Even ASCII would be misread; see <see cref="Read"/>.</exception>
+    internal static string ReadLeniently(string path)
+    {
+        var text = File.ReadAllText(path);
+        return text.Contains('\0', StringComparison.Ordinal) ? Read(path) : text;
+    }
+
+    /// <summary>Checks a value from a file that was read leniently, because only some of its content matters.</summary>
+    /// <exception cref="InvalidDataException">The encoding of the file has changed the value; see <see cref="Read"/>.</exception>
+    internal static void ThrowIfMisread(string? value, string path)
+    {
+        if (value.AsSpan().ContainsAny('\uFFFD', '\0'))
+        {
+            _ = Read(path);
+        }
     }
 
     /// <summary>Returns why the content cannot be decoded, for callers that have their own format for messages.</summary>
@@ -93,6 +126,38 @@ public static class TextFile
         }
 
         return (line, $"the text is not valid {encoding.WebName.ToUpperInvariant()}, which its byte order mark announces. {Fix}");
+    }
+
+    /// <summary>Replaces what is not ASCII in comments with spaces.</summary>
+    private static void BlankComments(Span<byte> json)
+    {
+        if (json.StartsWith(_utf8.Preamble))
+        {
+            json = json[_utf8.Preamble.Length..];
+        }
+
+        var options = new JsonReaderOptions { CommentHandling = JsonCommentHandling.Allow, AllowTrailingCommas = true };
+        var reader = new Utf8JsonReader(json, options);
+        try
+        {
+            while (reader.Read())
+            {
+                if (reader.TokenType == JsonTokenType.Comment)
+                {
+                    foreach (ref var character in json[(int)reader.TokenStartIndex..(int)reader.BytesConsumed])
+                    {
+                        if (!Ascii.IsValid(character))
+                        {
+                            character = (byte)' ';
+                        }
+                    }
+                }
+            }
+        }
+        catch (JsonException)
+        {
+            // The caller reports the encoding if that is the cause, and otherwise its parser reports the syntax.
+        }
     }
 
     private static int CountLines(ReadOnlySpan<char> text) => 1 + text.Count('\n') + text.Count('\r') - text.Count("\r\n");

@@ -200,7 +200,8 @@ public sealed class ComposeProjectTests : IDisposable
         Assert.Equal("Käse", Assert.Single(Assert.Single(new ComposeSpec(GetPath("compose.yaml")).ToTopologySpec().Instances).Environment(null!)).Value);
 
         File.WriteAllText(GetPath("compose.yaml"), Text, System.Text.Encoding.Latin1);
-        Assert.Equal([$"{GetPath("compose.yaml")}:2: this character is not UTF-8. Save the file with the encoding UTF-8."], GetProblems());
+        Assert.StartsWith(
+            $"{GetPath("compose.yaml")}:2: the text is not valid UTF-8", Assert.Single(GetProblems()), StringComparison.Ordinal);
     }
 
     private IEnumerable<string> GetProblems() => Assert.Throws<SpecException>(new ComposeSpec(GetPath("compose.yaml")).ToTopologySpec).Problems.Order(StringComparer.Ordinal);

@@ -23,6 +23,21 @@ public sealed class EngineLocatorTests : IDisposable
     }
 
     [Fact]
+    public void The_encoding_of_the_configuration_is_refused_only_where_it_hides_the_context()
+    {
+        const string Configuration = """{ "currentContext": "desktop", "note": "Zürich" }""";
+        var file = Path.Combine(_home, ".docker", "config.json");
+        WriteContext("desktop", "unix:///from/context.sock");
+
+        File.WriteAllBytes(file, Encoding.Latin1.GetBytes(Configuration));
+        Assert.Equal("unix:///from/context.sock (context desktop)", Find(null));
+
+        File.WriteAllBytes(file, Encoding.Unicode.GetBytes(Configuration));
+        var refusal = Assert.Throws<ProcessLaunchException>(() => Find(null));
+        Assert.StartsWith($"{file}, line 1: the text contains a zero byte", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void TLS_uses_the_certificates_of_the_docker_command()
     {
         (_variables["DOCKER_HOST"], _variables["DOCKER_TLS_VERIFY"]) = ("tcp://192.0.2.1:2376", "1");

@@ -1,4 +1,5 @@
 using System.Formats.Tar;
+using System.Text;
 using Armadillo.Testing.Containers.Images;
 
 namespace Armadillo.Testing.Containers.Tests.Images;
@@ -19,6 +20,23 @@ public sealed class BuildContextTests
     [InlineData("# docs\n\n", "# docs", false)]
     public void Files_are_ignored_by_the_rules_of_dockerignore(string rules, string name, bool isIgnored) =>
         Assert.Equal(isIgnored, BuildContext.IsIgnored(BuildContext.ParseRules(rules.Split('\n')), name));
+
+    [Theory]
+    [InlineData("latin1", "# für Zürich\nbin", null)]
+    [InlineData("latin1", "bin\nSchlüssel", "line 2: the text is not valid UTF-8")]
+    [InlineData("utf-16", "secrets", "line 1: the text contains a zero byte")]
+    public async Task A_rule_in_another_encoding_is_refused_but_a_comment_is_not(string encoding, string rules, string? problem)
+    {
+        var root = Directory.CreateTempSubdirectory("context-");
+        await File.WriteAllBytesAsync(Path.Combine(root.FullName, ".dockerignore"), Encoding.GetEncoding(encoding).GetBytes(rules));
+
+        var refusal = await Record.ExceptionAsync(async () =>
+            await (await BuildContext.PackAsync(new ImageBuild(root.FullName), CancellationToken.None)).DisposeAsync());
+
+        root.Delete(recursive: true);
+        Assert.Equal(problem is null, refusal is null);
+        Assert.Contains(problem ?? "", refusal?.Message ?? "", StringComparison.Ordinal);
+    }
 
     /// <summary>Several Dockerfiles may share a directory.</summary>
     [Theory]

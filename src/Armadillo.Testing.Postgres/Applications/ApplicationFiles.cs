@@ -1,11 +1,15 @@
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Postgres.Applications;
 
 /// <summary>The copies of an application's folder. A rebuild makes a new one beside the old one, which stays until the new one runs.</summary>
-internal sealed class ApplicationFiles(ApplicationSpec spec, string root)
+internal sealed partial class ApplicationFiles(ApplicationSpec spec, string root)
 {
     private const string SettingsFile = ".env";
+
+    /// <summary>Linux gives up on a path after as many symbolic links.</summary>
+    private const int MaxLinks = 40;
 
     private int _copyCount;
 
@@ -41,23 +45,30 @@ internal sealed class ApplicationFiles(ApplicationSpec spec, string root)
     public async Task CopyKeptFilesAsync(string previousCopy, CancellationToken cancellationToken)
     {
         await KeepSettingsAsync(Path.Combine(previousCopy, spec.WorkingDirectory, SettingsFile), cancellationToken).ConfigureAwait(false);
-        foreach (var path in spec.KeptPaths)
+        foreach (var path in spec.KeptPaths.Select(Path.TrimEndingDirectorySeparator))
         {
             var (source, target) = (Path.Combine(previousCopy, path), Path.Combine(CurrentCopy!, path));
+
+            // What is outside of the old copy outlives it anyway.
+            if (!Path.Exists(source) || (!IsInside(source, previousCopy) && !IsInside(target, CurrentCopy!)))
+            {
+                continue;
+            }
+
+            ThrowIfOutside(target);
             if (Directory.Exists(source))
             {
-                if (Directory.Exists(target))
-                {
-                    Directory.Delete(target, recursive: true);
-                }
-
+                Delete(target);
                 Directory.CreateDirectory(target);
                 await ServerDirectory.CopyAsync(source, target, cancellationToken).ConfigureAwait(false);
             }
             else if (File.Exists(source))
             {
                 Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-                File.Copy(source, target, overwrite: true);
+
+                // Overwriting would follow a symbolic link.
+                File.Delete(target);
+                File.Copy(source, target);
             }
         }
     }
@@ -85,7 +96,10 @@ internal sealed class ApplicationFiles(ApplicationSpec spec, string root)
             return;
         }
 
-        var keptEntries = (await ReadEntriesAsync(path, cancellationToken).ConfigureAwait(false)).Where(entry => !variables.ContainsKey(GetVariableName(entry)));
+        ThrowIfOutside(path);
+        var keptEntries = await ReadEntriesAsync(path, cancellationToken).ConfigureAwait(false);
+        keptEntries.RemoveAll(entry => variables.ContainsKey(GetVariableName(entry)));
+        ThrowIfMisread(keptEntries, path);
         var text = string.Join('\n', [.. keptEntries, .. variables.Select(variable => $"{variable.Key}={Quote(variable.Value)}"), ""]);
         await SecretFile.WriteAsync(path, text, cancellationToken).ConfigureAwait(false);
     }
@@ -95,10 +109,71 @@ internal sealed class ApplicationFiles(ApplicationSpec spec, string root)
     {
         if (File.Exists(source) && Path.Combine(WorkingDirectory!, SettingsFile) is var target && File.Exists(target))
         {
+            ThrowIfOutside(target);
             var keptEntries = await ReadEntriesAsync(source, cancellationToken).ConfigureAwait(false);
+            ThrowIfMisread(keptEntries, source);
             var names = keptEntries.Select(GetVariableName).ToHashSet(StringComparer.Ordinal);
-            var addedEntries = (await ReadEntriesAsync(target, cancellationToken).ConfigureAwait(false)).Where(entry => !names.Contains(GetVariableName(entry)));
+            var addedEntries = await ReadEntriesAsync(target, cancellationToken).ConfigureAwait(false);
+            addedEntries.RemoveAll(entry => names.Contains(GetVariableName(entry)));
+            ThrowIfMisread(addedEntries, target);
             await SecretFile.WriteAsync(target, string.Join('\n', [.. keptEntries, .. addedEntries, ""]), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The copy has the symbolic links of the folder, which may lead to files of the user.</summary>
+    private void ThrowIfOutside(string path)
+    {
+        if (!IsInside(path, CurrentCopy!))
+        {
+            var problem = $"'{ResolveParent(path)}' would have to be changed, but it is outside of the copy of '{spec.SourceDirectory}'. "
+                + "WorkingDirectory and KeptPaths must stay below that folder, also through symbolic links.";
+            throw new SpecException($"Application '{spec.Name}'", [problem]);
+        }
+    }
+
+    private static bool IsInside(string path, string copy) => (ResolveParent(path) + Path.DirectorySeparatorChar)
+        .StartsWith(ResolveParent(copy) + Path.DirectorySeparatorChar, StringComparison.Ordinal);
+
+    /// <summary>Resolves symbolic links except in the last part, where a link is itself replaced.</summary>
+    private static string ResolveParent(string path, int linkCount = 0)
+    {
+        path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        if (Path.GetDirectoryName(path) is not { } parent)
+        {
+            return path;
+        }
+
+        parent = ResolveParent(parent, linkCount);
+        while (new DirectoryInfo(parent).LinkTarget is { } link)
+        {
+            if (++linkCount > MaxLinks)
+            {
+                throw new IOException($"The symbolic links in '{path}' form a cycle.");
+            }
+
+            parent = ResolveParent(Path.Combine(Path.GetDirectoryName(parent)!, link), linkCount);
+        }
+
+        return Path.Combine(parent, Path.GetFileName(path));
+    }
+
+    /// <summary>Refuses to write back variables that the encoding of their file has changed. Comments do not matter.</summary>
+    private void ThrowIfMisread(List<string> entries, string path)
+    {
+        if (!entries.Exists(entry => WithoutComment().Match(entry).ValueSpan.ContainsAny('\uFFFD', '\0')))
+        {
+            return;
+        }
+
+        try
+        {
+            // The user has to fix the original, not the copy.
+            var original = Path.Combine(spec.SourceDirectory!, spec.WorkingDirectory, SettingsFile);
+            _ = TextFile.Decode(File.ReadAllBytes(path), Path.GetFullPath(original, AppContext.BaseDirectory));
+        }
+        catch (InvalidDataException e)
+        {
+            throw new SpecException($"Application '{spec.Name}'", [e.Message], e);
         }
     }
 
@@ -127,4 +202,7 @@ internal sealed class ApplicationFiles(ApplicationSpec spec, string root)
     }
 
     private static string GetVariableName(string entry) => entry.Split('=')[0].Replace("export ", "", StringComparison.Ordinal).Trim();
+
+    [GeneratedRegex("""^("(\\.|[^"\\])*"|'[^']*'|[^#]|(?<=\S)#)*""", RegexOptions.ExplicitCapture)]
+    private static partial Regex WithoutComment();
 }

@@ -6,15 +6,20 @@ namespace Armadillo.Testing.Postgres.Data;
 /// Keeps prepared data directories for later starts, each under a key for everything that its content depends on. An entry appears complete or not
 /// at all, whatever happens to the test host, and its data never changes. Beside it is a copy for the next start, which only has to rename it.
 /// </summary>
-internal sealed class DataDirectoryCache(string root)
+/// <param name="root">The directory of the entries, which may also hold files of the user.</param>
+/// <param name="isOwnRoot">Whether the library has chosen that directory, and may therefore change its mode.</param>
+internal sealed class DataDirectoryCache(string root, bool isOwnRoot)
 {
     private const int MaxEntries = 10;
+    private const int KeyLength = 32;
     private const string UnfinishedSuffix = ".unfinished";
     private const string NextCopyName = "next";
 
     /// <summary>Directories that are empty in a server that has stopped, or may be.</summary>
     private static readonly string[] _directories =
         ["base/1", "global", "pg_commit_ts", "pg_dynshmem", "pg_logical/mappings", "pg_logical/snapshots", "pg_multixact/members", "pg_notify", "pg_replslot", "pg_serial", "pg_snapshots", "pg_stat", "pg_stat_tmp", "pg_subtrans", "pg_tblspc", "pg_twophase", "pg_wal/archive_status", "pg_xact"];
+
+    private static readonly string[] _entryParts = ["data", NextCopyName, "password"];
 
     /// <summary>A younger entry may still be in use by another test host.</summary>
     private static readonly TimeSpan _minDeletionAge = TimeSpan.FromHours(1);
@@ -25,15 +30,21 @@ internal sealed class DataDirectoryCache(string root)
         var root = directory is not null ? Path.GetFullPath(directory) : Path.Combine(ServerDirectory.Cache, "postgres");
         try
         {
-            ServerDirectory.CreatePrivate(root);
-            var probe = Path.Combine(root, $"{Guid.NewGuid():N}{UnfinishedSuffix}");
+            // An existing directory that the user has chosen keeps its mode. Each entry is private anyway.
+            if (directory is null || !Directory.Exists(root))
+            {
+                ServerDirectory.CreatePrivate(root);
+            }
+
+            var probe = CreateUnfinishedPath(Path.Combine(root, "probe"));
             Directory.CreateDirectory(probe);
             Directory.Delete(probe);
-            return new DataDirectoryCache(root);
+            return new DataDirectoryCache(root, isOwnRoot: directory is null);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return new DataDirectoryCache(Path.Combine(Path.GetTempPath(), $"armadillo-testing-{Environment.UserName}", Migration.Hash([root])));
+            var substitute = Path.Combine(Path.GetTempPath(), $"armadillo-testing-{Environment.UserName}", Migration.Hash([root]));
+            return new DataDirectoryCache(substitute, isOwnRoot: true);
         }
     }
 
@@ -88,7 +99,8 @@ internal sealed class DataDirectoryCache(string root)
 
     private static void Remove(string entry)
     {
-        var unfinished = $"{entry}.{Guid.NewGuid().ToString("N")[..8]}{UnfinishedSuffix}";
+        // Renamed first, so that a later run recognizes the rest of an interrupted deletion.
+        var unfinished = CreateUnfinishedPath(Path.Combine(Path.GetDirectoryName(entry)!, "removed"));
         try
         {
             Directory.Move(entry, unfinished);
@@ -166,10 +178,42 @@ internal sealed class DataDirectoryCache(string root)
         }
     }
 
+    /// <summary>Returns a new path for a directory that may be incomplete. Only the checksum in its name shows that it is ours.</summary>
+    internal static string CreateUnfinishedPath(string entry)
+    {
+        var path = $"{entry}.{Guid.NewGuid().ToString("N")[..8]}";
+        return $"{path}.{GetChecksum(Path.GetFileName(path))}{UnfinishedSuffix}";
+    }
+
+    private static string GetChecksum(string name) => Migration.Hash([nameof(Armadillo), name])[..8];
+
+    private static bool IsUnfinished(DirectoryInfo directory) => directory.Name.Split('.') is [var key, var random, _, _]
+        && directory.Name == $"{key}.{random}.{GetChecksum($"{key}.{random}")}{UnfinishedSuffix}";
+
+    /// <summary>Whether a directory has a key as its name, and exactly the content that all releases give an entry.</summary>
+    private static bool IsEntry(DirectoryInfo directory)
+    {
+        try
+        {
+            return directory.Name.Length == KeyLength && directory.Name.All(char.IsAsciiHexDigitLower)
+                && File.Exists(Path.Combine(directory.FullName, "password"))
+                && File.Exists(Path.Combine(directory.FullName, "data", "PG_VERSION"))
+                && directory.EnumerateFileSystemInfos().All(part => _entryParts.Contains(part.Name));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     private string CreateUnfinishedEntry(string entry)
     {
-        var unfinished = $"{entry}.{Guid.NewGuid().ToString("N")[..8]}{UnfinishedSuffix}";
-        ServerDirectory.CreatePrivate(root);
+        var unfinished = CreateUnfinishedPath(entry);
+        if (isOwnRoot)
+        {
+            ServerDirectory.CreatePrivate(root);
+        }
+
         ServerDirectory.CreatePrivate(unfinished);
         return unfinished;
     }
@@ -202,17 +246,13 @@ internal sealed class DataDirectoryCache(string root)
 
     private void DeleteOldEntries()
     {
-        var entries = new DirectoryInfo(root).GetDirectories().OrderByDescending(entry => entry.LastWriteTimeUtc).ToList();
-        var oldEntries = entries.Where(entry => entry.Name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal)).Concat(entries.Skip(MaxEntries));
-        foreach (var entry in oldEntries.Distinct().Where(entry => TimeProvider.System.GetUtcNow() - entry.LastWriteTimeUtc > _minDeletionAge))
+        var directories = new DirectoryInfo(root).GetDirectories().Where(directory => directory.LinkTarget is null).ToList();
+        var surplus = directories.Where(IsEntry).OrderByDescending(entry => entry.LastWriteTimeUtc).Skip(MaxEntries);
+        foreach (var directory in directories.Where(IsUnfinished).Concat(surplus))
         {
-            try
+            if (TimeProvider.System.GetUtcNow() - directory.LastWriteTimeUtc > _minDeletionAge)
             {
-                entry.Delete(recursive: true);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // Another test host deletes it, too.
+                Remove(directory.FullName);
             }
         }
     }

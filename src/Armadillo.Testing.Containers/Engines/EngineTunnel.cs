@@ -2,6 +2,7 @@ using System.Collections;
 using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing.Containers.Engines;
 
@@ -9,14 +10,14 @@ namespace Armadillo.Testing.Containers.Engines;
 /// A local socket that leads through ssh to the engine of another machine, for addresses such as <c>ssh://user@host</c>: by the docker command there, as
 /// the one here does it, or straight to a socket, when the address names one or there is no such command.
 /// </summary>
-internal sealed class EngineTunnel(string directory, IServerProcess ssh) : IAsyncDisposable
+internal sealed class EngineTunnel(MarkedDirectory directory, IServerProcess ssh) : IAsyncDisposable
 {
     private const string DirectoryPrefix = "armadillo-ssh-";
     private const string DefaultSocketPath = "/var/run/docker.sock";
 
     private ConnectionListener? _dialer;
 
-    private string SocketPath => GetSocketPath(directory);
+    private string SocketPath => GetSocketPath(directory.FullName);
 
     /// <summary>The engine's address on this machine.</summary>
     internal EngineAddress GetLocalAddress(EngineAddress address) => address with { Endpoint = new Uri("unix://" + SocketPath) };
@@ -25,9 +26,10 @@ internal sealed class EngineTunnel(string directory, IServerProcess ssh) : IAsyn
     /// <exception cref="ProcessLaunchException">ssh cannot connect; the message contains its output.</exception>
     internal static async Task<EngineTunnel> OpenAsync(IProcessLauncher processLauncher, EngineAddress address, TimeSpan timeout, TimeProvider time)
     {
-        DeleteAbandonedDirectories();
+        MarkedDirectory.DeleteAbandoned(DirectoryPrefix, minAge: TimeSpan.FromMinutes(1));
         var endpoint = address.Endpoint;
-        var directory = Directory.CreateTempSubdirectory(string.Create(CultureInfo.InvariantCulture, $"{DirectoryPrefix}{Environment.ProcessId}-")).FullName;
+        var markedDirectory = new MarkedDirectory(DirectoryPrefix);
+        var directory = markedDirectory.FullName;
         var log = Path.Combine(directory, "log");
         var host = endpoint.UserInfo.Length > 0 ? $"{endpoint.UserInfo}@{endpoint.Host}" : endpoint.Host;
         string[] port = endpoint.Port > 0 ? ["-p", endpoint.Port.ToString(CultureInfo.InvariantCulture)] : [];
@@ -54,7 +56,7 @@ internal sealed class EngineTunnel(string directory, IServerProcess ssh) : IAsyn
                 StandardErrorPath = log,
             },
             CancellationToken.None).ConfigureAwait(false);
-        var tunnel = new EngineTunnel(directory, ssh);
+        var tunnel = new EngineTunnel(markedDirectory, ssh);
         var startTimestamp = time.GetTimestamp();
         while (!File.Exists(usesSocket ? tunnel.SocketPath : controlPath))
         {
@@ -107,27 +109,8 @@ internal sealed class EngineTunnel(string directory, IServerProcess ssh) : IAsyn
     {
         _dialer?.Dispose();
         await ssh.KillTreeAsync(CancellationToken.None).ConfigureAwait(false);
-        Directory.Delete(directory, recursive: true);
+        directory.Delete();
     }
 
     private static string GetSocketPath(string directory) => Path.Combine(directory, "engine.sock");
-
-    /// <summary>Deletes the directories that killed test hosts left behind.</summary>
-    private static void DeleteAbandonedDirectories()
-    {
-        foreach (var directory in Directory.GetDirectories(Path.GetTempPath(), DirectoryPrefix + "*"))
-        {
-            try
-            {
-                if (int.TryParse(Path.GetFileName(directory)[DirectoryPrefix.Length..].Split('-')[0], CultureInfo.InvariantCulture, out var pid) && ProcessTable.GetStartTicks(pid) is null)
-                {
-                    Directory.Delete(directory, recursive: true);
-                }
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // It belongs to another user.
-            }
-        }
-    }
 }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Tool.Errors;
+using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing.Tool.Managing;
 
@@ -148,9 +149,9 @@ internal static class ManagementCommands
         {
             var page = RunningTopologies.Choose(parseResult.GetValue(topology));
             await StopAsync(page, cancellationToken);
-            if (Directory.Exists(page.Directory))
+            if (WorkspaceRoot.IsWorkspace(page.Directory))
             {
-                Directory.Delete(page.Directory, recursive: true);
+                WritableDirectory.DeleteWorkspace(page.Directory);
             }
         });
         return command;

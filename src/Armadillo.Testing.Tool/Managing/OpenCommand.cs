@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.IO.Compression;
-using Armadillo.Testing.Native;
 using Armadillo.Testing.Tool.Errors;
+using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing.Tool.Managing;
 
@@ -23,30 +23,21 @@ internal static class OpenCommand
                 throw new ToolException($"There is no file '{file.FullName}'. A failed test prints the path of its bundle.");
             }
 
-            DeleteOldBundles();
-            var directory = Directory.CreateTempSubdirectory(Prefix).FullName;
+            // A browser may still show younger bundles.
+            MarkedDirectory.DeleteAbandoned(Prefix, minAge: TimeSpan.FromDays(1));
+            using var directory = new MarkedDirectory(Prefix);
             try
             {
-                ZipFile.ExtractToDirectory(file.FullName, directory);
+                ZipFile.ExtractToDirectory(file.FullName, directory.FullName);
             }
             catch (InvalidDataException e)
             {
                 throw new ToolException($"'{file.FullName}' is not a failure bundle: {e.Message}");
             }
 
-            Show(new Uri(Path.Combine(directory, "index.html")));
+            Show(new Uri(Path.Combine(directory.FullName, "index.html")));
         });
         return command;
-    }
-
-    /// <summary>Deletes what was shown more than a day ago. A browser may still show younger bundles.</summary>
-    private static void DeleteOldBundles()
-    {
-        foreach (var directory in new DirectoryInfo(Path.GetTempPath()).GetDirectories(Prefix + "*").Where(directory => directory.CreationTimeUtc < TimeProvider.System.GetUtcNow().UtcDateTime.AddDays(-1)))
-        {
-            // Some belong to other users.
-            FileErrors.Ignore(() => directory.Delete(recursive: true));
-        }
     }
 
     /// <summary>Prints an address and opens it in the browser, if there is one.</summary>

@@ -1,9 +1,6 @@
-using System.Collections.Concurrent;
-using System.Globalization;
 using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
-using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing.Bundles;
 
@@ -13,67 +10,9 @@ namespace Armadillo.Testing.Bundles;
 /// </summary>
 internal static class FailureBundle
 {
-    /// <summary>Extension of every bundle. Files without it are never deleted.</summary>
-    private const string Extension = ".failure.zip";
-
-    /// <summary>Bundles of earlier runs are deleted when there are more.</summary>
-    private const int MaxBundles = 50;
-    private const string DefaultDirectory = "TestFailures";
     private const long MaxTotalLogBytes = 20 * 1024 * 1024;
     private const long MaxTrafficAndCoreBytes = 1000L * 1000 * 1000;
     private const string PageResourceName = "Armadillo.Testing.Bundles.page.html";
-
-    /// <summary>File systems round times down, by up to 2 s, so a bundle of a parallel test process may seem older than it is.</summary>
-    private static readonly DateTime _startOfRun = TimeProvider.System.GetUtcNow().UtcDateTime - TimeSpan.FromSeconds(2);
-
-    /// <summary>The bundles of this process, which stay whatever time the file system gives them.</summary>
-    private static readonly ConcurrentDictionary<string, bool> _ownPaths = [];
-
-    /// <summary>Returns the path of a test's bundle. Deletes the oldest ones of earlier runs.</summary>
-    public static string PreparePath(string? directory, string test, string topology)
-    {
-        var parent = Directory.CreateDirectory(Path.GetFullPath(directory ?? DefaultDirectory, AppContext.BaseDirectory));
-        foreach (var oldBundle in parent.GetFiles("*" + Extension).OrderByDescending(file => file.LastWriteTimeUtc)
-            .Skip(MaxBundles - 1).Where(file => file.LastWriteTimeUtc < _startOfRun && !_ownPaths.ContainsKey(file.FullName)))
-        {
-            oldBundle.Delete();
-        }
-
-        // Frameworks shorten the names of tests with long parameters, and several topologies may have the same name.
-        var name = SafeName.From(test) + "-" + SafeName.From(topology);
-        for (var number = 1; ; number++)
-        {
-            var file = new FileInfo(Path.Combine(parent.FullName, (number == 1 ? name : string.Create(CultureInfo.InvariantCulture, $"{name}-{number}")) + Extension));
-            if (!_ownPaths.TryAdd(file.FullName, true))
-            {
-                continue;
-            }
-
-            if (file.Exists && file.LastWriteTimeUtc < _startOfRun)
-            {
-                file.Delete();
-            }
-
-            if (TryReserve(file.FullName))
-            {
-                return file.FullName;
-            }
-        }
-    }
-
-    /// <summary>Creates the file, unless another failure of this run has it.</summary>
-    private static bool TryReserve(string path)
-    {
-        try
-        {
-            new FileStream(path, FileMode.CreateNew).Dispose();
-            return true;
-        }
-        catch (IOException) when (File.Exists(path))
-        {
-            return false;
-        }
-    }
 
     /// <summary>Writes the bundle.</summary>
     /// <param name="path">Path of the file to create.</param>

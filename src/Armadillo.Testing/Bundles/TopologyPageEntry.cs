@@ -30,7 +30,13 @@ internal sealed record TopologyPageEntry(string Name, string ServerDescription, 
         {
             try
             {
-                var entry = JsonSerializer.Deserialize(File.ReadAllText(file), TopologyPageEntryJson.Default.TopologyPageEntry)!;
+                var entry = JsonSerializer.Deserialize(File.ReadAllText(file), TopologyPageEntryJson.Default.TopologyPageEntry);
+                if (entry is not { Address.IsAbsoluteUri: true, Token: not null, Directory: not null } || entry.FilePath != file)
+                {
+                    // Somebody else's file.
+                    continue;
+                }
+
                 if (entry.IsRunning())
                 {
                     entries.Add(entry);

@@ -11,8 +11,18 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
 
     private string Data => instance.Directories.Data;
 
-    private string? WhyUnreachable =>
-        instance.Parts.Run?.Process.SharesDirectories == false ? "its container does not share it with this machine" : null;
+    private string? WhyUnreachable
+    {
+        get
+        {
+            if (instance.Parts.Run?.Process.SharesDirectories == false)
+            {
+                return "its container does not share it with this machine";
+            }
+
+            return FindForeignTarget() is { } target ? $"it is a symbolic link to '{target}', which the library did not create" : null;
+        }
+    }
 
     /// <summary>Makes the copy. A running server is suspended meanwhile. When that is impossible, only the restore fails.</summary>
     public async Task SaveAsync(IReadOnlyList<string> excludedFiles, CancellationToken cancellationToken)
@@ -47,7 +57,8 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
 
     /// <summary>Kills the server if it runs, puts the copy back, and starts the server.</summary>
     /// <exception cref="InvalidOperationException">There is no copy; the message says why.</exception>
-    public Task RestoreAsync(CancellationToken cancellationToken) => RestartAsync(_whyMissing, directory, cancellationToken);
+    public Task RestoreAsync(CancellationToken cancellationToken) =>
+        RestartAsync(_whyMissing ?? WhyUnreachable, directory, cancellationToken);
 
     /// <summary>The same with an empty directory.</summary>
     public Task RestartEmptyAsync(CancellationToken cancellationToken) => RestartAsync(WhyUnreachable, source: null, cancellationToken);
@@ -62,6 +73,21 @@ internal sealed class DataDirectorySnapshot(Instance instance, string directory)
         {
             entry.Delete();
         }
+    }
+
+    /// <summary>Returns where the data directory leads if that is outside of the topology's directory.</summary>
+    private string? FindForeignTarget()
+    {
+        if (new DirectoryInfo(Data).LinkTarget is null)
+        {
+            return null;
+        }
+
+        var target = Directory.ResolveLinkTarget(Data, returnFinalTarget: true)!.FullName;
+        var topology = Path.GetDirectoryName(instance.Directories.Root)!;
+
+        // A disk for faults is reached through /proc, so its path has only the unique name of the topology's directory in common.
+        return target.Split(Path.DirectorySeparatorChar).Contains(Path.GetFileName(topology)) ? null : target;
     }
 
     private async Task RestartAsync(string? obstacle, string? source, CancellationToken cancellationToken)

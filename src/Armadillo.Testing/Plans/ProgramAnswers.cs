@@ -195,15 +195,29 @@ internal sealed class ProgramAnswers(IServiceProvider services, string directory
     private ProgramAnswer? Read(string key)
     {
         var path = Path.Combine(directory, key);
+        var answer = ReadFile(path);
+        if (answer is not null)
+        {
+            FileErrors.Ignore(() => File.SetLastWriteTimeUtc(path, TimeProvider.System.GetUtcNow().UtcDateTime));
+        }
+
+        return answer;
+    }
+
+    /// <summary>Whether a file has a key as its name and a response as its content.</summary>
+    private static bool IsOurs(FileInfo file) => Path.GetFileNameWithoutExtension(file.Name) is { Length: 2 * SHA256.HashSizeInBytes } key
+        && (key + file.Extension.TrimStart('.')).All(char.IsAsciiHexDigitLower) && ReadFile(file.FullName) is not null;
+
+    private static ProgramAnswer? ReadFile(string path)
+    {
         try
         {
-            if (!File.Exists(path) || JsonSerializer.Deserialize<ProgramAnswer>(File.ReadAllText(path)) is not { Output: not null } answer)
+            if (File.Exists(path) && JsonSerializer.Deserialize<ProgramAnswer>(File.ReadAllText(path)) is { Output: not null } answer)
             {
-                return null;
+                return answer;
             }
 
-            FileErrors.Ignore(() => File.SetLastWriteTimeUtc(path, TimeProvider.System.GetUtcNow().UtcDateTime));
-            return answer;
+            return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {
@@ -226,7 +240,8 @@ internal sealed class ProgramAnswers(IServiceProvider services, string directory
             var unfinished = Path.Combine(directory, $"{key}.{Guid.NewGuid():N}");
             File.WriteAllText(unfinished, JsonSerializer.Serialize(answer));
             File.Move(unfinished, Path.Combine(directory, key), overwrite: true);
-            foreach (var file in new DirectoryInfo(directory).EnumerateFiles().Where(file => TimeProvider.System.GetUtcNow() - file.LastWriteTimeUtc > _maxAge))
+            var files = new DirectoryInfo(directory).EnumerateFiles();
+            foreach (var file in files.Where(file => TimeProvider.System.GetUtcNow() - file.LastWriteTimeUtc > _maxAge && IsOurs(file)))
             {
                 file.Delete();
             }

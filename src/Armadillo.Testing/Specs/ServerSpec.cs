@@ -190,9 +190,18 @@ public sealed record ServerSpec : ITopologySpec
     {
         foreach (var (name, content) in Files)
         {
-            var path = Path.Combine(context.Self.Directories.Root, name);
+            var root = context.Self.Directories.Root;
+            var (path, text) = (Path.GetFullPath(name, root), Placeholders.Fill(content, context));
+            var isOutside = !path.StartsWith(Path.GetDirectoryName(root) + Path.DirectorySeparatorChar, StringComparison.Ordinal);
+            if (isOutside && File.Exists(path) && await File.ReadAllTextAsync(path, cancellationToken).ConfigureAwait(false) != text)
+            {
+                var problem = $"{nameof(Files)} would replace '{path}', which is outside of the topology's directory. "
+                    + "Use a relative path, and pass it to the server as {directory}/NAME.";
+                throw new SpecException($"Server '{Name}'", [problem]);
+            }
+
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            await File.WriteAllTextAsync(path, Placeholders.Fill(content, context), cancellationToken).ConfigureAwait(false);
+            await File.WriteAllTextAsync(path, text, cancellationToken).ConfigureAwait(false);
         }
     }
 }

@@ -18,10 +18,11 @@ internal static class CoreDumpRetention
         // Somebody else may clean up at the same time; the next crash tries again.
         FileErrors.Ignore(() =>
         {
-            // Directories of other users cannot be read.
+            // Directories of other users cannot be read, and symbolic links lead to files that are not ours.
             var accessible = new EnumerationOptions { IgnoreInaccessible = true };
+            accessible.AttributesToSkip |= FileAttributes.ReparsePoint;
             var total = 0L;
-            var cores = Directory.EnumerateDirectories(root, "armadillo-*").SelectMany(topology => Directory.EnumerateDirectories(topology, "*", accessible))
+            var cores = WorkspaceRoot.FindWorkspaces(root).SelectMany(topology => Directory.EnumerateDirectories(topology, "*", accessible))
                 .SelectMany(instance => Directory.EnumerateFiles(instance, "core*", accessible)).Select(path => new FileInfo(path))
                 .OrderByDescending(file => file.FullName == newest).ThenByDescending(file => file.LastWriteTimeUtc);
             foreach (var core in cores)

@@ -14,10 +14,17 @@ internal sealed class StackReader(IProcessLauncher launcher, TimeProvider time, 
     /// <param name="launchTime">When it was launched. Older core files belong to others with the same pid.</param>
     /// <param name="workingDirectory">Where it ran.</param>
     /// <param name="directories">Receives the core file from the working directory, and a log file with everything that the debugger printed.</param>
+    /// <param name="movesCore">Whether the core file is known to be ours, so that it may leave the working directory.</param>
     /// <param name="timeout">For waiting for the file and reading it.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
     internal async Task<(string? Core, ProcessStacks Stacks)> ReadCoreAsync(
-        int pid, DateTimeOffset launchTime, string workingDirectory, InstanceDirectories directories, TimeSpan timeout, CancellationToken cancellationToken)
+        int pid,
+        DateTimeOffset launchTime,
+        string workingDirectory,
+        InstanceDirectories directories,
+        bool movesCore,
+        TimeSpan timeout,
+        CancellationToken cancellationToken)
     {
         var startTimestamp = time.GetTimestamp();
         TimeSpan Remaining() => timeout - time.GetElapsedTime(startTimestamp) is var remaining && remaining > TimeSpan.Zero ? remaining : TimeSpan.FromMilliseconds(1);
@@ -35,7 +42,11 @@ internal sealed class StackReader(IProcessLauncher launcher, TimeProvider time, 
             return (found.Path, new ProcessStacks { Source = "core file", Problems = found.Problem is { } reason ? [reason] : [], Duration = time.GetElapsedTime(startTimestamp) });
         }
 
-        path = CoreFinder.MoveCore(path, workingDirectory, directories.Root, pid);
+        if (movesCore)
+        {
+            path = CoreFinder.MoveCore(path, workingDirectory, directories.Root, pid);
+        }
+
         var target = new Target(pid, path, File.Exists(program) ? program : null);
         var stacks = await ReadAsync(runner, target, Remaining(), cancellationToken).ConfigureAwait(false);
         return (path, stacks with

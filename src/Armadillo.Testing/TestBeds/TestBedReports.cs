@@ -137,7 +137,7 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
         try
         {
             var test = $"start of {topology.Name}";
-            var path = FailureBundle.PreparePath(options.BundleDirectory, test, topology.Name);
+            var path = BundlePaths.Prepare(options.BundleDirectory, test, topology.Name);
             FailureBundle.Write(path, topology, test, failure, []);
             if (failure is TopologyStartException startException)
             {

@@ -131,16 +131,24 @@ internal static class CrashAnalysis
             return (null, null);
         }
 
+        // In a directory of the user, what looks like the core file of a child may be that of any process.
+        var movesCore = exit.CoreDumped || workingDirectory.StartsWith(parts.Workspace.Directory, StringComparison.Ordinal);
         var directories = instance.Directories;
         if (!wantsStacks)
         {
             var path = CoreFinder.FindExisting(pid, workingDirectory, launchTime);
-            path = path is null ? null : CoreFinder.MoveCore(path, workingDirectory, directories.Root, pid);
+            if (path is not null && movesCore)
+            {
+                path = CoreFinder.MoveCore(path, workingDirectory, directories.Root, pid);
+            }
+
             DeleteOldCores(path);
             return (path, null);
         }
 
-        var found = await parts.Hangs.StackReader.ReadCoreAsync(pid, launchTime, workingDirectory, directories, parts.Hangs.StackTimeout, CancellationToken.None).ConfigureAwait(false);
+        var found = await parts.Hangs.StackReader
+            .ReadCoreAsync(pid, launchTime, workingDirectory, directories, movesCore, parts.Hangs.StackTimeout, CancellationToken.None)
+            .ConfigureAwait(false);
         DeleteOldCores(found.Core);
         return found;
 

@@ -95,7 +95,8 @@ public sealed class Workspace
 
     private void DeleteUserSecrets()
     {
-        var secrets = System.IO.Directory.GetDirectories(Directory).Select(root => new InstanceDirectories(root).UserSecrets);
+        var secrets = new DirectoryInfo(Directory).GetDirectories().Where(root => root.LinkTarget is null)
+            .Select(root => new InstanceDirectories(root.FullName).UserSecrets);
         foreach (var directory in secrets.Where(System.IO.Directory.Exists))
         {
             WritableDirectory.Delete(directory);

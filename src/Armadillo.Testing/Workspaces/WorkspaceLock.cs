@@ -63,6 +63,9 @@ internal sealed class WorkspaceLock : IDisposable
 
     public static bool Exists(string directory) => File.Exists(Path.Combine(directory, FileName));
 
+    /// <summary>Whether the directory itself has an owner file. A symbolic link to such a directory is the user's.</summary>
+    public static bool Marks(string directory) => Exists(directory) && new DirectoryInfo(directory).LinkTarget is null;
+
     public static WorkspaceStatus ReadStatus(string directory) => FileErrors.ReadOr(WorkspaceStatus.InUse, () =>
     {
         using var file = Lock(Path.Combine(directory, FileName), FileMode.Open);

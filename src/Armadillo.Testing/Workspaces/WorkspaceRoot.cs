@@ -1,11 +1,12 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing;
 
 /// <summary>Parent directory of all topologies. Deletes what dead test hosts left behind.</summary>
-internal sealed class WorkspaceRoot(string? directory, Retention retention, int maxKept, TimeProvider time)
+internal sealed partial class WorkspaceRoot(string? directory, Retention retention, int maxKept, TimeProvider time)
 {
     private const string Prefix = "armadillo-";
     private readonly string _directory = Path.GetFullPath(directory ?? Path.GetTempPath());
@@ -18,6 +19,11 @@ internal sealed class WorkspaceRoot(string? directory, Retention retention, int 
     /// <summary>Takes over the directory of a topology whose servers still run.</summary>
     /// <exception cref="IOException">Somebody else has it.</exception>
     public Workspace TakeOver(string path) => new(path, retention, WorkspaceLock.TakeOver(path));
+
+    /// <summary>Returns the directories of topologies. A copy or a renamed one is the user's, although it has an owner file.</summary>
+    public static IEnumerable<string> FindWorkspaces(string root) => Directory.EnumerateDirectories(root, Prefix + "*").Where(IsWorkspace);
+
+    public static bool IsWorkspace(string path) => GeneratedName().IsMatch(Path.GetFileName(path)) && WorkspaceLock.Marks(path);
 
     private Workspace Create(string topologyName, bool isRetry)
     {
@@ -56,7 +62,7 @@ internal sealed class WorkspaceRoot(string? directory, Retention retention, int 
     /// </summary>
     private void Sweep(string newDirectory)
     {
-        var candidates = Directory.EnumerateDirectories(_directory, Prefix + "*").Where(d => d != newDirectory).ToLookup(WorkspaceLock.ReadStatus);
+        var candidates = FindWorkspaces(_directory).Where(d => d != newDirectory).ToLookup(WorkspaceLock.ReadStatus);
         var surplus = candidates[WorkspaceStatus.Kept].OrderByDescending(WorkspaceLock.GetKeptTimeUtc).Skip(maxKept).ToList();
         foreach (var directory in candidates[WorkspaceStatus.Abandoned].Concat(surplus.Where(d => !ProcessTable.HasProcessIn(d))))
         {
@@ -64,6 +70,9 @@ internal sealed class WorkspaceRoot(string? directory, Retention retention, int 
             FileErrors.Ignore(() => WritableDirectory.DeleteWorkspace(directory));
         }
     }
+
+    [GeneratedRegex($"^{Prefix}[A-Za-z0-9._-]+-[0-9]{{8}}-[0-9]{{6}}-[0-9a-f]{{6}}$")]
+    private static partial Regex GeneratedName();
 }
 
 /// <summary>A directory could not be created.</summary>

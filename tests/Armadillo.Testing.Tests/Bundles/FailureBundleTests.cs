@@ -176,22 +176,4 @@ public sealed class FailureBundleTests : IAsyncLifetime
 
         public Task<string?> DescribeAsync(TestIdentity test, CancellationToken cancellationToken) => Task.FromResult<string?>("three orders");
     }
-
-    [Fact]
-    public async Task Old_bundles_are_deleted_but_other_archives_are_kept()
-    {
-        Directory.CreateDirectory(Bundles);
-        for (var number = 0; number < 60; number++)
-        {
-            File.WriteAllText(Path.Combine(Bundles, $"mine-{number}.zip"), "");
-            File.WriteAllText(Path.Combine(Bundles, $"old-{number}.failure.zip"), "");
-            File.SetLastWriteTimeUtc(Path.Combine(Bundles, $"old-{number}.failure.zip"), new DateTime(2020, 1, 1, 0, 0, number, DateTimeKind.Utc));
-        }
-
-        await RunAsync(new FakeTest("Orders.are stored"), TestOutcome.Failed);
-
-        Assert.Equal(60, Directory.GetFiles(Bundles, "mine-*").Length);
-        Assert.Equal(50, Directory.GetFiles(Bundles, "*.failure.zip").Length);
-        Assert.True(File.Exists(Path.Combine(Bundles, "old-59.failure.zip")));
-    }
 }

@@ -50,7 +50,7 @@ public sealed class FailureReportTests : IDisposable
         var paths = new List<string>();
         foreach (var end in "abc")
         {
-            paths.Add(FailureBundle.PreparePath(_root, new string('x', 300) + end, "db"));
+            paths.Add(BundlePaths.Prepare(_root, new string('x', 300) + end, "db"));
 
             // The time of a file says nothing about the run that has written it.
             File.SetLastWriteTimeUtc(paths[^1], DateTime.UnixEpoch);

@@ -79,6 +79,23 @@ public sealed class ProgramAnswersTests : IAsyncLifetime
         Assert.NotEmpty(await AskAsync(program));
     }
 
+    [Fact]
+    public async Task Only_old_responses_are_deleted_from_the_cache()
+    {
+        await AskAsync("date");
+        var response = Assert.Single(Directory.GetFiles(CacheDirectory));
+        string[] names = [new('a', 64), new('b', 64), "saved.json"];
+        var paths = names.Select(name => Path.Combine(CacheDirectory, name)).ToList();
+        File.Copy(response, paths[0]);
+        await File.WriteAllTextAsync(paths[1], "{}");
+        File.Move(response, paths[2]);
+        paths.ForEach(path => File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch));
+
+        await AskAsync("date");
+
+        Assert.Equal([false, true, true], paths.Select(File.Exists));
+    }
+
     /// <summary>Asks as a new test process would.</summary>
     private async Task<string> AskAsync(string program)
     {

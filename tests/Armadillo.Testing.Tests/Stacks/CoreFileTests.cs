@@ -16,8 +16,8 @@ public sealed class CoreFileTests : IAsyncLifetime
     [Fact]
     public async Task Holes_in_core_files_do_not_count_toward_the_size_limit()
     {
-        var older = await WriteCoreDumpAsync("armadillo-older/server", ManyGigabytes);
-        var newest = await WriteCoreDumpAsync("armadillo-newest/server", ManyGigabytes);
+        var older = await WriteCoreDumpAsync("older", ManyGigabytes);
+        var newest = await WriteCoreDumpAsync("newest", ManyGigabytes);
 
         CoreDumpRetention.Apply(_bench.Directory, newest, limit: 1L << 30);
         Assert.True(File.Exists(older));
@@ -46,10 +46,11 @@ public sealed class CoreFileTests : IAsyncLifetime
     }
 
     /// <summary>Writes a real core file and extends it without using disk space.</summary>
-    private async Task<string> WriteCoreDumpAsync(string directory, long length)
+    private async Task<string> WriteCoreDumpAsync(string topology, long length)
     {
-        var directories = new InstanceDirectories(Path.Combine(_bench.Directory, directory));
-        Directory.CreateDirectory(directories.Log);
+        var workspace = new WorkspaceRoot(_bench.Directory, Retention.Keep, maxKept: 20, TimeProvider.System).Create(topology);
+        var directories = workspace.CreateInstanceDirectories("server");
+        workspace.DeleteUnlessKept();
         var process = await _bench.StartAsync("/bin/sleep", "1000");
         var core = await new CoreWriter(_bench.Launcher, TimeProvider.System).WriteAsync("sleeper", process.Identity.Pid, directories, TimeSpan.FromMinutes(1), Workbench.TimeoutToken);
         using var file = File.OpenWrite(core);

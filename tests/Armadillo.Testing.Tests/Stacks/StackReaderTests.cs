@@ -110,7 +110,8 @@ public sealed class StackReaderTests : IAsyncLifetime
         Directory.CreateDirectory(Path.Combine(_bench.Directory, "log"));
 
         var (core, stacks) = await new StackReader(_bench.Launcher, TimeProvider.System)
-            .ReadCoreAsync(process.Identity.Pid, DateTimeOffset.MinValue, _bench.Directory, new(_bench.Directory), TimeSpan.FromMinutes(1), Workbench.TimeoutToken);
+            .ReadCoreAsync(process.Identity.Pid, DateTimeOffset.MinValue, _bench.Directory, new(_bench.Directory), movesCore: true,
+                TimeSpan.FromMinutes(1), Workbench.TimeoutToken);
 
         Assert.NotNull(core);
         Assert.Contains("was cut off", stacks.Problems[0], StringComparison.Ordinal);

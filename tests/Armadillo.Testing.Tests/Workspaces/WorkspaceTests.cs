@@ -172,5 +172,6 @@ public sealed class WorkspaceTests : IDisposable
 
     private WorkspaceRoot CreateRoot(Retention retention) => new(_root, retention, maxKept: 20, new ManualTime());
 
-    private string CreateDirectory(string name) => Directory.CreateDirectory(Path.Combine(_root, name)).FullName;
+    private string CreateDirectory(string name) =>
+        Directory.CreateDirectory(Path.Combine(_root, $"{name}-20200101-000000-abcdef")).FullName;
 }

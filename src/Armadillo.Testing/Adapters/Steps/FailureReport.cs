@@ -143,7 +143,7 @@ internal sealed class FailureReport(Turn turn) : TestStep
 
             // Behind a crash, the exception of the test says little.
             var failure = end.Problems.All.OfType<InstanceCrashedException>().FirstOrDefault() ?? end.Failure ?? (end.Problems.All is [var first, ..] ? first : null);
-            var path = FailureBundle.PreparePath(Options.BundleDirectory, turn.Run.Test.DisplayName, Topology.Name);
+            var path = BundlePaths.Prepare(Options.BundleDirectory, turn.Run.Test.DisplayName, Topology.Name);
             FailureBundle.Write(path, Topology, turn.Run.Test.DisplayName, failure, sections, Options.FullBundles);
             turn.Run.Attach("failure-bundle", path);
         }

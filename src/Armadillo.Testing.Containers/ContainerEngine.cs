@@ -6,6 +6,7 @@ using Armadillo.Testing.Containers.Launch;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing.Containers;
@@ -19,6 +20,7 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
     private readonly ContainerOptions _options = services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.Containers;
     private readonly string _rootDirectory = services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.RootDirectory ?? Path.GetTempPath();
     private readonly TimeProvider _time = services.GetRequiredService<TimeProvider>();
+    private readonly ILogger _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger<ContainerEngine>();
     private readonly IProcessLauncher _processLauncher = services.GetRequiredService<IProcessLauncher>();
     private readonly ConcurrentDictionary<string, Lazy<Task>> _imageTasks = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
@@ -179,7 +181,7 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
                 _shellGuardian = ShellGuardian.TryStart(address, connection.ConnectionLabel);
             }
 
-            _cleanupTask = AbandonedResources.DeleteAsync(client, _time.GetUtcNow());
+            _cleanupTask = new AbandonedResources(client, _time.GetUtcNow(), _logger).DeleteAsync();
             return connection;
         }
         catch (Exception e)

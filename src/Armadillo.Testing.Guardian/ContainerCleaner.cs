@@ -4,8 +4,8 @@ using Armadillo.Testing.Processes.Guarding;
 namespace Armadillo.Testing.Guardian;
 
 /// <summary>
-/// Deletes the containers, networks and volumes of a host that died. They are not below the guardian: the engine owns them, and the label of the
-/// host is all that distinguishes them.
+/// Deletes the containers, networks and volumes of a host that died. They are not below the guardian: the engine owns them, and their labels are
+/// all that distinguishes them.
 /// </summary>
 internal sealed class ContainerCleaner
 {
@@ -79,15 +79,19 @@ internal sealed class ContainerCleaner
     private static int DeleteOnce(EngineSocket engine, string prefix, string label)
     {
         // In this order: networks and volumes can be deleted only when no container uses them.
-        return DeleteListed("containers/json?all=1&", "Id", static id => $"containers/{id}?force=1&v=1")
-            + DeleteListed("networks?", "Id", static id => $"networks/{id}")
-            + DeleteListed("volumes?", "Name", static name => $"volumes/{name}?force=1");
+        return DeleteListed("containers/json?all=1&", "\"/", static name => $"containers/{name}?force=1&v=1")
+            + DeleteListed("networks?", "\"Name\":\"", static name => $"networks/{name}")
+            + DeleteListed("volumes?", "\"Name\":\"", static name => $"volumes/{name}?force=1");
 
-        int DeleteListed(string list, string key, Func<string, string> getTarget)
+        int DeleteListed(string list, string textBeforeName, Func<string, string> getTarget)
         {
-            var response = engine.Request("GET", $"{prefix}/{list}filters=%7B%22label%22%3A%5B%22{label}%22%5D%7D");
-            var found = ExtractValues(response, $"\"{key}\":\"");
-            DeleteEach(engine, found.ConvertAll(value => $"{prefix}/{getTarget(value)}"));
+            var request = $"{prefix}/{list}filters=%7B%22label%22%3A%5B%22{label}%22%5D%7D";
+            var response = Encoding.UTF8.GetString(engine.Request("GET", request));
+
+            // A container of an image that the user has committed from ours inherits the labels. Only ours has the name that they state.
+            var found = ExtractValues(response, "\"armadillo.name\":\"")
+                .FindAll(name => response.Contains($"{textBeforeName}{name}\"", StringComparison.Ordinal));
+            DeleteEach(engine, found.ConvertAll(name => $"{prefix}/{getTarget(name)}"));
             return found.Count;
         }
     }
@@ -115,10 +119,9 @@ internal sealed class ContainerCleaner
     }
 
     /// <summary>Returns the values after a key. A JSON parser would make this program several times as large.</summary>
-    private static List<string> ExtractValues(byte[] response, string key)
+    private static List<string> ExtractValues(string text, string key)
     {
         var values = new List<string>();
-        var text = Encoding.UTF8.GetString(response);
         for (var position = text.IndexOf(key, StringComparison.Ordinal); position >= 0; position = text.IndexOf(key, position, StringComparison.Ordinal))
         {
             position += key.Length;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Armadillo.Testing.Containers.Engines;
 using Docker.DotNet.Models;
 using Xunit.Abstractions;
 
@@ -55,11 +56,12 @@ public sealed class HostDeathTests(ITestOutputHelper output) : ContainerTest
         var name = $"late-{Guid.NewGuid():N}";
         using var client = Engine.Connect();
         using var host = await StartHostAsync(name, $"Running server-{Containers}", launcher: launcher);
-        var labels = (await client.Containers.InspectContainerAsync((await Engine.GetContainerIdsAsync(name))[0])).Config!.Labels;
+        var labels = (await client.Containers.InspectContainerAsync((await Engine.GetContainerIdsAsync(name))[0])).Config!.Labels!;
         await KillAsync(host, name);
 
-        await client.Containers.CreateContainerAsync(new CreateContainerParameters { Name = name, Image = RedisImage, Labels = labels });
-        await client.Networks.CreateNetworkAsync(new NetworksCreateParameters { Name = $"armadillo-{name}", Labels = labels });
+        await client.Containers.CreateContainerAsync(new() { Name = name, Image = RedisImage, Labels = HostLabels.AddName(labels, name) });
+        await client.Networks.CreateNetworkAsync(
+            new() { Name = $"armadillo-{name}", Labels = HostLabels.AddName(labels, $"armadillo-{name}") });
 
         Assert.Empty(await WaitUntilGoneAsync(() => Engine.GetContainerIdsAsync(name), DeletionTimeout));
         Assert.Empty(await WaitUntilGoneAsync(() => Engine.GetNetworkNamesAsync(name), DeletionTimeout));

@@ -23,11 +23,8 @@ internal sealed class EngineConnection(
 
     internal VersionResponse Version { get; } = version;
 
-    /// <summary>The labels of everything that this test host creates, so that it can be found again.</summary>
-    internal IDictionary<string, string> Labels { get; } = labels;
-
     /// <summary>The label that only this connection uses, as <c>name=value</c> for filters.</summary>
-    internal string ConnectionLabel => $"{HostLabels.Connection}={Labels[HostLabels.Connection]}";
+    internal string ConnectionLabel => $"{HostLabels.Connection}={labels[HostLabels.Connection]}";
 
     /// <summary>Whether something could not be deleted.</summary>
     internal bool HasUndeletedResources { get; set; }
@@ -65,6 +62,9 @@ internal sealed class EngineConnection(
     /// and Docker Desktop with Enhanced Container Isolation refuses to share them.
     /// </summary>
     internal bool SharesProcesses => IsOnThisMachine && (!IsRootless || IsPodman);
+
+    /// <summary>Returns the labels for a container, network or volume of this test host, so that it can be found again.</summary>
+    internal IDictionary<string, string> GetLabels(string name) => HostLabels.AddName(labels, name);
 
     /// <summary>Whether a container can mount a path of this machine. If not, its files are copied.</summary>
     internal bool Sees(string path) => IsOnThisMachine && !_hiddenPaths.Any(hidden => path == hidden || path.StartsWith(hidden.TrimEnd('/') + "/", StringComparison.Ordinal));

@@ -15,6 +15,7 @@ internal sealed class ShellGuardian(Process shell) : IDisposable
 
     /// <summary>
     /// Looks again for half a minute: a busy engine completes requests seconds after their sender has died. Arguments: the command, the label.
+    /// Deletes by <see cref="HostLabels.Name"/>, so a resource that has only inherited our labels stays.
     /// </summary>
     private const string PosixScript = """
         trap '' HUP INT TERM
@@ -22,9 +23,14 @@ internal sealed class ShellGuardian(Process shell) : IDisposable
         read -r word; [ "$word" = release ] && exit
         for pause in 0 1 1 2 4 8 16; do
           sleep $pause
-          found=$("$0" ps -aq --filter "label=$1"); [ -z "$found" ] || "$0" rm -f -v $found
-          for found in $("$0" network ls -q --filter "label=$1"); do "$0" network rm $found; done
-          for found in $("$0" volume ls -q --filter "label=$1"); do "$0" volume rm $found; done
+          for id in $("$0" ps -aq --filter "label=$1"); do
+            "$0" rm -f -v "$("$0" container inspect -f '{{index .Config.Labels `armadillo.name`}}' $id)"
+          done
+          for kind in network volume; do
+            for id in $("$0" $kind ls -q --filter "label=$1"); do
+              "$0" $kind rm "$("$0" $kind inspect -f '{{index .Labels `armadillo.name`}}' $id)"
+            done
+          done
         done
         """;
 
@@ -32,10 +38,14 @@ internal sealed class ShellGuardian(Process shell) : IDisposable
         if ([Console]::In.ReadLine() -eq 'release') { exit }
         foreach ($pause in 0, 1, 1, 2, 4, 8, 16) {
           Start-Sleep -Seconds $pause
-          $found = @(& '{0}' ps -aq --filter 'label={1}')
-          if ($found) { & '{0}' rm -f -v $found | Out-Null }
-          & '{0}' network ls -q --filter 'label={1}' | ForEach-Object { & '{0}' network rm $_ | Out-Null }
-          & '{0}' volume ls -q --filter 'label={1}' | ForEach-Object { & '{0}' volume rm $_ | Out-Null }
+          & '{0}' ps -aq --filter 'label={1}' |
+            ForEach-Object { & '{0}' container inspect -f '{{index .Config.Labels `armadillo.name`}}' $_ } |
+            ForEach-Object { & '{0}' rm -f -v $_ | Out-Null }
+          foreach ($kind in 'network', 'volume') {
+            & '{0}' $kind ls -q --filter 'label={1}' |
+              ForEach-Object { & '{0}' $kind inspect -f '{{index .Labels `armadillo.name`}}' $_ } |
+              ForEach-Object { & '{0}' $kind rm $_ | Out-Null }
+          }
         }
         """;
 

@@ -15,16 +15,17 @@ internal static partial class ContainerParameters
     {
         var container = launch.Container!;
         var publishesPorts = networkMode is not ("host" or "none") && !networkMode.StartsWith("container:", StringComparison.Ordinal);
+        var name = CreateName($"{topology}-{launch.Name}");
         var parameters = new CreateContainerParameters
         {
-            Name = CreateName($"{topology}-{launch.Name}"),
+            Name = name,
             Image = container.Spec.Image,
             Entrypoint = launch.FileName.Length > 0 ? [container.Paths.Map(launch.FileName)] : null!,
             Cmd = launch.Arguments.Count > 0 ? [.. launch.Arguments.Select(container.Paths.MapText)] : null!,
             Env = [.. launch.Environment.Select(variable => $"{variable.Key}={container.Paths.MapText(variable.Value)}")],
             User = container.Spec.User ?? (container.RunsAsHostUser ? GetHostUser(connection) : null)!,
             WorkingDir = container.WorkingDirectory is { } directory ? container.Paths.Map(directory) : null!,
-            Labels = container.Spec.Labels.Concat(connection.Labels).ToDictionary(),
+            Labels = container.Spec.Labels.Concat(connection.GetLabels(name)).ToDictionary(),
             AttachStdout = true,
             AttachStderr = true,
             HostConfig = CreateHostConfig(launch, container, publishesPorts, networkMode, sharedResources, connection),

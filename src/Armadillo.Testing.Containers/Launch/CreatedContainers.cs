@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Containers.Engines;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes;
 using Docker.DotNet.Models;
 
@@ -48,6 +49,7 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
         {
             if (launch.Container.Spec.Settings is EngineSettings { Files.Count: > 0 } settings)
             {
+                ThrowIfMountedFileIsReplaced(launch, settings.Files);
                 await ContainerFileCopier.WriteAsync(connection, id, settings.Files).ConfigureAwait(false);
             }
 
@@ -127,6 +129,28 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
             return connection.TryHide(EngineError.Describe(e), GetMountedPaths(launch))
                 ? await CreateAsync(launch, network, predecessorId).ConfigureAwait(false)
                 : throw LaunchErrors.FromEngineError(launch, e);
+        }
+    }
+
+    /// <summary>The engine writes through bind mounts, so a config or secret could replace a file of the user.</summary>
+    private void ThrowIfMountedFileIsReplaced(ProcessLaunch launch, IReadOnlyDictionary<string, string> files)
+    {
+        foreach (var (target, content) in files)
+        {
+            var mount = launch.Container!.Spec.Mounts
+                .Where(mount => $"{target}/".StartsWith($"{mount.Target.TrimEnd('/')}/", StringComparison.Ordinal))
+                .MaxBy(mount => mount.Target.Length);
+            if (mount is null || SharedResources.IsVolume(mount) || !connection.Sees(mount.Source))
+            {
+                continue;
+            }
+
+            var path = Path.GetFullPath(mount.Source + target[mount.Target.TrimEnd('/').Length..]);
+            if (File.Exists(path) && FileErrors.ReadOr(null, () => File.ReadAllText(path)) != content)
+            {
+                var problem = $"the config or secret {target} would replace '{path}' through a mount. Move that file or the target.";
+                throw LaunchErrors.Create(launch, problem);
+            }
         }
     }
 

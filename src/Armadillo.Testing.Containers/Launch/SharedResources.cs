@@ -59,7 +59,14 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
         foreach (var source in mounts.Where(IsVolume).Select(mount => mount.Source).Distinct())
         {
             var driver = settings?.VolumeDrivers.GetValueOrDefault(source);
-            var parameters = new VolumesCreateParameters { Name = GetVolumeName(source), Labels = connection.Labels, Driver = driver?.Name!, DriverOpts = driver?.Options! };
+            var name = GetVolumeName(source);
+            var parameters = new VolumesCreateParameters
+            {
+                Name = name,
+                Labels = connection.GetLabels(name),
+                Driver = driver?.Name!,
+                DriverOpts = driver?.Options!,
+            };
             await _volumes.GetOrAdd(source, _ => new Lazy<Task>(() => connection.Client.Volumes.CreateAsync(parameters))).Value.ConfigureAwait(false);
         }
     }
@@ -115,12 +122,13 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
     {
         var ports = launch.Container!.Ports.Concat(launch.Container.PeersByPort.Keys.Select(port => new PublishedPort(port, port))).Select(ContainerParameters.ToEnginePort).Distinct().ToList();
         var network = await GetNetworkAsync().ConfigureAwait(false);
+        var name = ContainerParameters.CreateName($"{topology}-network");
         var response = await connection.Client.Containers.CreateContainerAsync(new CreateContainerParameters
         {
-            Name = ContainerParameters.CreateName($"{topology}-network"),
+            Name = name,
             Image = launch.Container.Spec.Image,
             Entrypoint = ["sleep", "2147483647"],
-            Labels = connection.Labels,
+            Labels = connection.GetLabels(name),
             ExposedPorts = ports.ToDictionary(port => port, static _ => default(EmptyStruct)),
             HostConfig = new HostConfig
             {
@@ -152,7 +160,7 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
             {
                 Name = _name,
                 Driver = "bridge",
-                Labels = connection.Labels,
+                Labels = connection.GetLabels(_name),
                 EnableIPv6 = addresses.Any(config => config.Subnet?.Contains(':', StringComparison.Ordinal) == true),
                 IPAM = addresses.Count == 0 ? null! : new IPAM { Config = [.. addresses] },
             };

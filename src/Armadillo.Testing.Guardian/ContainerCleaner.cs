@@ -4,8 +4,8 @@ using Armadillo.Testing.Processes.Guarding;
 namespace Armadillo.Testing.Guardian;
 
 /// <summary>
-/// Deletes the containers, networks and volumes of a host that died. They are not below the guardian: the engine owns them, and their labels are
-/// all that distinguishes them.
+/// Deletes the containers, networks and volumes of a host that died. They are not below the guardian: the engine owns them, and
+/// their labels are all that distinguishes them.
 /// </summary>
 internal sealed class ContainerCleaner
 {

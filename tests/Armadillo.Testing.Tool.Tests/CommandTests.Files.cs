@@ -14,6 +14,19 @@ public sealed partial class CommandTests
     }
 
     [Fact]
+    public async Task Removing_a_topology_deletes_its_kept_directory()
+    {
+        var root = Directory.CreateDirectory(Path.Combine(_root, "kept")).FullName;
+        var variables = new Dictionary<string, string> { ["ARMADILLO_ROOT_DIRECTORY"] = root, ["ARMADILLO_RETENTION"] = "Keep" };
+        Assert.Equal(0, (await RunAsync(Start(ToolPath, variables, "up", Spec, "--detach"))).ExitCode);
+        Assert.NotEmpty(Directory.GetDirectories(root));
+
+        Assert.Equal(0, (await RunAsync("rm")).ExitCode);
+
+        Assert.Empty(Directory.GetDirectories(root));
+    }
+
+    [Fact]
     public async Task Listing_topologies_deletes_no_foreign_file()
     {
         var list = Directory.CreateDirectory(Path.Combine(_root, $"armadillo.{Environment.UserName}")).FullName;

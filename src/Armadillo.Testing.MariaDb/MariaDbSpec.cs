@@ -82,6 +82,9 @@ public sealed record MariaDbSpec : ITopologySpec
             ? []
             : [CreateStep("time zones", static (server, token) => new ClientPrograms(server).LoadTimeZonesAsync(token))];
         SeedStep[] database = existing is not null ? [] : [CreateStep(Database ?? DefaultName, CreateLaunch().CreateDatabaseAsync)];
+        SeedStep[] checksum = existing is { Database: not null }
+            ? [CreateStep("checksum", static (server, token) => new MainDatabase(server).RecordContentsAsync(token))]
+            : [];
         SeedStep[] privileges = existing is { IsSuperuser: true }
             ? [CreateStep("privileges", static (server, token) => new MainDatabase(server).PromoteUserAsync(token))]
             : [];
@@ -98,7 +101,7 @@ public sealed record MariaDbSpec : ITopologySpec
                 .. timeZones,
                 .. database,
                 .. Migrations.Select(migration => CreateStep($"migration '{migration.Name}'", migration.RunAsync)),
-                .. privileges,
+                .. checksum, .. privileges,
                 CreateStep("template", static (server, token) => new DatabaseTemplate(server).SaveAsync(token)),
             ],
         };

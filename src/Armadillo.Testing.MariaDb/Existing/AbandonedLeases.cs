@@ -27,6 +27,7 @@ internal static class AbandonedLeases
                 var record = new LeaseRecord(lease);
                 if (await record.IsOriginalAsync(session, cancellationToken).ConfigureAwait(false))
                 {
+                    notes.AddRange(await record.GiveUpChangedDatabasesAsync(session, cancellationToken).ConfigureAwait(false));
                     notes.AddRange(await record.RemoveAllAsync(session, cancellationToken).ConfigureAwait(false));
                 }
 

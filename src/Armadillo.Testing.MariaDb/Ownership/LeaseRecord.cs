@@ -15,6 +15,9 @@ internal sealed class LeaseRecord(string lease)
     public const string Database = "database";
     public const string User = "user";
 
+    /// <summary>The kind of a row whose marker is the hash of a database after its migrations.</summary>
+    private const string Contents = "contents";
+
     /// <summary>The marker of an object with a random name.</summary>
     private const string NoMarker = "";
     private const string UserMarker = "granted";
@@ -75,6 +78,36 @@ internal sealed class LeaseRecord(string lease)
         await WriteAsync(session, User, name, UserMarker, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Records what the migrations have put into a database.</summary>
+    public async Task RecordContentsAsync(SqlSession session, string name, CancellationToken cancellationToken)
+    {
+        var hash = await DatabaseContents.HashAsync(session, name, cancellationToken).ConfigureAwait(false);
+        await WriteAsync(session, Contents, name, hash, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Gives up a database of a killed run if it has a chosen name and was written to. That name is often the one of the development
+    /// database, so the data may be an application's.
+    /// </summary>
+    /// <returns>A note for each such database.</returns>
+    public async Task<List<string>> GiveUpChangedDatabasesAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var notes = new List<string>();
+        var isChosen = $"kind = '{Database}' AND marker <> '{NoMarker}' AND NOT ({Selects(Database, Home)})";
+        foreach (var name in (await ReadAsync(session, isChosen, cancellationToken).ConfigureAwait(false)).Select(row => row[1]))
+        {
+            var recorded = await ReadAsync(session, Selects(Contents, name), cancellationToken).ConfigureAwait(false);
+            var current = await DatabaseContents.HashAsync(session, name, cancellationToken).ConfigureAwait(false);
+            if (current.Length > 0 && !recorded.Exists(row => row[2] == current))
+            {
+                await ForgetDatabaseAsync(session, name, cancellationToken).ConfigureAwait(false);
+                notes.Add($"the database '{name}' of a killed test run has data that somebody else may have written");
+            }
+        }
+
+        return notes;
+    }
+
     /// <summary>Gives up the name of a database that was dropped.</summary>
     public Task ForgetDatabaseAsync(SqlSession session, string name, CancellationToken cancellationToken) =>
         session.ExecuteAsync($"DELETE FROM {Table} WHERE {Selects(Database, name)}", cancellationToken);
@@ -121,7 +154,8 @@ internal sealed class LeaseRecord(string lease)
     /// <returns>A note for each recorded name that somebody else may have used since.</returns>
     public async Task<List<string>> RemoveAllAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        var rows = await ReadAsync(session, $"NOT ({Selects(Database, Home)})", cancellationToken).ConfigureAwait(false);
+        var isObject = $"kind <> '{Contents}' AND NOT ({Selects(Database, Home)})";
+        var rows = await ReadAsync(session, isObject, cancellationToken).ConfigureAwait(false);
         foreach (var row in rows.Where(row => row[0] == User))
         {
             if (await OwnsAsync(session, User, row[1], cancellationToken).ConfigureAwait(false))

@@ -57,6 +57,14 @@ internal sealed class MainDatabase(ServerContext server)
         }
     }
 
+    /// <summary>Records the result of the migrations, so that the run after a kill can tell whether the database has other data.</summary>
+    public async Task RecordContentsAsync(CancellationToken cancellationToken)
+    {
+        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        await using var disposesSession = session.ConfigureAwait(false);
+        await _record.RecordContentsAsync(session, server.Database, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Gives a superuser the global privileges that were withheld from the migrations.</summary>
     public async Task PromoteUserAsync(CancellationToken cancellationToken)
     {

@@ -47,6 +47,19 @@ public sealed class MariaDbOwnershipTests(MariaDbServer host) : IClassFixture<Fo
     }
 
     [Fact]
+    public async Task A_database_of_a_killed_run_stays_when_the_developer_has_written_to_it()
+    {
+        await using var killed = await KitTopology.StartAsync(Named);
+        await _developer.KillAsync(killed);
+        await _developer.RunAsync("UPDATE shop.items SET id = 42");
+
+        await using var next = await KitTopology.StartAsync(_checks.Spec);
+
+        Assert.Equal("42", await _developer.RunAsync("SELECT id FROM shop.items"));
+        Assert.Contains(next.Instance.Plan.Lease!.Notes, note => note.Contains("'shop' of a killed test run", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_marks_of_released_versions_are_reported_but_prove_nothing()
     {
         const string Lease = "armadillo_0123456789ab165b0eda";

@@ -34,6 +34,16 @@ public sealed partial class ForeignServer : IAsyncLifetime
     public Task<object?> RunAsync(string sql, string database = "postgres") =>
         QueryAsync(_server.Access.GetSuperuserDatabase(_server.Port, database).ConnectionString, sql);
 
+    /// <summary>Polls a query until it returns true.</summary>
+    public async Task WaitUntilAsync(string query)
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        while (await RunAsync(query) is not true)
+        {
+            await Task.Delay(25, timeout.Token);
+        }
+    }
+
     private async Task<string> RunDumpToolAsync(string tool, params string[] arguments)
     {
         using var pause = await _server.Queue.PauseAsync();

@@ -48,7 +48,10 @@ internal static class GuardStatements
     /// The cursor shows the rows from before the statement, but with their current <c>xmax</c>. Others change these catalogs at any time,
     /// so a difference counts only if its transaction is in progress: we see such changes only when they are our own.
     /// </remarks>
-    public static string BuildCheck(string statement, string run)
+    /// <param name="statement">The statement of the migration.</param>
+    /// <param name="run">Identifies the run.</param>
+    /// <param name="concernsRoles">Whether it waits for other runs, which may be about to create the same role.</param>
+    public static string BuildCheck(string statement, string run, bool concernsRoles)
     {
         // Dollar quotes pass the bytes of the statement on in any encoding.
         var tag = RandomNumberGenerator.GetHexString(8, lowercase: true);
@@ -59,18 +62,21 @@ internal static class GuardStatements
             DECLARE
                 transaction_id xid8 := pg_current_xact_id();
                 own_database oid := (SELECT oid FROM pg_database WHERE datname = current_database());
-                own_roles oid[] := ARRAY(SELECT oid FROM ({RoleMark.Query}) marked);
-                earlier_roles oid[] := ARRAY(SELECT oid FROM pg_roles);
+                statement text := $statement_{tag}${statement}$statement_{tag}$;
+                own_roles oid[]; earlier_roles oid[];
                 login text := (SELECT usename FROM pg_stat_get_activity(pg_backend_pid()) JOIN pg_user USING (usesysid) WHERE usesuper);
                 session_name text; role_name text; earlier refcursor; earlier_row record; changed text;
                 earlier_contents text[] := ARRAY[]::text[]; replaced_contents text[]; replaced_subjects text[];
             BEGIN
                 IF login IS NOT NULL THEN
                     {BecomeSuperuser}
+                    {(concernsRoles ? $"{RoleMark.LockStatement};" : "")}
+                    own_roles := ARRAY(SELECT oid FROM ({RoleMark.Query}) marked);
+                    earlier_roles := ARRAY(SELECT oid FROM pg_roles);
                     OPEN earlier FOR {ForeignRows};
                     {RestoreIdentity}
                 END IF;
-                EXECUTE $statement_{tag}${statement}$statement_{tag}$;
+                EXECUTE statement;
                 IF login IS NULL THEN
                     RETURN;
                 END IF;
@@ -94,6 +100,7 @@ internal static class GuardStatements
                 IF changed IS NOT NULL THEN
                     {BuildRaise("'change ' || changed")};
                 END IF;
+                {RecordUse};
                 {RestoreIdentity}
             END
             $check_{tag}$
@@ -110,6 +117,23 @@ internal static class GuardStatements
     private static string RestoreIdentity => """
         IF session_name <> login THEN PERFORM set_config('session_authorization', session_name, true); END IF;
         IF role_name <> 'none' THEN PERFORM set_config('role', role_name, true); END IF;
+        """;
+
+    /// <summary>Tells the cleanup which marked roles this run needs, and which of their members a migration has added.</summary>
+    private static string RecordUse => $"""
+        DECLARE used record;
+        BEGIN
+            FOR used IN SELECT rolname FROM ({RoleMark.Query}) marked
+                WHERE strpos(lower(statement), lower(rolname)) > 0 AND (oid, current_database()) NOT IN ({RoleMark.UseQuery})
+            LOOP
+                EXECUTE format('ALTER ROLE %I IN DATABASE %I SET {RoleMark.UseSetting} = on', used.rolname, current_database());
+            END LOOP;
+            FOR used IN SELECT roleid, member FROM pg_auth_members
+                WHERE roleid = ANY (own_roles) AND member <> ALL (own_roles) AND {IsUncommitted("xmin")}
+            LOOP
+                EXECUTE format('ALTER ROLE %I SET {RoleMark.MemberSetting}%s = on', pg_get_userbyid(used.roleid), used.member);
+            END LOOP;
+        END
         """;
 
     private static string BuildRaise(string action) =>

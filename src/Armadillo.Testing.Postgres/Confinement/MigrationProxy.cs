@@ -17,6 +17,7 @@ internal sealed class MigrationProxy : IAsyncDisposable
     private const int GssEncryptionRequest = 80877104;
     private const int CleartextPasswordRequest = 3;
     private const int SaslRequest = 10;
+    private const int BufferSize = 64 * 1024;
 
     /// <summary>Tools such as DbUp connect to it to find out whether their database exists.</summary>
     private const string LookupDatabase = "postgres";
@@ -24,21 +25,23 @@ internal sealed class MigrationProxy : IAsyncDisposable
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _stopSource = new();
     private readonly ServerConnector _connector;
-    private readonly string _database;
+    private readonly PostgresAccess _access;
     private readonly MigrationRules _rules;
     private readonly Task _serving;
 
-    /// <param name="server">The server's address and TLS options.</param>
-    /// <param name="database">The database of the migrations.</param>
-    /// <param name="run">Identifies the run.</param>
-    public MigrationProxy(NpgsqlConnectionStringBuilder server, string database, string run)
+    /// <param name="access">The server. The migrations run in its template.</param>
+    public MigrationProxy(PostgresAccess access)
     {
-        (_connector, _database, _rules) = (new ServerConnector(server), database, new MigrationRules(run));
+        _access = access;
+        _connector = new ServerConnector(access.CreateSuperuserBuilder(OwnDatabase));
+        _rules = new MigrationRules(access.Names.Prefix);
         _listener.Start();
         _serving = AcceptAsync(_stopSource.Token);
     }
 
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+
+    private string OwnDatabase => _access.Names.Template;
 
     /// <summary>Closes all connections.</summary>
     public async ValueTask DisposeAsync()
@@ -136,12 +139,12 @@ internal sealed class MigrationProxy : IAsyncDisposable
     private async Task<WireMessage?> RunSessionAsync(Stream client, CancellationToken cancellationToken)
     {
         var startup = await ReadStartupAsync(client, cancellationToken).ConfigureAwait(false);
-        var database = startup.Code == CancelRequest ? _database : FindDatabase(startup);
+        var database = startup.Code == CancelRequest ? OwnDatabase : FindDatabase(startup);
         if (database == LookupDatabase)
         {
             startup = startup with { Body = [.. startup.Body.AsSpan(..^1), .. "default_transaction_read_only\0on\0\0"u8] };
         }
-        else if (database != _database)
+        else if (database != OwnDatabase)
         {
             var refusal = $"{GuardStatements.Refusal} connect to the database {database}. {GuardStatements.Advice}";
             return WireMessage.CreateFatalError(PostgresErrorCodes.InsufficientPrivilege, refusal);
@@ -156,7 +159,7 @@ internal sealed class MigrationProxy : IAsyncDisposable
                 await LogInAsync(client, server, cancellationToken).ConfigureAwait(false);
             }
 
-            await RelayAsync(client, server, database == _database, cancellationToken).ConfigureAwait(false);
+            await RelayAsync(client, server, database == OwnDatabase, cancellationToken).ConfigureAwait(false);
             return null;
         }
         catch (Exception e) when (e is IOException or SocketException or AuthenticationException or CryptographicException)
@@ -175,15 +178,18 @@ internal sealed class MigrationProxy : IAsyncDisposable
 
         async Task ForwardRequestsAsync(CancellationToken token)
         {
+            // Not disposed, which would close the connection.
+            var requests = new BufferedStream(client, BufferSize);
             while (true)
             {
-                var request = await WireMessage.ReadAsync(client, isFirst: false, token).ConfigureAwait(false);
-                await ApplyRules(request, isOwnDatabase).WriteAsync(server, token).ConfigureAwait(false);
+                var request = await WireMessage.ReadAsync(requests, isFirst: false, token).ConfigureAwait(false);
+                request = await ApplyRulesAsync(request, isOwnDatabase, token).ConfigureAwait(false);
+                await request.WriteAsync(server, token).ConfigureAwait(false);
             }
         }
     }
 
-    private WireMessage ApplyRules(WireMessage request, bool isOwnDatabase)
+    private async Task<WireMessage> ApplyRulesAsync(WireMessage request, bool isOwnDatabase, CancellationToken cancellationToken)
     {
         if (request.Type is not ('Q' or 'P'))
         {
@@ -194,6 +200,11 @@ internal sealed class MigrationProxy : IAsyncDisposable
         var body = request.Text;
         var start = request.Type == 'P' ? body.IndexOf('\0', StringComparison.Ordinal) + 1 : 0;
         var end = body.IndexOf('\0', start);
-        return WireMessage.FromText(request.Type, body[..start] + _rules.Apply(body[start..end], isOwnDatabase) + body[end..]);
+        var sql = body[start..end];
+        var replacement = isOwnDatabase
+            ? null
+            : await TemplateRecreation.TryRunAsync(sql, _access, cancellationToken).ConfigureAwait(false);
+        replacement ??= _rules.Apply(sql, isOwnDatabase);
+        return replacement == sql ? request : WireMessage.FromText(request.Type, body[..start] + replacement + body[end..]);
     }
 }

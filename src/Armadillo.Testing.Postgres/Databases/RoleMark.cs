@@ -8,6 +8,24 @@ internal static class RoleMark
 {
     public const string Setting = "armadillo.run";
 
+    /// <summary>A setting of a role in the template of each run whose migrations name the role.</summary>
+    public const string UseSetting = "armadillo.used";
+
+    /// <summary>With an OID appended, a setting of a role to which a migration has added that member.</summary>
+    public const string MemberSetting = "armadillo.member_";
+
+    /// <summary>
+    /// Lets one run at a time create or drop roles, until its transaction ends. Unlike an advisory lock, it holds across databases. Its
+    /// mode does not block the statements of others.
+    /// </summary>
+    public const string LockStatement = "LOCK TABLE pg_authid IN SHARE UPDATE EXCLUSIVE MODE";
+
+    /// <summary>A query for the roles that migrations name, with the columns <c>setrole</c> and <c>datname</c>, their template.</summary>
+    public const string UseQuery = $"""
+        SELECT setrole, datname FROM pg_db_role_setting JOIN pg_database ON oid = setdatabase
+        WHERE '{UseSetting}=on' = ANY (setconfig) AND datname LIKE 'armadillo%template'
+        """;
+
     /// <summary>A query for the roles with a valid mark, with the columns <c>oid</c>, <c>rolname</c> and <c>run</c>.</summary>
     public const string Query = $$"""
         SELECT oid, rolname::text, run

@@ -91,11 +91,20 @@ internal sealed class PostgresLease : IPostgresLease
         var earlierRoles = await QueryAsync("SELECT oid::text FROM pg_roles", cancellationToken).ConfigureAwait(false);
 
         // It stays open until the template is complete, so that a transaction which a migration has left open is noticed.
-        var proxy = new MigrationProxy(Credentials.CreateSuperuserBuilder(Names.Template), Names.Template, Names.Prefix);
+        var proxy = new MigrationProxy(Credentials);
         await using (proxy.ConfigureAwait(false))
         {
             var confined = Credentials with { Port = proxy.Port, Address = Credentials.Address.ThroughProxy() };
-            await TemplateDatabase.MigrateAsync(plan, confined, server, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await TemplateDatabase.MigrateAsync(plan, confined, server, cancellationToken).ConfigureAwait(false);
+            }
+            catch (MigrationException e) when (_notes.Count > 0)
+            {
+                // What was left alone may be the cause, such as a role that already exists.
+                throw new MigrationException($"{e.Message}\nOn this server, {string.Join("; ", _notes)}.", e.InnerException);
+            }
+
             await TemplateDatabase.CompleteAsync(Credentials, FilterRolesOfMigrations(earlierRoles), "wal_log", cancellationToken)
                 .ConfigureAwait(false);
         }
@@ -219,13 +228,14 @@ internal sealed class PostgresLease : IPostgresLease
 
     /// <summary>
     /// Returns a condition on <c>pg_roles</c> for those that the tests may use with SET ROLE: the ones that the migrations have created,
-    /// and the ones in the template that are new or that they have created in another run.
+    /// in this or another run, and the new ones in the template.
     /// </summary>
     private string FilterRolesOfMigrations(List<string> earlierRoles) =>
         $"""
-        (oid IN ({RoleMark.SelectRoles(Names.Prefix)}) OR oid IN ({SelectRolesOfTemplate()}) AND (
-            oid NOT IN ({string.Join(", ", earlierRoles)}) OR oid IN (SELECT oid FROM ({RoleMark.Query}) marked)
-            OR starts_with(shobj_description(oid, 'pg_authid'), '{RunCleanup.SessionPrefix}')))
+        (oid IN ({RoleMark.SelectRoles(Names.Prefix)}) OR (oid, '{Names.Template}'::name) IN ({RoleMark.UseQuery})
+            OR oid IN ({SelectRolesOfTemplate()}) AND (
+                oid NOT IN ({string.Join(", ", earlierRoles)}) OR oid IN (SELECT oid FROM ({RoleMark.Query}) marked)
+                OR starts_with(shobj_description(oid, 'pg_authid'), '{RunCleanup.SessionPrefix}')))
         """;
 
     private string SelectRolesOfTemplate() =>

@@ -38,11 +38,7 @@ internal sealed class RunCleanup(NpgsqlConnection connection, PostgresAccess acc
         }
 
         // A role that stays keeps its mark, so the next run tries again and reports it.
-        foreach (var role in await ListRolesOfEndedRunsAsync().ConfigureAwait(false))
-        {
-            await TryDropAsync(role).ConfigureAwait(false);
-        }
-
+        await DropRolesAsync(await ListRolesOfEndedRunsAsync().ConfigureAwait(false)).ConfigureAwait(false);
         return _notes;
     }
 
@@ -62,9 +58,11 @@ internal sealed class RunCleanup(NpgsqlConnection connection, PostgresAccess acc
             await RemoveAbandonedDatabasesAsync(run).ConfigureAwait(false);
         }
 
-        foreach (var role in roles)
+        // A database that stays explains why its roles do, and they can go when the developer has dropped it.
+        var hasLeftDatabases = _notes.Count > 0;
+        foreach (var role in await DropRolesAsync(roles).ConfigureAwait(false))
         {
-            if (!await TryDropAsync(role).ConfigureAwait(false))
+            if (!hasLeftDatabases)
             {
                 await GiveUpAsync(role).ConfigureAwait(false);
             }
@@ -127,28 +125,51 @@ internal sealed class RunCleanup(NpgsqlConnection connection, PostgresAccess acc
             }
         }
 
-        return "it has data that somebody else may have written; drop it if you do not need it";
+        return "it has data that somebody else may have written; drop it, or rename it to keep it";
     }
 
-    /// <returns>Whether the role is gone. It stays while it has objects, privileges, members or sessions outside of the run.</returns>
-    private async Task<bool> TryDropAsync(MarkedRole role)
+    /// <returns>Those that stay.</returns>
+    private async Task<List<MarkedRole>> DropRolesAsync(List<MarkedRole> roles)
     {
-        var users = await QueryAsync(
-            $"""
-            SELECT member::text FROM pg_auth_members
-            WHERE roleid = {role.Id} AND member NOT IN (SELECT oid FROM pg_roles WHERE rolsuper UNION SELECT oid FROM ({RoleMark.Query}) m)
-            UNION ALL SELECT pid::text FROM pg_stat_activity WHERE usesysid = {role.Id}
-            """).ConfigureAwait(false);
-
-        // Pools may keep idle sessions of the tests' user, but nobody else has a reason to use its unique name.
-        if (users.Count > 0 && role.Name != role.Run && role.Name != access.Names.User)
+        var remaining = new List<MarkedRole>();
+        foreach (var role in roles)
         {
-            return false;
+            if (!await TryDropAsync(role).ConfigureAwait(false))
+            {
+                remaining.Add(role);
+            }
         }
 
+        // A role that has granted a membership can go only after those roles.
+        return remaining.Count == roles.Count ? remaining : await DropRolesAsync(remaining).ConfigureAwait(false);
+    }
+
+    /// <returns>Whether the role is gone. It stays while another run needs it, or others have given it objects or members.</returns>
+    private async Task<bool> TryDropAsync(MarkedRole role)
+    {
+        var isInUse = $"""
+            EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = {role.Id})
+            OR EXISTS (SELECT FROM ({RoleMark.UseQuery}) used WHERE setrole = {role.Id})
+            OR EXISTS (
+                SELECT FROM pg_auth_members JOIN pg_roles granted ON granted.oid = roleid
+                WHERE roleid = {role.Id} AND concat('{RoleMark.MemberSetting}', member, '=on') <> ALL (granted.rolconfig)
+                    AND member NOT IN (SELECT oid FROM pg_roles WHERE rolsuper UNION SELECT oid FROM ({RoleMark.Query}) marked))
+            """;
+
+        // Pools may keep idle sessions of the tests' user, which nobody else needs.
+        var isTestUser = role.Name == role.Run || role.Name == access.Names.User;
+        var drop = $"""
+            BEGIN
+                SET LOCAL lock_timeout = '5s';
+                {(isTestUser ? "" : $"{RoleMark.LockStatement}; IF {isInUse} THEN RAISE object_in_use; END IF;")}
+                IF EXISTS (SELECT FROM pg_roles WHERE oid = {role.Id}) THEN
+                    DROP ROLE {PostgresAccess.Quote(role.Name)};
+                END IF;
+            END
+            """;
         try
         {
-            await ExecuteAsync($"DROP ROLE IF EXISTS {PostgresAccess.Quote(role.Name)}").ConfigureAwait(false);
+            await ExecuteAsync($"DO {SqlText.Literal(drop)}").ConfigureAwait(false);
             return true;
         }
         catch (PostgresException)

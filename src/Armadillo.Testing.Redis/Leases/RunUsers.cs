@@ -25,8 +25,11 @@ internal static class RunUsers
         RedisAddress server, RedisConnection connection, CancellationToken cancellationToken)
     {
         var name = AppendChecksum(Prefix + RandomNumberGenerator.GetHexString(PartLength, lowercase: true));
-        Command[] questions = [new("CLIENT", "SETNAME", name), new("ACL", "LIST")];
-        if (await connection.SendAsync(questions, cancellationToken).ConfigureAwait(false) is not [{ Error: null }, { Items: { } lines }])
+
+        // DELUSER only shows whether the user could be removed again.
+        Command[] questions = [new("CLIENT", "SETNAME", name), new("ACL", "DELUSER", name), new("ACL", "LIST")];
+        var replies = await connection.SendAsync(questions, cancellationToken).ConfigureAwait(false);
+        if (replies is not [{ Error: null }, { Error: null }, { Items: { } lines }])
         {
             return null;
         }

@@ -9,12 +9,14 @@ internal sealed class HeldLease(string instance, IServerLease lease, TimeProvide
 {
     private static readonly TimeSpan _releaseTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Those that the start of the topology reports.</summary>
-    private readonly List<string> _firstNotes = [.. lease.Notes];
+    private readonly HashSet<string> _reportedNotes = [];
 
     private int _isReleased;
 
     public IServerLease Lease => lease;
+
+    /// <summary>Returns the notes that nobody has reported yet.</summary>
+    public List<string> TakeNotes() => [.. lease.Notes.Where(_reportedNotes.Add)];
 
     public async Task ReleaseAsync()
     {
@@ -28,7 +30,7 @@ internal sealed class HeldLease(string instance, IServerLease lease, TimeProvide
             _ => lease.DisposeAsync().AsTask(),
             Deadline.After(_releaseTimeout, time),
             CancellationToken.None).ConfigureAwait(false);
-        foreach (var note in lease.Notes.Except(_firstNotes))
+        foreach (var note in TakeNotes())
         {
             ConsoleLine.WriteAlways($"[{instance}] {note}");
         }

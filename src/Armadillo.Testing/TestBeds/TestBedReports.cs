@@ -90,7 +90,7 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
 
         foreach (var instance in topology.Instances)
         {
-            foreach (var note in instance.Plan.Lease?.Notes ?? [])
+            foreach (var note in instance.Plan.HeldLease?.TakeNotes() ?? [])
             {
                 topology.Events.Append(new Note(note) { Instance = instance.Name });
                 ConsoleLine.Write($"[{topology.Name}] {instance.Name}: {note}");

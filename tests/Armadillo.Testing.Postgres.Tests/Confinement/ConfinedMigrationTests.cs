@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.EntityFrameworkCore;
 using Npgsql;
 using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 
@@ -28,12 +29,15 @@ public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixtur
         [
             ("\\connect test_1\nDROP TABLE invoices", "connect to the database test_1"),
             ("\\c postgres\nCREATE TABLE stray ()", "run: CREATE TABLE stray"),
+            ("\\c postgres\nSET default_transaction_read_only = off; SELECT 1 INTO stray", "run: SET default_transaction_read_only"),
             ("CREATE DATABASE shop", "run: CREATE DATABASE shop"),
             ($"\\set file '{include}'\n\\i :file", "run: drop  database test_1"),
             ("SELECT 'DROP' || ' DATABASE test_1' \\gexec", "run: DROP DATABASE test_1"),
             ("ALTER SYSTEM SET work_mem = 99", "run: ALTER SYSTEM"),
             ("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = 'test_1'", "run: SELECT pg_terminate_backend"),
             ("CREATE EXTENSION dblink; DO $$ BEGIN PERFORM dblink_exec('dbname=test_1', 'DROP TABLE invoices'); END $$", "run: DO"),
+            ("CREATE TABLE t AS SELECT * FROM dblink('dbname=test_1', 'DELETE FROM invoices RETURNING 1') t (i int)", "run: CREATE TABLE"),
+            ("SELECT pg_create_physical_replication_slot('replica_1', true)", "run: SELECT pg_create_physical_replication_slot"),
             ("ALTER DATABASE test_1 OWNER TO CURRENT_USER", "change the database test_1"),
             ("CREATE ROLE clerk; GRANT ALL ON DATABASE test_1 TO clerk", "change the database test_1"),
             ("REASSIGN OWNED BY tester TO CURRENT_USER", "change the database "),
@@ -46,6 +50,14 @@ public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixtur
             ("ALTER ROLE ALL SET work_mem = 99", "change the settings of all roles"),
             ("REVOKE accountant FROM tester", "change the members of the role accountant"),
             ("CREATE FUNCTION public.setup() RETURNS void LANGUAGE sql AS 'DROP ROLE accountant'; SELECT setup()", "change the role acc"),
+            ("""
+                CREATE FUNCTION a() RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN b('tester'); END $$;
+                DO $EF$ BEGIN IF true THEN
+                    CREATE FUNCTION b(name text) RETURNS int LANGUAGE plpgsql AS $$
+                        BEGIN EXECUTE format('ALTER ROLE %I NOLOGIN', name); RETURN 1; END $$;
+                END IF; END $EF$;
+                CREATE TABLE log (id int); INSERT INTO log VALUES (a())
+                """, "change the role tester"),
         ];
         foreach (var (script, action) in cases)
         {
@@ -77,6 +89,8 @@ public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixtur
             ALTER ROLE app SET work_mem = 88;
             ALTER DATABASE :"DBNAME" OWNER TO "app's owner";
             GRANT CONNECT ON DATABASE :"DBNAME" TO accountant;
+            GRANT app TO accountant;
+            CREATE ROLE admin CREATEROLE; SET ROLE admin; CREATE ROLE a1; CREATE ROLE a2; GRANT a1 TO a2; RESET ROLE;
             GRANT accountant TO tester; -- It is a member already.
             DO $$ BEGIN IF to_regrole('accountant') IS NULL THEN CREATE ROLE accountant; ALTER ROLE accountant LOGIN; END IF; END $$;
             SET ROLE "app's owner";
@@ -87,7 +101,10 @@ public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixtur
             INSERT INTO notes VALUES (current_user), ('; DROP DATABASE test_1'), (E'\'; DROP ROLE tester');
             COMMIT;
             RESET SESSION AUTHORIZATION;
-            DO $$ BEGIN INSERT INTO notes VALUES ('größe'); COMMIT; END $$;
+            CREATE FUNCTION word() RETURNS text LANGUAGE sql AS $$ SELECT 'größe' WHERE 'grant it to me' <> 'dblink(' $$;
+            SELECT word() \gset
+            DO $$ BEGIN /* revoke tokens from users */ COMMIT; END $$;
+            INSERT INTO notes VALUES (:'word');
             COPY notes FROM STDIN;
             ALTER SYSTEM
             \.
@@ -111,6 +128,49 @@ public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixtur
     }
 
     [Fact]
+    public async Task A_migration_may_drop_and_create_its_own_database()
+    {
+        await using var fixture = CreateFixture(Migration.FromCode("EF Core", async (database, token) =>
+        {
+            await using var context = new DbContext(new DbContextOptionsBuilder().UseNpgsql(database.ConnectionString).Options);
+            Assert.True(await context.Database.EnsureDeletedAsync(token));
+            Assert.True(await context.Database.EnsureCreatedAsync(token));
+            await context.Database.ExecuteSqlRawAsync("CREATE TABLE notes AS SELECT 7", token);
+        }));
+
+        await fixture.StartAsync();
+
+        Assert.Equal(7, await QueryAsync(fixture.ConnectionString, "SELECT * FROM notes"));
+    }
+
+    [Fact]
+    public async Task Parallel_runs_share_the_roles_of_their_migrations_until_the_last_one_ends()
+    {
+        var migration = Migration.FromSql("""
+            DO $$ BEGIN
+                IF to_regrole('anon') IS NULL THEN CREATE ROLE anon; END IF;
+                IF to_regrole('authenticator') IS NULL THEN CREATE ROLE authenticator LOGIN PASSWORD 'secret'; END IF;
+            END $$;
+            GRANT anon TO authenticator;
+            """);
+        var fixtures = Enumerable.Range(0, 4).Select(_ => CreateFixture(migration)).ToList();
+        try
+        {
+            await Task.WhenAll(fixtures.Select(fixture => fixture.StartAsync()));
+            foreach (var fixture in fixtures)
+            {
+                var login = $"{fixture.ConnectionString};Username=authenticator;Password=secret";
+                Assert.Equal("anon", await QueryAsync(login, "SET ROLE anon; SELECT current_user::text"));
+                await fixture.DisposeAsync();
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(fixtures.Select(fixture => fixture.DisposeAsync().AsTask()));
+        }
+    }
+
+    [Fact]
     public async Task What_others_change_during_a_statement_is_not_blamed_on_the_migration()
     {
         await foreign.RunAsync("CREATE ROLE leaving");
@@ -119,11 +179,7 @@ public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixtur
             await using var holder = await database.DataSource.OpenConnectionAsync(token);
             await new NpgsqlCommand("SELECT pg_advisory_lock(1)", holder).ExecuteNonQueryAsync(token);
             var statement = QueryAsync(database.ConnectionString, "DO $$ BEGIN CREATE ROLE app; PERFORM pg_advisory_lock(1); END $$");
-            while (await foreign.RunAsync("SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted") is null)
-            {
-                Assert.False(statement.IsCompleted);
-            }
-
+            await foreign.WaitUntilAsync("SELECT EXISTS (SELECT FROM pg_locks WHERE locktype = 'advisory' AND NOT granted)");
             await foreign.RunAsync("DROP ROLE leaving; CREATE ROLE arriving");
             await new NpgsqlCommand("SELECT pg_advisory_unlock(1)", holder).ExecuteNonQueryAsync(token);
             await statement;

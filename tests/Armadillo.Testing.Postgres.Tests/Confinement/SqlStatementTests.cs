@@ -4,8 +4,12 @@ namespace Armadillo.Testing.Postgres.Tests.Confinement;
 
 public sealed class SqlStatementTests
 {
-    private static readonly string[] _tokens =
-        ["word", "a$b$", "$1", "'a;''b'", @"'\'", @"E'\';'", "\"a;\"\"b\"", "$$;$a$$$", "$é$;$$;$é$", "1 - 2", "3 / 4", "(x)"];
+    /// <summary>Each with its content if it is a string.</summary>
+    private static readonly (string Text, string? Content)[] _tokens =
+    [
+        ("word", null), ("a$b$", null), ("$1", null), ("\"a;\"\"b\"", null), ("1 - 2", null), ("3 / 4", null), ("(x)", null),
+        ("'a;''b'", "a;'b"), (@"'\'", @"\"), (@"E'\';'", "';"), ("$$;$a$$", ";$a"), ("$é$;$$;$é$", ";$$;"), ("$$$$", ""),
+    ];
 
     private static readonly string[] _comments = ["-- it's; over\n", "--\r", "/* ; /* ' */ ; */\n", "/**/\r"];
 
@@ -17,19 +21,23 @@ public sealed class SqlStatementTests
         {
             var expected = Enumerable.Range(0, random.Next(1, 5)).Select(_ => CreateStatement(random)).ToList();
 
-            Assert.Equal(expected, SqlStatement.Split(string.Join(';', expected.Select(statement => statement.Text))));
+            var actual = SqlStatement.Split(string.Join(';', expected.Select(statement => statement.Text)));
+
+            Assert.Equal(expected.Select(Describe), actual.Select(Describe));
         }
     }
 
     [Fact]
     public void A_text_that_ends_anywhere_keeps_all_its_characters()
     {
-        var sql = string.Join(";", _tokens.Concat(_comments));
+        var sql = string.Join(";", _tokens.Select(token => token.Text).Concat(_comments));
         for (var length = 0; length <= sql.Length; length++)
         {
             Assert.Equal(sql[..length], string.Join(';', SqlStatement.Split(sql[..length]).Select(statement => statement.Text)));
         }
     }
+
+    private static string Describe(SqlStatement statement) => string.Join('|', [statement.Text, statement.Code, .. statement.Strings]);
 
     private static SqlStatement CreateStatement(Random random)
     {
@@ -38,10 +46,10 @@ public sealed class SqlStatementTests
         foreach (var token in tokens)
         {
             var comment = _comments[random.Next(_comments.Length)];
-            text += token + comment;
-            code += $"{token} {comment[^1]}";
+            text += token.Text + comment;
+            code += $"{(token.Content is null ? token.Text : "''")} {comment[^1]}";
         }
 
-        return new SqlStatement(text, code.Trim());
+        return new SqlStatement(text, code.Trim(), [.. tokens.Select(token => token.Content).OfType<string>()]);
     }
 }

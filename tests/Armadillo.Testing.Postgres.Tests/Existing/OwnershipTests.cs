@@ -145,6 +145,23 @@ public sealed class OwnershipTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_migration_that_fails_on_a_role_of_a_killed_run_names_the_database_that_keeps_the_role()
+    {
+        var script = Migration.FromSql("CREATE ROLE app; CREATE TABLE orders (id int); GRANT ALL ON orders TO app");
+        var spec = Spec with { Database = "shop", Migrations = [script] };
+        await using var killed = new PostgresFixture { InitialSpec = spec };
+        await killed.StartAsync();
+        await QueryAsync(killed.ConnectionString, "INSERT INTO orders VALUES (1)");
+        await _foreign.RunAsync("SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE application_name ~ '^Armadillo.* run'");
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => RunOnceAsync(spec));
+        await _foreign.RunAsync("DROP DATABASE shop WITH (FORCE)");
+
+        Assert.Matches("(?s)role \"app\" already exists.*the database 'shop' of a killed test run was left alone", failure.Message);
+        Assert.DoesNotContain("left alone", await RunOnceAsync(spec), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_reset_removes_a_database_that_the_test_has_created_and_reports_one_that_only_has_its_owner()
     {
         var spec = Spec with { Database = "shop", User = "clerk" };
@@ -180,11 +197,16 @@ public sealed class OwnershipTests : IAsyncLifetime
     /// <summary>Creates a database whose name and owner look like those of a run, and a role with a copy of a run's mark.</summary>
     private async Task ImitateAsync(Random random)
     {
-        var templates = await ListAsync("SELECT datname FROM pg_database WHERE datname LIKE 'armadillo%template'");
+        // In the order of their creation, because the names of runs are random.
+        var templates = await ListAsync("""
+            SELECT datname FROM pg_database JOIN pg_roles owner ON owner.oid = datdba
+            WHERE datname LIKE 'armadillo%template' ORDER BY owner.oid
+            """);
         var run = templates.Count > 0 ? templates[random.Next(templates.Count)].Replace("_template", "") : "armadillo_0123456789ab";
         var imitator = $"{run}_user{_kept.Count}";
         await _foreign.RunAsync($"CREATE ROLE {imitator}; ALTER ROLE {imitator} SET armadillo.run = '{run} 16384 {run}'");
-        var owners = await ListAsync($"SELECT rolname FROM pg_roles WHERE rolname IN ('{run}', '{imitator}', 'clerk', 'shop_owner')");
+        var owners = await ListAsync(
+            $"SELECT rolname FROM pg_roles WHERE rolname IN ('{run}', '{imitator}', 'clerk', 'shop_owner') ORDER BY oid");
         string[] names = [$"{run}_{900 + _kept.Count}", $"{run}_baseline_{_kept.Count}", $"shop_{_kept.Count}"];
         var template = templates.Count > 0 && random.Next(2) == 0 ? $"{run}_template" : "template0";
         await CreateAsync(names[random.Next(names.Length)], $"OWNER {owners[random.Next(owners.Count)]} TEMPLATE {template}");
@@ -224,12 +246,9 @@ public sealed class OwnershipTests : IAsyncLifetime
 
         // The server finishes a CREATE DATABASE before it notices that its client has gone.
         var busy = $"{Sessions} OR state = 'active' AND query ~ '^CREATE DATABASE'";
-        while ((await ListAsync(busy)).Except(others).Any())
-        {
-            await Task.Delay(25);
-        }
+        await _foreign.WaitUntilAsync($"SELECT ARRAY({busy}) <@ ARRAY[{string.Join(", ", others)}]::integer[]");
     }
 
     private async Task<List<string>> ListAsync(string query) =>
-        [.. (string[])(await _foreign.RunAsync($"SELECT ARRAY(SELECT value::text FROM ({query}) found (value) ORDER BY 1)"))!];
+        [.. (string[])(await _foreign.RunAsync($"SELECT ARRAY(SELECT value::text FROM ({query}) found (value))"))!];
 }

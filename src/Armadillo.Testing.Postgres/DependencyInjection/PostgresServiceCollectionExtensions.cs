@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Baselines;
+using Armadillo.Testing.Postgres.Idle;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -22,6 +23,7 @@ public static class PostgresServiceCollectionExtensions
                 server.Instance.Plan.Lease is null ? new PostgresBaseline(server) : new ExistingServerBaseline(server))
             .WithBaselines(static server => server.Replicas.Select(replica => new ReplicaBaseline(server, replica)))
             .WithBaseline(PgBouncerBaseline.Of)
+            .WithActivityProbe(static server => server.Instance, static server => new PostgresProbe(server))
             .WithTestResource(static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database));
         return services;
     }

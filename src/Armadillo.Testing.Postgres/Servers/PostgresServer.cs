@@ -63,6 +63,8 @@ public sealed class PostgresServer : IAsyncDisposable
 
     internal PostgresSpec Spec { get; }
 
+    internal ResetExclusions Exclusions => field ??= new ResetExclusions(Spec.ExcludeFromReset);
+
     /// <summary>The programs of this machine; <see langword="null"/> for a server in a container.</summary>
     internal PostgresInstallation? Installation => field ??= Spec.FindInstallation();
 

@@ -118,6 +118,13 @@ public sealed record PostgresSpec : ITopologySpec
     /// <summary>Changes the resulting topology: limits, link faults, more instances. Default: unchanged.</summary>
     public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
 
+    /// <summary>
+    /// Tables and sequences that the reset leaves alone, for example <c>qrtz_*</c>, or <c>hangfire.*</c> for a whole schema.
+    /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// </summary>
+    [ListSetting]
+    public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
+
     internal bool IsSuperuser => Superuser || User == "postgres";
 
     internal PostgresNames Names => PostgresNames.Create(Database, User);

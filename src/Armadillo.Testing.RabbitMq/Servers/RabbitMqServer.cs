@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Leases;
 using Armadillo.Testing.RabbitMq.Protocol;
 
@@ -13,8 +14,9 @@ public sealed class RabbitMqServer : IDisposable
 
     private int _lastNumber;
 
-    internal RabbitMqServer(Topology topology, Instance instance)
+    internal RabbitMqServer(Topology topology, Instance instance, ResetExclusions exclusions)
     {
+        Exclusions = exclusions;
         Topology = topology;
         Instance = instance;
         _lease = instance.Plan.Lease as RabbitMqLease;
@@ -28,6 +30,8 @@ public sealed class RabbitMqServer : IDisposable
     public string ConnectionString => Instance.Access["connectionString"];
 
     internal Topology Topology { get; }
+
+    internal ResetExclusions Exclusions { get; }
 
     internal ManagementApi Api { get; }
 

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Baselines;
+using Armadillo.Testing.RabbitMq.Idle;
 using Armadillo.Testing.RabbitMq.Specs;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -60,6 +61,13 @@ public sealed record RabbitMqSpec : ITopologySpec
     [ListSetting]
     public IReadOnlyList<string> Settings { get; init => field = Assign(value); } = [];
 
+    /// <summary>
+    /// Queues and exchanges that the reset leaves alone, for example <c>scheduler*</c>.
+    /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// </summary>
+    [ListSetting]
+    public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
+
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec() => new() { Name = Name, Source = this, Instances = [RabbitMqInstanceBuilder.Build(this)] };
 
@@ -76,11 +84,13 @@ public sealed record RabbitMqSpec : ITopologySpec
     IReadOnlyList<string> ITopologySpec.FindInputFiles() => DefinitionFiles.Find(new RabbitMqSettings(this).DefinitionsPath);
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
-        .AddKit<RabbitMqSpec, RabbitMqServer>(static (topology, spec) => new RabbitMqServer(topology, topology[spec.Name]))
+        .AddKit<RabbitMqSpec, RabbitMqServer>(static (topology, spec) =>
+            new RabbitMqServer(topology, topology[spec.Name], new ResetExclusions(spec.ExcludeFromReset)))
         .WithTestResource(
             static (server, token) => server.CreateVirtualHostAsync(token),
             static (server, virtualHost) => server.DeleteVirtualHostAsync(virtualHost.Name))
         .WithBaseline(static server => new RabbitMqBaseline(server.Topology, server.Instance, server.Api))
+        .WithActivityProbe(static server => server.Instance, static server => new RabbitMqProbe(server))
         .WithBundleSection(
             "RabbitMQ queues", static server => server.Instance, static (server, token) => server.DescribeQueuesAsync(token));
 

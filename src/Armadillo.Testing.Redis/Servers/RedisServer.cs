@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Leases;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Redis.Replication;
@@ -28,11 +29,12 @@ public sealed class RedisServer
     private readonly SortedSet<int> _freeDatabases = [];
     private int _nextDatabase = FirstTestDatabase;
 
-    internal RedisServer(Topology topology, Instance instance, Func<IReadOnlyList<RedisServer>> getServers)
+    internal RedisServer(Topology topology, Instance instance, ResetExclusions exclusions, Func<IReadOnlyList<RedisServer>> getServers)
     {
         _getServers = getServers;
         Topology = topology;
         Instance = instance;
+        Exclusions = exclusions;
     }
 
     /// <summary>The process: kill it, suspend it, read its log.</summary>
@@ -42,6 +44,8 @@ public sealed class RedisServer
     public string ConnectionString => Instance.Access["connectionString"];
 
     internal Topology Topology { get; }
+
+    internal ResetExclusions Exclusions { get; }
 
     /// <summary>All Redis servers of the topology, this one included.</summary>
     internal IReadOnlyList<RedisServer> Servers => _getServers();

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Baselines;
+using Armadillo.Testing.Redis.Idle;
 using Armadillo.Testing.Redis.Specs;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -55,6 +56,13 @@ public sealed record RedisSpec : ITopologySpec
     /// </summary>
     public string? ReplicaOf { get; init => field = Assign(value); }
 
+    /// <summary>
+    /// Keys that the reset leaves alone, for example <c>hangfire:*</c>.
+    /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// </summary>
+    [ListSetting]
+    public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
+
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec() => new() { Name = Name, Source = this, Instances = [RedisInstanceBuilder.Build(this)] };
 
@@ -69,12 +77,16 @@ public sealed record RedisSpec : ITopologySpec
     IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
-        .AddKit<RedisSpec, RedisServer>(static (provider, topology, spec) =>
-            new RedisServer(topology, topology[spec.Name], () => provider.GetRequiredService<KitServers<RedisServer>>().All))
+        .AddKit<RedisSpec, RedisServer>(static (provider, topology, spec) => new RedisServer(
+            topology,
+            topology[spec.Name],
+            new ResetExclusions(spec.ExcludeFromReset),
+            () => provider.GetRequiredService<KitServers<RedisServer>>().All))
         .WithTestResource(
             static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database))
         .WithBaseline(static server =>
             server.Lease is { } lease ? new ClaimedDatabaseBaseline(server, lease.Database) : new RedisBaseline(server))
+        .WithActivityProbe(static server => server.Instance, static server => new RedisProbe(server))
         .WithBundleSection("Redis keys", static server => server.Instance, static (server, token) => server.DescribeKeysAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<RedisSpec>("Redis");

@@ -77,6 +77,10 @@ public abstract partial class TopologyFixture<TSpec>
         }
     }
 
+    /// <inheritdoc cref="Topology.WaitUntilIdleAsync"/>
+    public Task WaitUntilIdleAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Topology.WaitUntilIdleAsync(timeout, cancellationToken);
+
     Task ITopologyFixture.StartForCallerAsync(CancellationToken cancellationToken) => StartForCallerAsync(cancellationToken);
 
     async Task ITopologyFixture.StartForAssemblyAsync()

@@ -40,6 +40,7 @@ public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncD
     protected TopologyFixture()
     {
         ThreadPoolMinimum.Raise();
+        Hosts.ApplicationHosts.Observe();
         RegisterWith(AssemblyRun.Current);
     }
 

@@ -27,7 +27,8 @@ internal static class IdleWait
         }
     }
 
-    private static async Task<Sample?> MeasureAsync(Instance instance, CancellationToken cancellationToken)
+    /// <summary>Returns null when the process does not run or cannot be measured.</summary>
+    public static async Task<Sample?> MeasureAsync(Instance instance, CancellationToken cancellationToken)
     {
         if (instance is not { State: InstanceState.Starting or InstanceState.Running, Parts.Run: { } run }
             || await run.Process.MeasureAsync(withSockets: false, cancellationToken).ConfigureAwait(false) is not { } usage)
@@ -41,7 +42,7 @@ internal static class IdleWait
 
     /// <param name="ProcessorTime">CPU time of the process or the container.</param>
     /// <param name="Tree">Null where the process table does not show it.</param>
-    private sealed record Sample(TimeSpan ProcessorTime, ProcessTreeActivity? Tree)
+    internal sealed record Sample(TimeSpan ProcessorTime, ProcessTreeActivity? Tree)
     {
         /// <summary>CPU time alone proves nothing: on an overloaded machine, a start may get hardly any.</summary>
         public bool IsBusySince(Sample earlier) => Tree is { IsWorking: true }

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Idle;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Kits;
@@ -39,6 +40,18 @@ public sealed class KitBuilder<TServer>
         ArgumentNullException.ThrowIfNull(create);
         _services.AddSingleton(provider =>
             new KitBaselines(() => provider.GetRequiredService<KitServers<TServer>>().All.SelectMany(create)));
+        return this;
+    }
+
+    /// <summary>Lets waits for an idle system see what the clients of each server do.</summary>
+    /// <param name="getInstance">Returns the instance that must run for that.</param>
+    /// <param name="create">Creates the probe for one wait, without connecting yet.</param>
+    public KitBuilder<TServer> WithActivityProbe(Func<TServer, Instance> getInstance, Func<TServer, ActivityProbe> create)
+    {
+        ArgumentNullException.ThrowIfNull(getInstance);
+        ArgumentNullException.ThrowIfNull(create);
+        _services.AddSingleton(provider => new KitProbes(() => provider.GetRequiredService<KitServers<TServer>>().All.Select(server =>
+            new WatchedProbe(getInstance(server).Name, getInstance(server), create(server)))));
         return this;
     }
 

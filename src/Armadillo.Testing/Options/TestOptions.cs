@@ -96,6 +96,18 @@ public sealed class TestOptions
     /// <summary>The same as <see cref="MaxNewDescriptorsPerClass"/> for threads. Default: no limit.</summary>
     public int? MaxNewThreadsPerClass { get; set; }
 
+    /// <summary>
+    /// How long servers and applications must do nothing to count as idle, 50 ms to 1 min. Set it above the polling interval of an
+    /// application whose polls find work. Default: 300 ms.
+    /// </summary>
+    public TimeSpan QuietPeriod { get; set; } = TimeSpan.FromMilliseconds(300);
+
+    /// <summary>
+    /// Limit for a wait for an idle system. After it, a test's wait fails, and the baseline is captured with a warning. Default: 30 s;
+    /// multiplied by the option TimeoutMultiplier.
+    /// </summary>
+    public TimeSpan IdleTimeout { get; set; } = TimeSpan.FromSeconds(30);
+
     /// <summary>Limit for the cleanup of a topology after a test. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan CleanupTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
@@ -188,6 +200,9 @@ internal sealed class TestOptionsValidator : IValidateOptions<TestOptions>
             (options.KeepWarm < TimeSpan.Zero || options.KeepWarm > _longestKeepWarm,
                 $"KeepWarm is {options.KeepWarm}; it must be between 0 and one day."),
             (options.CleanupTimeout <= TimeSpan.Zero, $"CleanupTimeout is {options.CleanupTimeout}; it must be more than zero."),
+            (options.QuietPeriod < TimeSpan.FromMilliseconds(50) || options.QuietPeriod > TimeSpan.FromMinutes(1),
+                $"QuietPeriod is {options.QuietPeriod}; it must be between 50 ms and one minute."),
+            (options.IdleTimeout <= TimeSpan.Zero, $"IdleTimeout is {options.IdleTimeout}; it must be more than zero."),
             .. UsageLimit.ForTest(options).Concat(classLimits)
                 .Select(limit => (limit.Max < 0, $"{limit.Option} is {limit.Max}; it must be 0 or more.")),
             (uselessLimit is not null,

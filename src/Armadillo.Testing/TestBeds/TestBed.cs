@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Idle;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Standby;
 using Microsoft.Extensions.DependencyInjection;
@@ -96,6 +97,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 
         reports.OnStarted(Topology, startTimestamp);
         services.GetRequiredService<TopologyAccessor>().Set(Topology);
+        Topology.Activity.Kits = services.GetServices<KitProbes>();
         _unusableReason = null;
         DiffersFromSpec = false;
         CrashWasReported = false;

@@ -25,6 +25,19 @@ internal static class Dependents
         return [.. topology.Instances.Where(other => names.Contains(other.Name))];
     }
 
+    /// <summary>Returns whether an instance is a client of others: it has their addresses, or it is marked as an application.</summary>
+    public static bool IsApplication(Topology topology, Instance instance)
+    {
+        if (!CanBeRestarted(instance))
+        {
+            return false;
+        }
+
+        var spec = instance.Plan.Spec;
+        var isWorker = ReferenceEquals(spec.Readiness, Condition.Launched) && GetDependencies(topology, instance).Count > 0;
+        return spec.Role == "application" || spec.References.Count > 0 || isWorker;
+    }
+
     private static bool CanBeRestarted(Instance instance) =>
         instance.Plan.Spec is { RunsToCompletion: false, External: null, Role: not Topology.TrafficRole } && !instance.Parts.HasCompleted;
 }

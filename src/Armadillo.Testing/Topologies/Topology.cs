@@ -28,6 +28,7 @@ public sealed class Topology : IAsyncDisposable
         _onDisposed = onDisposed;
         _parts = new TopologyParts(plan, services);
         _changes = new InstanceChanges(_parts);
+        Activity = new TopologyActivity(this);
     }
 
     /// <summary>Name of the spec.</summary>
@@ -72,6 +73,9 @@ public sealed class Topology : IAsyncDisposable
 
     /// <summary>What the topology consists of.</summary>
     internal TopologyParts Parts => _parts;
+
+    /// <summary>What its servers and applications are doing.</summary>
+    internal TopologyActivity Activity { get; }
 
     /// <summary>Time by the clock of its events.</summary>
     internal DateTimeOffset Now => _parts.Services.Time.GetUtcNow();
@@ -171,6 +175,21 @@ public sealed class Topology : IAsyncDisposable
         until ??= static value => value is not (null or false);
         return ValueWaits.WaitAsync(this, description, probe, until, timeout, cancellationToken);
     }
+
+    /// <summary>
+    /// Waits until the applications have finished their work: for a short time, the servers have seen no write, open transaction,
+    /// unacknowledged or deliverable message, new connection or new object, and no application has been computing.
+    /// </summary>
+    /// <remarks>
+    /// It cannot see work that waits for a timer or for the next poll, nor a server without a kit. Heartbeats and empty polls do not count.
+    /// </remarks>
+    /// <param name="timeout">Default: <see cref="TestOptions.IdleTimeout"/>; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="WaitTimeoutException">The system did not become idle; the message names what kept moving.</exception>
+    /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
+    /// <exception cref="InvalidOperationException">No server can be watched, or no fixture runs the topology.</exception>
+    public Task WaitUntilIdleAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Activity.WaitAsync(timeout, [], cancellationToken);
 
     /// <summary>
     /// Waits until exactly one instance claims to lead, as its <see cref="InstanceSpec.Leader"/> says, and returns it. Instances that are

@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Armadillo.Testing.Hosts;
+
+/// <summary>An application in the test process: a generic host, such as that of a <c>WebApplicationFactory</c>.</summary>
+internal sealed partial class ApplicationHost
+{
+    /// <summary>Weak, because a host that is built and dropped never reports its end.</summary>
+    private readonly WeakReference<IHost> _host;
+    private readonly CancellationToken _stopping;
+
+    /// <summary>The numbers in its configuration that could be ports.</summary>
+    private readonly HashSet<int> _configuredPorts = [];
+
+    /// <summary>The topologies whose addresses were read while it was being built, or by its own code.</summary>
+    private ImmutableHashSet<object> _topologies;
+
+    public ApplicationHost(IHost host, ImmutableHashSet<object> topologies)
+    {
+        _host = new WeakReference<IHost>(host);
+        _topologies = topologies;
+        _stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        Name = host.Services.GetRequiredService<IHostEnvironment>().ApplicationName;
+        foreach (var setting in host.Services.GetRequiredService<IConfiguration>().AsEnumerable())
+        {
+            foreach (Match match in PortInAddress().Matches(setting.Value ?? ""))
+            {
+                _configuredPorts.Add(int.Parse(match.Groups["port"].ValueSpan, CultureInfo.InvariantCulture));
+            }
+        }
+    }
+
+    public string Name { get; }
+
+    public bool IsAlive => !_stopping.IsCancellationRequested && _host.TryGetTarget(out _);
+
+    /// <summary>Whether it is known to use a topology of any fixture through the fixture's own members.</summary>
+    public bool HasKnownTopology => !_topologies.IsEmpty;
+
+    public void AddTopology(object topology) => ImmutableInterlocked.Update(ref _topologies, all => all.Add(topology));
+
+    /// <summary>Returns whether it has got an address of a topology.</summary>
+    /// <param name="topology">Identifies the topology.</param>
+    /// <param name="ports">The ports at which clients reach its servers.</param>
+    public bool Uses(object topology, IEnumerable<int> ports) => _topologies.Contains(topology) || _configuredPorts.Overlaps(ports);
+
+    [GeneratedRegex(@"(?:^|:|port\s*=\s*)(?<port>[0-9]{4,5})(?![0-9])", RegexOptions.IgnoreCase)]
+    private static partial Regex PortInAddress();
+}

@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Armadillo.Testing.Hosts;
+
+/// <summary>
+/// Learns of every host that is built in the test process, from the same diagnostic events as <c>WebApplicationFactory</c>. The state is
+/// static because these events are: a host has no way to the services of a fixture.
+/// </summary>
+internal static class ApplicationHosts
+{
+    private const string HostingListener = "Microsoft.Extensions.Hosting";
+    private const string HostBuilt = "HostBuilt";
+    private const string BeginRequest = "Microsoft.AspNetCore.Hosting.BeginRequest";
+
+    /// <summary>The topologies whose addresses the calling code has read. A host that it builds may get these addresses.</summary>
+    private static readonly AsyncLocal<ImmutableHashSet<object>?> _topologiesInUse = new();
+
+    private static readonly Lazy<IDisposable> _subscription =
+        new(static () => DiagnosticListener.AllListeners.Subscribe(new Observer<DiagnosticListener>(OnListener)));
+
+    private static ImmutableList<ApplicationHost> _hosts = [];
+
+    /// <summary>The hosts that have been built and have not begun to stop.</summary>
+    public static IEnumerable<ApplicationHost> Alive => _hosts.Where(host => host.IsAlive);
+
+    /// <summary>Begins to observe hosts. A second call does nothing.</summary>
+    public static void Observe() => _ = _subscription.Value;
+
+    /// <summary>Notes that the calling code has asked for the servers of a topology.</summary>
+    /// <param name="topology">Identifies the topology.</param>
+    public static void NoteUse(object topology)
+    {
+        ApplicationThreads.Current?.AddTopology(topology);
+        var topologies = _topologiesInUse.Value ?? [];
+        if (!topologies.Contains(topology))
+        {
+            _topologiesInUse.Value = topologies.Add(topology);
+        }
+    }
+
+    private static void OnListener(DiagnosticListener listener)
+    {
+        if (listener.Name == HostingListener)
+        {
+            listener.Subscribe(new Observer<KeyValuePair<string, object?>>(OnHostingEvent), static name => name == HostBuilt);
+        }
+    }
+
+    private static void OnHostingEvent(KeyValuePair<string, object?> hostingEvent)
+    {
+        if (hostingEvent is not { Key: HostBuilt, Value: IHost built })
+        {
+            return;
+        }
+
+        var host = new ApplicationHost(built, _topologiesInUse.Value ?? []);
+        ImmutableInterlocked.Update(ref _hosts, all => all.RemoveAll(other => !other.IsAlive).Add(host));
+
+        // The event is raised inside Build, so the code that goes on to start the hosted services inherits this.
+        ApplicationThreads.Enter(host);
+
+        // A request has an execution context of its own, which the work that it leaves behind inherits.
+        built.Services.GetService<DiagnosticListener>()?.Subscribe(
+            new Observer<KeyValuePair<string, object?>>(requestEvent =>
+            {
+                if (requestEvent.Key == BeginRequest)
+                {
+                    ApplicationThreads.Enter(host);
+                }
+            }),
+            static name => name == BeginRequest);
+    }
+
+    private sealed class Observer<T>(Action<T> onNext) : IObserver<T>
+    {
+        public void OnNext(T value) => onNext(value);
+
+        public void OnCompleted()
+        {
+        }
+
+        public void OnError(Exception error)
+        {
+        }
+    }
+}

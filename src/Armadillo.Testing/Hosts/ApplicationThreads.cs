@@ -1,0 +1,91 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Armadillo.Testing.Native;
+
+namespace Armadillo.Testing.Hosts;
+
+/// <summary>
+/// Knows which threads of the test process are running the code of an application. The CPU time of the process would also count other
+/// tests, so the application is followed through its execution context.
+/// </summary>
+internal static class ApplicationThreads
+{
+    private static readonly AsyncLocal<ApplicationHost?> _current = new(static change => OnSwitched(change.CurrentValue));
+
+    private static ImmutableList<KnownThread> _threads = [];
+
+    [ThreadStatic]
+    private static KnownThread? _thisThread;
+
+    /// <summary>The application that the calling code belongs to; null outside of applications.</summary>
+    public static ApplicationHost? Current => _current.Value;
+
+    /// <summary>Attributes the caller, and all work that it starts, to an application.</summary>
+    public static void Enter(ApplicationHost host) => _current.Value = host;
+
+    /// <summary>Attributes the caller to no application. A test inherits the context of a host that it has built itself.</summary>
+    public static void Leave() => _current.Value = null;
+
+    /// <summary>Returns whether a thread is computing for the application at this moment.</summary>
+    public static bool IsWorking(ApplicationHost host) => _threads.Exists(thread => thread.Host == host && thread.IsRunnable());
+
+    /// <summary>The runtime ends the process when this handler throws.</summary>
+    private static void OnSwitched(ApplicationHost? host)
+    {
+        if (_thisThread is null)
+        {
+            var added = _thisThread = new KnownThread();
+            ImmutableInterlocked.Update(ref _threads, all => all.RemoveAll(thread => !thread.IsAlive).Add(added));
+        }
+
+        _thisThread.Host = host;
+    }
+
+    private sealed class KnownThread
+    {
+        private readonly Thread _thread = Thread.CurrentThread;
+        private readonly int? _systemId = ReadSystemId();
+        private volatile ApplicationHost? _host;
+
+        public ApplicationHost? Host
+        {
+            get => _host;
+            set => _host = value;
+        }
+
+        public bool IsAlive => _thread.IsAlive;
+
+        public bool IsRunnable()
+        {
+            if ((_thread.ThreadState & (ThreadState.WaitSleepJoin | ThreadState.Stopped)) != 0)
+            {
+                return false;
+            }
+
+            // The runtime does not know that a thread is blocked in native code, for example in a read from a socket.
+            if (HostPlatform.IsLinux && _systemId is { } id)
+            {
+                return ProcStat.TryRead(id, out var stat) && stat.State is 'R' or 'D';
+            }
+
+            return true;
+        }
+
+        private static int? ReadSystemId()
+        {
+            if (!HostPlatform.IsLinux)
+            {
+                return null;
+            }
+
+            // The link leads to PID/task/TID.
+            var target = FileErrors.ReadOr(null, static () => new DirectoryInfo("/proc/thread-self").LinkTarget);
+            if (int.TryParse(Path.GetFileName(target), NumberStyles.None, CultureInfo.InvariantCulture, out var id))
+            {
+                return id;
+            }
+
+            return null;
+        }
+    }
+}

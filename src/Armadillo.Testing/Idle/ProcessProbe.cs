@@ -1,0 +1,32 @@
+using System.Diagnostics;
+using Armadillo.Testing.Instances;
+
+namespace Armadillo.Testing.Idle;
+
+/// <summary>Watches an application that runs as a process or in a container. It may compute for long before it touches a server.</summary>
+internal sealed class ProcessProbe(Instance application) : ActivityProbe
+{
+    /// <summary>The CPU time is counted in steps of 10 ms, so shorter intervals say nothing.</summary>
+    private static readonly TimeSpan _interval = TimeSpan.FromMilliseconds(140);
+
+    private IdleWait.Sample? _last;
+    private long _lastTimestamp;
+
+    public override async Task ReadAsync(ActivitySample sample, CancellationToken cancellationToken)
+    {
+        sample.HasClients = true;
+        if (_last is not null && Stopwatch.GetElapsedTime(_lastTimestamp) < _interval)
+        {
+            return;
+        }
+
+        var current = await IdleWait.MeasureAsync(application, cancellationToken).ConfigureAwait(false);
+        if (_last is not null && current is not null && current.IsBusySince(_last))
+        {
+            sample.AddComputing(application.Name);
+        }
+
+        _last = current;
+        _lastTimestamp = Stopwatch.GetTimestamp();
+    }
+}

@@ -1,0 +1,112 @@
+using System.Globalization;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Idle;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Armadillo.Testing.Topologies;
+
+/// <summary>Finds everything that shows the activity of a topology, its applications included, and waits until it is idle.</summary>
+internal sealed class TopologyActivity(Topology topology)
+{
+    private readonly IdleWatch _watch = new();
+
+    /// <summary>The probes of the kits. Null unless a fixture runs the topology, because the kits' servers belong to it.</summary>
+    public IEnumerable<KitProbes>? Kits { get; set; }
+
+    /// <summary>Stands for the topology in execution contexts and hosts, which must not keep a stopped one in memory.</summary>
+    public object Key { get; } = new();
+
+    /// <summary>The applications in the test process that have got an address of the topology.</summary>
+    public IEnumerable<ApplicationHost> Hosts => ApplicationHosts.Alive.Where(Uses);
+
+    private TestOptions Options => topology.Parts.Services.Provider.GetRequiredService<IOptions<TestOptions>>().Value;
+
+    /// <summary>Waits for a test.</summary>
+    /// <param name="timeout">Null for the option IdleTimeout; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="moreSources">Watched besides the servers and applications, and disposed afterwards.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="WaitTimeoutException">Something kept moving.</exception>
+    public async Task WaitAsync(TimeSpan? timeout, IReadOnlyList<WatchedProbe> moreSources, CancellationToken cancellationToken)
+    {
+        var servers = CreateServerSources();
+        if (servers.Count + moreSources.Count == 0)
+        {
+            var cause = Kits is null ? "no fixture runs it" : "no kit watches any of its servers";
+            throw new InvalidOperationException(
+                $"Nothing shows whether '{topology.Name}' is idle, because {cause}. Wait for the result with WaitForAsync instead.");
+        }
+
+        var limit = timeout ?? Options.IdleTimeout;
+        var request = CreateRequest([.. servers, .. moreSources], topology.Parts.Deadlines.Within(limit));
+        var result = await RunAsync(request, cancellationToken).ConfigureAwait(false);
+        if (!result.IsIdle)
+        {
+            var seconds = topology.Parts.Deadlines.Scale(limit).TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture);
+            var moves = Describe(result.Moves);
+            throw new WaitTimeoutException(
+                $"'{topology.Name}' did not become idle within {seconds} s. Still moving: {moves}. "
+                + "If that is housekeeping, add its table, queue or key to ExcludeFromReset in the server's spec.",
+                new Observation("the system is idle", IsMet: false, moves));
+        }
+    }
+
+    /// <summary>Waits for applications to finish their start. Without any application or client, it returns at once.</summary>
+    /// <returns>What the output of the test should say.</returns>
+    public async Task<List<string>> WaitForStartupAsync(CancellationToken cancellationToken)
+    {
+        var deadline = Deadline.After(topology.Parts.Deadlines.Scale(Options.IdleTimeout), TimeProvider.System);
+        var request = CreateRequest(CreateServerSources(), deadline) with { NeedsClients = true };
+        var result = await RunAsync(request, cancellationToken).ConfigureAwait(false);
+        var lines = new List<string>();
+        if (result.NewHeartbeats.Count > 0)
+        {
+            lines.Add($"counts as a heartbeat, which no wait for an idle system sees: {Describe(result.NewHeartbeats)}");
+        }
+
+        if (!result.IsIdle)
+        {
+            lines.Add($"the baseline was captured although the system was not idle: {Describe(result.Moves)}. "
+                + $"Add housekeeping to ExcludeFromReset, or raise Tests:{nameof(TestOptions.IdleTimeout)} for a long start");
+        }
+
+        return lines;
+    }
+
+    private List<WatchedProbe> CreateServerSources() => [.. (Kits ?? []).SelectMany(kit => kit.Create())];
+
+    private IdleRequest CreateRequest(List<WatchedProbe> sources, Deadline deadline)
+    {
+        foreach (var instance in topology.Instances)
+        {
+            var isWatched = sources.Exists(source => source.Instance == instance);
+            if (!isWatched && Dependents.IsApplication(topology, instance))
+            {
+                sources.Add(new WatchedProbe(instance.Name, instance, new ProcessProbe(instance)));
+            }
+        }
+
+        // A host of which nothing is known may have got its address in any way.
+        var hosts = new HostProbe(() => ApplicationHosts.Alive.Where(host => !host.HasKnownTopology || Uses(host)));
+        sources.Add(new WatchedProbe("the test process", Instance: null, hosts));
+        return new IdleRequest(sources, Options.QuietPeriod, deadline);
+    }
+
+    private async Task<IdleResult> RunAsync(IdleRequest request, CancellationToken cancellationToken)
+    {
+        var result = await topology.Parts.Crashes.CancelOnCrashAsync(token => _watch.WaitAsync(request, token), cancellationToken)
+            .ConfigureAwait(false);
+        if (result.NewHeartbeats.Count > 0)
+        {
+            topology.Events.Append(new Note($"counts as a heartbeat from now on: {Describe(result.NewHeartbeats)}"));
+        }
+
+        return result;
+    }
+
+    private bool Uses(ApplicationHost host) =>
+        host.Uses(Key, topology.Instances.Select(instance => instance.Plan).Where(plan => plan.Spec.External is null)
+            .SelectMany(plan => plan.Allocation.ClientPorts).Select(port => port.Value));
+
+    private string Describe(IEnumerable<string> moves) => topology.HideSecrets(string.Join("; ", moves));
+}

@@ -108,6 +108,25 @@ public abstract class SharedScenarioTests(SuiteRun run)
         Assert.Contains("slow reset of sleep: its spec has ResetDataDirectory", run["Resetting.A_writes"].Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("RouteByParameter")]
+    [InlineData("RouteByStaticField")]
+    [InlineData("RouteByInstanceField")]
+    [InlineData("RouteByDictionary")]
+    [InlineData("RouteByFirstUse")]
+    [InlineData("RouteByEarlierTest")]
+    [InlineData("RouteByRequestedReset")]
+    public void Every_route_to_a_fixture_gives_a_test_the_same_lifetime(string route) => CheckRoute(route);
+
+    [Fact]
+    public void So_do_the_routes_of_the_framework()
+    {
+        var hasCollections = run.GetResults("RouteByCollection.").Any();
+        string[] routes = hasCollections ? ["RouteByCollection", "RouteByStaticFieldOfFixture"] : ["RouteByAssemblySetUp"];
+
+        Assert.All(routes, CheckRoute);
+    }
+
     [Fact]
     public void Each_test_has_its_own_database()
     {
@@ -192,5 +211,19 @@ public abstract class SharedScenarioTests(SuiteRun run)
     {
         Assert.NotEqual(0, run.ExitCode);
         Assert.Empty(SuiteRun.GetCommandLines(run.Root));
+    }
+
+    private void CheckRoute(string route)
+    {
+        var results = run.GetResults($"{route}.").ToList();
+        Assert.True(
+            results.Select(result => result.Outcome).SequenceEqual(["Passed", "Passed", "Failed", "Failed"]),
+            string.Join('\n', results.Select(result => $"{result.Outcome}: {result.Message}")));
+        foreach (var server in new[] { "with-baseline", "without-baseline" })
+        {
+            Assert.Contains($"file of {server} ", results[2].Message, StringComparison.Ordinal);
+            Assert.Matches($@"{server} \(pid \d+.*killed by SIGKILL", results[3].Message);
+            Assert.All(results[2..], failed => Assert.Matches($@"attached: failure-bundle \(.*{server}[^/]*\.zip", failed.Output));
+        }
     }
 }

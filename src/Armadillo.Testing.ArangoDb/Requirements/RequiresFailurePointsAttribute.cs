@@ -1,3 +1,4 @@
+using Armadillo.Testing.ArangoDb.Requirements;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.ArangoDb;
@@ -9,6 +10,11 @@ public sealed class RequiresFailurePointsAttribute : RequirementAttribute
     public override async Task<string?> FindSkipReasonAsync(RequirementContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(context);
+        if (RequiredServers.Find(context, this).Count == 0)
+        {
+            return null;
+        }
+
         foreach (var (topology, services) in context.Topologies.Zip(context.Services))
         {
             if (services.GetService<IFailurePoints>() is { } failurePoints && !await failurePoints.AreAvailableAsync(cancellationToken).ConfigureAwait(false))

@@ -7,7 +7,8 @@ public sealed class RequiresReplicatedLogsAttribute : RequirementAttribute
 {
     /// <inheritdoc/>
     public override async Task<string?> FindSkipReasonAsync(RequirementContext context, CancellationToken cancellationToken) =>
-        (await ServerBuild.GetAllAsync(context, cancellationToken).ConfigureAwait(false)).FirstOrDefault(b => !b.HasFeature("replication2-enabled")) is { } build
+        (await ServerBuild.GetAllAsync(context, this, cancellationToken).ConfigureAwait(false))
+            .FirstOrDefault(b => !b.HasFeature("replication2-enabled")) is { } build
             ? $"{build.ServerDescription} {build.VersionText} has no replicated logs; use a build with them, or the emulator with ReplicationVersion = \"2\""
             : null;
 }

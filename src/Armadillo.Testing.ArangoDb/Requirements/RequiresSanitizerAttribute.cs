@@ -11,7 +11,8 @@ public sealed class RequiresSanitizerAttribute(string sanitizer) : RequirementAt
 
     /// <inheritdoc/>
     public override async Task<string?> FindSkipReasonAsync(RequirementContext context, CancellationToken cancellationToken) =>
-        (await ServerBuild.GetAllAsync(context, cancellationToken).ConfigureAwait(false)).FirstOrDefault(b => !b.HasFeature(Sanitizer)) is { } build
+        (await ServerBuild.GetAllAsync(context, this, cancellationToken).ConfigureAwait(false))
+            .FirstOrDefault(b => !b.HasFeature(Sanitizer)) is { } build
             ? $"{build.ServerDescription} was not built with {Sanitizer}"
             : null;
 }

@@ -1,5 +1,4 @@
-using Armadillo.Testing.Kits;
-using Microsoft.Extensions.DependencyInjection;
+using Armadillo.Testing.ArangoDb.Requirements;
 
 namespace Armadillo.Testing.ArangoDb;
 
@@ -19,7 +18,7 @@ public sealed class RequiresServersAttribute : RequirementAttribute
     public override Task<string?> FindSkipReasonAsync(RequirementContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(context);
-        if (context.Services.All(services => services.GetService<KitServers<ArangoTopology>>() is null))
+        if (RequiredServers.Find(context, this).Count == 0)
         {
             // The attribute stands on the assembly, and this test uses other servers or none.
             return Task.FromResult<string?>(null);

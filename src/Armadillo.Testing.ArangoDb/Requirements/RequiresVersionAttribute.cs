@@ -15,7 +15,7 @@ public sealed class RequiresVersionAttribute(string atLeast) : RequirementAttrib
     /// <inheritdoc/>
     public override async Task<string?> FindSkipReasonAsync(RequirementContext context, CancellationToken cancellationToken)
     {
-        foreach (var build in await ServerBuild.GetAllAsync(context, cancellationToken).ConfigureAwait(false))
+        foreach (var build in await ServerBuild.GetAllAsync(context, this, cancellationToken).ConfigureAwait(false))
         {
             if (build.Version < ServerBuild.ParseVersion(AtLeast))
             {

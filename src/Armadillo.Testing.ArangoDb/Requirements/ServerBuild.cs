@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Armadillo.Testing.Kits;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.ArangoDb.Requirements;
 
@@ -14,10 +12,11 @@ internal sealed record ServerBuild(string ServerDescription, string VersionText,
     public bool HasFeature(string feature) => Details[feature]?.ToString() == "true";
 
     /// <summary>Returns the build of each ArangoDB topology, as reported by its first running server.</summary>
-    public static async Task<IReadOnlyList<ServerBuild>> GetAllAsync(RequirementContext context, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<ServerBuild>> GetAllAsync(
+        RequirementContext context, RequirementAttribute requirement, CancellationToken cancellationToken)
     {
         var builds = new List<ServerBuild>();
-        foreach (var topology in context.Services.SelectMany(services => services.GetService<KitServers<ArangoTopology>>()?.All ?? []))
+        foreach (var topology in RequiredServers.Find(context, requirement))
         {
             var server = topology.Servers.FirstOrDefault(s => s.State == InstanceState.Running)
                 ?? throw new ArangoRequestException($"No server of topology '{topology.Topology.Name}' runs.");

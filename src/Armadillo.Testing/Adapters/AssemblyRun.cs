@@ -6,6 +6,7 @@ using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.ContinuousIntegration;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
@@ -24,11 +25,13 @@ public sealed class AssemblyRun : IAsyncDisposable
     private static readonly AsyncLocal<AssemblyRun?> _current = new();
 
     private readonly ServiceProvider _services;
-    private readonly HeldFixtures _heldFixtures = new();
+    private readonly FixtureSearch _search = new();
+    private readonly ApplicationFactories _applications;
     private readonly ConcurrentDictionary<Assembly, IReadOnlyCollection<Type>> _assemblyFixtureTypes = [];
 
     /// <summary>All fixtures that were created during the run and have not been stopped.</summary>
     private ImmutableList<ITopologyFixture> _fixtures = [];
+    private int _testCount;
 
     /// <summary>Creates the run with its services.</summary>
     /// <param name="writeProgress">Shows a line outside of any test: the progress of a start, important log lines.</param>
@@ -40,6 +43,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(writeProgress);
         ThreadPoolMinimum.Raise();
         WriteProgress = writeProgress;
+        _applications = new ApplicationFactories(_search);
         var collection = new ServiceCollection().AddArmadillo();
         // These belong to a topology, and the assembly has none of its own.
         collection.RemoveAll<ITopologyAccessor>().RemoveAll<IFaults>().RemoveAll<ICrashReports>();
@@ -70,11 +74,21 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     internal Action<string> WriteProgress { get; }
 
+    /// <summary>Shows a warning that belongs to no test. Runners hide the progress by default, so it goes to the console.</summary>
+    internal Action<string> Warn { get; init; } = ConsoleLine.WriteAlways;
+
     internal IServiceProvider Services => _services;
 
     internal ILoggerFactory LoggerFactory => _services.GetRequiredService<ILoggerFactory>();
 
     internal SharedTestBeds SharedTestBeds { get; } = new();
+
+    internal LeaseQueue LeaseQueue { get; } = new();
+
+    internal FirstUses FirstUses { get; } = new();
+
+    /// <summary>How many tests have begun.</summary>
+    internal int TestCount => Volatile.Read(ref _testCount);
 
     internal StartAdmission Admission { get; }
 
@@ -106,8 +120,7 @@ public sealed class AssemblyRun : IAsyncDisposable
     }
 
     /// <summary>
-    /// Begins a test: starts its fixtures, waits for its turn to use their topologies, checks its requirements, and remembers the state of
-    /// the servers.
+    /// Begins a test: starts its fixtures, waits for their topologies, checks its requirements, and remembers the state of the servers.
     /// </summary>
     /// <param name="run">The test.</param>
     /// <param name="testClass">Its class.</param>
@@ -124,22 +137,21 @@ public sealed class AssemblyRun : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(arguments);
         ArgumentNullException.ThrowIfNull(requirements);
         CiReport.SetTestAssembly(testClass);
-        IReadOnlyList<ITopologyFixture> fixtures;
+        TestFixtures fixtures;
         try
         {
-            await StartAssemblyFixturesAsync(testClass).ConfigureAwait(false);
-            fixtures = await StartFixturesAsync(testClass, arguments).ConfigureAwait(false);
-            await _heldFixtures.StartApplicationsAsync(testClass, arguments).ConfigureAwait(false);
+            // A cancelled run goes on to dispose its fixtures, which ends their starts.
+            fixtures = await FindFixturesAsync(testClass, arguments).WaitAsync(run.CancellationToken).ConfigureAwait(false);
         }
-        catch (Exception e)
+        catch (Exception e) when (!run.CancellationToken.IsCancellationRequested)
         {
             CiReport.Annotate("Servers could not be started", e, seen: null, testClass, run.Test.MethodName);
             throw;
         }
 
-        var held = _heldFixtures.Find(testClass, arguments);
-        return await TestScope.BeginAsync(
-            this, run, testClass, fixtures, held, [.. requirements, .. TestClasses.GetRequirements(testClass)]).ConfigureAwait(false);
+        Interlocked.Increment(ref _testCount);
+        return await TestScope.BeginAsync(this, run, fixtures, [.. requirements, .. TestClasses.GetRequirements(testClass)])
+            .ConfigureAwait(false);
     }
 
     /// <summary>Stops everything that is still running.</summary>
@@ -149,6 +161,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         // Fixtures return their shared topologies first. The services go last, because everything uses them.
         var problems = new Problems();
         await SharedFixtures.StopAsync(problems).ConfigureAwait(false);
+        await EndRemainingFixturesAsync(problems).ConfigureAwait(false);
         await problems.TryAsync(SharedTestBeds.StopAsync).ConfigureAwait(false);
         await problems.TryAsync(() => _services.DisposeAsync().AsTask()).ConfigureAwait(false);
         CiReport.WriteSummary();
@@ -163,6 +176,41 @@ public sealed class AssemblyRun : IAsyncDisposable
     internal void Add(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Add(fixture));
 
     internal void Remove(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Remove(fixture));
+
+    /// <summary>Ends the starts of fixtures that nobody has disposed, such as static ones, and reports what no test has seen.</summary>
+    private async Task EndRemainingFixturesAsync(Problems problems)
+    {
+        foreach (var fixture in _fixtures)
+        {
+            if (fixture.TestBed is not { } testBed)
+            {
+                await problems.TryAsync(fixture.CancelStartAsync).ConfigureAwait(false);
+                continue;
+            }
+
+            fixture.ReportIfUntied();
+            if (testBed.TakeUnreportedCrash() is { } crash)
+            {
+                problems.Add(crash);
+            }
+        }
+    }
+
+    private async Task<TestFixtures> FindFixturesAsync(Type testClass, IReadOnlyList<object?> arguments)
+    {
+        await StartAssemblyFixturesAsync(testClass).ConfigureAwait(false);
+        var declared = await StartFixturesAsync(testClass, arguments).ConfigureAwait(false);
+        await _applications.StartAsync(_search.FindReachable(arguments, testClass)).ConfigureAwait(false);
+
+        // Searched again, because an application may have created or used a fixture.
+        var holders = _search.FindHolders(arguments);
+        var found = _search.FindReachable(arguments, testClass).OfType<ITopologyFixture>().Where(fixture => fixture.NeedsLease).ToList();
+        var usedBefore = FirstUses.Find(testClass, holders).Except(found).Except(declared).ToList();
+        return new TestFixtures(testClass, holders, declared, [.. found.Except(declared), .. usedBefore])
+        {
+            ExpectsFirstUse = usedBefore.Count > 0,
+        };
+    }
 
     /// <summary>
     /// Starts the fixtures that the framework has created for the whole assembly. A test that does not ask for one may still depend on it.
@@ -201,36 +249,11 @@ public sealed class AssemblyRun : IAsyncDisposable
                     case [var fixture]:
                         fixtures.Add(fixture);
                         break;
-                    case { Count: > 1 }:
-                        fixtures.Add(await SharedFixtures.StartAsync(type).ConfigureAwait(false));
+                    case [var model, ..]:
+                        fixtures.Add(await SharedFixtures.StartAsync(type, model).ConfigureAwait(false));
                         break;
                 }
             }
         }
-    }
-}
-
-/// <summary>Fixtures that the test framework does not create: one of each type, created when first needed.</summary>
-internal sealed class FixtureCache(IServiceProvider services)
-{
-    private readonly ConcurrentDictionary<Type, Lazy<Task<ITopologyFixture>>> _fixtures = new();
-
-    /// <summary>Creates and starts a fixture. A failed start fails every test that needs the fixture.</summary>
-    public Task<ITopologyFixture> StartAsync(Type type) => _fixtures.GetOrAdd(type, t => new Lazy<Task<ITopologyFixture>>(() => Task.Run(() => CreateAsync(t)))).Value;
-
-    /// <summary>Stops all fixtures in parallel.</summary>
-    public Task StopAsync(Problems problems) => Task.WhenAll(_fixtures.Values.Where(fixture => fixture.IsValueCreated).Select(fixture => problems.TryAsync(async () =>
-    {
-        if (await Task.WhenAny(fixture.Value).ConfigureAwait(false) is { IsCompletedSuccessfully: true } startTask)
-        {
-            await (await startTask.ConfigureAwait(false)).StopAsync().ConfigureAwait(false);
-        }
-    })));
-
-    private async Task<ITopologyFixture> CreateAsync(Type type)
-    {
-        var fixture = (ITopologyFixture)ActivatorUtilities.CreateInstance(services, type);
-        await fixture.StartAsync().ConfigureAwait(false);
-        return fixture;
     }
 }

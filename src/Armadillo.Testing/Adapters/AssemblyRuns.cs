@@ -14,8 +14,7 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
 
     /// <summary>The run of an assembly.</summary>
     /// <param name="assembly">The assembly.</param>
-    public AssemblyRun Get(Assembly assembly) =>
-        _runs.GetOrAdd(assembly, key => new Lazy<AssemblyRun>(() => new AssemblyRun(writeProgress, getServicesType(key)))).Value;
+    public AssemblyRun Get(Assembly assembly) => _runs.GetOrAdd(assembly, key => new Lazy<AssemblyRun>(() => Begin(key))).Value;
 
     /// <summary>Ends the run of an assembly, if it has begun.</summary>
     /// <param name="assembly">The assembly.</param>
@@ -28,5 +27,12 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
         {
             await StopAsync(assembly).ConfigureAwait(false);
         }
+    }
+
+    private AssemblyRun Begin(Assembly assembly)
+    {
+        var run = new AssemblyRun(writeProgress, getServicesType(assembly));
+        EarlyFixtures.MoveTo(run);
+        return run;
     }
 }

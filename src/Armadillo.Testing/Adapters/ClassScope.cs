@@ -51,7 +51,7 @@ public sealed class ClassScope
                 .Zip(arguments, (parameter, argument) => argument is Missing && TestClasses.IsFixture(parameter.ParameterType) ? startedFixtures.StartAsync(parameter.ParameterType) : null)
                 .ToList();
             var typeArguments = testClass.GenericTypeArguments.Where(type => TestClasses.IsFixture(type) && !arguments.Any(type.IsInstanceOfType))
-                .Select(startedFixtures.StartAsync).ToList();
+                .Select(type => startedFixtures.StartAsync(type)).ToList();
             await Task.WhenAll([.. startTasks.OfType<Task>(), .. typeArguments]).ConfigureAwait(false);
             List<object?> completeArguments = [.. arguments.Zip(startTasks, (argument, start) => start is null ? argument : start.GetAwaiter().GetResult())];
             List<ITopologyFixture> fixtures = [.. completeArguments.OfType<ITopologyFixture>().Concat(await Task.WhenAll(typeArguments).ConfigureAwait(false)).Distinct()];

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -5,68 +6,151 @@ using System.Runtime.CompilerServices;
 namespace Armadillo.Testing.Adapters;
 
 /// <summary>
-/// Finds the fixtures that a test reaches through fields: those of a fixture of the user's own, and static ones of its class. It may use
-/// nothing but a connection string that was read from them earlier.
+/// Finds the fixtures that a test can reach through fields: instance and static ones of the user's objects, and the collections in them.
+/// Such a test may use nothing but a connection string that was read earlier, so its first use would not show.
 /// </summary>
-internal sealed class HeldFixtures
+internal sealed class FixtureSearch
 {
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>Known by name only, so that tests without a web application do not need ASP.NET Core.</summary>
-    private const string WebApplicationFactory = "Microsoft.AspNetCore.Mvc.Testing.WebApplicationFactory`1";
+    /// <summary>Limits the work for each test. A fixture beyond it is tied to the test by its first use.</summary>
+    private const int MaxObjects = 2000;
 
-    private readonly ConcurrentDictionary<Type, FieldInfo[]> _fixtureFields = [];
-    private readonly ConcurrentDictionary<Type, FieldInfo[]> _staticFields = [];
-    private readonly ConditionalWeakTable<object, Lazy<Task>> _applicationStarts = [];
+    private static readonly string? _libraryName = typeof(FixtureSearch).Assembly.GetName().Name;
 
-    /// <summary>Returns those that are running and need a reset.</summary>
-    public IEnumerable<ITopologyFixture> Find(Type testClass, IEnumerable<object?> arguments) => FindHolders(testClass, arguments)
-        .SelectMany(GetFixtures)
-        .Concat(ReadStaticFields(testClass).OfType<ITopologyFixture>())
-        .Where(fixture => fixture.NeedsTurn);
+    private readonly ConcurrentDictionary<Assembly, bool> _userAssemblies = [];
+    private readonly ConcurrentDictionary<Type, bool> _holderTypes = [];
+    private readonly ConcurrentDictionary<(Type Type, BindingFlags Kind), FieldInfo[]> _fields = [];
 
-    /// <summary>
-    /// Starts the application of each <c>WebApplicationFactory</c> that holds a fixture. It would start with its first use in a test, and
-    /// the reset after that test would undo its migrations and seeds.
-    /// </summary>
-    public Task StartApplicationsAsync(Type testClass, IEnumerable<object?> arguments) => Task.WhenAll(FindHolders(testClass, arguments)
-        .Where(holder => GetFixtures(holder).Any() && FindFactoryType(holder.GetType()) is not null)
-        .Select(factory => _applicationStarts.GetValue(factory, key => new(() => Task.Run(() => StartApplication(key)))).Value));
+    /// <summary>Returns the arguments that are objects of the user, and not fixtures or services of a framework.</summary>
+    public List<object> FindHolders(IEnumerable<object?> arguments) =>
+        [.. arguments.OfType<object>().Where(argument => argument is not ITopologyFixture && IsUserType(argument.GetType()))];
 
-    private static Type? FindFactoryType(Type? type) =>
-        type is null || (type.IsGenericType && type.GetGenericTypeDefinition().FullName == WebApplicationFactory)
-            ? type
-            : FindFactoryType(type.BaseType);
-
-    private static IEnumerable<FieldInfo> ListFields(Type? type, BindingFlags kind) =>
-        type is null ? [] : type.GetFields(Declared | kind).Concat(ListFields(type.BaseType, kind));
-
-    private static bool IsFixture(FieldInfo field) => field.FieldType.IsAssignableTo(typeof(ITopologyFixture));
-
-    private void StartApplication(object factory)
+    /// <summary>Returns everything that the objects and the static fields of a class lead to, and that is or may hold a fixture.</summary>
+    /// <param name="objects">The objects. The fields of fixtures among them are searched too.</param>
+    /// <param name="testClass">The class; null for none.</param>
+    public List<object> FindReachable(IEnumerable<object?> objects, Type? testClass)
     {
-        FindFactoryType(factory.GetType())!.GetProperty("Services")!
-            .GetValue(factory, BindingFlags.DoNotWrapExceptions, binder: null, index: null, culture: null);
-        foreach (var fixture in GetFixtures(factory).Where(fixture => fixture.NeedsTurn))
+        var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        var found = new List<object>();
+        Add(objects);
+        if (testClass is not null)
         {
-            fixture.TestBed?.ReplacementObstacle =
-                $"Fresh servers would have other addresses than those that the application of {factory.GetType().Name} was started with.";
+            Add(ReadFields(testClass, BindingFlags.Static, holder: null));
+        }
+
+        for (var index = 0; index < found.Count; index++)
+        {
+            Add(ReadContent(found[index]));
+        }
+
+        return found;
+
+        void Add(IEnumerable<object?> values)
+        {
+            foreach (var value in values.Take(MaxObjects))
+            {
+                if (value is not null && found.Count < MaxObjects && MayHoldFixture(value.GetType()) && seen.Add(value))
+                {
+                    found.Add(value);
+                }
+            }
         }
     }
 
-    private IEnumerable<object> FindHolders(Type testClass, IEnumerable<object?> arguments) =>
-        arguments.OfType<object>().Concat(ReadStaticFields(testClass));
+    private static bool IsContainer(Type type) => type.IsArray || (type.IsGenericType && type.Namespace is { } name
+        && (name == "System" || name.StartsWith("System.", StringComparison.Ordinal)) && !type.IsAssignableTo(typeof(Delegate)));
 
-    private IEnumerable<ITopologyFixture> GetFixtures(object holder) =>
-        GetFixtureFields(holder.GetType()).Select(field => field.GetValue(holder)).OfType<ITopologyFixture>();
+    private static List<object?> ReadContainer(object container)
+    {
+        try
+        {
+            return container switch
+            {
+                IDictionary dictionary => [.. dictionary.Values.Cast<object?>().Take(MaxObjects)],
+                ICollection or IStructuralEquatable when container is IEnumerable items => [.. items.Cast<object?>().Take(MaxObjects)],
+                ITuple tuple => [.. Enumerable.Range(0, tuple.Length).Select(index => tuple[index])],
+                Task { IsCompletedSuccessfully: true } => [ReadProperty(container, nameof(Task<>.Result))],
+                IEnumerable items when container.GetType().GetProperty(nameof(ICollection.Count)) is not null =>
+                    [.. items.Cast<object?>().Take(MaxObjects)],
+                _ when ReadProperty(container, nameof(Lazy<>.IsValueCreated)) is true => [ReadProperty(container, nameof(Lazy<>.Value))],
+                _ => [],
+            };
+        }
+        catch (InvalidOperationException)
+        {
+            // Another test has changed the collection meanwhile.
+            return [];
+        }
+    }
 
-    /// <summary>Returns the values of the static fields that are fixtures or hold some.</summary>
-    private IEnumerable<object> ReadStaticFields(Type testClass) => _staticFields
-        .GetOrAdd(testClass, type =>
-            [.. ListFields(type, BindingFlags.Static).Where(field => IsFixture(field) || GetFixtureFields(field.FieldType).Length > 0)])
-        .Select(field => field.GetValue(null))
-        .OfType<object>();
+    private static object? ReadProperty(object holder, string name) => holder.GetType().GetProperty(name)?.GetValue(holder);
 
-    private FieldInfo[] GetFixtureFields(Type type) =>
-        _fixtureFields.GetOrAdd(type, static key => [.. ListFields(key, BindingFlags.Instance).Where(IsFixture)]);
+    private List<object?> ReadContent(object holder)
+    {
+        var type = holder.GetType();
+        if (IsContainer(type))
+        {
+            return ReadContainer(holder);
+        }
+
+        return [.. ReadFields(type, BindingFlags.Instance, holder), .. ReadFields(type, BindingFlags.Static, holder: null)];
+    }
+
+    private IEnumerable<object?> ReadFields(Type type, BindingFlags kind, object? holder) => _fields
+        .GetOrAdd((type, kind), key => [.. ListFields(key.Type, key.Kind).Where(MayLeadToFixture)])
+        .Select(field => field.GetValue(holder));
+
+    /// <summary>Reading a static field runs the initializer of its class, so only one whose type promises a fixture is read.</summary>
+    private bool MayLeadToFixture(FieldInfo field) =>
+        MayHoldFixture(field.FieldType) || (!field.IsStatic && (field.FieldType.IsInterface || field.FieldType == typeof(object)));
+
+    private IEnumerable<FieldInfo> ListFields(Type type, BindingFlags kind)
+    {
+        for (var current = type; current is not null; current = current.BaseType)
+        {
+            if (IsUserType(current))
+            {
+                foreach (var field in current.GetFields(Declared | kind))
+                {
+                    yield return field;
+                }
+            }
+        }
+    }
+
+    private bool MayHoldFixture(Type type) => _holderTypes.GetOrAdd(type, key => MayHoldFixture(key, []));
+
+    private bool MayHoldFixture(Type type, HashSet<Type> visited)
+    {
+        if (type.IsAssignableTo(typeof(ITopologyFixture)))
+        {
+            return true;
+        }
+
+        if (!visited.Add(type))
+        {
+            return false;
+        }
+
+        if (IsContainer(type))
+        {
+            var elementTypes = type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments;
+            return Array.Exists(elementTypes, element => IsDisposableOrObject(element) || MayHoldFixture(element, visited));
+        }
+
+        return ListFields(type, BindingFlags.Instance | BindingFlags.Static)
+            .Any(field => (!field.IsStatic && IsDisposableOrObject(field.FieldType)) || MayHoldFixture(field.FieldType, visited));
+
+        static bool IsDisposableOrObject(Type type) =>
+            type == typeof(object) || type == typeof(IAsyncDisposable) || type == typeof(IDisposable);
+    }
+
+    /// <summary>Only code that refers to this library can name a fixture. The library's own packages hold none for the user.</summary>
+    private bool IsUserType(Type type) => _userAssemblies.GetOrAdd(type.Assembly, static assembly =>
+        Array.Exists(assembly.GetReferencedAssemblies(), reference => reference.Name == _libraryName))
+        && !(type.Namespace?.StartsWith($"{_libraryName}.", StringComparison.Ordinal) == true && IsPackage(type.Assembly));
+
+    private static bool IsPackage(Assembly assembly) => assembly.GetName().Name is { } name
+        && name.StartsWith($"{_libraryName}.", StringComparison.Ordinal) && name.Count(character => character == '.') == 2;
 }

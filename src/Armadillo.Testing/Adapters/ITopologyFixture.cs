@@ -12,8 +12,8 @@ public interface ITopologyFixture
 
     internal TestBed? TestBed { get; }
 
-    /// <summary>Whether a test that uses the running fixture without having asked for it must have it to itself, for the reset.</summary>
-    internal bool NeedsTurn { get; }
+    /// <summary>Whether a test that uses the running fixture without having asked for it must have the topology to itself.</summary>
+    internal bool NeedsLease { get; }
 
     /// <summary>Starts the topology. A second call returns the task of the first.</summary>
     Task StartAsync();
@@ -28,8 +28,17 @@ public interface ITopologyFixture
     /// <param name="cancellationToken">Cancels the wait.</param>
     Task StartForCallerAsync(CancellationToken cancellationToken);
 
-    /// <summary>Notes that a test with exclusive access is about to use the fixture, so the set-up of its class is complete.</summary>
-    internal void EndSetUp();
+    /// <summary>Notes that a test is about to get a lease on the topology.</summary>
+    internal void OnLeased(bool isShared);
+
+    /// <summary>Stops the fixture if it is still starting.</summary>
+    internal Task CancelStartAsync();
+
+    /// <summary>Warns when tests may have used the servers although none had a lease on them.</summary>
+    internal void ReportIfUntied();
+
+    /// <summary>Returns a fixture with the same fields, which has not been started.</summary>
+    internal ITopologyFixture CopyUnstarted();
 
     /// <summary>Returns what a test class may get from the fixture besides the services of its container; null when there is nothing of this type.</summary>
     internal object? FindConstructorArgument(Type type);

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Adapters;
 
@@ -36,8 +37,33 @@ internal static class TestClasses
     ];
 
     /// <summary>Returns the requirements on the class and its assembly.</summary>
-    public static IEnumerable<RequirementAttribute> GetRequirements(Type testClass) =>
-        testClass.GetCustomAttributes<RequirementAttribute>(inherit: true).Concat(testClass.Assembly.GetCustomAttributes<RequirementAttribute>());
+    public static IEnumerable<RequirementAttribute> GetRequirements(Type testClass)
+    {
+        var ofAssembly = testClass.Assembly.GetCustomAttributes<RequirementAttribute>().ToList();
+        ofAssembly.ForEach(requirement => requirement.IsOnAssembly = true);
+        return testClass.GetCustomAttributes<RequirementAttribute>(inherit: true).Concat(ofAssembly);
+    }
+
+    /// <summary>
+    /// Returns whether the tests of a class can use a topology beside others: they ask for an isolated resource, and for nothing with which
+    /// they can disturb the servers.
+    /// </summary>
+    public static bool CanShare(Type testClass, TestBed testBed, IEnumerable<ITopologyFixture> fixtures)
+    {
+        var types = GetConstructorParameters(testClass).Select(parameter => parameter.ParameterType).ToList();
+        if (testBed.Options.Sharing == TopologySharing.Test || !testBed.ResourceFactories.Any(factory => types.Contains(factory.Type)))
+        {
+            return false;
+        }
+
+        if (types.Append(testClass).Any(type => type.IsDefined(typeof(ExclusiveAccessAttribute), inherit: true)))
+        {
+            return false;
+        }
+
+        return !types.Exists(type => !IsFixture(type)
+            && fixtures.Any(fixture => fixture.TestBed == testBed && fixture.FindConstructorArgument(type) is not null));
+    }
 
     // The attributes of xUnit v2 and v3 are different types of the same form: [Collection("name")] or
     // [Collection(typeof(Definition))], and [CollectionDefinition("name")] on the definition.

@@ -1,51 +1,47 @@
 using System.ComponentModel;
 using System.Reflection;
-using Armadillo.Testing.Adapters.Steps;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime;
+using Armadillo.Testing.TestLifetime.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Adapters;
 
-/// <summary>A test from before its class is created until after its cleanup: supplies the constructor's arguments, and fails the test for what it did to the servers.</summary>
+/// <summary>
+/// A test from before its class is created until after its cleanup. It supplies the constructor's arguments, and fails the test for what
+/// it did to the servers.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TestScope
 {
+    private static readonly AsyncLocal<TestScope?> _current = new();
+
     private readonly AssemblyRun _assemblyRun;
     private readonly ITestRun _run;
-    private readonly Type _testClass;
+    private readonly TestFixtures _fixtures;
     private readonly TestServices _services;
-    private readonly IReadOnlyList<Turn> _turns;
-    private readonly Stack<TestStep> _begunSteps = [];
-    private readonly LateTurns _lateTurns;
     private readonly ResourceOwner _owner;
     private readonly LocalFailurePoints _failurePoints;
     private TestBody? _body;
 
-    private TestScope(
-        AssemblyRun assemblyRun, ITestRun run, Type testClass, IReadOnlyList<ITopologyFixture> fixtures, List<ITopologyFixture> held)
+    private TestScope(AssemblyRun assemblyRun, ITestRun run, TestFixtures fixtures)
     {
         _assemblyRun = assemblyRun;
         _run = run;
-        _testClass = testClass;
-        _services = new TestServices(assemblyRun, run, testClass, fixtures);
-
-        // In the same order for all tests, so that two of them never wait for each other.
-        _turns =
-        [
-            .. fixtures.Concat(held).Select(fixture => fixture.TestBed!).Distinct().OrderBy(testBed => testBed.Order)
-                .Select(testBed => new Turn(testBed, run, TestResources.CanShare(testClass, testBed, fixtures))),
-        ];
-        _lateTurns = new LateTurns(assemblyRun, run, _turns);
+        _fixtures = fixtures;
+        _services = new TestServices(assemblyRun, run, fixtures.TestClass, fixtures.Declared) { Held = fixtures.Held };
+        Leases = new TestLeases(assemblyRun.LeaseQueue, run);
         _failurePoints = new LocalFailurePoints(
             assemblyRun.Services.GetRequiredService<TimeProvider>(), NoteOnTimelines, assemblyRun.GetDeadline);
         _owner = ResourceOwner.ForTest(run.Test.DisplayName);
-        foreach (var fixture in fixtures.Concat(held).Where(one => _turns.Any(turn => turn.TestBed == one.TestBed && !turn.IsShared)))
-        {
-            fixture.EndSetUp();
-        }
     }
+
+    internal TestLeases Leases { get; }
+
+    internal CancellationToken CancellationToken => _run.CancellationToken;
 
     /// <summary>
     /// Makes this the test of everything that the calling method runs from here on: its class and its body. Fixtures that this code uses
@@ -53,7 +49,7 @@ public sealed class TestScope
     /// </summary>
     public void Enter()
     {
-        _lateTurns.Enter();
+        _current.Value = this;
         _owner.Enter();
         _failurePoints.Enter();
     }
@@ -65,9 +61,10 @@ public sealed class TestScope
     public object?[] CompleteArguments(IReadOnlyList<object?> supplied)
     {
         ArgumentNullException.ThrowIfNull(supplied);
+        var testClass = _fixtures.TestClass;
         return
         [
-            .. TestClasses.GetConstructorParameters(_testClass).Select((parameter, index) => supplied.ElementAtOrDefault(index) switch
+            .. TestClasses.GetConstructorParameters(testClass).Select((parameter, index) => supplied.ElementAtOrDefault(index) switch
             {
                 null or Missing when parameter.HasDefaultValue => parameter.DefaultValue,
                 null or Missing => Resolve(parameter.ParameterType),
@@ -93,7 +90,7 @@ public sealed class TestScope
     {
         ArgumentNullException.ThrowIfNull(body);
         ArgumentNullException.ThrowIfNull(cancel);
-        _body = new TestBody(body, _run, [.. _turns.Select(turn => turn.Topology)], _assemblyRun.Services.GetRequiredService<TimeProvider>());
+        _body = new TestBody(body, _run, Leases, _assemblyRun.Services.GetRequiredService<TimeProvider>());
         return _body.WaitAsync(cancel);
     }
 
@@ -115,47 +112,47 @@ public sealed class TestScope
         var points = _failurePoints.Set.Points;
         await _failurePoints.Set.RemoveAsync(points, CancellationToken.None).ConfigureAwait(false);
         FailurePointResults.Report(points, end);
-        await _lateTurns.EndAsync(end).ConfigureAwait(false);
-        foreach (var step in _begunSteps)
-        {
-            await end.Problems.TryAsync(() => step.ExamineAsync(end)).ConfigureAwait(false);
-        }
-
-        await EndStepsAsync(end).ConfigureAwait(false);
+        await Leases.EndAsync(end, hasRun: true).ConfigureAwait(false);
+        await _services.DisposeAsync(end.Problems).ConfigureAwait(false);
         _owner.End();
         if (end.Problems.All.OfType<InstanceCrashedException>().FirstOrDefault() is { } crash)
         {
-            _assemblyRun.CiReport.Annotate("A server crashed", crash, failure, _testClass, _run.Test.MethodName);
+            _assemblyRun.CiReport.Annotate("A server crashed", crash, failure, _fixtures.TestClass, _run.Test.MethodName);
         }
 
         return end.Problems.All;
     }
 
-    /// <summary>Begins the steps of a test whose fixtures run.</summary>
-    internal static async Task<TestScope> BeginAsync(
-        AssemblyRun assemblyRun,
-        ITestRun run,
-        Type testClass,
-        IReadOnlyList<ITopologyFixture> fixtures,
-        IEnumerable<ITopologyFixture> heldFixtures,
-        IReadOnlyList<RequirementAttribute> requirements)
+    /// <summary>Returns the test that the calling code belongs to; null outside of the tests of a run.</summary>
+    internal static TestScope? Find(AssemblyRun? assemblyRun)
     {
-        var scope = new TestScope(assemblyRun, run, testClass, fixtures, [.. heldFixtures]);
+        if (_current.Value is { Leases.HasEnded: false } scope && scope._assemblyRun == assemblyRun)
+        {
+            return scope;
+        }
+
+        return null;
+    }
+
+    /// <summary>Begins a test whose fixtures run: waits for its topologies, checks its requirements, and begins its steps.</summary>
+    internal static async Task<TestScope> BeginAsync(
+        AssemblyRun assemblyRun, ITestRun run, TestFixtures fixtures, IReadOnlyList<RequirementAttribute> requirements)
+    {
+        var scope = new TestScope(assemblyRun, run, fixtures);
+        var requests = scope.CreateLeaseRequests();
         LibraryWork.Enter();
         try
         {
-            foreach (var step in scope.GetSteps(requirements))
-            {
-                scope._begunSteps.Push(step);
-                await step.BeginAsync().ConfigureAwait(false);
-            }
-
+            await scope.Leases.AcquireAsync(requests, scope._services, fixtures.ExpectsFirstUse).ConfigureAwait(false);
+            await scope.CheckAsync(requirements).ConfigureAwait(false);
+            scope._services.ThrowIfResourceIsAmbiguous(requests.Select(request => request.TestBed));
+            await TestSteps.BeginAsync(scope.Leases.All).ConfigureAwait(false);
             return scope;
         }
         catch (Exception e)
         {
             var end = new TestEnd(e is TestSkippedException ? TestOutcome.Skipped : TestOutcome.Failed, e);
-            await scope.EndStepsAsync(end).ConfigureAwait(false);
+            await scope.Leases.EndAsync(end, hasRun: false).ConfigureAwait(false);
 
             // The test fails with the exception that has prevented it.
             foreach (var problem in end.Problems.All)
@@ -167,44 +164,76 @@ public sealed class TestScope
         }
     }
 
-    /// <summary>
-    /// The lifetime of a test. A step begins when those above it have begun, and ends when those below it have ended: first faults are
-    /// healed, then what the test owns is removed, then the servers are reset, then whatever is left counts as left over.
-    /// </summary>
-    private IEnumerable<TestStep> GetSteps(IReadOnlyList<RequirementAttribute> requirements) =>
-    [
-        .. _turns,
-        new RequirementCheck(_turns, _run, requirements),
-        .. _turns.Select(turn => new TestMark(turn)),
-        .. _turns.Select(turn => new FailureReport(turn)),
-        .. _turns.Select(turn => new QuietServers(turn)),
-        .. _turns.Select(turn => new RememberedState(turn)),
-        .. _turns.Select(turn => new UsageGrowth(turn)),
-        .. _turns.Select(turn => new Findings(turn)),
-        .. _turns.Select(turn => new CrashFailure(turn)),
-        .. _turns.Select(turn => new FaultResults(turn)),
-        .. _turns.Select(turn => new Leftovers(turn)),
-        .. _turns.Select(turn => new LeaderState(turn)),
-        .. _turns.Select(turn => new BaselineReset(turn)),
-        .. _turns.Select(turn => new ClientState(turn)),
-        new TestResources(_turns, _run, _testClass, _services),
-        .. _turns.Select(turn => new ServerState(turn)),
-        .. _turns.Select(turn => new FailurePointResults(turn)),
-    ];
-
-    private void NoteOnTimelines(string text)
+    /// <summary>Blocks until the test has the topology of a fixture that it has reached in some other way than through its class.</summary>
+    /// <param name="fixture">The fixture.</param>
+    /// <param name="testBed">Its topology.</param>
+    /// <param name="isPrivate">Whether this test has created the fixture for itself.</param>
+    internal void AcquireByFirstUse(ITopologyFixture fixture, TestBed testBed, bool isPrivate)
     {
-        foreach (var turn in _turns)
+        if (!isPrivate && Leases.Find(testBed) is null)
         {
-            turn.Topology.Events.Append(new Note(text) { Test = _run.Test.DisplayName });
+            _assemblyRun.FirstUses.Add(_fixtures, fixture);
+        }
+
+        // A fresh topology calls OnStartedAsync, which uses the fixture and must not wait for the lease that is waiting for it.
+        Task acquired;
+        _current.Value = null;
+        try
+        {
+            acquired = Leases.AcquireByFirstUseAsync(testBed, isPrivate);
+        }
+        finally
+        {
+            _current.Value = this;
+        }
+
+        acquired.GetAwaiter().GetResult();
+    }
+
+    private List<LeaseRequest> CreateLeaseRequests()
+    {
+        var requests = new List<LeaseRequest>();
+        foreach (var group in _fixtures.Declared.Concat(_fixtures.Held).GroupBy(fixture => fixture.TestBed))
+        {
+            // The class that owns a fixture which this test has only found may have disposed it meanwhile.
+            if (group.Key is not { } testBed)
+            {
+                continue;
+            }
+
+            var isShared = TestClasses.CanShare(_fixtures.TestClass, testBed, _fixtures.Declared);
+            requests.Add(new LeaseRequest(testBed, isShared));
+            foreach (var fixture in group)
+            {
+                fixture.OnLeased(isShared);
+            }
+        }
+
+        return requests;
+    }
+
+    private async Task CheckAsync(IReadOnlyList<RequirementAttribute> requirements)
+    {
+        var leases = Leases.All;
+        foreach (var requirement in requirements)
+        {
+            var context = new RequirementContext(
+                [.. leases.Select(lease => lease.Topology)], [.. leases.Select(lease => lease.TestBed.Services)])
+            {
+                IsForAssembly = requirement.IsOnAssembly,
+            };
+            if (await requirement.FindSkipReasonAsync(context, _run.CancellationToken).ConfigureAwait(false) is { } skipReason)
+            {
+                throw new TestSkippedException(skipReason);
+            }
         }
     }
 
-    private async Task EndStepsAsync(TestEnd end)
+    private void NoteOnTimelines(string text)
     {
-        while (_begunSteps.TryPop(out var step))
+        foreach (var lease in Leases.All)
         {
-            await end.Problems.TryAsync(() => step.EndAsync(end)).ConfigureAwait(false);
+            lease.Topology.Events.Append(new Note(text) { Test = _run.Test.DisplayName });
         }
     }
 }

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Adapters;
@@ -9,6 +10,7 @@ namespace Armadillo.Testing.Adapters;
 /// services live as long as the test. When one instance of the class serves several tests, there is no run of a test.
 /// </summary>
 internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type testClass, IReadOnlyList<ITopologyFixture> fixtures)
+    : ITestArguments
 {
     private readonly List<Source> _sources =
     [
@@ -17,13 +19,39 @@ internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type 
     ];
     private readonly Source _assemblySource = new("the assembly", assemblyRun.Services, testBed: null);
     private readonly Dictionary<Type, object> _resources = [];
+    private readonly List<Type> _parameterTypes =
+        [.. TestClasses.GetConstructorParameters(testClass).Select(parameter => parameter.ParameterType)];
+    private TestServices? _heldServices;
 
-    /// <summary>Adds what was created on the servers for this test.</summary>
+    /// <summary>The fixtures that the test reaches through fields. They supply what the declared fixtures and the assembly lack.</summary>
+    public IReadOnlyList<ITopologyFixture> Held { get; init; } = [];
+
+    public bool AsksFor(Type type) => _parameterTypes.Contains(type);
+
     public void AddResource(Type type, object resource) => _resources.Add(type, resource);
+
+    /// <exception cref="TestServiceException">The class asks for an isolated resource that several topologies offer.</exception>
+    public void ThrowIfResourceIsAmbiguous(IEnumerable<TestBed> testBeds)
+    {
+        var offers = testBeds.SelectMany(testBed => testBed.ResourceFactories.Select(factory => (factory.Type, testBed.Topology.Name)));
+        foreach (var owners in offers.Where(offer => AsksFor(offer.Type)).GroupBy(offer => offer.Type, offer => $"'{offer.Name}'"))
+        {
+            if (owners.Count() > 1)
+            {
+                throw new TestServiceException($"{testClass.Name} asks for {owners.Key.Name} in its constructor, which each of the "
+                    + $"topologies {string.Join(" and ", owners)} has. Use one of their fixtures in a class.");
+            }
+        }
+    }
 
     /// <exception cref="TestServiceException">No fixture has such a service, or several have one.</exception>
     public object Resolve(Type type)
     {
+        if (_resources.TryGetValue(type, out var resource))
+        {
+            return resource;
+        }
+
         var belongsToTest = type == typeof(ITestRun) || fixtures.Any(f => f.TestBed?.ResourceFactories.Any(factory => factory.Type == type) == true);
         if (belongsToTest && run is null)
         {
@@ -53,6 +81,7 @@ internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type 
             [var source] => source.Get(type),
             [] when _assemblySource.Has(type) => _assemblySource.Get(type),
             [] when fixturesWithArgument.Count > 1 => throw CreateAmbiguousException(type, fixturesWithArgument.Select(f => f.GetType().Name)),
+            [] when Held.Count > 0 => (_heldServices ??= new TestServices(assemblyRun, run, testClass, Held)).Resolve(type),
             [] => throw new TestServiceException($"{testClass.Name} asks for {FormatTypeName(type)} in its constructor, which {DescribeSources()} not provide. "
                 + "Register it in the fixture's ConfigureServices or in the services of the assembly, or declare the fixture that has it."),
             _ when _assemblySource.Has(type) => _assemblySource.Get(type),
@@ -60,10 +89,15 @@ internal sealed class TestServices(AssemblyRun assemblyRun, ITestRun? run, Type 
         };
     }
 
-    /// <summary>Disposes the services of one topology, or all.</summary>
-    public async Task DisposeAsync(Problems problems, TestBed? testBed = null)
+    /// <summary>Disposes all services.</summary>
+    public Task DisposeAsync(Problems problems) => DisposeAsync(static _ => true, problems);
+
+    public Task DisposeServicesAsync(TestBed testBed, Problems problems) =>
+        DisposeAsync(source => source.TestBed is null || source.TestBed == testBed, problems);
+
+    private async Task DisposeAsync(Func<Source, bool> isSelected, Problems problems)
     {
-        foreach (var source in _sources.Append(_assemblySource).Where(source => testBed is null || source.TestBed == testBed))
+        foreach (var source in _sources.Concat(_heldServices?._sources ?? []).Append(_assemblySource).Where(isSelected))
         {
             await problems.TryAsync(() => source.DisposeAsync().AsTask()).ConfigureAwait(false);
         }

@@ -9,12 +9,14 @@ internal sealed class ResetReport
     /// <summary>Whether a server took the slow path.</summary>
     public bool WasSlow { get; set; }
 
-    /// <summary>Whether the baseline was not reached, so that the next test needs a fresh topology.</summary>
-    public bool NeedsFreshTopology { get; private set; }
+    /// <summary>Why the baseline was not reached, so that the next test needs a fresh topology; null when it was reached.</summary>
+    public string? FreshTopologyReason { get; private set; }
+
+    public bool NeedsFreshTopology => FreshTopologyReason is not null;
 
     public void RequestFreshTopology(string reason)
     {
-        NeedsFreshTopology = true;
+        FreshTopologyReason ??= reason;
         Lines.Add($"the next test gets a fresh topology: {reason}");
     }
 }

@@ -19,6 +19,10 @@ internal static class AssemblyAttributeCheck
         return AppDomain.CurrentDomain.GetAssemblies().Where(assembly => !assembly.IsDynamic && assembly.GetReferencedAssemblies().Any(name => name.Name == library));
     }
 
+    /// <summary>Returns whether an assembly uses the adapter of MSTest or TUnit, whose run begins after the assembly's own set-up.</summary>
+    public static bool HasLateRun(Assembly assembly) => Array.Exists(
+        assembly.GetReferencedAssemblies(), name => name.Name is "Armadillo.Testing.MSTest" or "Armadillo.Testing.TUnit");
+
     /// <exception cref="InvalidOperationException">A requirement or an option has no effect; the message contains the missing line.</exception>
     public static void ThrowIfAttributeRequired(IEnumerable<Assembly> assemblies, TestOptions options)
     {

@@ -1,14 +1,13 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using Armadillo.Testing.Adapters;
-using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Configuration;
 using Armadillo.Testing.Fixtures;
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing;
 
@@ -18,30 +17,22 @@ namespace Armadillo.Testing;
 /// </summary>
 /// <typeparam name="TSpec">The spec.</typeparam>
 [FingerprintIgnore]
-public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposable, IDisposable
+[DebuggerTypeProxy(typeof(TopologyFixture<>.DebuggerView))]
+public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposable, IDisposable
     where TSpec : ITopologySpec, new()
 {
-    private static readonly AsyncLocal<object?> _startingFixture = new();
-    private readonly Dictionary<Action<string>, IDisposable> _forwards = [];
-    private readonly Lock _lock = new();
-    private AssemblyRun? _assemblyRun;
-    private TestBed? _testBed;
-    private SharedTestBeds? _sharedTestBeds;
-    private Task? _start;
-    private bool _stopped;
+    private Dictionary<Action<string>, IDisposable> _forwards;
+    private FixtureAccess _access;
+    private FixtureResets _resets;
     private ITopologySpec? _initialSpec;
     private bool _isInitialSpecUnused;
-    private ResourceOwner _setUp = ResourceOwner.ForSetUp();
-
-    /// <summary>Whether code has asked for the servers themselves, and not only for isolated resources on them.</summary>
-    private volatile bool _areServersUsed;
 
     /// <summary>Creates the fixture; the test framework does that. The first test that needs it starts its topology.</summary>
     protected TopologyFixture()
     {
         ThreadPoolMinimum.Raise();
-        Hosts.ApplicationHosts.Observe();
-        RegisterWith(AssemblyRun.Current);
+        ApplicationHosts.Observe();
+        Initialize();
     }
 
     /// <summary>
@@ -55,59 +46,53 @@ public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncD
 
     /// <summary>The running topology: instances, events, crashes, directory. After a crash another one may take its place.</summary>
     /// <exception cref="TopologyStartException">The start failed; nothing runs, the logs are kept.</exception>
-    public Topology Topology
-    {
-        get
-        {
-            _areServersUsed = true;
-            return TestBed.Topology;
-        }
-    }
+    public Topology Topology => _access.Use(usesServers: true).Topology;
 
     /// <summary>The service container of the topology.</summary>
     /// <exception cref="TopologyStartException">The start failed; nothing runs, the logs are kept.</exception>
-    public IServiceProvider Services => TestBed.Services;
+    public IServiceProvider Services => _access.Use(usesServers: false).Services;
 
-    TestBed? ITopologyFixture.TestBed => _testBed;
+    TestBed? ITopologyFixture.TestBed => _access.Host.TestBed;
 
-    bool ITopologyFixture.NeedsTurn => NeedsTurn;
+    bool ITopologyFixture.NeedsLease => _access.NeedsLease;
 
-    private bool NeedsTurn => (_areServersUsed || !TSpec.SharesEqualServers) && _start is { IsCompletedSuccessfully: true }
-        && _testBed is { } testBed && testBed.Services.GetRequiredService<BaselineStore>().Resets(testBed.Topology.Plan.Spec);
+    /// <summary>
+    /// Starts the servers and waits until they are ready, for a fixture in a field of your own fixture or in a static field. They are
+    /// not shared with equal fixtures, and run until the fixture is disposed. A second call starts nothing.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait. Dispose the fixture afterwards.</param>
+    /// <exception cref="TopologyStartException">The start failed; nothing runs, the logs are kept.</exception>
+    public Task StartAsync(CancellationToken cancellationToken = default) =>
+        FixtureStarts.Interceptor?.Invoke(this, cancellationToken) ?? _resets.StartAsync(cancellationToken);
 
-    private bool CreatesData => ((Func<CancellationToken, Task>)OnStartedAsync).Method.DeclaringType != typeof(TopologyFixture<TSpec>);
+    /// <summary>
+    /// Makes the present state of the servers the one that each reset returns to. Call it when an application in the test process has
+    /// run its migrations and seeds. Without it, <see cref="ResetAsync"/> returns to the state after <see cref="StartAsync"/>.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the capture.</param>
+    public Task CaptureBaselineAsync(CancellationToken cancellationToken = default) => _resets.CaptureBaselineAsync(cancellationToken);
 
-    private TestBed TestBed
+    /// <summary>
+    /// Returns the servers to the baseline, as an adapter does after each test: ends faults, starts stopped servers, and restores the
+    /// data. Call it before or after each test where no adapter does; no other test may use the servers meanwhile.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait for tests that have the servers.</param>
+    /// <exception cref="InvalidOperationException">The fixture was started by its first use, so it has no baseline.</exception>
+    /// <exception cref="TestCleanupException">The reset failed.</exception>
+    /// <exception cref="TopologyUnusableException">A server has crashed, or only fresh servers would do and none can be used.</exception>
+    public async Task ResetAsync(CancellationToken cancellationToken = default)
     {
-        get
+        if (_access.Host.State == FixtureState.Created)
         {
-            if (_testBed is null && _startingFixture.Value == this)
-            {
-                throw new InvalidOperationException($"{GetType().Name} is starting; its topology is available in {nameof(OnStartedAsync)} and in tests.");
-            }
-
-            if (_startingFixture.Value != this && _start is not { IsCompletedSuccessfully: true })
-            {
-                // Without the assembly attribute the first use starts the fixture, and another test may be doing that. It runs on the thread pool, where no
-                // synchronization context of a test framework can block the start.
-                _needsOwnServers |= _start is null && _areServersUsed && LateTurns.Find(_assemblyRun ?? AssemblyRun.Current) is null;
-                Task.Run(EnsureStartedAsync).GetAwaiter().GetResult();
-            }
-
-            if (ResourceOwner.Current is null or { IsSettingUp: true })
-            {
-                Volatile.Read(ref _setUp).Enter();
-            }
-
-            if (LateTurns.Find(_assemblyRun) is { } turns && _startingFixture.Value != this && NeedsTurn && _testBed is { } testBed)
-            {
-                EndSetUp();
-                turns.Take(testBed);
-            }
-
-            return _testBed ?? throw CreateDisposedException();
+            await StartAsync(cancellationToken).ConfigureAwait(false);
         }
+
+        await _resets.ResetAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    /// <inheritdoc cref="Topology.WaitUntilIdleAsync"/>
+    public Task WaitUntilIdleAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Topology.WaitUntilIdleAsync(timeout, cancellationToken);
 
     /// <summary>A server as the type of its kit, for example <c>Get&lt;PostgresServer&gt;()</c>.</summary>
     /// <typeparam name="TServer">The kit's type.</typeparam>
@@ -117,8 +102,12 @@ public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncD
     public TServer GetServer<TServer>(string? name = null)
         where TServer : class
     {
-        _areServersUsed = true;
-        var servers = Services.GetService<KitServers<TServer>>() ?? throw new InvalidOperationException($"No server of {GetType().Name} is a {typeof(TServer).Name}.");
+        var servers = _access.Use(usesServers: true).Services.GetService<KitServers<TServer>>();
+        if (servers is null)
+        {
+            throw new InvalidOperationException($"No server of {GetType().Name} is a {typeof(TServer).Name}.");
+        }
+
         return name is null ? servers.Only : servers[name];
     }
 
@@ -128,7 +117,7 @@ public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncD
     {
         ArgumentNullException.ThrowIfNull(writeLine);
         var writer = new ProgressWriter(new TestOutputWriter(writeLine).Write);
-        lock (_lock)
+        lock (_forwards)
         {
             // xUnit v2 has one output for all tests of a class: a second forward would write each line twice.
             if (_forwards.Remove(writeLine, out var previous))
@@ -139,7 +128,8 @@ public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncD
             _forwards[writeLine] = writer;
         }
 
-        TestBed.Reports.Forward(writer, TestBed.Topology);
+        var testBed = _access.Use(usesServers: false);
+        testBed.Reports.Forward(writer, testBed.Topology);
         return writer;
     }
 
@@ -166,11 +156,26 @@ public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncD
         Task.Run(() => DisposeAsync().AsTask()).GetAwaiter().GetResult();
     }
 
-    Task ITopologyFixture.StartAsync() => EnsureStartedAsync();
+    Task ITopologyFixture.StartAsync() => _access.Host.StartAsync(needsOwnServers: false);
+
+    Task ITopologyFixture.StartForCallerAsync(CancellationToken cancellationToken) => _resets.StartAsync(cancellationToken);
+
+    Task ITopologyFixture.StartForAssemblyAsync() => _resets.StartForAssemblyAsync();
 
     Task ITopologyFixture.StopAsync() => StopAsync();
 
-    void ITopologyFixture.EndSetUp() => EndSetUp();
+    Task ITopologyFixture.CancelStartAsync() => _access.Host.State == FixtureState.Starting ? StopAsync() : Task.CompletedTask;
+
+    void ITopologyFixture.OnLeased(bool isShared) => _access.OnLeased(isShared);
+
+    void ITopologyFixture.ReportIfUntied() => _access.ReportIfUntied();
+
+    ITopologyFixture ITopologyFixture.CopyUnstarted()
+    {
+        var copy = (TopologyFixture<TSpec>)MemberwiseClone();
+        copy.Initialize();
+        return copy;
+    }
 
     object? ITopologyFixture.FindConstructorArgument(Type type) => FindConstructorArgument(type);
 
@@ -204,175 +209,58 @@ public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncD
     protected virtual object? FindConstructorArgument(Type type) => type == typeof(Topology) ? Topology
         : Services.GetServices<IKitServers>().FirstOrDefault(servers => servers.ServerType == type)?.OnlyServer;
 
-    private void EndSetUp() => Interlocked.Exchange(ref _setUp, ResourceOwner.ForSetUp()).End();
-
-    private async Task CreateDataAsync(CancellationToken cancellationToken)
+    [MemberNotNull(nameof(_forwards), nameof(_access), nameof(_resets))]
+    private void Initialize()
     {
-        ResourceOwner.ForFixture().Enter();
-        await OnStartedAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    private void RegisterWith(AssemblyRun? assemblyRun)
-    {
-        if (_assemblyRun is null && assemblyRun is not null)
+        Func<CancellationToken, Task> onStartedAsync = OnStartedAsync;
+        _forwards = [];
+        _access = new FixtureAccess(new FixtureDefinition
         {
-            _assemblyRun = assemblyRun;
-            assemblyRun.Add(this);
-        }
-    }
-
-    private ObjectDisposedException CreateDisposedException() =>
-        new(GetType().Name, $"{GetType().Name} was disposed; its topology is stopped.");
-
-    private Task EnsureStartedAsync()
-    {
-        lock (_lock)
-        {
-            // Static fields and test data sources may create fixtures before the run begins.
-            RegisterWith(AssemblyRun.Current);
-            return _start ??= _stopped ? Task.CompletedTask : Task.Run(StartCoreAsync);
-        }
-    }
-
-    private async Task StartCoreAsync()
-    {
-        _startingFixture.Value = this;
-        var writeProgress = _assemblyRun?.WriteProgress ?? (static _ => { });
-        var candidate = CreateCandidate(writeProgress, out var identity);
-        if (_assemblyRun is null)
-        {
-            AssemblyAttributeCheck.ThrowIfAttributeRequired(AssemblyAttributeCheck.FindTestAssemblies(), candidate.Options);
-            if (AssemblyAttributeCheck.DescribeIneffectiveOption(candidate.Options) is { } problem)
+            Fixture = this,
+            SharesEqualServers = TSpec.SharesEqualServers,
+            CreatesData = onStartedAsync.Method.DeclaringType != typeof(TopologyFixture<TSpec>),
+            AddDefaultServices = static services =>
             {
-                ConsoleLine.Write($"[{GetType().Name}] {problem}");
-            }
-        }
-
-        // What a class creates may depend on its constructor or on what it overrides, so each class creates its own.
-        var dataKey = CreatesData ? GetType() : typeof(TopologyFixture<TSpec>);
-        if (_assemblyRun is not null && identity is not null)
-        {
-            // Only when the kind of server or an option asks for it.
-            _sharedTestBeds = _assemblyRun.SharedTestBeds;
-            _testBed = await _sharedTestBeds.LeaseAsync(candidate, identity, writeProgress, CancellationToken.None).ConfigureAwait(false);
-        }
-        else
-        {
-            try
+                TSpec.AddConfigurationSections(services);
+                new TSpec().AddServices(services);
+            },
+            ConfigureServices = services =>
             {
-                await candidate.StartAsync(CancellationToken.None).ConfigureAwait(false);
-            }
-            catch
-            {
-                await ((IAsyncDisposable)candidate.Services).DisposeAsync().ConfigureAwait(false);
-                throw;
-            }
+                ConfigureKitServices(services);
+                ConfigureServices(services);
+            },
+            CreateSpec = CreateConfiguredSpec,
+            OnStartedAsync = onStartedAsync,
+        });
+        _resets = new FixtureResets(_access, GetType().Name);
 
-            _testBed = candidate;
-        }
-
-        try
-        {
-            await _testBed.CreateDataAsync(this, dataKey, CreateDataAsync, CancellationToken.None).ConfigureAwait(false);
-        }
-        catch
-        {
-            _testBed.Topology.Workspace.Keep($"{GetType().Name}.{nameof(OnStartedAsync)} failed");
-            await Task.WhenAny(ReleaseAsync()).ConfigureAwait(false);
-            throw;
-        }
+        // Last, because other threads can find the fixture from now on.
+        _access.Host.Register();
     }
 
-    /// <param name="writeProgress">Shows the start.</param>
-    /// <param name="identity">Decides with whom the fixture shares a topology; null when it has one of its own.</param>
-    private TestBed CreateCandidate(Action<string> writeProgress, out FixtureIdentity? identity)
+    private ITopologySpec CreateConfiguredSpec(IServiceProvider services)
     {
-        var collection = new ServiceCollection().AddArmadillo();
-        TSpec.AddConfigurationSections(collection);
-        new TSpec().AddServices(collection);
-        if (_assemblyRun is not null && TSpec.SharesEqualServers && !_needsOwnServers)
+        var spec = Configure(CreateSpec(services));
+        if (_isInitialSpecUnused)
         {
-            // Inserted first, so that configuration and code can override it.
-            collection.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<TestOptions>>(new ConfigureOptions<TestOptions>(static options => options.Sharing = TopologySharing.EqualSpecs)));
+            throw new InvalidOperationException(
+                $"{nameof(InitialSpec)} has no effect on {GetType().Name}, which creates its own. Override {nameof(Configure)}.");
         }
 
-        var defaultServices = collection.ToList();
-        if (GetType().IsDefined(typeof(AllowLinkFaultsAttribute), inherit: true))
-        {
-            collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowLinkFaults = true);
-        }
-
-        if (GetType().IsDefined(typeof(AllowDiskFaultsAttribute), inherit: true))
-        {
-            collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowDiskFaults = true);
-        }
-
-        ConfigureKitServices(collection);
-        ConfigureServices(collection);
-        var registrations = new ServiceRegistrations(defaultServices, [.. collection]);
-        if (_assemblyRun is not null && collection.All(service => service.ServiceType != typeof(ILoggerProvider))
-            && collection.Last(service => service.ServiceType == typeof(ILoggerFactory)).ImplementationType == typeof(LoggerFactory))
-        {
-            // Fixtures use the logger factory of the assembly, unless they have their own.
-            collection.Replace(ServiceDescriptor.Singleton(_assemblyRun.LoggerFactory));
-        }
-
-        var services = collection.BuildServiceProvider();
-        try
-        {
-            var reports = new TestBedReports(services.GetRequiredService<IOptions<TestOptions>>().Value, writeProgress, _assemblyRun?.CiReport);
-            var candidate = new TestBed(GetType(), services, Configure(CreateSpec(services)), _assemblyRun?.Admission, reports);
-            if (_isInitialSpecUnused)
-            {
-                throw new InvalidOperationException(
-                    $"{nameof(InitialSpec)} has no effect on {GetType().Name}, which creates its own. Override {nameof(Configure)}.");
-            }
-
-            var isShared = _assemblyRun is not null && candidate.Options.Sharing == TopologySharing.EqualSpecs;
-            identity = isShared ? new FixtureIdentity(this, candidate, registrations, CreatesData, IsReset) : null;
-            return candidate;
-
-            bool IsReset() => services.GetRequiredService<BaselineStore>().Resets(candidate.Spec.ToTopologySpec());
-        }
-        catch
-        {
-            services.Dispose();
-            throw;
-        }
+        return spec;
     }
 
-    private async Task StopAsync()
+    private Task StopAsync()
     {
-        Task? start;
-        lock (_lock)
-        {
-            _stopped = true;
-            start = _start;
-        }
-
-        _assemblyRun?.Remove(this);
-        if (start is not null)
-        {
-            await Task.WhenAny(start).ConfigureAwait(false);
-            await ReleaseAsync().ConfigureAwait(false);
-        }
+        _access.ReportIfUntied();
+        return _access.Host.StopAsync();
     }
 
-    private async Task ReleaseAsync()
+    /// <summary>What a debugger shows instead of the properties, whose getters would start the servers.</summary>
+    private sealed class DebuggerView(TopologyFixture<TSpec> fixture)
     {
-        if (Interlocked.Exchange(ref _testBed, null) is not { } testBed)
-        {
-            return;
-        }
+        public FixtureState State => fixture._access.Host.State;
 
-        if (LateTurns.Find(_assemblyRun) is { } turns)
-        {
-            // The test disposes the fixture. Only a shared topology has a next test that needs the reset.
-            testBed.DiffersFromSpec |= _sharedTestBeds is null;
-            await turns.ReturnAsync(testBed).ConfigureAwait(false);
-        }
-
-        testBed.Release(this);
-        await (_sharedTestBeds?.ReturnAsync(testBed) ?? testBed.DisposeAsync().AsTask()).ConfigureAwait(false);
+        public Topology? Topology => fixture._access.Host.TestBed?.Topology;
     }
 }

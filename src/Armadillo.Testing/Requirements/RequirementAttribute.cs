@@ -8,6 +8,9 @@ namespace Armadillo.Testing;
 [AttributeUsage(AttributeTargets.Method | AttributeTargets.Class | AttributeTargets.Assembly, AllowMultiple = true)]
 public abstract class RequirementAttribute : Attribute
 {
+    /// <summary>Whether the attribute stands on the assembly.</summary>
+    internal bool IsOnAssembly { get; set; }
+
     /// <summary>Checks whether the requirement is met.</summary>
     /// <param name="context">The topologies of the test.</param>
     /// <param name="cancellationToken">Cancels the check.</param>

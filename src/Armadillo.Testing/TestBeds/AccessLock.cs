@@ -3,17 +3,20 @@ namespace Armadillo.Testing.TestBeds;
 /// <summary>
 /// Held by one test that may disturb servers, or by several that do not. First come, first served, so that nobody waits forever.
 /// </summary>
-internal sealed class TurnLock
+internal sealed class AccessLock
 {
     private readonly Lock _lock = new();
     private readonly LinkedList<Waiter> _waiters = [];
     private volatile int _holderCount;
     private bool _isShared;
 
+    /// <summary>Whether a test is inside.</summary>
+    public bool IsHeld => _holderCount > 0;
+
     /// <summary>Whether at most one test is inside.</summary>
     public bool HasOneHolder => _holderCount <= 1;
 
-    /// <summary>Waits for the turn of the caller, who then calls <see cref="Leave"/>.</summary>
+    /// <summary>Waits until the caller is inside. The caller then calls <see cref="Leave"/>.</summary>
     /// <param name="isShared">Whether others that share may be inside at the same time.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task EnterAsync(bool isShared, CancellationToken cancellationToken)
@@ -33,7 +36,7 @@ internal sealed class TurnLock
         }
 
         using var registration = cancellationToken.Register(() => Cancel(waiter, cancellationToken));
-        await waiter.Turn.Task.ConfigureAwait(false);
+        await waiter.Admitted.Task.ConfigureAwait(false);
     }
 
     public void Leave()
@@ -59,7 +62,7 @@ internal sealed class TurnLock
         {
             _waiters.RemoveFirst();
             Enter(first.Value.IsShared);
-            first.Value.Turn.SetResult();
+            first.Value.Admitted.SetResult();
         }
     }
 
@@ -69,7 +72,7 @@ internal sealed class TurnLock
         {
             if (_waiters.Remove(waiter))
             {
-                waiter.Turn.SetCanceled(cancellationToken);
+                waiter.Admitted.SetCanceled(cancellationToken);
 
                 // Those behind it may have waited only for it.
                 AdmitWaiters();
@@ -81,6 +84,6 @@ internal sealed class TurnLock
     {
         public bool IsShared { get; } = isShared;
 
-        public TaskCompletionSource Turn { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Admitted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

@@ -18,8 +18,8 @@ internal sealed class SharedTestBeds
     /// <param name="candidate">Started when there is no equal one, otherwise disposed.</param>
     /// <param name="identity">Decides which topologies fit the fixture.</param>
     /// <param name="writeProgress">Shows which topology is shared.</param>
-    /// <param name="cancellationToken">Cancels the wait, and the start when it is the caller's own.</param>
-    public async Task<TestBed> LeaseAsync(
+    /// <param name="cancellationToken">Cancels the wait, and the start when no other fixture waits for it.</param>
+    public async Task<TestBed> TakeAsync(
         TestBed candidate, FixtureIdentity identity, Action<string> writeProgress, CancellationToken cancellationToken)
     {
         Entry entry;
@@ -34,8 +34,13 @@ internal sealed class SharedTestBeds
             if (isNew)
             {
                 _entries.Add(entry);
-                entry.StartTask = candidate.StartAsync(cancellationToken);
+                entry.StartTask = candidate.StartOrDisposeAsync(entry.Abandoned.Token);
             }
+        }
+
+        if (!isNew)
+        {
+            await ((IAsyncDisposable)candidate.Services).DisposeAsync().ConfigureAwait(false);
         }
 
         try
@@ -44,18 +49,12 @@ internal sealed class SharedTestBeds
         }
         catch
         {
-            lock (_lock)
-            {
-                _entries.Remove(entry);
-            }
-
-            await ((IAsyncDisposable)candidate.Services).DisposeAsync().ConfigureAwait(false);
+            await AbandonAsync(entry).ConfigureAwait(false);
             throw;
         }
 
         if (!isNew)
         {
-            await ((IAsyncDisposable)candidate.Services).DisposeAsync().ConfigureAwait(false);
             writeProgress($"[{entry.TestBed.Topology.Name}] shared, runs in {entry.TestBed.Topology.Workspace.Directory}");
         }
         else if (identity.Obstacle is { } obstacle)
@@ -119,8 +118,32 @@ internal sealed class SharedTestBeds
         _problems.ThrowIfAny();
     }
 
+    /// <summary>Ends a start that has failed or was cancelled, when the last fixture that waited for it gives up.</summary>
+    private async Task AbandonAsync(Entry entry)
+    {
+        lock (_lock)
+        {
+            if (--entry.HolderCount > 0 || entry.StartTask.IsCompletedSuccessfully)
+            {
+                return;
+            }
+
+            _entries.Remove(entry);
+        }
+
+        await entry.Abandoned.CancelAsync().ConfigureAwait(false);
+        await entry.StartTask.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (entry.StartTask.IsCompletedSuccessfully)
+        {
+            await _problems.TryAsync(() => entry.TestBed.DisposeAsync().AsTask()).ConfigureAwait(false);
+        }
+    }
+
     private sealed class Entry(TestBed testBed)
     {
+        /// <summary>Cancels the start.</summary>
+        public CancellationTokenSource Abandoned { get; } = new();
+
         public TestBed TestBed { get; } = testBed;
 
         /// <summary>All that have used it, because their data stays.</summary>

@@ -15,7 +15,6 @@ namespace Armadillo.Testing.TestBeds;
 internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologySpec spec, StartAdmission? admission, TestBedReports reports) : IAsyncDisposable
 {
     private static long _count;
-    private readonly TurnLock _turnLock = new();
     private readonly FixturePreparations _preparations = new();
 
     /// <summary>What the next run will use; null unless the option KeepWarm asks for it.</summary>
@@ -28,7 +27,13 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     private TopologyStopResult? _recordedStop;
     private string? _unusableReason;
 
-    /// <summary>Tests take their turns in this order, so that two of them never wait for each other.</summary>
+    /// <summary>Why the next test needs a fresh topology; null when it does not.</summary>
+    private string? _replacementReason;
+
+    /// <summary>Why a fresh topology cannot take the place of this one; null when it can.</summary>
+    private string? _replacementObstacle;
+
+    /// <summary>Tests enter their topologies in this order, so that two of them never wait for each other.</summary>
     public long Order { get; } = Interlocked.Increment(ref _count);
 
     public IServiceProvider Services => services;
@@ -45,11 +50,14 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>What can be created on the topology for each test.</summary>
     public IEnumerable<ITestResourceFactory> ResourceFactories => services.GetServices<ITestResourceFactory>();
 
-    /// <summary>Whether a test has removed or changed a server, so that the next one needs a fresh topology.</summary>
-    public bool DiffersFromSpec { get; set; }
+    /// <summary>Held by the tests that are using the topology.</summary>
+    public AccessLock Access { get; } = new();
 
-    /// <summary>Why a fresh topology cannot take the place of this one; null when it can.</summary>
-    public string? ReplacementObstacle { get; set; }
+    /// <summary>Whether the next test needs a fresh topology, so that restoring this one would be in vain.</summary>
+    public bool NeedsReplacement => _replacementReason is not null;
+
+    /// <summary>Whether its only fixture is being disposed. The stop then reports a crash, and no test comes after.</summary>
+    public bool IsStopping { get; private set; }
 
     /// <summary>The topology whose state the kits have remembered.</summary>
     public Topology? RememberedTopology { get; set; }
@@ -60,7 +68,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>What servers used after the first test of a class.</summary>
     public UsageBaselines UsageBaselines { get; } = new();
 
-    public bool HasOneUser => _turnLock.HasOneHolder;
+    public bool HasOneUser => Access.HasOneHolder;
 
     /// <summary>Whether a test has failed with the pending crash, so that the fixture need not report it again.</summary>
     public bool CrashWasReported { get; set; }
@@ -74,6 +82,44 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     {
         _unusableReason ??= reason;
         Topology.Workspace.Keep(reason);
+    }
+
+    /// <summary>Gives the next test a fresh topology. The first reason is kept until that has started.</summary>
+    public void RequestReplacement(string reason) => _replacementReason ??= reason;
+
+    /// <summary>Lets tests fail with this sentence where they would need a fresh topology.</summary>
+    public void ForbidReplacement(string obstacle) => _replacementObstacle = obstacle;
+
+    public void BeginStop()
+    {
+        IsStopping = true;
+        RequestReplacement("its fixture was disposed");
+    }
+
+    /// <summary>Returns the crash that has failed no test, because it happened between two; each crash only once.</summary>
+    public InstanceCrashedException? TakeUnreportedCrash()
+    {
+        if (CrashWasReported || Topology.CrashReports.FirstUnaccepted is not { } crash)
+        {
+            return null;
+        }
+
+        CrashWasReported = true;
+        return new InstanceCrashedException(crash);
+    }
+
+    /// <summary>Starts the first topology. When that fails, nothing is left running and the services are disposed.</summary>
+    public async Task StartOrDisposeAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await StartAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            await services.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
     }
 
     /// <summary>Starts the topology. When that fails, nothing is left running.</summary>
@@ -99,7 +145,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         services.GetRequiredService<TopologyAccessor>().Set(Topology);
         Topology.Activity.Kits = services.GetServices<KitProbes>();
         _unusableReason = null;
-        DiffersFromSpec = false;
+        _replacementReason = null;
         CrashWasReported = false;
         TestCount = 0;
         _preparations.Reset();
@@ -123,7 +169,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Lets others use the topology.</summary>
     public void Leave()
     {
-        _turnLock.Leave();
+        Access.Leave();
 
         // Not earlier, because people wait for the first test.
         if (TestCount > 0 && _standby.Value is { } standby && AvailableMemory.Read() >= Topology.Instances.Count * Options.ReservedMemoryPerInstance)
@@ -174,9 +220,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Creates the exception for a topology that must be replaced and cannot be.</summary>
     public TopologyUnusableException CreateReplacementException(string obstacle)
     {
-        var note = Topology.Events.Events.OfType<Note>().Select(note => note.Describe())
-            .LastOrDefault(text => text.Contains("fresh topology", StringComparison.Ordinal));
-        var cause = UnusableReason ?? note?.Split("fresh topology: ")[^1] ?? "a test has changed its servers or needs fresh ones";
+        var cause = UnusableReason ?? _replacementReason ?? $"the option Sharing is {Options.Sharing}";
         return new TopologyUnusableException($"Topology '{Topology.Name}' cannot be reset: {cause}. {obstacle}");
     }
 
@@ -204,11 +248,11 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <returns>False when the topology must be replaced, which needs exclusive access.</returns>
     private async Task<bool> TryEnterAsync(bool isShared, CancellationToken cancellationToken)
     {
-        await _turnLock.EnterAsync(isShared, cancellationToken).ConfigureAwait(false);
+        await Access.EnterAsync(isShared, cancellationToken).ConfigureAwait(false);
         Topology.Parts.Use.IsShared = isShared;
         try
         {
-            if (!MustBeReplaced())
+            if (!CheckReplacement())
             {
                 return true;
             }
@@ -229,10 +273,28 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         return false;
     }
 
-    private bool MustBeReplaced() => UnusableReason is { } reason && Options is { AfterCrash: CrashBehavior.FailFast, Sharing: not TopologySharing.Test }
-        ? throw new TopologyUnusableException(Topology.Name, reason)
-        : (UnusableReason is not null || DiffersFromSpec || (Options.Sharing == TopologySharing.Test && TestCount > 0))
-            && (ReplacementObstacle is null ? true : throw CreateReplacementException(ReplacementObstacle));
+    /// <exception cref="TopologyUnusableException">It must be replaced, and that is not possible or not wanted.</exception>
+    private bool CheckReplacement()
+    {
+        var isForOneTest = Options.Sharing == TopologySharing.Test;
+        if (UnusableReason is { } reason && Options.AfterCrash == CrashBehavior.FailFast && !isForOneTest)
+        {
+            throw new TopologyUnusableException(Topology.Name, reason);
+        }
+
+        var mustBeReplaced = UnusableReason is not null || NeedsReplacement || (isForOneTest && TestCount > 0);
+        if (mustBeReplaced && IsStopping)
+        {
+            throw CreateReplacementException("A fixture that several classes use must live as long as all of them.");
+        }
+
+        if (mustBeReplaced && _replacementObstacle is not null)
+        {
+            throw CreateReplacementException(_replacementObstacle);
+        }
+
+        return mustBeReplaced;
+    }
 
     /// <summary>Stops the topology and starts a fresh one from the same spec, with the same services.</summary>
     private async Task ReplaceAsync(CancellationToken cancellationToken)
@@ -275,13 +337,11 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         }
     }
 
-    /// <summary>A crash between two tests has failed none of them.</summary>
     private void RecordUnreportedCrash()
     {
-        if (Topology.CrashReports.FirstUnaccepted is { } crash && !CrashWasReported)
+        if (TakeUnreportedCrash() is { } crash)
         {
-            _problems.Add(new InstanceCrashedException(crash));
-            CrashWasReported = true;
+            _problems.Add(crash);
         }
     }
 

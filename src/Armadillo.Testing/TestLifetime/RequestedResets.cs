@@ -1,10 +1,9 @@
-using Armadillo.Testing.Adapters.Steps;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.Adapters;
+namespace Armadillo.Testing.TestLifetime;
 
 /// <summary>
 /// Captures the baseline of a topology and returns to it when code asks for that. Outside of the tests of an adapter, the time from the
@@ -14,7 +13,7 @@ namespace Armadillo.Testing.Adapters;
 /// <param name="fixture">Name of the fixture, for messages.</param>
 internal sealed class RequestedResets(TestBed testBed, string fixture)
 {
-    private Turn? _turn;
+    private TopologyLease? _lease;
 
     /// <summary>The number of tests that had used the topology at the capture. Later ones may have changed what the baseline is.</summary>
     private int _testCount;
@@ -23,7 +22,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     private bool _isFirstReset;
 
     /// <summary>Whether a reset has something to return to.</summary>
-    public bool HasBaseline => _turn is not null || Baseline.HasBeenCaptured;
+    public bool HasBaseline => _lease is not null || Baseline.HasBeenCaptured;
 
     private TopologyBaseline Baseline => testBed.Services.GetRequiredService<BaselineStore>().Get(testBed.Topology);
 
@@ -52,11 +51,11 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
         cancellationToken);
 
     /// <summary>Makes the present state the baseline, for a test that has the topology.</summary>
-    public async Task CaptureAsync(Turn turn, CancellationToken cancellationToken)
+    public async Task CaptureAsync(TopologyLease lease, CancellationToken cancellationToken)
     {
-        turn.Topology.Parts.Use.ThrowIfShared("Capturing the baseline");
+        lease.Topology.Parts.Use.ThrowIfShared("Capturing the baseline");
         Baseline.Discard();
-        await turn.Topology.CancelOnCrashAsync(Baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
+        await lease.Topology.CancelOnCrashAsync(Baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
         ForbidReplacement();
     }
 
@@ -74,7 +73,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     {
         var topology = testBed.Topology;
         await RunAloneAsync(ResetEnteredAsync, cancellationToken).ConfigureAwait(false);
-        if (testBed.DiffersFromSpec)
+        if (testBed.NeedsReplacement)
         {
             // Entering replaces the topology.
             await RunAloneAsync(() => BeginAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
@@ -87,12 +86,12 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
 
         async Task ResetEnteredAsync()
         {
-            if (_turn?.Topology != testBed.Topology || _testCount != testBed.TestCount)
+            if (_lease?.Topology != testBed.Topology || _testCount != testBed.TestCount)
             {
                 await BeginAsync(cancellationToken).ConfigureAwait(false);
             }
 
-            await _turn!.ResetAsync().ConfigureAwait(false);
+            await _lease!.ResetAsync().ConfigureAwait(false);
             if (Interlocked.Exchange(ref _isFirstReset, false) && Baseline.LastReport is { WasSlow: true })
             {
                 ConsoleLine.WriteAlways($"[{topology.Name}] is back at its state after {fixture}.StartAsync. "
@@ -106,29 +105,14 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     }
 
     private void ForbidReplacement() =>
-        testBed.ReplacementObstacle = $"Fresh servers would lack what {fixture}.CaptureBaselineAsync has captured.";
+        testBed.ForbidReplacement($"Fresh servers would lack what {fixture}.CaptureBaselineAsync has captured.");
 
     private async Task BeginAsync(CancellationToken cancellationToken)
     {
-        _turn = null;
-        var turn = new Turn(testBed, new ConsoleRun(fixture, cancellationToken), isShared: false);
-        turn.BeginEntered();
-        TestStep[] steps =
-        [
-            new RememberedState(turn),
-            new Leftovers(turn),
-            new LeaderState(turn),
-            new BaselineReset(turn),
-            new ClientState(turn),
-            new ServerState(turn),
-            new FailurePointResults(turn),
-        ];
-        foreach (var step in steps)
-        {
-            await step.BeginAsync().ConfigureAwait(false);
-        }
-
-        (_turn, _testCount) = (turn, testBed.TestCount);
+        _lease = null;
+        var lease = new TopologyLease(testBed, new ConsoleRun(fixture, cancellationToken), isShared: false) { HasTest = false };
+        await TestSteps.BeginAsync([lease]).ConfigureAwait(false);
+        (_lease, _testCount) = (lease, testBed.TestCount);
     }
 
     private async Task RunAloneAsync(Func<Task> workAsync, CancellationToken cancellationToken)
@@ -144,7 +128,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
         }
     }
 
-    /// <summary>Stands for the tests, of which nothing is known. What a reset has to say goes to the console.</summary>
+    /// <summary>Represents the tests that run without an adapter. What a reset has to say goes to the console.</summary>
     private sealed class ConsoleRun(string fixture, CancellationToken cancellationToken) : ITestRun
     {
         public TestIdentity Test { get; } = new(fixture, $"a test of {fixture}");

@@ -1,12 +1,12 @@
 using Armadillo.Testing.Topologies;
 
-namespace Armadillo.Testing.Adapters;
+namespace Armadillo.Testing.TestLifetime;
 
 /// <summary>
 /// The body of a running test. A crash of an instance ends it, even when it waits for something else. It is abandoned when it does
 /// not end after a cancellation.
 /// </summary>
-internal sealed class TestBody(Task body, ITestRun run, IReadOnlyList<Topology> topologies, TimeProvider time)
+internal sealed class TestBody(Task body, ITestRun run, ITestTopologies topologies, TimeProvider time)
 {
     private static readonly TimeSpan _crashGracePeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan _endTimeout = TimeSpan.FromSeconds(5);
@@ -18,8 +18,7 @@ internal sealed class TestBody(Task body, ITestRun run, IReadOnlyList<Topology> 
     {
         using var waitCancellation = new CancellationTokenSource();
         var crash = WaitForCrashAsync(waitCancellation.Token);
-        var silence = SilenceWatch.WaitAsync(
-            [.. topologies.Select(topology => topology.Parts)], "The test", $"{run.Test.ClassName}.{run.Test.MethodName}", () => run.OutputLength, waitCancellation.Token);
+        var silence = WaitForSilenceAsync(waitCancellation.Token);
         var cancellation = Task.Delay(Timeout.InfiniteTimeSpan, time, run.CancellationToken);
         try
         {
@@ -69,27 +68,61 @@ internal sealed class TestBody(Task body, ITestRun run, IReadOnlyList<Topology> 
         }
     }
 
+    private async Task<TimeoutException> WaitForSilenceAsync(CancellationToken cancellationToken)
+    {
+        var method = $"{run.Test.ClassName}.{run.Test.MethodName}";
+        while (true)
+        {
+            // A first use adds a topology, which may have a silence timeout.
+            using var watch = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            var added = topologies.Added;
+            List<TopologyParts> parts = [.. topologies.Current.Select(topology => topology.Parts)];
+            var silence = SilenceWatch.WaitAsync(parts, "The test", method, () => run.OutputLength, watch.Token);
+            if (await Task.WhenAny(silence, added).ConfigureAwait(false) == silence)
+            {
+                return await silence.ConfigureAwait(false);
+            }
+
+            await watch.CancelAsync().ConfigureAwait(false);
+        }
+    }
+
     /// <summary>A test may wait for a crash and then accept it, so a crash counts only when it is still pending a moment later.</summary>
     private async Task<CrashReport> WaitForCrashAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
+            var added = topologies.Added;
             var crashed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            var registrations = topologies.Select(t => t.Parts.Crashes.CrashToken.Register(() => crashed.TrySetResult())).ToList();
+            var registrations = topologies.Current
+                .Select(topology => topology.Parts.Crashes.CrashToken.Register(() => crashed.TrySetResult())).ToList();
             try
             {
-                await crashed.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+                if (await Task.WhenAny(crashed.Task, added).WaitAsync(cancellationToken).ConfigureAwait(false) == added)
+                {
+                    continue;
+                }
             }
             finally
             {
-                registrations.ForEach(r => r.Dispose());
+                registrations.ForEach(registration => registration.Dispose());
             }
 
             await Task.Delay(_crashGracePeriod, time, cancellationToken).ConfigureAwait(false);
-            if (topologies.Select(t => t.CrashReports.FirstUnaccepted).FirstOrDefault(report => report is not null) is { } report)
+            var reports = topologies.Current.Select(topology => topology.CrashReports.FirstUnaccepted);
+            if (reports.FirstOrDefault(report => report is not null) is { } report)
             {
                 return report;
             }
         }
     }
+}
+
+/// <summary>The topologies that a running test has. A first use of a fixture adds one.</summary>
+internal interface ITestTopologies
+{
+    IReadOnlyList<Topology> Current { get; }
+
+    /// <summary>Completes when the next topology is added.</summary>
+    Task Added { get; }
 }

@@ -1,6 +1,6 @@
 using Armadillo.Testing.Callbacks;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime;
 
 /// <summary>How a test ended, and what its steps have found since.</summary>
 /// <param name="outcome">How its body ended.</param>

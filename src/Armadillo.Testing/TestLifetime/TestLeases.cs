@@ -1,135 +1,223 @@
-using Armadillo.Testing.Adapters.Steps;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.TestBeds;
 
-namespace Armadillo.Testing.Adapters;
+namespace Armadillo.Testing.TestLifetime;
 
-/// <summary>
-/// The turns of a test on fixtures that it uses without having asked for them, such as one in a static field. The first use waits for the
-/// turn, so that these fixtures are reset like all others.
-/// </summary>
-/// <param name="assemblyRun">The run that the fixtures must belong to.</param>
+/// <summary>The leases of one test: those on the topologies that are known at its start, and those that it gets by first use.</summary>
+/// <param name="queue">The other tests of the run.</param>
 /// <param name="run">The test.</param>
-/// <param name="held">The turns that the test has from the beginning.</param>
-internal sealed class LateTurns(AssemblyRun assemblyRun, ITestRun run, IReadOnlyList<Turn> held)
+internal sealed class TestLeases(LeaseQueue queue, ITestRun run) : ITestTopologies
 {
-    private static readonly AsyncLocal<LateTurns?> _current = new();
-
     private readonly Lock _lock = new();
-    private readonly Dictionary<TestBed, LateTurn> _turns = [];
-    private readonly List<Exception> _problems = [];
-    private bool _hasEnded;
+    private readonly List<TopologyLease> _leases = [];
 
-    /// <summary>Returns those of the test that the calling code belongs to; null outside of the tests of a run.</summary>
-    public static LateTurns? Find(AssemblyRun? assemblyRun) =>
-        _current.Value is { _hasEnded: false } turns && turns.Run == assemblyRun ? turns : null;
+    /// <summary>The beginning of each lease that a first use has asked for.</summary>
+    private readonly Dictionary<TestBed, Task> _firstUses = [];
 
-    private AssemblyRun Run => assemblyRun;
+    /// <summary>What the leases have found that ended before the test.</summary>
+    private readonly List<Exception> _earlyProblems = [];
+    private TaskCompletionSource _added = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task<bool>? _firstUseLock;
+    private volatile bool _hasEnded;
 
-    /// <summary>Makes these the turns of everything that the caller calls.</summary>
-    public void Enter() => _current.Value = this;
+    public bool HasEnded => _hasEnded;
 
-    /// <summary>Returns the turn that the test has on a topology; null when it has none.</summary>
-    public Turn? FindTurn(TestBed testBed)
+    public IReadOnlyList<TopologyLease> All
     {
-        lock (_lock)
+        get
         {
-            return held.FirstOrDefault(turn => turn.TestBed == testBed) ?? _turns.GetValueOrDefault(testBed)?.Turn;
+            lock (_lock)
+            {
+                return [.. _leases];
+            }
         }
     }
 
-    /// <summary>Blocks until the test has its turn on a topology.</summary>
-    public void Take(TestBed testBed)
-    {
-        LateTurn? turn;
-        lock (_lock)
-        {
-            if (_hasEnded || held.Any(other => other.TestBed == testBed))
-            {
-                return;
-            }
+    public IReadOnlyList<Topology> Current => [.. All.Select(lease => lease.Topology)];
 
-            if (!_turns.TryGetValue(testBed, out turn))
-            {
-                var mayDeadlock = held.Select(other => other.TestBed).Concat(_turns.Keys).Any(other => other.Order > testBed.Order);
-                var first = new Turn(testBed, run, isShared: false) { WaitTimeout = mayDeadlock ? testBed.Options.CleanupTimeout : null };
-                var steps = new Stack<TestStep>();
-                turn = _turns[testBed] = new LateTurn(first, steps, Task.Run(() => BeginAsync(first, steps)));
-            }
+    public Task Added => Volatile.Read(ref _added).Task;
+
+    public TopologyLease? Find(TestBed testBed) => All.FirstOrDefault(lease => lease.TestBed == testBed);
+
+    /// <summary>Waits for the topologies that are known at the start. Their steps have yet to begin.</summary>
+    /// <param name="requests">The topologies.</param>
+    /// <param name="arguments">What the test class asks for.</param>
+    /// <param name="expectsFirstUse">Whether an earlier test of the class has found a fixture by using it.</param>
+    public async Task AcquireAsync(IEnumerable<LeaseRequest> requests, ITestArguments arguments, bool expectsFirstUse)
+    {
+        if (expectsFirstUse)
+        {
+            await EnterFirstUseLockAsync().ConfigureAwait(false);
         }
 
-        turn.Begun.GetAwaiter().GetResult();
+        var ordered = requests.OrderBy(request => request.TestBed.Order).ToList();
+        while (All.Count < ordered.Count)
+        {
+            if (await TryAcquireAsync(ordered[All.Count], arguments).ConfigureAwait(false) is null)
+            {
+                // A running test needs one of the topologies that this one has, and this one has not begun.
+                Release(All, TestOutcome.Passed);
+            }
+        }
     }
 
-    /// <summary>Ends the turn on the topology of a fixture that the test disposes itself.</summary>
+    /// <summary>Returns a task that completes when the test has a topology to itself and its steps have begun.</summary>
+    /// <param name="testBed">The topology.</param>
+    /// <param name="isPrivate">Whether no other test can reach the fixture.</param>
+    public Task AcquireByFirstUseAsync(TestBed testBed, bool isPrivate)
+    {
+        lock (_lock)
+        {
+            if (_firstUses.TryGetValue(testBed, out var begun))
+            {
+                return begun;
+            }
+
+            if (_hasEnded || Find(testBed) is not null)
+            {
+                return Task.CompletedTask;
+            }
+
+            return _firstUses[testBed] = Task.Run(() => BeginByFirstUseAsync(testBed, isPrivate));
+        }
+    }
+
+    /// <summary>Ends the lease on the topology of a fixture that the test disposes itself.</summary>
     public async Task ReturnAsync(TestBed testBed)
     {
-        LateTurn? turn;
+        Task? begun;
         lock (_lock)
         {
-            _turns.Remove(testBed, out turn);
+            _firstUses.Remove(testBed, out begun);
         }
 
-        var end = new TestEnd(TestOutcome.Passed, failure: null);
-        await (turn?.EndAsync(end) ?? Task.CompletedTask).ConfigureAwait(false);
-        lock (_lock)
+        if (begun is not null)
         {
-            _problems.AddRange(end.Problems.All);
+            await begun.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        else if (!testBed.IsStopping)
+        {
+            // Another fixture of the test class may share the topology.
+            return;
+        }
+
+        if (Find(testBed) is { } lease)
+        {
+            var end = new TestEnd(TestOutcome.Passed, failure: null);
+            await TestSteps.ExamineAsync([lease], end).ConfigureAwait(false);
+            await TestSteps.EndAsync([lease], end).ConfigureAwait(false);
+            Release([lease], end.Outcome);
+            lock (_lock)
+            {
+                _earlyProblems.AddRange(end.Problems.All);
+            }
         }
     }
 
-    /// <summary>Ends all turns. Code that the test has left running takes no more.</summary>
-    public async Task EndAsync(TestEnd end)
+    /// <summary>Ends the steps and all leases. Code that the test has left running gets no more. Never throws.</summary>
+    /// <param name="end">How the test ended.</param>
+    /// <param name="hasRun">False when the test did not get as far as its constructor.</param>
+    public async Task EndAsync(TestEnd end, bool hasRun)
     {
-        List<LateTurn> turns;
+        Task[] firstUses;
         lock (_lock)
         {
             _hasEnded = true;
-            turns = [.. _turns.Values];
-            _turns.Clear();
-            _problems.ForEach(end.Problems.Add);
+            firstUses = [.. _firstUses.Values];
+            _earlyProblems.ForEach(end.Problems.Add);
         }
 
-        foreach (var turn in turns)
+        // The code that asked for a lease has got the exception of a failed beginning.
+        await Task.WhenAll(firstUses).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var leases = All;
+        if (hasRun)
         {
-            await turn.EndAsync(end).ConfigureAwait(false);
+            await TestSteps.ExamineAsync(leases, end).ConfigureAwait(false);
+        }
+
+        await TestSteps.EndAsync(leases, end).ConfigureAwait(false);
+        Release(leases, end.Outcome);
+        if (_firstUseLock is { IsCompletedSuccessfully: true } entered && await entered.ConfigureAwait(false))
+        {
+            queue.Forget(this, queue.FirstUse);
+            queue.FirstUse.Leave();
         }
     }
 
-    private static async Task BeginAsync(Turn turn, Stack<TestStep> begunSteps)
+    private async Task BeginByFirstUseAsync(TestBed testBed, bool isPrivate)
     {
-        // A fresh topology calls OnStartedAsync, which uses the fixture.
-        _current.Value = null;
         LibraryWork.Enter();
-        TestStep[] steps =
-        [
-            turn,
-            new TestMark(turn),
-            new RememberedState(turn),
-            new FaultResults(turn),
-            new LeaderState(turn),
-            new BaselineReset(turn),
-            new ClientState(turn),
-            new ServerState(turn),
-            new FailurePointResults(turn),
-        ];
-        foreach (var step in steps)
+        if (!isPrivate)
         {
-            begunSteps.Push(step);
-            await step.BeginAsync().ConfigureAwait(false);
+            await EnterFirstUseLockAsync().ConfigureAwait(false);
+        }
+
+        var lease = await TryAcquireAsync(new LeaseRequest(testBed, IsShared: false), arguments: null).ConfigureAwait(false);
+        if (lease is null)
+        {
+            throw new TimeoutException(
+                $"Another test has topology '{testBed.Topology.Name}' and waits for a topology of this test. "
+                + "Ask for all fixtures in the constructor of the test class; then tests get them in the same order.");
+        }
+
+        await TestSteps.BeginAsync([lease]).ConfigureAwait(false);
+    }
+
+    /// <summary>A test that would deadlock on this lock goes on without it.</summary>
+    private Task<bool> EnterFirstUseLockAsync()
+    {
+        lock (_lock)
+        {
+            return _firstUseLock ??= queue.TryEnterAsync(
+                this, queue.FirstUse, canYield: true, token => queue.FirstUse.EnterAsync(isShared: false, token), run.CancellationToken);
         }
     }
 
-    private sealed record LateTurn(Turn Turn, Stack<TestStep> Steps, Task Begun)
+    private async Task<TopologyLease?> TryAcquireAsync(LeaseRequest request, ITestArguments? arguments)
     {
-        public async Task EndAsync(TestEnd end)
+        var (testBed, isShared) = request;
+        var hasEntered = await queue.TryEnterAsync(
+            this, testBed.Access, canYield: arguments is not null, token => testBed.EnterAsync(isShared, token), run.CancellationToken)
+            .ConfigureAwait(false);
+        if (!hasEntered)
         {
-            // The test has got the exception of a failed begin.
-            await Task.WhenAny(Begun).ConfigureAwait(false);
-            while (Steps.TryPop(out var step))
+            return null;
+        }
+
+        var lease = new TopologyLease(testBed, run, isShared) { Arguments = arguments };
+        testBed.Reports.AddTest(run);
+        lock (_lock)
+        {
+            _leases.Add(lease);
+        }
+
+        Interlocked.Exchange(ref _added, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        return lease;
+    }
+
+    private void Release(IReadOnlyList<TopologyLease> leases, TestOutcome outcome)
+    {
+        foreach (var lease in leases.Reverse())
+        {
+            if (outcome == TestOutcome.Failed)
             {
-                await end.Problems.TryAsync(() => step.EndAsync(end)).ConfigureAwait(false);
+                // The messages of the test name files there, and are read after the run.
+                lease.Topology.Workspace.Keep($"{run.Test.DisplayName} failed");
             }
+
+            lock (_lock)
+            {
+                _leases.Remove(lease);
+            }
+
+            lease.TestBed.Reports.RemoveTest(run);
+            queue.Forget(this, lease.TestBed.Access);
+            lease.TestBed.Leave();
         }
     }
 }
+
+/// <summary>A topology that a test needs.</summary>
+/// <param name="TestBed">The topology.</param>
+/// <param name="IsShared">Whether other tests may use it at the same time.</param>
+internal sealed record LeaseRequest(TestBed TestBed, bool IsShared);

@@ -16,7 +16,7 @@ public sealed class RequirementTests
 
     /// <summary>Such an attribute on the assembly would otherwise fail or skip the tests of all other servers.</summary>
     [Fact]
-    public async Task Requirements_for_arangod_do_not_concern_tests_that_use_other_servers()
+    public async Task For_a_test_with_other_servers_a_requirement_is_an_error_unless_it_is_on_the_assembly()
     {
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
         await using var topology = await services.GetRequiredService<ITopologyStarter>().StartAsync(new ServerSpec("sleep", "1000") { Name = "other", Readiness = Condition.Launched });
@@ -28,7 +28,11 @@ public sealed class RequirementTests
 
         foreach (var requirement in requirements)
         {
-            Assert.Null(await requirement.FindSkipReasonAsync(new RequirementContext([topology], [services]), CancellationToken.None));
+            var context = new RequirementContext([topology], [services]);
+            Assert.Null(await requirement.FindSkipReasonAsync(context with { IsForAssembly = true }, CancellationToken.None));
+            var error = await Assert.ThrowsAsync<InvalidOperationException>(
+                () => requirement.FindSkipReasonAsync(context, CancellationToken.None));
+            Assert.Matches(@"^\[Requires\w+\] checks ArangoDB servers, and this test has none", error.Message);
         }
     }
 }

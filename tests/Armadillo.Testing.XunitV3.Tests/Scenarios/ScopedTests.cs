@@ -11,6 +11,10 @@ public abstract class ScopedTests(SuiteRun run) : SharedScenarioTests(run)
     private readonly SuiteRun _run = run;
 
     [Fact]
+    public void A_fixture_with_constructor_arguments_serves_a_class_while_another_instance_exists() =>
+        Assert.Equal(["Passed"], _run.GetOutcomes("WithArguments."));
+
+    [Fact]
     public void A_custom_test_framework_still_runs() =>
         Assert.Contains("the user's own framework runs the tests", _run.Output, StringComparison.Ordinal);
 

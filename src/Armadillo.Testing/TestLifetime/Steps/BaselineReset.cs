@@ -1,55 +1,58 @@
 using Armadillo.Testing.Baselines;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Captures the baseline before the first test that has the topology to itself, and returns to it after each such test.</summary>
-internal sealed class BaselineReset(Turn turn) : TestStep
+internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
 {
     private TopologyBaseline? _baseline;
     private IReadOnlyList<Instance> _runningInstances = [];
 
     public override async Task BeginAsync()
     {
-        if (turn.Baseline is { IsEmpty: false } baseline)
+        if (lease.Baseline is { IsEmpty: false } baseline)
         {
             if (baseline.IsProvisional)
             {
                 baseline.Discard();
             }
 
-            await turn.Topology.CancelOnCrashAsync(baseline.CaptureAsync, turn.Run.CancellationToken).ConfigureAwait(false);
-            _runningInstances = [.. turn.Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
+            await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, lease.Run.CancellationToken).ConfigureAwait(false);
+            _runningInstances = [.. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
             _baseline = baseline;
-            turn.AddReset(EndAsync);
         }
     }
 
-    public override async Task EndAsync(TestEnd end)
+    public override async Task RestoreAsync(TestEnd end)
     {
-        if (_baseline is { } baseline && !turn.TestBed.DiffersFromSpec)
+        if (_baseline is { } baseline && !lease.TestBed.NeedsReplacement)
         {
-            await turn.CleanUpAsync(end, token => ResetAsync(baseline, end, token)).ConfigureAwait(false);
+            await lease.CleanUpAsync(end, token => ResetAsync(baseline, end, token)).ConfigureAwait(false);
         }
     }
 
     private async Task ResetAsync(TopologyBaseline baseline, TestEnd end, CancellationToken cancellationToken)
     {
-        var report = await turn.Topology
-            .CancelOnCrashAsync(token => baseline.ResetAsync(_runningInstances, turn.CleanupTimeout / 2, token), cancellationToken)
+        var report = await lease.Topology
+            .CancelOnCrashAsync(token => baseline.ResetAsync(_runningInstances, lease.CleanupTimeout / 2, token), cancellationToken)
             .ConfigureAwait(false);
-        turn.TestBed.DiffersFromSpec = report.NeedsFreshTopology;
-        foreach (var line in report.Lines.Select(turn.Topology.Parts.Secrets.ApplyWithNewFiles))
+        if (report.FreshTopologyReason is { } reason)
         {
-            turn.Topology.Events.Append(new Note($"cleaned up: {line}"));
-            turn.Run.WriteOutput($"[{turn.Topology.Name}] cleaned up after the test: {line}");
+            lease.TestBed.RequestReplacement(reason);
         }
 
-        if (turn.TestBed.Options.VerifyReset && !report.NeedsFreshTopology
+        foreach (var line in report.Lines.Select(lease.Topology.Parts.Secrets.ApplyWithNewFiles))
+        {
+            lease.Topology.Events.Append(new Note($"cleaned up: {line}"));
+            lease.Run.WriteOutput($"[{lease.Topology.Name}] cleaned up after the test: {line}");
+        }
+
+        if (lease.TestBed.Options.VerifyReset && !lease.TestBed.NeedsReplacement
             && await baseline.FindDifferencesAsync(cancellationToken).ConfigureAwait(false) is [_, ..] differences)
         {
             // Otherwise all later tests would fail with the same difference.
-            turn.TestBed.DiffersFromSpec = true;
-            end.Problems.Add(new ResetVerificationException(turn.Topology.Name, differences));
+            lease.TestBed.RequestReplacement("it differs from its baseline after the reset");
+            end.Problems.Add(new ResetVerificationException(lease.Topology.Name, differences));
         }
     }
 }

@@ -1,17 +1,17 @@
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Fails the test when a server has crashed and the test has not accepted that, and attaches the crash reports.</summary>
-internal sealed class CrashFailure(Turn turn) : TestStep
+internal sealed class CrashFailure(TopologyLease lease) : TestStep
 {
     public override Task EndAsync(TestEnd end)
     {
-        if (turn.Crash is not { } crash)
+        if (lease.Crash is not { } crash || lease.TestBed.IsStopping)
         {
             return Task.CompletedTask;
         }
 
-        turn.TestBed.CrashWasReported = true;
-        foreach (var (report, number) in turn.Topology.CrashReports.ForCurrentTest.Select((report, index) => (report, index + 1)))
+        lease.TestBed.CrashWasReported = true;
+        foreach (var (report, number) in lease.Topology.CrashReports.ForCurrentTest.Select((report, index) => (report, index + 1)))
         {
             Attach(report, number);
         }
@@ -31,17 +31,17 @@ internal sealed class CrashFailure(Turn turn) : TestStep
         try
         {
             // Tests that share the topology report the same crash.
-            lock (turn.TestBed)
+            lock (lease.TestBed)
             {
                 File.WriteAllText(path, text);
                 File.WriteAllText(Path.ChangeExtension(path, ".json"), report.ToJson());
             }
 
-            turn.Run.Attach($"{report.Instance}-crash-report.txt", path);
+            lease.Run.Attach($"{report.Instance}-crash-report.txt", path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            turn.Run.WriteOutput($"The crash report could not be written to a file: {e.Message}{Environment.NewLine}{text}");
+            lease.Run.WriteOutput($"The crash report could not be written to a file: {e.Message}{Environment.NewLine}{text}");
         }
     }
 }

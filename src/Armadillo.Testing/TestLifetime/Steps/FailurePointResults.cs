@@ -1,22 +1,26 @@
 using Armadillo.Testing.FailurePoints;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Clears the failure points that a test has set on instances, and fails it for those that never acted.</summary>
-internal sealed class FailurePointResults(Turn turn) : TestStep
+internal sealed class FailurePointResults(TopologyLease lease) : RestoringStep
 {
     private List<ActiveFailurePoint> _ofFixture = [];
 
     public override Task BeginAsync()
     {
-        _ofFixture = [.. turn.Topology.Instances.SelectMany(instance => instance.FailurePoints.Points)];
-        turn.AddReset(EndAsync);
+        _ofFixture = [.. lease.Topology.Instances.SelectMany(instance => instance.FailurePoints.Points)];
         return Task.CompletedTask;
     }
 
-    public override async Task EndAsync(TestEnd end)
+    public override async Task RestoreAsync(TestEnd end)
     {
-        foreach (var instance in turn.IsShared ? [] : turn.Topology.Instances)
+        if (lease.IsShared)
+        {
+            return;
+        }
+
+        foreach (var instance in lease.Topology.Instances)
         {
             var points = instance.FailurePoints.Points.Except(_ofFixture).ToList();
             if (points.Count == 0)
@@ -24,8 +28,8 @@ internal sealed class FailurePointResults(Turn turn) : TestStep
                 continue;
             }
 
-            await turn.CleanUpAsync(end, token => ClearAsync(instance, points, token)).ConfigureAwait(false);
-            if (turn.Crash is null)
+            await lease.CleanUpAsync(end, token => ClearAsync(instance, points, token)).ConfigureAwait(false);
+            if (lease.Crash is null)
             {
                 Report(points, end);
             }
@@ -48,7 +52,7 @@ internal sealed class FailurePointResults(Turn turn) : TestStep
         {
             // The held request would go on during the reset or the next test. The cleanup starts the application again.
             await instance.Parts.Stop.KillIfRunningAsync(cancellationToken).ConfigureAwait(false);
-            turn.Run.WriteOutput($"[{turn.Topology.Name}] {instance.Name} stopped, because the {holding} still held a caller");
+            lease.Run.WriteOutput($"[{lease.Topology.Name}] {instance.Name} stopped, because the {holding} still held a caller");
         }
 
         if (instance.State == InstanceState.Suspended && points.OfType<ServerFailurePoint>().Any(point => point.IsSet))

@@ -1,10 +1,10 @@
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.Logs;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Shows what the servers did during a failed test: in its output, and in a failure bundle with everything that is known.</summary>
-internal sealed class FailureReport(Turn turn) : TestStep
+internal sealed class FailureReport(TopologyLease lease) : TestStep
 {
     /// <summary>The crash report names the cause, and the bundle has all that the other servers say about the consequences.</summary>
     private const int MaxLogCharactersAfterCrash = 1000;
@@ -18,9 +18,9 @@ internal sealed class FailureReport(Turn turn) : TestStep
     private string? _usageText;
     private List<BundleSection>? _sections;
 
-    private Topology Topology => turn.Topology;
+    private Topology Topology => lease.Topology;
 
-    private TestOptions Options => turn.TestBed.Options;
+    private TestOptions Options => lease.TestBed.Options;
 
     public override Task BeginAsync()
     {
@@ -30,7 +30,7 @@ internal sealed class FailureReport(Turn turn) : TestStep
         Topology.Parts.BundleFiles.Clear();
 
         // What parallel tests use would be counted, too.
-        _usage = Options.FailureBundles && !turn.IsShared ? new ServerUsageReport(Topology) : null;
+        _usage = Options.FailureBundles && !lease.IsShared ? new ServerUsageReport(Topology) : null;
         return Task.CompletedTask;
     }
 
@@ -58,7 +58,7 @@ internal sealed class FailureReport(Turn turn) : TestStep
         if (Options.FailureBundles && end.Outcome == TestOutcome.Failed)
         {
             // The cleanup removes the data that they show.
-            _sections = await FailureSections.CollectAsync(turn, end).ConfigureAwait(false);
+            _sections = await FailureSections.CollectAsync(lease, end).ConfigureAwait(false);
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class FailureReport(Turn turn) : TestStep
         };
         if (logs is { Length: > 0 } text)
         {
-            turn.Run.WriteOutput(text);
+            lease.Run.WriteOutput(text);
         }
 
         if (hasFailed && Options.FailureBundles)
@@ -85,7 +85,7 @@ internal sealed class FailureReport(Turn turn) : TestStep
     /// <summary>Without a crash, the logs may be all that names the cause, so they keep their full limit.</summary>
     private string? DescribeLogsOfFailure(TestEnd end)
     {
-        var isBrief = Options.FailureBundles && turn.Crash is not null;
+        var isBrief = Options.FailureBundles && lease.Crash is not null;
         var quoted = new QuotedLines(Topology, [.. end.FailureChain, .. end.Problems.All]);
         return _logs?.ToText(isBrief ? MaxLogCharactersAfterCrash : Options.MaxLogCharacters, quoted);
     }
@@ -95,10 +95,10 @@ internal sealed class FailureReport(Turn turn) : TestStep
     /// <summary>Keeps the servers as they are until somebody has looked at them, when the options ask for it.</summary>
     private async Task HoldServersAsync()
     {
-        if (Options.LivePage == LivePageMode.PauseOnFailure && turn.TestBed.Reports.Page is { } page)
+        if (Options.LivePage == LivePageMode.PauseOnFailure && lease.TestBed.Reports.Page is { } page)
         {
             ConsoleLine.WriteAlways(
-                $"[{Topology.Name}] {turn.Run.Test.DisplayName} failed and waits. Look at {page.Address}, then run: armadillo continue");
+                $"[{Topology.Name}] {lease.Run.Test.DisplayName} failed and waits. Look at {page.Address}, then run: armadillo continue");
             await page.WaitForContinueAsync(_holdTimeout).ConfigureAwait(false);
         }
     }
@@ -109,7 +109,7 @@ internal sealed class FailureReport(Turn turn) : TestStep
         var descriptions = _runningInstances.Where(instance => instance.State != InstanceState.Running && !instance.Parts.HasCompleted).Select(Describe).ToList();
         if (descriptions.Count > 0)
         {
-            turn.Run.WriteOutput($"[{Topology.Name}] not running when the test failed: {string.Join(", ", descriptions)}");
+            lease.Run.WriteOutput($"[{Topology.Name}] not running when the test failed: {string.Join(", ", descriptions)}");
         }
 
         static string Describe(Instance instance)
@@ -124,10 +124,10 @@ internal sealed class FailureReport(Turn turn) : TestStep
     private void ReportFailedRequest()
     {
         var failed = Topology.Parts.Requests.Requests.Where(request => request is { HasFailed: true, IsOwn: false });
-        if (!turn.IsShared && failed.LastOrDefault(request => request.Time >= _startTime) is { } request)
+        if (!lease.IsShared && failed.LastOrDefault(request => request.Time >= _startTime) is { } request)
         {
             var description = Topology.Parts.Secrets.ApplyWithNewFiles($"{request.Text} at {request.Instance}: {request.Result}");
-            turn.Run.WriteOutput($"[{Topology.Name}] the last request that failed: {description}");
+            lease.Run.WriteOutput($"[{Topology.Name}] the last request that failed: {description}");
         }
     }
 
@@ -135,7 +135,7 @@ internal sealed class FailureReport(Turn turn) : TestStep
     {
         try
         {
-            var sections = _sections ?? await FailureSections.CollectAsync(turn, end).ConfigureAwait(false);
+            var sections = _sections ?? await FailureSections.CollectAsync(lease, end).ConfigureAwait(false);
             if ((_usageText ?? await DescribeUsageAsync().ConfigureAwait(false)) is { } usage)
             {
                 sections.Add(new BundleSection("Usage", usage));
@@ -143,13 +143,13 @@ internal sealed class FailureReport(Turn turn) : TestStep
 
             // Behind a crash, the exception of the test says little.
             var failure = end.Problems.All.OfType<InstanceCrashedException>().FirstOrDefault() ?? end.Failure ?? (end.Problems.All is [var first, ..] ? first : null);
-            var path = BundlePaths.Prepare(Options.BundleDirectory, turn.Run.Test.DisplayName, Topology.Name);
-            FailureBundle.Write(path, Topology, turn.Run.Test.DisplayName, failure, sections, Options.FullBundles);
-            turn.Run.Attach("failure-bundle", path);
+            var path = BundlePaths.Prepare(Options.BundleDirectory, lease.Run.Test.DisplayName, Topology.Name);
+            FailureBundle.Write(path, Topology, lease.Run.Test.DisplayName, failure, sections, Options.FullBundles);
+            lease.Run.Attach("failure-bundle", path);
         }
         catch (Exception e)
         {
-            turn.Run.WriteOutput($"The failure bundle could not be written: {e.Message}");
+            lease.Run.WriteOutput($"The failure bundle could not be written: {e.Message}");
         }
     }
 }

@@ -4,27 +4,27 @@ using Armadillo.Testing.Specs;
 using Armadillo.Testing.Stacks;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Collects the sections of a failure bundle that only the running servers can tell. None may take long or fail the others.</summary>
 internal static class FailureSections
 {
     private static readonly TimeSpan _sectionTimeout = TimeSpan.FromSeconds(5);
 
-    public static async Task<List<BundleSection>> CollectAsync(Turn turn, TestEnd end)
+    public static async Task<List<BundleSection>> CollectAsync(TopologyLease lease, TestEnd end)
     {
         var results = await Task.WhenAll(
         [
-            .. turn.TestBed.Services.GetServices<IBundleSection>().Select(section => DescribeAsync(section.Title, token => section.DescribeAsync(turn.Run.Test, token))),
-            .. turn.Topology.Instances.Where(instance => instance.State == InstanceState.Running).SelectMany(Diagnose),
+            .. lease.TestBed.Services.GetServices<IBundleSection>().Select(section => DescribeAsync(section.Title, token => section.DescribeAsync(lease.Run.Test, token))),
+            .. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running).SelectMany(Diagnose),
         ]).ConfigureAwait(false);
         var sections = results.OfType<BundleSection>().ToList();
-        if (end.IsTimeout && !turn.IsShared && await ReadStacksAsync(turn).ConfigureAwait(false) is { Count: > 0 } stacks)
+        if (end.IsTimeout && !lease.IsShared && await ReadStacksAsync(lease).ConfigureAwait(false) is { Count: > 0 } stacks)
         {
             sections.Add(new BundleSection("Stacks", string.Join('\n', stacks.Select(StackText.Compose))));
             foreach (var instanceStacks in stacks.Where(HasKnownPlace))
             {
-                turn.Run.WriteOutput($"[{turn.Topology.Name}] at the timeout, {instanceStacks}");
+                lease.Run.WriteOutput($"[{lease.Topology.Name}] at the timeout, {instanceStacks}");
             }
         }
 
@@ -36,9 +36,9 @@ internal static class FailureSections
         instanceStacks.CurrentFrame is { } frame && (frame.Line is not null || instanceStacks.Stacks.Pid == Environment.ProcessId);
 
     /// <summary>Finds out what the test and the servers are doing, because one of them may hang.</summary>
-    private static async Task<IReadOnlyList<InstanceStacks>> ReadStacksAsync(Turn turn)
+    private static async Task<IReadOnlyList<InstanceStacks>> ReadStacksAsync(TopologyLease lease)
     {
-        if (turn.Topology.Parts.Services.CrashOptions.StackTimeout == TimeSpan.Zero)
+        if (lease.Topology.Parts.Services.CrashOptions.StackTimeout == TimeSpan.Zero)
         {
             return [];
         }
@@ -48,7 +48,7 @@ internal static class FailureSections
         IReadOnlyList<InstanceStacks> servers = [];
         try
         {
-            var read = await turn.Topology.ReadStacksAsync(timeoutSource.Token).ConfigureAwait(false);
+            var read = await lease.Topology.ReadStacksAsync(timeoutSource.Token).ConfigureAwait(false);
             servers = [.. read.Where(instanceStacks => instanceStacks.Stacks.Threads.Count > 0)];
         }
         catch (OperationCanceledException)
@@ -56,8 +56,8 @@ internal static class FailureSections
             // The test may still say enough.
         }
 
-        var test = turn.Run.Test;
-        return test.MethodName is not null && await turn.Topology.Parts.Hangs.ReadTestStacksAsync($"{test.ClassName}.{test.MethodName}").ConfigureAwait(false) is { } stacks
+        var test = lease.Run.Test;
+        return test.MethodName is not null && await lease.Topology.Parts.Hangs.ReadTestStacksAsync($"{test.ClassName}.{test.MethodName}").ConfigureAwait(false) is { } stacks
             ? [stacks, .. servers]
             : servers;
     }

@@ -1,28 +1,28 @@
 using Armadillo.Testing.Faults;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>
 /// Fails a test whose faults had no effect, were bypassed, or could not be healed. The next test gets a fresh topology
 /// when this one has ended a fault of the fixture.
 /// </summary>
-internal sealed class FaultResults(Turn turn) : TestStep
+internal sealed class FaultResults(TopologyLease lease) : TestStep
 {
     private IReadOnlyList<Fault> _faultsOfFixture = [];
 
-    private TopologyFaults Faults => turn.Topology.Parts.Faults;
+    private TopologyFaults Faults => lease.Topology.Parts.Faults;
 
     public override Task BeginAsync()
     {
         Faults.BeginTest();
-        _faultsOfFixture = turn.IsShared ? [] : Faults.Active;
+        _faultsOfFixture = lease.IsShared ? [] : Faults.Active;
         return Task.CompletedTask;
     }
 
     public override Task EndAsync(TestEnd end)
     {
         // A test that has failed or was skipped may not have got as far as using its faults.
-        var hasPassed = end.Outcome == TestOutcome.Passed && turn.Crash is null;
+        var hasPassed = end.Outcome == TestOutcome.Passed && lease.Crash is null;
         foreach (var fault in Faults.OfTest)
         {
             if (fault.DescribeHealFailure() is { } failure)
@@ -37,19 +37,19 @@ internal sealed class FaultResults(Turn turn) : TestStep
             }
             else if ((problem?.Message ?? fault.DescribeUnexpectedLackOfEffect()) is { } text)
             {
-                turn.Run.WriteOutput($"[{turn.Topology.Name}] {text}");
+                lease.Run.WriteOutput($"[{lease.Topology.Name}] {text}");
             }
         }
 
         foreach (var text in Faults.EarlyEnds)
         {
-            turn.Run.WriteOutput($"[{turn.Topology.Name}] {text}");
+            lease.Run.WriteOutput($"[{lease.Topology.Name}] {text}");
         }
 
-        if (!turn.TestBed.DiffersFromSpec && _faultsOfFixture.FirstOrDefault(fault => fault.IsHealed) is { } ended)
+        if (!lease.TestBed.NeedsReplacement && _faultsOfFixture.FirstOrDefault(fault => fault.IsHealed) is { } ended)
         {
-            turn.TestBed.DiffersFromSpec = true;
-            turn.Run.WriteOutput($"[{turn.Topology.Name}] a fault of the fixture has ended ({ended}); the next test gets a fresh topology");
+            lease.TestBed.RequestReplacement($"a fault of the fixture has ended ({ended})");
+            lease.Run.WriteOutput($"[{lease.Topology.Name}] a fault of the fixture has ended ({ended}); the next test gets a fresh topology");
         }
 
         return Task.CompletedTask;

@@ -1,22 +1,25 @@
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Lets the kits remember the state that each test finds, before the first test that could change it.</summary>
-internal sealed class RememberedState(Turn turn) : TestStep
+internal sealed class KitStateCapture(TopologyLease lease) : RestoringStep
 {
     public override async Task BeginAsync()
     {
-        if (turn.IsShared || turn.TestBed.RememberedTopology == turn.Topology)
+        if (lease.IsShared || lease.TestBed.RememberedTopology == lease.Topology)
         {
             return;
         }
 
-        foreach (var cleanup in turn.TestBed.Services.GetServices<ITestCleanup>())
+        foreach (var cleanup in lease.TestBed.Services.GetServices<ITestCleanup>())
         {
-            await cleanup.RememberAsync(turn.Run.CancellationToken).ConfigureAwait(false);
+            await cleanup.RememberAsync(lease.Run.CancellationToken).ConfigureAwait(false);
         }
 
-        turn.TestBed.RememberedTopology = turn.Topology;
+        lease.TestBed.RememberedTopology = lease.Topology;
     }
+
+    /// <summary><see cref="ServerState"/> lets the kits return to this state, while it restores the servers.</summary>
+    public override Task RestoreAsync(TestEnd end) => Task.CompletedTask;
 }

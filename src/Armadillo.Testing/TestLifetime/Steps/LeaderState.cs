@@ -1,12 +1,12 @@
 using Armadillo.Testing.Topologies;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>
 /// Lets the next test find the leaders that this one has found. A promotion cannot be undone without knowing the server, so the next test
 /// gets a fresh topology when the roles do not return by themselves.
 /// </summary>
-internal sealed class LeaderState(Turn turn) : TestStep
+internal sealed class LeaderState(TopologyLease lease) : RestoringStep
 {
     private static readonly TimeSpan _responseTimeout = TimeSpan.FromSeconds(10);
 
@@ -19,23 +19,22 @@ internal sealed class LeaderState(Turn turn) : TestStep
     private Group[] _groups = [];
     private int _eventCount;
 
-    private Topology Topology => turn.Topology;
+    private Topology Topology => lease.Topology;
 
     public override async Task BeginAsync()
     {
         var members = Topology.Instances.Where(instance => instance.Plan.Spec.HasManagedLeader);
-        if (!turn.IsShared && LeaderCondition.FindGroups(members) is { Count: > 0 } groups)
+        if (!lease.IsShared && LeaderCondition.FindGroups(members) is { Count: > 0 } groups)
         {
             _eventCount = Topology.Events.Events.Count;
             _groups = await Topology
-                .CancelOnCrashAsync(token => Task.WhenAll(groups.Select(group => RememberAsync(group, token))), turn.Run.CancellationToken)
+                .CancelOnCrashAsync(token => Task.WhenAll(groups.Select(group => RememberAsync(group, token))), lease.Run.CancellationToken)
                 .ConfigureAwait(false);
-            turn.AddReset(EndAsync);
         }
     }
 
-    public override Task EndAsync(TestEnd end) =>
-        _groups.Length == 0 || turn.TestBed.DiffersFromSpec ? Task.CompletedTask : turn.CleanUpAsync(end, VerifyAsync);
+    public override Task RestoreAsync(TestEnd end) =>
+        _groups.Length == 0 || lease.TestBed.NeedsReplacement ? Task.CompletedTask : lease.CleanUpAsync(end, VerifyAsync);
 
     /// <summary>Does not wait for a leader: it may be the test that initializes the cluster.</summary>
     private async Task<Group> RememberAsync(IReadOnlyList<Instance> members, CancellationToken cancellationToken)
@@ -49,17 +48,25 @@ internal sealed class LeaderState(Turn turn) : TestStep
     {
         var hadFault = Topology.Events.Events.Skip(_eventCount).Any(e => e is InstanceStateChanged or LinkFaultApplied);
         var timeout = hadFault ? _timeoutAfterFault : _timeoutWithoutFault;
+        string?[] differences;
+        try
+        {
+            differences = await Topology.CancelOnCrashAsync(
+                token => Task.WhenAll(_groups.Select(group => FindDifferenceAsync(group, timeout, token))),
+                cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            // Running out of cleanup time leads to a fresh topology and fails no test.
+            lease.TestBed.RequestReplacement("its leaders could not be determined after a test");
+            throw;
+        }
 
-        // Set first, so that running out of cleanup time leads to a fresh topology and fails no test.
-        turn.TestBed.DiffersFromSpec = true;
-        var differences = await Topology.CancelOnCrashAsync(
-            token => Task.WhenAll(_groups.Select(group => FindDifferenceAsync(group, timeout, token))),
-            cancellationToken).ConfigureAwait(false);
-        turn.TestBed.DiffersFromSpec = differences.Any(difference => difference is not null);
         foreach (var difference in differences.OfType<string>())
         {
+            lease.TestBed.RequestReplacement(difference);
             Topology.Events.Append(new Note(difference));
-            turn.Run.WriteOutput($"[{Topology.Name}] {difference}; the next test gets a fresh topology");
+            lease.Run.WriteOutput($"[{Topology.Name}] {difference}; the next test gets a fresh topology");
         }
     }
 

@@ -1,30 +1,39 @@
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Removes what the test has left on the servers, and fails it for that unless the options allow it.</summary>
-internal sealed class Leftovers(Turn turn) : TestStep
+internal sealed class Leftovers(TopologyLease lease) : RestoringStep
 {
     private IReadOnlyList<(ILeftoverCheck Check, IReadOnlyCollection<string> Items)> _itemsBefore = [];
 
     public override async Task BeginAsync()
     {
         // On servers that somebody else runs, new items may belong to others.
-        var hasExternalInstances = turn.Topology.Instances.Any(instance => instance.Plan.Spec.External is not null);
-        if (!turn.IsShared && !hasExternalInstances && turn.TestBed.Options.Leftovers != LeftoverMode.Ignore)
+        var hasExternalInstances = lease.Topology.Instances.Any(instance => instance.Plan.Spec.External is not null);
+        if (!lease.IsShared && !hasExternalInstances && lease.TestBed.Options.Leftovers != LeftoverMode.Ignore)
         {
-            _itemsBefore = await ListAsync(turn.TestBed.Services.GetServices<ILeftoverCheck>(), turn.Run.CancellationToken).ConfigureAwait(false);
-            turn.AddReset(end => turn.CleanUpAsync(end, RemoveOnRequestAsync));
+            _itemsBefore = await ListAsync(lease.TestBed.Services.GetServices<ILeftoverCheck>(), lease.Run.CancellationToken).ConfigureAwait(false);
         }
     }
 
-    public override Task EndAsync(TestEnd end) => turn.CleanUpAsync(end, async cancellationToken =>
+    public override Task RestoreAsync(TestEnd end) => lease.CleanUpAsync(end, RemoveOnRequestAsync);
+
+    public override async Task EndAsync(TestEnd end)
     {
-        if (await FindAsync(cancellationToken).ConfigureAwait(false) is [_, ..] leftovers)
+        if (lease.TestBed.IsStopping)
         {
-            await ReportAsync(leftovers, end, cancellationToken).ConfigureAwait(false);
+            return;
         }
-    });
+
+        await lease.CleanUpAsync(end, async cancellationToken =>
+        {
+            if (await FindAsync(cancellationToken).ConfigureAwait(false) is [_, ..] leftovers)
+            {
+                await ReportAsync(leftovers, end, cancellationToken).ConfigureAwait(false);
+            }
+        }).ConfigureAwait(false);
+    }
 
     private async Task<List<Leftover>> FindAsync(CancellationToken cancellationToken)
     {
@@ -53,20 +62,20 @@ internal sealed class Leftovers(Turn turn) : TestStep
     private async Task ReportAsync(IReadOnlyList<Leftover> leftovers, TestEnd end, CancellationToken cancellationToken)
     {
         var notRemoved = await RemoveAsync(leftovers, cancellationToken).ConfigureAwait(false);
-        if (notRemoved.Count > 0 && !turn.TestBed.DiffersFromSpec)
+        if (notRemoved.Count > 0 && !lease.TestBed.NeedsReplacement)
         {
-            turn.TestBed.MarkUnusable($"{turn.Run.Test.DisplayName} left items that could not be removed: {string.Join("; ", notRemoved)}");
+            lease.TestBed.MarkUnusable($"{lease.Run.Test.DisplayName} left items that could not be removed: {string.Join("; ", notRemoved)}");
         }
 
-        var problem = new TestLeftoversException(turn.Topology.Name, [.. leftovers.Select(leftover => leftover.ToString())], notRemoved);
-        turn.Topology.Events.Append(new Note(problem.Message));
-        if (turn.TestBed.Options.Leftovers == LeftoverMode.Fail)
+        var problem = new TestLeftoversException(lease.Topology.Name, [.. leftovers.Select(leftover => leftover.ToString())], notRemoved);
+        lease.Topology.Events.Append(new Note(problem.Message));
+        if (lease.TestBed.Options.Leftovers == LeftoverMode.Fail)
         {
             end.Problems.Add(problem);
         }
         else
         {
-            turn.Run.WriteOutput(problem.Message);
+            lease.Run.WriteOutput(problem.Message);
         }
     }
 

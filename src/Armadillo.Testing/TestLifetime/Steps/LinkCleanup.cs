@@ -1,6 +1,6 @@
 using Armadillo.Testing.Faults;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>
 /// Ends the link faults of a test in such a way that nothing that they or a suspension have held back reaches a server after the reset.
@@ -10,22 +10,22 @@ internal static class LinkCleanup
     /// <summary>Time that a server gets for a request that arrives late.</summary>
     private static readonly TimeSpan _settleTimeout = TimeSpan.FromSeconds(1);
 
-    /// <param name="turn">The test.</param>
+    /// <param name="lease">The test.</param>
     /// <param name="faultsToKeep">The faults that the test has found.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     /// <returns>What was done, for the output of the test.</returns>
-    public static async Task<List<string>> RunAsync(Turn turn, IReadOnlyCollection<Fault> faultsToKeep, CancellationToken cancellationToken)
+    public static async Task<List<string>> RunAsync(TopologyLease lease, IReadOnlyCollection<Fault> faultsToKeep, CancellationToken cancellationToken)
     {
-        var parts = turn.Topology.Parts;
+        var parts = lease.Topology.Parts;
         var faults = parts.Faults.OfTest.Select(fault => fault.Applied).OfType<AppliedLinkFault>().ToList();
         faults.FindAll(fault => !fault.IsOver).ForEach(fault => fault.SearchBypass());
 
         // They would repeat or continue the work of this test, and their pools may hold broken connections. A graceful stop would let them
         // do so, too. The reset starts them again.
-        var disturbed = faults.SelectMany(fault => FindDisturbed(turn.Topology, fault)).ToHashSet();
-        var stops = await KillApplicationsAsync(turn, disturbed, "a fault of its connections", cancellationToken).ConfigureAwait(false);
-        var stalled = FindStalled(turn.Topology).Except(disturbed).ToHashSet();
-        stops.AddRange(await KillApplicationsAsync(turn, stalled, "a suspension", cancellationToken).ConfigureAwait(false));
+        var disturbed = faults.SelectMany(fault => FindDisturbed(lease.Topology, fault)).ToHashSet();
+        var stops = await KillApplicationsAsync(lease, disturbed, "a fault of its connections", cancellationToken).ConfigureAwait(false);
+        var stalled = FindStalled(lease.Topology).Except(disturbed).ToHashSet();
+        stops.AddRange(await KillApplicationsAsync(lease, stalled, "a suspension", cancellationToken).ConfigureAwait(false));
         if (parts.Links is not { } links || (faults.Count == 0 && links.Faults.Count == 0))
         {
             return stops;
@@ -37,7 +37,7 @@ internal static class LinkCleanup
         var timeout = parts.Deadlines.Scale(_settleTimeout);
         await links.FlushRequestsOfTestsAsync(timeout, cancellationToken).ConfigureAwait(false);
         await links.WaitUntilSettledAsync(timeout, includesInstances: faults.Count > 0, cancellationToken).ConfigureAwait(false);
-        foreach (var server in disturbed.Count > 0 ? turn.Baseline!.Servers : [])
+        foreach (var server in disturbed.Count > 0 ? lease.Baseline!.Servers : [])
         {
             server.ClosePooledConnections();
         }
@@ -46,9 +46,9 @@ internal static class LinkCleanup
     }
 
     private static async Task<List<string>> KillApplicationsAsync(
-        Turn turn, HashSet<Instance> among, string reason, CancellationToken cancellationToken)
+        TopologyLease lease, HashSet<Instance> among, string reason, CancellationToken cancellationToken)
     {
-        List<Instance> applications = among.Count == 0 ? [] : [.. turn.Baseline!.GetApplications().Where(among.Contains)];
+        List<Instance> applications = among.Count == 0 ? [] : [.. lease.Baseline!.GetApplications().Where(among.Contains)];
         await Task.WhenAll(applications.Select(application => application.Parts.Stop.KillIfRunningAsync(cancellationToken)))
             .ConfigureAwait(false);
         return applications.ConvertAll(application => $"{application.Name} stopped after {reason}");

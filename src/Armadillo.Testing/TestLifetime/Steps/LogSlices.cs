@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>The log lines that the instances of a topology wrote during one test, limited in size: important lines first, then the last ones.</summary>
 /// <param name="topology">The topology. The slices start at the current end of its logs.</param>

@@ -1,20 +1,20 @@
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Lets the servers finish what earlier tests have caused, when the options ask for it.</summary>
-internal sealed class QuietServers(Turn turn) : TestStep
+internal sealed class QuietServers(TopologyLease lease) : TestStep
 {
     public override async Task BeginAsync()
     {
-        if (turn.IsShared || !turn.TestBed.Options.WaitUntilQuiet)
+        if (lease.IsShared || !lease.TestBed.Options.WaitUntilQuiet)
         {
             return;
         }
 
-        foreach (var cleanup in turn.TestBed.Services.GetServices<ITestCleanup>())
+        foreach (var cleanup in lease.TestBed.Services.GetServices<ITestCleanup>())
         {
-            await cleanup.WaitUntilQuietAsync(turn.Run.CancellationToken).ConfigureAwait(false);
+            await cleanup.WaitUntilQuietAsync(lease.Run.CancellationToken).ConfigureAwait(false);
         }
     }
 }

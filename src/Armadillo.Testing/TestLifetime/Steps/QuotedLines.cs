@@ -1,6 +1,6 @@
 using Armadillo.Testing.Diagnostics;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Knows which log lines the exceptions of a failed test show, so that its output does not repeat them.</summary>
 /// <param name="topology">The topology whose lines are meant.</param>

@@ -2,10 +2,10 @@ using Armadillo.Testing.Faults;
 using Armadillo.Testing.Identity;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Lets the next test find the servers as this one has found them: which there are, which run, which faults they have.</summary>
-internal sealed class ServerState(Turn turn) : TestStep
+internal sealed class ServerState(TopologyLease lease) : RestoringStep
 {
     private readonly List<InstanceStopResult> _uncleanRemovals = [];
     private int _eventCount;
@@ -14,9 +14,9 @@ internal sealed class ServerState(Turn turn) : TestStep
     private IReadOnlyList<Instance> _runningInstances = [];
     private IReadOnlyList<Fault> _faults = [];
 
-    private Topology Topology => turn.Topology;
+    private Topology Topology => lease.Topology;
 
-    private IEnumerable<ITestCleanup> Cleanups => turn.TestBed.Services.GetServices<ITestCleanup>();
+    private IEnumerable<ITestCleanup> Cleanups => lease.TestBed.Services.GetServices<ITestCleanup>();
 
     public override Task BeginAsync()
     {
@@ -25,19 +25,18 @@ internal sealed class ServerState(Turn turn) : TestStep
         _plans = [.. _instances.Select(instance => instance.Plan)];
         _runningInstances = [.. _instances.Where(instance => instance.State == InstanceState.Running)];
         _faults = Topology.Faults.Active;
-        turn.AddReset(EndAsync);
         return Task.CompletedTask;
     }
 
-    public override async Task EndAsync(TestEnd end)
+    public override async Task RestoreAsync(TestEnd end)
     {
-        if (turn.IsShared)
+        if (lease.IsShared || lease.TestBed.IsStopping)
         {
             return;
         }
 
-        await turn.CleanUpAsync(end, RestoreAsync).ConfigureAwait(false);
-        if (_uncleanRemovals.Count > 0 && turn.Crash is null)
+        await lease.CleanUpAsync(end, RestoreServersAsync).ConfigureAwait(false);
+        if (_uncleanRemovals.Count > 0 && lease.Crash is null)
         {
             // The end of the fixture reports only the servers that are still there.
             var stop = new TopologyStopResult(_uncleanRemovals, [], Topology.Workspace.Directory) { KeepReason = Topology.Workspace.KeepReason };
@@ -45,11 +44,11 @@ internal sealed class ServerState(Turn turn) : TestStep
         }
     }
 
-    private async Task RestoreAsync(CancellationToken cancellationToken)
+    private async Task RestoreServersAsync(CancellationToken cancellationToken)
     {
         // Links and suspended instances first, because nothing else could get an answer; stopped instances last, because their
         // start may need what is undone before.
-        var actions = await LinkCleanup.RunAsync(turn, _faults, cancellationToken).ConfigureAwait(false);
+        var actions = await LinkCleanup.RunAsync(lease, _faults, cancellationToken).ConfigureAwait(false);
         foreach (var fault in Topology.Faults.Active.Except(_faults).Where(fault => fault.Applied is FullDiskFault))
         {
             await fault.Applied.HealAsync(cancellationToken).ConfigureAwait(false);
@@ -68,10 +67,7 @@ internal sealed class ServerState(Turn turn) : TestStep
             }
         }
 
-        // A server that a test has removed is missing, and one that runs another program or with other options is not what was asked for.
-        turn.TestBed.DiffersFromSpec = _instances.Except(Topology.Instances).Any()
-            || _instances.Zip(_plans).Any(pair => !HasSameCommand(pair.First.Plan, pair.Second));
-
+        RequestReplacementIfChanged();
         foreach (var instance in _runningInstances.Where(instance => instance.State == InstanceState.Suspended))
         {
             await instance.ResumeAsync(cancellationToken).ConfigureAwait(false);
@@ -84,7 +80,7 @@ internal sealed class ServerState(Turn turn) : TestStep
         }
 
         var stoppedInstances = _runningInstances
-            .Except(turn.Baseline!.GetApplications())
+            .Except(lease.Baseline!.GetApplications())
             .Where(instance => instance.State != InstanceState.Running && !instance.Parts.HasCompleted && Topology.Instances.Contains(instance))
             .ToList();
         await Task.WhenAll(stoppedInstances.Select(async instance =>
@@ -100,13 +96,28 @@ internal sealed class ServerState(Turn turn) : TestStep
             return;
         }
 
-        if (!turn.TestBed.DiffersFromSpec)
+        if (!lease.TestBed.NeedsReplacement)
         {
             await WaitUntilRecoveredAsync(cancellationToken).ConfigureAwait(false);
         }
 
         Topology.Events.Append(new Note($"cleaned up: {string.Join(", ", actions)}"));
-        turn.Run.WriteOutput($"[{Topology.Name}] cleaned up after the test: {string.Join(", ", actions)}");
+        lease.Run.WriteOutput($"[{Topology.Name}] cleaned up after the test: {string.Join(", ", actions)}");
+    }
+
+    private void RequestReplacementIfChanged()
+    {
+        foreach (var (instance, plan) in _instances.Zip(_plans))
+        {
+            if (!Topology.Instances.Contains(instance))
+            {
+                lease.TestBed.RequestReplacement($"{instance.Name} was removed");
+            }
+            else if (!HasSameCommand(instance.Plan, plan))
+            {
+                lease.TestBed.RequestReplacement($"{instance.Name} runs with another executable or other options than its spec");
+            }
+        }
     }
 
     /// <summary>
@@ -115,20 +126,20 @@ internal sealed class ServerState(Turn turn) : TestStep
     /// </summary>
     private async Task WaitUntilRecoveredFromTestAsync(CancellationToken cancellationToken)
     {
-        if (turn.TestBed.DiffersFromSpec || !Topology.Events.Events.Skip(_eventCount).Any(IsDisturbance))
+        if (lease.TestBed.NeedsReplacement || !Topology.Events.Events.Skip(_eventCount).Any(IsDisturbance))
         {
             return;
         }
 
-        using var limit = Deadline.After(turn.CleanupTimeout / 2, Topology.Parts.Services.Time).CreateTokenSource(cancellationToken);
+        using var limit = Deadline.After(lease.CleanupTimeout / 2, Topology.Parts.Services.Time).CreateTokenSource(cancellationToken);
         try
         {
             await WaitUntilRecoveredAsync(limit.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
         {
-            turn.TestBed.DiffersFromSpec = true;
-            turn.Run.WriteOutput($"[{Topology.Name}] has not recovered from this test; the next one gets a fresh topology: {e.Message}");
+            lease.TestBed.RequestReplacement($"it has not recovered from {lease.Run.Test.DisplayName}");
+            lease.Run.WriteOutput($"[{Topology.Name}] has not recovered from this test; the next one gets a fresh topology: {e.Message}");
         }
     }
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>What each server used while a test ran, for the test's failure bundle.</summary>
 internal sealed class ServerUsageReport(Topology topology)

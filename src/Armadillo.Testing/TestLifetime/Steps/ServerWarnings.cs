@@ -1,10 +1,10 @@
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Sanitizers;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Fails the test for what happened on the servers meanwhile, even if its body passed: log lines, alerts, reports of sanitizers.</summary>
-internal sealed class Findings(Turn turn) : TestStep
+internal sealed class ServerWarnings(TopologyLease lease) : TestStep
 {
     private const int MaxLines = 20;
 
@@ -14,7 +14,7 @@ internal sealed class Findings(Turn turn) : TestStep
     private IReadOnlyList<Instance> _instancesBefore = [];
     private IReadOnlyList<Instance> _addedInstances = [];
 
-    private Topology Topology => turn.Topology;
+    private Topology Topology => lease.Topology;
 
     public override Task BeginAsync()
     {
@@ -58,7 +58,7 @@ internal sealed class Findings(Turn turn) : TestStep
     /// <summary>Finds alerts raised during this test. They fail every test that used the topology at that time.</summary>
     private IEnumerable<Exception> FindAlerts()
     {
-        var alerts = turn.TestBed.Options.FailOnAlerts
+        var alerts = lease.TestBed.Options.FailOnAlerts
             ? Topology.Events.Events.Skip(_eventCount).OfType<AlertRaised>().Select(alert => alert.Text).ToList()
             : [];
         return alerts.Count > 0 ? [new AlertException(alerts.ConvertAll(Topology.Parts.Secrets.ApplyWithNewFiles))] : [];

@@ -1,23 +1,23 @@
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Marks begin and end of the test in the event log, so that faults, crashes and requests in between belong to it.</summary>
-internal sealed class TestMark(Turn turn) : TestStep
+internal sealed class TestMark(TopologyLease lease) : TestStep
 {
     public override Task BeginAsync()
     {
-        turn.TestBed.TestCount++;
-        turn.Topology.Events.CurrentTest = turn.IsShared ? null : turn.Run.Test.DisplayName;
-        turn.Topology.Events.Append(new TestStarted { Test = turn.Run.Test.DisplayName });
+        lease.TestBed.TestCount++;
+        lease.Topology.Events.CurrentTest = lease.IsShared ? null : lease.Run.Test.DisplayName;
+        lease.Topology.Events.Append(new TestStarted { Test = lease.Run.Test.DisplayName });
         return Task.CompletedTask;
     }
 
     public override Task ExamineAsync(TestEnd end)
     {
-        turn.Topology.Parts.Use.HasTestTimedOut = end.IsTimeout;
-        if (!turn.IsShared)
+        lease.Topology.Parts.Use.HasTestTimedOut = end.IsTimeout;
+        if (!lease.IsShared)
         {
             // It applied to the test, not to the cleanup.
-            turn.Topology.TestDeadline = Deadline.Never;
+            lease.Topology.TestDeadline = Deadline.Never;
         }
 
         return Task.CompletedTask;
@@ -25,11 +25,11 @@ internal sealed class TestMark(Turn turn) : TestStep
 
     public override Task EndAsync(TestEnd end)
     {
-        turn.Topology.Events.Append(new TestEnded(end.Outcome.ToString()) { Test = turn.Run.Test.DisplayName });
-        turn.Topology.Events.CurrentTest = null;
-        if (!turn.IsShared)
+        lease.Topology.Events.Append(new TestEnded(end.Outcome.ToString()) { Test = lease.Run.Test.DisplayName });
+        lease.Topology.Events.CurrentTest = null;
+        if (!lease.IsShared)
         {
-            turn.Topology.Parts.Crashes.ForgetExpectations();
+            lease.Topology.Parts.Crashes.ForgetExpectations();
         }
 
         return Task.CompletedTask;

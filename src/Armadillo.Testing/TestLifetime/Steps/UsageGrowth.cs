@@ -1,12 +1,12 @@
 using Armadillo.Testing.TestBeds;
 
-namespace Armadillo.Testing.Adapters.Steps;
+namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>
 /// Fails the test for leaks: servers that use more than the options allow, compared with the begin of the test, or with the first test of its class. The
 /// end of a class is not awaited, because then no test could fail, and the one that exceeds the limit would not be known.
 /// </summary>
-internal sealed class UsageGrowth(Turn turn) : TestStep
+internal sealed class UsageGrowth(TopologyLease lease) : TestStep
 {
     /// <summary>Servers close connections and free memory a moment after a test.</summary>
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(1);
@@ -16,14 +16,14 @@ internal sealed class UsageGrowth(Turn turn) : TestStep
     private IReadOnlyList<UsageLimit> _classLimits = [];
     private Dictionary<ProcessIdentity, ProcessUsage> _usageBefore = [];
 
-    private TestBed TestBed => turn.TestBed;
+    private TestBed TestBed => lease.TestBed;
 
-    private TestIdentity Test => turn.Run.Test;
+    private TestIdentity Test => lease.Run.Test;
 
     public override Task BeginAsync()
     {
         // Connections of other tests come and go.
-        _testLimits = turn.IsShared ? [] : UsageLimit.ForTest(TestBed.Options);
+        _testLimits = lease.IsShared ? [] : UsageLimit.ForTest(TestBed.Options);
         _classLimits = Test.ClassName is null ? [] : UsageLimit.ForClass(TestBed.Options);
         _usageBefore = _testLimits.Count + _classLimits.Count == 0
             ? []
@@ -39,7 +39,7 @@ internal sealed class UsageGrowth(Turn turn) : TestStep
             return;
         }
 
-        var time = turn.Topology.Parts.Services.Time;
+        var time = lease.Topology.Parts.Services.Time;
         var deadline = Deadline.After(SettleTimeout, time);
         while (true)
         {

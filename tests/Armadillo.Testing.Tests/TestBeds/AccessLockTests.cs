@@ -2,9 +2,9 @@ using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Tests.TestBeds;
 
-public sealed class TurnLockTests
+public sealed class AccessLockTests
 {
-    private readonly TurnLock _lock = new();
+    private readonly AccessLock _lock = new();
 
     [Fact]
     public async Task Shared_holders_can_enter_together()

@@ -1,10 +1,10 @@
-using Armadillo.Testing.Adapters;
+using Armadillo.Testing.TestLifetime;
 using Armadillo.Testing.Tests.Isolation;
 using Armadillo.Testing.Tests.Processes;
 using Armadillo.Testing.Tests.Time;
 using static Armadillo.Testing.Tests.Shells;
 
-namespace Armadillo.Testing.Tests.Adapters;
+namespace Armadillo.Testing.Tests.TestLifetime;
 
 public sealed class TestBodyTests : IAsyncLifetime
 {
@@ -21,7 +21,7 @@ public sealed class TestBodyTests : IAsyncLifetime
             Topology(Shell("accepted", "exec sleep 1000"), Shell("unaccepted", "exec sleep 1000")));
         var time = new ManualTime();
         var body = new TaskCompletionSource();
-        var test = new TestBody(body.Task, new FakeTest("test"), [topology], time).WaitAsync(cancel: body.SetCanceled);
+        var test = new TestBody(body.Task, new FakeTest("test"), new Topologies([topology]), time).WaitAsync(cancel: body.SetCanceled);
 
         await CrashAsync("accepted");
         topology.CrashReports.Accept();
@@ -36,5 +36,10 @@ public sealed class TestBodyTests : IAsyncLifetime
             await topology[name].SignalAsync(ProcessSignal.Kill);
             await Workbench.WaitUntilAsync(() => time.ActiveTimerCount == 1 || test.IsCompleted, "the grace period did not begin");
         }
+    }
+
+    private sealed record Topologies(IReadOnlyList<Topology> Current) : ITestTopologies
+    {
+        public Task Added { get; } = new TaskCompletionSource().Task;
     }
 }

@@ -1,7 +1,7 @@
 using Armadillo.Testing.Tests.Baselines;
 using Armadillo.Testing.Tests.Topologies;
 
-namespace Armadillo.Testing.Tests.Adapters.Steps;
+namespace Armadillo.Testing.Tests.TestLifetime;
 
 public sealed class LeaderStateTests
 {

@@ -1,0 +1,209 @@
+using System.Diagnostics.CodeAnalysis;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Logs;
+using Armadillo.Testing.TestBeds;
+
+namespace Armadillo.Testing.Fixtures;
+
+/// <summary>The states of a fixture. It passes them in this order, and may skip any.</summary>
+internal enum FixtureState
+{
+    Created,
+
+    /// <summary>Its servers are starting, or <c>OnStartedAsync</c> is running.</summary>
+    Starting,
+
+    Running,
+
+    /// <summary>The start has failed. Every use throws its exception.</summary>
+    Failed,
+
+    Stopped,
+}
+
+/// <summary>Starts the topology of one fixture, alone or shared with equal fixtures, and releases it. No getter has an effect.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "A token source without a timer holds nothing that must be released.")]
+internal sealed class FixtureHost(FixtureDefinition definition)
+{
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly AsyncLocal<bool> _isCallerStarting = new();
+    private volatile FixtureState _state;
+    private Task _start = Task.CompletedTask;
+    private TestBed? _testBed;
+
+    /// <summary>Where the topology must be returned; null when it belongs to this fixture alone.</summary>
+    private SharedTestBeds? _sharedTestBeds;
+
+    public FixtureState State => _state;
+
+    /// <summary>The run that the fixture belongs to; null without an adapter.</summary>
+    public AssemblyRun? AssemblyRun { get; private set; }
+
+    /// <summary>Null until the servers run, and again when they have been released.</summary>
+    public TestBed? TestBed => Volatile.Read(ref _testBed);
+
+    /// <summary>Whether the calling code belongs to the start, as <c>Configure</c> and <c>OnStartedAsync</c> do.</summary>
+    public bool IsCallerStarting => _isCallerStarting.Value;
+
+    /// <summary>Makes the fixture known to the current run. Static fields and test data may create fixtures before the run begins.</summary>
+    public void Register()
+    {
+        lock (_lock)
+        {
+            if (AssemblyRun is not null || _state == FixtureState.Stopped)
+            {
+                return;
+            }
+
+            AssemblyRun = AssemblyRun.Current;
+            if (AssemblyRun is null)
+            {
+                EarlyFixtures.Add(definition.Fixture, Register);
+            }
+            else
+            {
+                AssemblyRun.Add(definition.Fixture);
+            }
+        }
+    }
+
+    /// <summary>Begins the start unless it has begun, and returns its task.</summary>
+    /// <param name="needsOwnServers">Whether code outside of tests relies on the servers, so that equal fixtures must not share them.</param>
+    public Task StartAsync(bool needsOwnServers)
+    {
+        lock (_lock)
+        {
+            Register();
+            if (_state == FixtureState.Created)
+            {
+                // On the thread pool, where no synchronization context of a test framework can block the start.
+                _state = FixtureState.Starting;
+                _start = Task.Run(() => RunStartAsync(needsOwnServers));
+            }
+
+            return _start;
+        }
+    }
+
+    /// <summary>Cancels a start that is in progress, and stops or returns the topology.</summary>
+    public async Task StopAsync()
+    {
+        lock (_lock)
+        {
+            _state = FixtureState.Stopped;
+        }
+
+        AssemblyRun?.Remove(definition.Fixture);
+        if (!_start.IsCompleted)
+        {
+            await _stopping.CancelAsync().ConfigureAwait(false);
+        }
+
+        // The callers of the start have got its exception.
+        await _start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ReleaseAsync().ConfigureAwait(false);
+    }
+
+    private async Task RunStartAsync(bool needsOwnServers)
+    {
+        _isCallerStarting.Value = true;
+        var outcome = FixtureState.Failed;
+        try
+        {
+            var testBed = await StartServersAsync(needsOwnServers).ConfigureAwait(false);
+            Volatile.Write(ref _testBed, testBed);
+            await CreateDataAsync(testBed).ConfigureAwait(false);
+            outcome = FixtureState.Running;
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                if (_state == FixtureState.Starting)
+                {
+                    _state = outcome;
+                }
+            }
+        }
+    }
+
+    private async Task<TestBed> StartServersAsync(bool needsOwnServers)
+    {
+        var (candidate, identity) = TestBedFactory.Create(definition, AssemblyRun, needsOwnServers);
+        if (AssemblyRun is null)
+        {
+            CheckWithoutAdapter(candidate.Options);
+        }
+        else if (identity is not null)
+        {
+            _sharedTestBeds = AssemblyRun.SharedTestBeds;
+            return await _sharedTestBeds.TakeAsync(candidate, identity, AssemblyRun.WriteProgress, _stopping.Token).ConfigureAwait(false);
+        }
+
+        await candidate.StartOrDisposeAsync(_stopping.Token).ConfigureAwait(false);
+        return candidate;
+    }
+
+    private void CheckWithoutAdapter(TestOptions options)
+    {
+        var assemblies = AssemblyAttributeCheck.FindTestAssemblies().Where(assembly => !AssemblyAttributeCheck.HasLateRun(assembly));
+        AssemblyAttributeCheck.ThrowIfAttributeRequired(assemblies, options);
+        if (AssemblyAttributeCheck.DescribeIneffectiveOption(options) is { } problem)
+        {
+            ConsoleLine.Write($"[{definition.Name}] {problem}");
+        }
+    }
+
+    private async Task CreateDataAsync(TestBed testBed)
+    {
+        // What a class creates may depend on its constructor or on what it overrides, so each class creates its own.
+        var dataKey = definition.CreatesData ? definition.Fixture.GetType() : typeof(FixtureHost);
+        try
+        {
+            await testBed.CreateDataAsync(definition.Fixture, dataKey, CallOnStartedAsync, _stopping.Token).ConfigureAwait(false);
+        }
+        catch
+        {
+            testBed.Topology.Workspace.Keep($"{definition.Name}.OnStartedAsync failed");
+            await ReleaseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+    }
+
+    private async Task CallOnStartedAsync(CancellationToken cancellationToken)
+    {
+        ResourceOwner.ForFixture().Enter();
+        await definition.OnStartedAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task ReleaseAsync()
+    {
+        if (Interlocked.Exchange(ref _testBed, null) is not { } testBed)
+        {
+            return;
+        }
+
+        // Only a shared topology has a next test that needs the cleanup.
+        if (_sharedTestBeds is null)
+        {
+            testBed.BeginStop();
+        }
+
+        if (TestScope.Find(AssemblyRun) is { } test)
+        {
+            await test.Leases.ReturnAsync(testBed).ConfigureAwait(false);
+        }
+
+        testBed.Release(definition.Fixture);
+        if (_sharedTestBeds is null)
+        {
+            await testBed.DisposeAsync().ConfigureAwait(false);
+        }
+        else
+        {
+            await _sharedTestBeds.ReturnAsync(testBed).ConfigureAwait(false);
+        }
+    }
+}

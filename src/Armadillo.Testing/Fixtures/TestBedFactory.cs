@@ -1,0 +1,101 @@
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Baselines;
+using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Armadillo.Testing.Fixtures;
+
+/// <summary>What the class of a fixture says about its topology.</summary>
+internal sealed record FixtureDefinition
+{
+    public required ITopologyFixture Fixture { get; init; }
+
+    /// <summary>Whether fixtures with equal specs share their servers by default.</summary>
+    public required bool SharesEqualServers { get; init; }
+
+    /// <summary>Whether the class overrides <c>OnStartedAsync</c>.</summary>
+    public required bool CreatesData { get; init; }
+
+    /// <summary>Adds the services that every fixture with this type of spec has.</summary>
+    public required Action<IServiceCollection> AddDefaultServices { get; init; }
+
+    public required Action<IServiceCollection> ConfigureServices { get; init; }
+
+    public required Func<IServiceProvider, ITopologySpec> CreateSpec { get; init; }
+
+    public required Func<CancellationToken, Task> OnStartedAsync { get; init; }
+
+    public string Name => Fixture.GetType().Name;
+}
+
+/// <summary>Builds the service container and the spec of a fixture. Nothing is started yet.</summary>
+internal static class TestBedFactory
+{
+    /// <param name="definition">The fixture.</param>
+    /// <param name="assemblyRun">Its run; null without an adapter.</param>
+    /// <param name="needsOwnServers">Whether equal fixtures must not share the servers by default.</param>
+    /// <returns>The test bed, and what decides with whom it is shared; null when it is not shared.</returns>
+    public static (TestBed TestBed, FixtureIdentity? Identity) Create(
+        FixtureDefinition definition, AssemblyRun? assemblyRun, bool needsOwnServers)
+    {
+        var collection = new ServiceCollection().AddArmadillo();
+        definition.AddDefaultServices(collection);
+        if (assemblyRun is not null && definition.SharesEqualServers && !needsOwnServers)
+        {
+            // Inserted first, so that configuration and code can override it.
+            var sharing = new ConfigureOptions<TestOptions>(static options => options.Sharing = TopologySharing.EqualSpecs);
+            collection.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<TestOptions>>(sharing));
+        }
+
+        var defaultServices = collection.ToList();
+        ApplyAttributes(definition.Fixture.GetType(), collection);
+        definition.ConfigureServices(collection);
+        var registrations = new ServiceRegistrations(defaultServices, [.. collection]);
+        if (assemblyRun is not null && !HasOwnLogging(collection))
+        {
+            collection.Replace(ServiceDescriptor.Singleton(assemblyRun.LoggerFactory));
+        }
+
+        var services = collection.BuildServiceProvider();
+        try
+        {
+            var options = services.GetRequiredService<IOptions<TestOptions>>().Value;
+            var reports = new TestBedReports(options, assemblyRun?.WriteProgress ?? (static _ => { }), assemblyRun?.CiReport);
+            var spec = definition.CreateSpec(services);
+            var testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports);
+            if (assemblyRun is null || options.Sharing != TopologySharing.EqualSpecs)
+            {
+                return (testBed, null);
+            }
+
+            return (testBed, new FixtureIdentity(definition.Fixture, testBed, registrations, definition.CreatesData, IsReset));
+
+            bool IsReset() => services.GetRequiredService<BaselineStore>().Resets(spec.ToTopologySpec());
+        }
+        catch
+        {
+            services.Dispose();
+            throw;
+        }
+    }
+
+    private static void ApplyAttributes(Type fixtureType, IServiceCollection collection)
+    {
+        if (fixtureType.IsDefined(typeof(AllowLinkFaultsAttribute), inherit: true))
+        {
+            collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowLinkFaults = true);
+        }
+
+        if (fixtureType.IsDefined(typeof(AllowDiskFaultsAttribute), inherit: true))
+        {
+            collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowDiskFaults = true);
+        }
+    }
+
+    private static bool HasOwnLogging(IServiceCollection collection) =>
+        collection.Any(service => service.ServiceType == typeof(ILoggerProvider))
+        || collection.Last(service => service.ServiceType == typeof(ILoggerFactory)).ImplementationType != typeof(LoggerFactory);
+}

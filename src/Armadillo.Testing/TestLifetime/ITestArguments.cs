@@ -1,0 +1,17 @@
+using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.TestBeds;
+
+namespace Armadillo.Testing.TestLifetime;
+
+/// <summary>What the constructor of a test class asks for and gets.</summary>
+internal interface ITestArguments
+{
+    /// <summary>Returns whether the constructor has a parameter of this type.</summary>
+    bool AsksFor(Type type);
+
+    /// <summary>Adds an isolated resource that was created for the test.</summary>
+    void AddResource(Type type, object resource);
+
+    /// <summary>Disposes the scoped services that the test has got from one topology and from the assembly.</summary>
+    Task DisposeServicesAsync(TestBed testBed, Problems problems);
+}

@@ -1,0 +1,89 @@
+using Armadillo.Testing.TestLifetime.Steps;
+
+namespace Armadillo.Testing.TestLifetime;
+
+/// <summary>
+/// The lifetime of a test on a topology, however the test has reached the fixture. Steps begin from the top and end from the bottom:
+/// first faults are healed, then what the test owns is removed, then the servers are reset, and then the test is judged.
+/// </summary>
+/// <remarks>With several topologies, each step runs on all of them before the next one does, so every report knows every failure.</remarks>
+internal static class TestSteps
+{
+    public static TestStep[] Create(TopologyLease lease) =>
+    [
+        new TestMark(lease),
+        new FailureReport(lease),
+        new QuietServers(lease),
+        new KitStateCapture(lease),
+        new UsageGrowth(lease),
+        new ServerWarnings(lease),
+        new CrashFailure(lease),
+        new FaultResults(lease),
+        new Leftovers(lease),
+        new LeaderState(lease),
+        new BaselineReset(lease),
+        new ClientState(lease),
+        new TestResources(lease),
+        new ServerState(lease),
+        new FailurePointResults(lease),
+    ];
+
+    /// <summary>Begins the steps. After an exception, <see cref="EndAsync"/> ends those that have begun.</summary>
+    public static async Task BeginAsync(IReadOnlyList<TopologyLease> leases)
+    {
+        for (var index = 0; index < CountSteps(leases); index++)
+        {
+            foreach (var lease in leases)
+            {
+                lease.BegunStepCount = index + 1;
+                if (lease.HasTest || lease.Steps[index] is RestoringStep)
+                {
+                    await lease.Steps[index].BeginAsync().ConfigureAwait(false);
+                }
+            }
+        }
+    }
+
+    /// <summary>Lets the steps look at the servers as the test has left them. Never throws.</summary>
+    public static async Task ExamineAsync(IReadOnlyList<TopologyLease> leases, TestEnd end)
+    {
+        foreach (var step in ListBegunFromBottom(leases))
+        {
+            await end.Problems.TryAsync(() => step.ExamineAsync(end)).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Ends the steps. Never throws.</summary>
+    public static async Task EndAsync(IReadOnlyList<TopologyLease> leases, TestEnd end)
+    {
+        foreach (var step in ListBegunFromBottom(leases))
+        {
+            await end.Problems.TryAsync(() => step.EndAsync(end)).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Runs the steps that restore state, and lets the test go on.</summary>
+    public static async Task RestoreAsync(TopologyLease lease, TestEnd end)
+    {
+        foreach (var step in ListBegunFromBottom([lease]).OfType<RestoringStep>())
+        {
+            await step.RestoreAsync(end).ConfigureAwait(false);
+        }
+    }
+
+    private static int CountSteps(IReadOnlyList<TopologyLease> leases) => leases.Count == 0 ? 0 : leases[0].Steps.Count;
+
+    private static IEnumerable<TestStep> ListBegunFromBottom(IReadOnlyList<TopologyLease> leases)
+    {
+        for (var index = CountSteps(leases) - 1; index >= 0; index--)
+        {
+            foreach (var lease in leases.Reverse())
+            {
+                if (index < lease.BegunStepCount)
+                {
+                    yield return lease.Steps[index];
+                }
+            }
+        }
+    }
+}

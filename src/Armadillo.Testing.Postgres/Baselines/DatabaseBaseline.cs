@@ -5,7 +5,7 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Baselines;
 
 /// <summary>The baseline of one database, and its fast path: rows and sequences are put back if no catalog has changed.</summary>
-internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess access, SystemCatalogs catalogs, string directory)
+internal sealed class DatabaseBaseline(uint id, string name, PostgresServer server, SystemCatalogs catalogs, string directory)
 {
     /// <summary>How often the log is read again for what applications have committed while the locks were taken.</summary>
     private const int MaxLockRounds = 3;
@@ -18,7 +18,9 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
     private readonly StoredSequences _sequences = new();
     private readonly TableGrowth _growth = new();
     private readonly UnwritableRelations _unwritable = new();
-    private Dictionary<string, string> _checksums = [];
+    private readonly List<string> _keptObjects = [];
+    private DatabaseSchema _capturedSchema = new([], Rows: null);
+    private DatabaseSchema _schema = new([], Rows: null);
     private List<Relation> _capturedRelations = [];
 
     /// <summary>The relations with the files that they have now.</summary>
@@ -31,18 +33,25 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
 
     public string Name => name;
 
+    /// <summary>The relations of the baseline.</summary>
+    public IReadOnlyList<Relation> Relations => _capturedRelations;
+
+    /// <summary>The new objects that resets have kept.</summary>
+    public IReadOnlyList<string> KeptObjects => _keptObjects;
+
     /// <summary>Those of the baseline: a sequence that a test has created or altered is undone with the schema.</summary>
     private IEnumerable<Relation> BlockSequences => _capturedRelations.Where(relation => relation.Kind == RelationKind.BlockSequence);
 
     public async Task CaptureAsync(CancellationToken cancellationToken)
     {
-        var connection = await access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
+        var connection = await server.Access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
         await using var closesConnection = connection.ConfigureAwait(false);
         await connection.ExecuteAsync(["BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"], cancellationToken).ConfigureAwait(false);
-        _relations = _capturedRelations = await Relation.ListAsync(connection, cancellationToken).ConfigureAwait(false);
+        _relations = _capturedRelations = await Relation.ListAsync(connection, server.Exclusions, cancellationToken).ConfigureAwait(false);
         _foreignStorage = (await connection.QueryAsync(OtherStorageQuery, row => row.GetString(0), cancellationToken).ConfigureAwait(false))
             .FirstOrDefault();
-        _checksums = await catalogs.HashAsync(connection, static _ => true, cancellationToken).ConfigureAwait(false);
+        _schema = _capturedSchema = await DatabaseSchema.ReadAsync(connection, catalogs, server.Spec.KeepNewObjects, cancellationToken)
+            .ConfigureAwait(false);
         await _rows.SaveAsync(connection, _relations.Where(relation => relation.Kind == RelationKind.Table), cancellationToken)
             .ConfigureAwait(false);
         await _growth.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
@@ -52,7 +61,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
     }
 
     /// <summary>Notes that the data directory is that of the baseline again.</summary>
-    public void OnRestored() => _relations = _capturedRelations;
+    public void OnRestored() => (_relations, _schema) = (_capturedRelations, _capturedSchema);
 
     /// <summary>Notes that the server has started again. After a crash, sequences are ahead of the values that were handed out.</summary>
     public void OnRestarted(WalReader wal) => wal.Add(id, _relations.Where(IsSequence).Select(sequence => sequence.File));
@@ -62,7 +71,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
     {
         if (BlockSequences.Any())
         {
-            var connection = await access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
+            var connection = await server.Access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
             await using var closesConnection = connection.ConfigureAwait(false);
             await _sequences.KeepAheadAsync(connection, BlockSequences, cancellationToken).ConfigureAwait(false);
         }
@@ -145,7 +154,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
 
         var before = _relations.ToDictionary(relation => relation.Id, relation => relation.File);
         var changedIds = changed.Select(relation => relation.Id).ToHashSet();
-        _relations = await Relation.ListAsync(connection, cancellationToken).ConfigureAwait(false);
+        _relations = await Relation.ListAsync(connection, server.Exclusions, cancellationToken).ConfigureAwait(false);
         return _relations.FindAll(relation =>
             changedIds.Contains(relation.Id) || relation.HasFileIn(files) || before.GetValueOrDefault(relation.Id) != relation.File);
     }
@@ -154,9 +163,17 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresAccess acce
     {
         var names = changed.Where(relation => relation.Kind == RelationKind.Catalog).Select(relation => relation.Name).ToHashSet();
         var checksums = await catalogs.HashAsync(connection, names.Contains, cancellationToken).ConfigureAwait(false);
-        if (SystemCatalogs.FindChanged(_checksums, checksums) is { } changedCatalogs)
+        if (SystemCatalogs.FindChanged(_schema.Checksums, checksums) is { } changedCatalogs)
         {
-            return $"the test changed the schema of database {name} ({changedCatalogs})";
+            if (await _schema.TryExtendAsync(connection, catalogs, cancellationToken).ConfigureAwait(false) is not { } extended)
+            {
+                return $"the test changed the schema of database {name} ({changedCatalogs})";
+            }
+
+            _schema = extended;
+            var added = changed.ExceptBy(_capturedRelations.Select(relation => relation.Id), relation => relation.Id);
+            var kept = added.Select(relation => relation.PlainName).Except(_keptObjects).ToList();
+            _keptObjects.AddRange(kept.DefaultIfEmpty($"objects in {changedCatalogs} (change {_keptObjects.Count + 1} of database {name})"));
         }
 
         return await _unwritable.FindChangedAsync(connection, changed, cancellationToken).ConfigureAwait(false) switch

@@ -30,10 +30,12 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
     /// Gives them a second to end, so that the reset also undoes what a test has set off in the background. Then ends those of the test.
     /// </summary>
     /// <param name="databases">The OIDs of the databases that are reset.</param>
+    /// <param name="sharesPools">Whether tests can borrow connections from the pool of an application in the test process.</param>
     /// <param name="note">Gets what the output of the test should say.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
-    public async Task<string?> SettleAsync(IEnumerable<uint> databases, Action<string> note, CancellationToken cancellationToken)
+    public async Task<string?> SettleAsync(
+        IEnumerable<uint> databases, bool sharesPools, Action<string> note, CancellationToken cancellationToken)
     {
         var begin = _checkedAt;
         _checkedAt = await ReadClockAsync(cancellationToken).ConfigureAwait(false);
@@ -41,7 +43,7 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
             CultureInfo.InvariantCulture,
             $"""
             SELECT pid, coalesce(client_port, -1), backend_xid IS NOT NULL, {ToMicroseconds("backend_start")} > {_capturedAt},
-                xact_start < clock_timestamp() - interval '1 second'
+                xact_start < clock_timestamp() - interval '1 second', state LIKE 'idle%'
             FROM pg_stat_activity
             WHERE backend_type = 'client backend' AND application_name <> '{PostgresAccess.ApplicationName}'
                 AND datid IN ({string.Join(", ", databases)}) AND {ToMicroseconds("xact_start")} BETWEEN {begin} AND {_checkedAt}
@@ -66,6 +68,12 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
             sessions = await ListAsync(query, cancellationToken).ConfigureAwait(false);
         }
 
+        // Such a connection is as old as the application, but a transaction that has written and then stands still was forgotten.
+        foreach (var session in sessions.Where(session => sharesPools && session is { HasWritten: true, IsIdle: true, IsNew: false }))
+        {
+            ofTest[session.Pid] = isTestConnection(session.Port) == true;
+        }
+
         foreach (var session in sessions.Where(session => ofTest.GetValueOrDefault(session.Pid) == true))
         {
             var statement = string.Create(CultureInfo.InvariantCulture, $"SELECT pg_terminate_backend({session.Pid}, 5000)");
@@ -82,12 +90,12 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
 
     private Task<List<Session>> ListAsync(string query, CancellationToken cancellationToken) => client.QueryAsync(
         query,
-        row => new Session(row.GetInt32(0), row.GetInt32(1), row.GetBoolean(2), row.GetBoolean(3), row.GetBoolean(4)),
+        row => new Session(row.GetInt32(0), row.GetInt32(1), row.GetBoolean(2), row.GetBoolean(3), row.GetBoolean(4), row.GetBoolean(5)),
         cancellationToken);
 
     private async Task<long> ReadClockAsync(CancellationToken cancellationToken) =>
         (await client.QueryAsync($"SELECT {ToMicroseconds("clock_timestamp()")}", row => row.GetInt64(0), cancellationToken)
             .ConfigureAwait(false))[0];
 
-    private sealed record Session(int Pid, int Port, bool HasWritten, bool IsNew, bool IsOld);
+    private sealed record Session(int Pid, int Port, bool HasWritten, bool IsNew, bool IsOld, bool IsIdle);
 }

@@ -44,6 +44,9 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     public override bool IsOutdated =>
         !server.Instances.All.SequenceEqual(_instances) || server.GetCreatedDatabases(test: null).Except(server.KeptDatabases).Any();
 
+    public override string AdviceOnLostObjects =>
+        $"If it creates its tables late or at first use, set {nameof(PostgresSpec.KeepNewObjects)} = true in the {nameof(PostgresSpec)}.";
+
     protected PostgresServer Server => server;
 
     protected SuperuserClient Client => server.SuperuserClient;
@@ -98,6 +101,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         _sharedChecksums = await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false);
         _unloggedState = await ReadServerStateAsync(cancellationToken).ConfigureAwait(false);
         await CaptureDatabasesAsync(cancellationToken).ConfigureAwait(false);
+        WarnOfRisks();
         _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
 
         // This also flushes the log, so that the snapshot has everything that was just read.
@@ -216,6 +220,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
                 await connections[database].DisposeAsync().ConfigureAwait(false);
             }
 
+            NoteKept(_databases.SelectMany(database => database.KeptObjects));
             return reason;
         }
         finally
@@ -249,7 +254,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
         await DeleteDatabasesOfTestAsync(cancellationToken).ConfigureAwait(false);
         var ids = _databases.Select(database => database.Id);
-        var reason = await _transactions.SettleAsync(ids, OnTerminated, cancellationToken).ConfigureAwait(false)
+        var reason = await _transactions.SettleAsync(ids, HasApplicationInTestProcess, OnTerminated, cancellationToken)
+            .ConfigureAwait(false)
             ?? await ReadLogAsync(cancellationToken).ConfigureAwait(false)
             ?? await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
         if (mustRecount)
@@ -283,6 +289,19 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             status.IsPromoted || _replicas.Any(replica => replica.Instance == instance && replica.NeedsCopy);
     }
 
+    private void WarnOfRisks()
+    {
+        var relations = _databases.SelectMany(database => database.Relations).ToList();
+        Warn(server.Exclusions.DescribeUnmatched([.. relations.SelectMany(relation => relation.ExclusionNames)]));
+        if (HasApplication && !Topology.Instances.Any(instance => instance.Plan.Spec.RestartAfterEachTest))
+        {
+            foreach (var risk in FrameworkTables.FindRisks(relations))
+            {
+                Warn(risk);
+            }
+        }
+    }
+
     private async Task CaptureDatabasesAsync(CancellationToken cancellationToken)
     {
         _databases.Clear();
@@ -298,7 +317,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             // Without the log, only a comparison shows that a template is unchanged.
             if (isOpen && (!isTemplate || !_wal.IsAvailable))
             {
-                _databases.Add(new DatabaseBaseline(id, name, server.Access, _catalogs, StorageDirectory));
+                _databases.Add(new DatabaseBaseline(id, name, server, _catalogs, StorageDirectory));
             }
             else
             {

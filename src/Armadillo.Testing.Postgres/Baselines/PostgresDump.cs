@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Programs;
 
@@ -31,7 +32,8 @@ internal static partial class PostgresDump
             file,
             writesFile: true,
             cancellationToken).ConfigureAwait(false);
-        var lines = await ReadFileAsync(file, database: "", access, replica is not null, cancellationToken).ConfigureAwait(false);
+        var lines = await ReadFileAsync(file, database: "", access, replica is not null, server.Exclusions, cancellationToken)
+            .ConfigureAwait(false);
 
         // The dump lacks what is outside of the catalogs.
         var unlogged = await UnloggedState.ReadAsync(client, cancellationToken).ConfigureAwait(false);
@@ -50,14 +52,19 @@ internal static partial class PostgresDump
             file,
             writesFile: true,
             cancellationToken).ConfigureAwait(false);
-        return await ReadFileAsync(file, database, server.Access, isReplica: false, cancellationToken).ConfigureAwait(false);
+        return await ReadFileAsync(file, database, server.Access, isReplica: false, server.Exclusions, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private static async Task<List<string>> ReadFileAsync(
-        string file, string database, PostgresAccess access, bool isReplica, CancellationToken cancellationToken)
+        string file, string database, PostgresAccess access, bool isReplica, ResetExclusions exclusions, CancellationToken cancellationToken)
     {
         var entries = Parse(await File.ReadAllLinesAsync(file, cancellationToken).ConfigureAwait(false), database).ToList();
         File.Delete(file);
+        if (!exclusions.IsEmpty)
+        {
+            await RemoveExcludedAsync(entries, access, exclusions, cancellationToken).ConfigureAwait(false);
+        }
 
         // The position of a block sequence is not reset. A replica knows no exact positions, because they are logged in advance.
         var blockSequences = entries.Where(entry => entry.Type == "SEQUENCE" && BlockIncrement().IsMatch(entry.Text))
@@ -78,6 +85,21 @@ internal static partial class PostgresDump
         }
 
         return lines;
+    }
+
+    private static async Task RemoveExcludedAsync(
+        List<Entry> entries, PostgresAccess access, ResetExclusions exclusions, CancellationToken cancellationToken)
+    {
+        foreach (var database in entries.Where(IsContent).Select(entry => entry.Database).Distinct().ToList())
+        {
+            var connection = await access.OpenForResetAsync(database, cancellationToken).ConfigureAwait(false);
+            await using var closesConnection = connection.ConfigureAwait(false);
+            var excluded = (await Relation.ListAsync(connection, exclusions, cancellationToken).ConfigureAwait(false))
+                .Where(relation => relation.Kind == RelationKind.Excluded).Select(relation => relation.PlainName).ToHashSet();
+            entries.RemoveAll(entry => IsContent(entry) && entry.Database == database && excluded.Contains(entry.Name));
+        }
+
+        static bool IsContent(Entry entry) => entry.Type is "TABLE DATA" or "SEQUENCE SET" or "MATERIALIZED VIEW DATA";
     }
 
     private static IEnumerable<Entry> Parse(IEnumerable<string> lines, string firstDatabase)

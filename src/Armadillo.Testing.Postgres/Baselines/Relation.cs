@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
 
@@ -20,6 +21,9 @@ internal enum RelationKind
 
     /// <summary>Its rows cannot be written, so a change needs the slow path.</summary>
     MaterializedView,
+
+    /// <summary>The spec excludes it from the reset.</summary>
+    Excluded,
 }
 
 /// <summary>Something in a database that has a file with rows.</summary>
@@ -42,24 +46,44 @@ internal sealed record Relation(
             CASE c.relkind WHEN 'S' THEN EXISTS (SELECT FROM pg_event_trigger WHERE evtenabled IN ('A', 'R'))
                 ELSE c.oid IN (SELECT tgrelid FROM pg_trigger WHERE tgenabled IN ('A', 'R')
                     UNION ALL SELECT ev_class FROM pg_rewrite WHERE ev_enabled IN ('A', 'R')) END,
-            coalesce(s.seqincrement, 0)
+            coalesce(s.seqincrement, 0), concat(n.nspname, '.', c.relname),
+            array_to_string(ARRAY(SELECT concat_ws(chr(1), o.relname, concat(space.nspname, '.', o.relname))
+                FROM pg_class o JOIN pg_namespace space ON space.oid = o.relnamespace
+                WHERE n.nspname <> 'pg_catalog' AND o.oid = ANY (ARRAY[c.oid, pg_partition_root(c.oid)::oid] || ARRAY(
+                    SELECT refobjid FROM pg_depend WHERE c.relkind = 'S' AND classid = 'pg_class'::regclass AND objid = c.oid
+                        AND refclassid = 'pg_class'::regclass AND deptype IN ('a', 'i')))), chr(1))
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_sequence s ON s.seqrelid = c.oid
         WHERE c.relkind IN ('r', 'm', 'S') AND c.relpersistence <> 't' AND NOT c.relisshared
         """;
 
+    /// <summary>Its schema and name without quotes, as dumps and people write them.</summary>
+    public string PlainName { get; private init; } = "";
+
+    /// <summary>The names by which it can be excluded: its own, and those of the table whose partition or sequence it is.</summary>
+    public IReadOnlyList<string> ExclusionNames { get; private init; } = [];
+
     /// <summary>Lists the relations of the connection's database.</summary>
-    public static Task<List<Relation>> ListAsync(NpgsqlConnection connection, CancellationToken cancellationToken) => connection.QueryAsync(
-        Query,
-        row => new Relation(
+    public static Task<List<Relation>> ListAsync(
+        NpgsqlConnection connection, ResetExclusions exclusions, CancellationToken cancellationToken) =>
+        connection.QueryAsync(Query, row => Read(row, exclusions), cancellationToken);
+
+    public bool HasFileIn(HashSet<uint> files) => files.Contains(File) || (ToastFile is { } toastFile && files.Contains(toastFile));
+
+    private static Relation Read(NpgsqlDataReader row, ResetExclusions exclusions)
+    {
+        var names = row.GetString(9).Split('\u0001', StringSplitOptions.RemoveEmptyEntries);
+        return new Relation(
             row.GetFieldValue<uint>(0),
             row.GetString(1),
-            Enum.Parse<RelationKind>(row.GetString(2)),
+            exclusions.Contains(names) ? RelationKind.Excluded : Enum.Parse<RelationKind>(row.GetString(2)),
             row.GetFieldValue<uint>(3),
             row.IsDBNull(4) ? null : row.GetFieldValue<uint>(4),
             row.GetBoolean(5),
             row.GetBoolean(6),
-            row.GetInt64(7)),
-        cancellationToken);
-
-    public bool HasFileIn(HashSet<uint> files) => files.Contains(File) || (ToastFile is { } toastFile && files.Contains(toastFile));
+            row.GetInt64(7))
+        {
+            PlainName = row.GetString(8),
+            ExclusionNames = names,
+        };
+    }
 }

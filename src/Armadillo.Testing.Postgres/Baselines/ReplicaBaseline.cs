@@ -115,7 +115,8 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
         }
 
         // An open transaction would hold up the replay of the reset.
-        var reason = await _transactions.SettleAsync(terminatedSessions.Keys, Note, cancellationToken).ConfigureAwait(false);
+        var reason = await _transactions.SettleAsync(terminatedSessions.Keys, sharesPools: false, Note, cancellationToken)
+            .ConfigureAwait(false);
         _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
         if (status.IsPaused)
         {

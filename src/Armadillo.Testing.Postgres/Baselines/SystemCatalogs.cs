@@ -54,6 +54,18 @@ internal sealed class SystemCatalogs
                 .ToDictionary()
             : [];
 
+    /// <summary>Returns a hash of each row of the catalogs of the connection's database, which shows whether rows were only added.</summary>
+    public async Task<HashSet<long>> HashRowsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        var parts = _catalogs.Where(catalog => !catalog.IsShared).Select(catalog =>
+            $"""
+            SELECT hashtextextended(concat('{catalog.Name}', {catalog.Columns}) COLLATE "C", 0)
+            FROM pg_catalog.{catalog.Name} WHERE NOT ARRAY[{catalog.IdColumns}]::oid[] && (SELECT ids FROM ignored)
+            """);
+        var query = $"WITH ignored AS MATERIALIZED (SELECT ARRAY({TemporaryObjects}) AS ids) {string.Join(" UNION ALL ", parts)}";
+        return [.. await connection.QueryAsync(query, row => row.GetInt64(0), cancellationToken).ConfigureAwait(false)];
+    }
+
     /// <summary>Returns the checksums of the catalogs that all databases share, by their names.</summary>
     /// <param name="client">The server.</param>
     /// <param name="ignoredObjects">A query for the OIDs of objects whose rows are left out.</param>

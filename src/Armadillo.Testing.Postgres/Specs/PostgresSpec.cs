@@ -125,6 +125,12 @@ public sealed record PostgresSpec : ITopologySpec
     [ListSetting]
     public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
 
+    /// <summary>
+    /// Whether the reset empties new tables and keeps them, with their indexes and functions, for an application that creates its schema
+    /// at first use. Default: no; a change of the schema takes the slow path, which removes them.
+    /// </summary>
+    public bool KeepNewObjects { get; init => field = Assign(value); }
+
     internal bool IsSuperuser => Superuser || User == "postgres";
 
     internal PostgresNames Names => PostgresNames.Create(Database, User);

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq.Baselines;
@@ -33,7 +34,15 @@ internal sealed record Definition(string Section, JsonNode Json)
         _ => null,
     };
 
+    /// <summary>The name of the queue or exchange that it is, or the names of the two ends of a binding.</summary>
+    public string[] Names => [.. new[] { Source, Queue, Exchange }.OfType<Address>().Select(address => address.Name)];
+
     public string this[string property] => (string)Json[property]!;
+
+    public bool IsExcluded(ResetExclusions exclusions) => exclusions.Contains(Names);
+
+    /// <summary>Names a queue, an exchange or a binding for the output of a test.</summary>
+    public string Describe() => $"{Section.TrimEnd('s')} {string.Join(" to ", Names)}";
 
     /// <summary>Leaves out the properties, among which are passwords.</summary>
     public override string ToString() => string.Join(' ', Path ?? [Section]);

@@ -10,12 +10,13 @@ namespace Armadillo.Testing.RabbitMq.Baselines;
 /// The baseline of a server. The fast path restores its definitions and messages while clients stay connected. The slow path does the
 /// same with the applications stopped, and if that is not enough, on a server that has started with an empty data directory.
 /// </summary>
-internal sealed partial class RabbitMqBaseline(Topology topology, Instance instance, ManagementApi api) : ServerBaseline(topology, instance)
+internal sealed partial class RabbitMqBaseline(Topology topology, Instance instance, ManagementApi api, ResetExclusions exclusions)
+    : ServerBaseline(topology, instance)
 {
     /// <summary>For a consumer to acknowledge what it is processing, or to subscribe again.</summary>
     private static readonly TimeSpan _clientTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly StoredMessages _messages = new(instance, api);
+    private readonly StoredMessages _messages = new(instance, api, exclusions);
     private Dictionary<Address, QueueStatus> _queues = [];
     private List<string> _connections = [];
 
@@ -39,10 +40,13 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         await ThrowIfReplacedAsync(cancellationToken).ConfigureAwait(false);
         _run = Instance.GetLastRun();
         _connections = await ListConnectionsAsync(cancellationToken).ConfigureAwait(false);
-        var queues = await QueueStatus.ListAsync(Instance, api, cancellationToken).ConfigureAwait(false);
+        var queues = await ListQueuesAsync(cancellationToken).ConfigureAwait(false);
         _queues = queues.ToDictionary(queue => queue.Address);
         _hasFixtureConnections = queues.Exists(IsInUse) && _connections.Exists(IsOfTests);
-        _definitions = new StoredDefinitions(api, await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false));
+        var definitions = await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false);
+        Warn(exclusions.DescribeUnmatched([.. definitions.SelectMany(definition => definition.Names)]));
+        definitions.RemoveAll(definition => definition.IsExcluded(exclusions));
+        _definitions = new StoredDefinitions(api, definitions, exclusions);
         await _messages.CaptureAsync(queues, _definitions, cancellationToken).ConfigureAwait(false);
         _streamBytes = !Streams.Any() ? 0 : api.Scope is null ? StreamFiles.Measure(Instance) : null;
     }
@@ -112,10 +116,10 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
         var definitions = await Definitions.ExportAsync(api, cancellationToken).ConfigureAwait(false);
-        var queues = await QueueStatus.ListAsync(Instance, api, cancellationToken).ConfigureAwait(false);
+        var queues = await ListQueuesAsync(cancellationToken).ConfigureAwait(false);
         return
         [
-            .. definitions.Select(definition => definition.Text),
+            .. definitions.Where(definition => !definition.IsExcluded(exclusions)).Select(definition => definition.Text),
             .. queues.Where(queue => queue is { Length: > 0, IsStream: false })
                 .Select(queue => string.Create(CultureInfo.InvariantCulture, $"{queue.Length} messages in queue {queue.Address}")),
         ];
@@ -162,19 +166,20 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
             _run = Instance.GetLastRun();
         }
 
-        var queues = await QueueStatus.ListAsync(Instance, api, cancellationToken).ConfigureAwait(false);
+        var queues = await ListQueuesAsync(cancellationToken).ConfigureAwait(false);
         if (queues.Exists(HasNewClient))
         {
             await CloseConnectionsOfTestAsync(cancellationToken).ConfigureAwait(false);
-            queues = await QueueStatus.ListAsync(Instance, api, cancellationToken).ConfigureAwait(false);
+            queues = await ListQueuesAsync(cancellationToken).ConfigureAwait(false);
         }
 
         var kept = FindAdded(queues).ConvertAll(queue => queue.Address);
-        if (await _definitions.RestoreAsync(queues, kept, cancellationToken).ConfigureAwait(false) is { } different)
+        if (await _definitions.RestoreAsync(queues, kept, HasApplication, cancellationToken).ConfigureAwait(false) is { } different)
         {
             return $"the definition of {different} could not be restored";
         }
 
+        NoteKept(_definitions.KeptForApplication.Select(definition => definition.Describe()));
         return await _messages.RestoreAsync(ClientTimeout, cancellationToken).ConfigureAwait(false);
     }
 
@@ -249,6 +254,16 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
            select (string)connection["name"]!,
     ];
 
-    private Task<List<QueueStatus>> WaitAsync(Func<List<QueueStatus>, bool> isMet, CancellationToken cancellationToken) =>
-        QueuePolling.WaitAsync(Instance, api, isMet, ClientTimeout, cancellationToken);
+    private async Task<List<QueueStatus>> ListQueuesAsync(CancellationToken cancellationToken) =>
+        RemoveExcluded(await QueueStatus.ListAsync(Instance, api, cancellationToken).ConfigureAwait(false));
+
+    private async Task<List<QueueStatus>> WaitAsync(Func<List<QueueStatus>, bool> isMet, CancellationToken cancellationToken) =>
+        await QueuePolling.WaitAsync(Instance, api, queues => isMet(RemoveExcluded(queues)), ClientTimeout, cancellationToken)
+            .ConfigureAwait(false);
+
+    private List<QueueStatus> RemoveExcluded(List<QueueStatus> queues)
+    {
+        queues.RemoveAll(queue => exclusions.Contains(queue.Address.Name));
+        return queues;
+    }
 }

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq.Baselines;
@@ -5,18 +6,23 @@ namespace Armadillo.Testing.RabbitMq.Baselines;
 /// <summary>The definitions of the baseline, and the way back to them.</summary>
 /// <param name="api">The server.</param>
 /// <param name="baseline">The definitions.</param>
-internal sealed class StoredDefinitions(ManagementApi api, List<Definition> baseline)
+/// <param name="exclusions">The queues and exchanges that are left alone, with their bindings.</param>
+internal sealed class StoredDefinitions(ManagementApi api, List<Definition> baseline, ResetExclusions exclusions)
 {
+    /// <summary>The new queues, exchanges and bindings that the last restore has kept, because an application was running.</summary>
+    public List<Definition> KeptForApplication { get; private set; } = [];
+
     /// <summary>Deletes what is new or different, imports what is missing then, and compares again.</summary>
     /// <param name="queues">The queues that exist now.</param>
     /// <param name="keptQueues">New queues that applications use. They stay, with the bindings and new exchanges that feed them.</param>
+    /// <param name="hasApplication">Whether all new queues and exchanges stay. An application declares each only once.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     /// <returns>An object that still differs; null when none does.</returns>
     public async Task<Definition?> RestoreAsync(
-        IReadOnlyList<QueueStatus> queues, IReadOnlyList<Address> keptQueues, CancellationToken cancellationToken)
+        IReadOnlyList<QueueStatus> queues, IReadOnlyList<Address> keptQueues, bool hasApplication, CancellationToken cancellationToken)
     {
         var wanted = GetRestorable(queues);
-        var current = await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false);
+        var current = await ReadAsync(hasApplication, cancellationToken).ConfigureAwait(false);
         var unwanted = FindUnwanted(current, wanted, keptQueues);
         if (unwanted.Count == 0 && wanted.Without(current).Count == 0)
         {
@@ -32,11 +38,11 @@ internal sealed class StoredDefinitions(ManagementApi api, List<Definition> base
             await api.DeleteAsync(path, cancellationToken).ConfigureAwait(false);
         }
 
-        current = await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false);
+        current = await ReadAsync(hasApplication, cancellationToken).ConfigureAwait(false);
         if (wanted.Without(current) is [_, ..] missing)
         {
             await Definitions.ImportAsync(api, missing, cancellationToken).ConfigureAwait(false);
-            current = await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false);
+            current = await ReadAsync(hasApplication, cancellationToken).ConfigureAwait(false);
         }
 
         return FindUnwanted(current, wanted, keptQueues).Concat(wanted.Without(current)).FirstOrDefault();
@@ -91,6 +97,35 @@ internal sealed class StoredDefinitions(ManagementApi api, List<Definition> base
         }
 
         return added.Without(kept);
+    }
+
+    /// <summary>Returns the current definitions without those that the reset leaves alone.</summary>
+    private async Task<List<Definition>> ReadAsync(bool hasApplication, CancellationToken cancellationToken)
+    {
+        var current = await Definitions.ReadAsync(api, cancellationToken).ConfigureAwait(false);
+        current.RemoveAll(definition => definition.IsExcluded(exclusions));
+        KeptForApplication = hasApplication ? FindNewRoutes(current) : [];
+        return current.Without(KeptForApplication);
+    }
+
+    /// <summary>Returns the queues and exchanges with new names in the virtual hosts of the baseline, and their bindings.</summary>
+    private List<Definition> FindNewRoutes(List<Definition> current)
+    {
+        var names = baseline.Select(definition => definition.ToString()).ToHashSet();
+        var added = current.FindAll(definition => definition.Section is "queues" or "exchanges" && !names.Contains(definition.ToString())
+            && (api.Scope is not null || names.Contains($"vhosts {definition["vhost"]}")));
+        var queues = added.Select(definition => definition.Queue).OfType<Address>().ToHashSet();
+        var exchanges = added.Select(definition => definition.Exchange).OfType<Address>().ToHashSet();
+        foreach (var binding in current.Where(definition => definition.Section == "bindings"))
+        {
+            var hasNewDestination = binding.Queue is { } queue ? queues.Contains(queue) : exchanges.Contains(binding.Exchange!);
+            if (hasNewDestination || exchanges.Contains(binding.Source!))
+            {
+                added.Add(binding);
+            }
+        }
+
+        return added;
     }
 
     /// <summary>Exclusive queues, and those that the server has named, end with their client. Nobody else can declare them.</summary>

@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq.Baselines;
 
 /// <summary>The messages that the queues hold at the baseline, in the memory of the test process.</summary>
-internal sealed class StoredMessages(Instance server, ManagementApi api)
+internal sealed class StoredMessages(Instance server, ManagementApi api, ResetExclusions exclusions)
 {
     private const string PolicyName = "armadillo-reset";
 
@@ -67,6 +68,7 @@ internal sealed class StoredMessages(Instance server, ManagementApi api)
         for (var emptyListings = 0; emptyListings < 2;)
         {
             var queues = await QueueStatus.ListLengthsAsync(server, api, virtualHost: null, cancellationToken).ConfigureAwait(false);
+            queues.RemoveAll(queue => exclusions.Contains(queue.Address.Name));
             var hasQuorumConsumers = queues.Exists(queue => queue is { IsQuorum: true, Consumers: > 0 });
             queues.RemoveAll(queue => queue is { IsStream: true } or { Ready: 0, Unacknowledged: 0 });
             emptyListings = queues.Count == 0 ? emptyListings + 1 : 0;

@@ -89,7 +89,7 @@ public sealed record RabbitMqSpec : ITopologySpec
         .WithTestResource(
             static (server, token) => server.CreateVirtualHostAsync(token),
             static (server, virtualHost) => server.DeleteVirtualHostAsync(virtualHost.Name))
-        .WithBaseline(static server => new RabbitMqBaseline(server.Topology, server.Instance, server.Api))
+        .WithBaseline(static server => new RabbitMqBaseline(server.Topology, server.Instance, server.Api, server.Exclusions))
         .WithActivityProbe(static server => server.Instance, static server => new RabbitMqProbe(server))
         .WithBundleSection(
             "RabbitMQ queues", static server => server.Instance, static (server, token) => server.DescribeQueuesAsync(token));

@@ -14,6 +14,7 @@ internal sealed class ClaimedDatabaseBaseline(RedisServer server, ClaimedDatabas
     {
         using var connection = await database.OpenAsync(cancellationToken).ConfigureAwait(false);
         var keys = await ClaimedDatabase.ListKeysAsync(connection, cancellationToken).ConfigureAwait(false);
+        keys.RemoveAll(IsExcluded);
         await database.LookForVisitorAsync(connection, cancellationToken).ConfigureAwait(false);
         var questions = keys.SelectMany(key => new Command[] { new("PTTL", key), new("DUMP", key) });
         var replies = await connection.SendAsync([new("MULTI"), .. questions, new("EXEC")], cancellationToken).ConfigureAwait(false);
@@ -37,7 +38,7 @@ internal sealed class ClaimedDatabaseBaseline(RedisServer server, ClaimedDatabas
 
     public override async Task RestoreAsync(CancellationToken cancellationToken)
     {
-        if (await database.TryReplaceKeysAsync(_restoreCommands, cancellationToken).ConfigureAwait(false) is { } doubt)
+        if (await database.TryReplaceKeysAsync(_restoreCommands, IsExcluded, cancellationToken).ConfigureAwait(false) is { } doubt)
         {
             throw new InvalidOperationException(doubt);
         }
@@ -48,7 +49,8 @@ internal sealed class ClaimedDatabaseBaseline(RedisServer server, ClaimedDatabas
     {
         using var connection = await database.OpenAsync(cancellationToken).ConfigureAwait(false);
         var lines = new List<string>();
-        foreach (var key in await ClaimedDatabase.ListKeysAsync(connection, cancellationToken).ConfigureAwait(false))
+        var keys = await ClaimedDatabase.ListKeysAsync(connection, cancellationToken).ConfigureAwait(false);
+        foreach (var key in keys.Where(key => !IsExcluded(key)))
         {
             var type = (await connection.ExecuteAsync(new Command("TYPE", key), cancellationToken).ConfigureAwait(false)).Text;
             var value = await connection.ExecuteAsync(GetReadCommand(type, key), cancellationToken).ConfigureAwait(false);
@@ -62,6 +64,8 @@ internal sealed class ClaimedDatabaseBaseline(RedisServer server, ClaimedDatabas
 
         return lines;
     }
+
+    private bool IsExcluded(byte[] key) => server.Exclusions.Contains(new Reply(key).Text!);
 
     private static Command GetReadCommand(string? type, byte[] key) => type switch
     {

@@ -42,7 +42,7 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
         await _sentinels.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
         if (!_replication.IsReplica)
         {
-            _keys = await StoredKeys.ReadAsync(connection, _info, cancellationToken).ConfigureAwait(false);
+            _keys = await StoredKeys.ReadAsync(connection, _info, server.Exclusions, cancellationToken).ConfigureAwait(false);
             await SaveDataDirectoryAsync([], cancellationToken).ConfigureAwait(false);
             await _replicas.CaptureAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -93,13 +93,14 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
     {
         using var connection = await RedisConnection.OpenAsync(Instance, cancellationToken).ConfigureAwait(false);
         var digest = await connection.ExecuteAsync(new Command("DEBUG", "DIGEST"), cancellationToken).ConfigureAwait(false);
-        List<string> lines = [$"digest of all databases: {digest.Text}"];
+        List<string> lines = server.Exclusions.IsEmpty ? [$"digest of all databases: {digest.Text}"] : [];
 
         // The digests of the keys say where a difference is.
         foreach (var (number, _) in (await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Databases)
         {
             await connection.ExecuteAsync(new Command("SELECT", number), cancellationToken).ConfigureAwait(false);
-            var keys = (await connection.ExecuteAsync(new Command("KEYS", "*"), cancellationToken).ConfigureAwait(false)).Items!;
+            var keys = (await connection.ExecuteAsync(new Command("KEYS", "*"), cancellationToken).ConfigureAwait(false)).Items!
+                .Where(key => !server.Exclusions.Contains(key.Text!)).ToList();
             var digests = await connection.SendAsync(
                 [.. keys.Select(key => new Command("DEBUG", "DIGEST-VALUE", key.Bytes!))], cancellationToken).ConfigureAwait(false);
 

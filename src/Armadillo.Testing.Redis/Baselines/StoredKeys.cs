@@ -1,3 +1,6 @@
+using System.Text;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Redis.Leases;
 using Armadillo.Testing.Redis.Protocol;
 
 namespace Armadillo.Testing.Redis.Baselines;
@@ -20,6 +23,7 @@ internal sealed class StoredKeys
     private const string DeleteScript = "for _, key in ipairs(redis.call('KEYS', '*')) do redis.call('DEL', key) end";
 
     private readonly List<Key> _keys;
+    private readonly ResetExclusions _exclusions;
 
     /// <summary>Settings for production often remove it with <c>rename-command</c>.</summary>
     private readonly bool _hasFlushAll;
@@ -27,19 +31,25 @@ internal sealed class StoredKeys
     /// <summary>What the server's counters showed when it last had exactly these keys; null when that is not known.</summary>
     private string? _counters;
 
-    private StoredKeys(List<Key> keys, bool hasFlushAll) => (_keys, _hasFlushAll) = (keys, hasFlushAll);
+    private StoredKeys(IEnumerable<Key> keys, bool hasFlushAll, ResetExclusions exclusions)
+    {
+        _hasFlushAll = hasFlushAll;
+        _exclusions = exclusions;
+        _keys = [.. keys.Where(key => IsReset(key.Name))];
+    }
 
-    public static async Task<StoredKeys> ReadAsync(RedisConnection connection, ServerInfo info, CancellationToken cancellationToken)
+    public static async Task<StoredKeys> ReadAsync(
+        RedisConnection connection, ServerInfo info, ResetExclusions exclusions, CancellationToken cancellationToken)
     {
         var command = new Command(["EVAL", DumpScript, 0, .. info.Databases.Select(database => (object)database.Number)]);
         var keys = (await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)).Items!.Select(key => key.Items!)
             .Select(parts => new Key(parts[0].Number, parts[1].Bytes!, parts[2].Number, parts[3].Bytes!));
         var flushAll = await connection.SendAsync([new Command("COMMAND", "INFO", "flushall")], cancellationToken).ConfigureAwait(false);
-        return new StoredKeys([.. keys], hasFlushAll: flushAll[0].Items is [{ Items: not null }]);
+        return new StoredKeys(keys, hasFlushAll: flushAll[0].Items is [{ Items: not null }], exclusions);
     }
 
     /// <summary>Whether a restore deletes all keys on replicas too, and not only those that the server has.</summary>
-    public bool FlushesAll(bool keepsIndexes) => _hasFlushAll && !keepsIndexes;
+    public bool FlushesAll(bool keepsIndexes) => _hasFlushAll && !keepsIndexes && _exclusions.IsEmpty;
 
     /// <summary>Makes the next restore replace the keys even if the server has not changed any.</summary>
     public void Invalidate() => _counters = null;
@@ -58,7 +68,8 @@ internal sealed class StoredKeys
         }
 
         _counters = null;
-        List<Command> commands = [new("MULTI"), .. FlushesAll(keepsIndexes) ? [new Command("FLUSHALL")] : DeleteKeys(info)];
+        var deletions = await ListDeletionsAsync(connection, info, keepsIndexes, cancellationToken).ConfigureAwait(false);
+        List<Command> commands = [new("MULTI"), .. deletions];
         foreach (var database in _keys.GroupBy(key => key.Database))
         {
             commands.Add(new Command("SELECT", database.Key));
@@ -71,8 +82,33 @@ internal sealed class StoredKeys
         _counters = GetCounters(new ServerInfo(replies.Items![^1].Items![^1]));
     }
 
-    private static IEnumerable<Command> DeleteKeys(ServerInfo info) =>
-        info.Databases.SelectMany(database => new Command[] { new("SELECT", database.Number), new("EVAL", DeleteScript, 0) });
+    private bool IsReset(byte[] key) => _exclusions.IsEmpty || !_exclusions.Contains(Encoding.UTF8.GetString(key));
+
+    private async Task<List<Command>> ListDeletionsAsync(
+        RedisConnection connection, ServerInfo info, bool keepsIndexes, CancellationToken cancellationToken)
+    {
+        if (FlushesAll(keepsIndexes))
+        {
+            return [new Command("FLUSHALL")];
+        }
+
+        var commands = new List<Command>();
+        foreach (var (number, _) in info.Databases)
+        {
+            commands.Add(new Command("SELECT", number));
+            if (_exclusions.IsEmpty)
+            {
+                commands.Add(new Command("EVAL", DeleteScript, 0));
+                continue;
+            }
+
+            await connection.ExecuteAsync(new Command("SELECT", number), cancellationToken).ConfigureAwait(false);
+            var keys = await ClaimedDatabase.ListKeysAsync(connection, cancellationToken).ConfigureAwait(false);
+            commands.AddRange(keys.Where(IsReset).Chunk(1000).Select(chunk => new Command(["DEL", .. chunk])));
+        }
+
+        return commands;
+    }
 
     /// <summary>Redis counts every change of a key. The other values show what that counter misses, and what sets it back.</summary>
     public static string GetCounters(ServerInfo info) => string.Join(' ', [

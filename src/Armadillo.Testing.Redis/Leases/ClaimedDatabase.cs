@@ -97,17 +97,19 @@ internal sealed class ClaimedDatabase
         (await _clients.ListOthersAsync(connection, cancellationToken).ConfigureAwait(false)).Find(client => client.Database == Number);
 
     /// <summary>
-    /// Deletes all keys and runs commands, in one transaction. Not with FLUSHDB, which shared servers often disable, and which modules
-    /// may take as the order to drop their indexes.
+    /// Deletes the keys that are not kept and runs commands, in one transaction. Not with FLUSHDB, which shared servers often disable, and
+    /// which modules may take as the order to drop their indexes.
     /// </summary>
     /// <returns>Why the keys were left alone; null when they were replaced.</returns>
     /// <exception cref="InvalidOperationException">The claim is lost, so the keys may be those of somebody else.</exception>
-    public async Task<string?> TryReplaceKeysAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+    public async Task<string?> TryReplaceKeysAsync(
+        IReadOnlyList<Command> commands, Predicate<byte[]> isKept, CancellationToken cancellationToken)
     {
         // First, because the run that has taken over a lost claim has also removed the user.
         await ThrowIfClaimIsLostAsync(cancellationToken).ConfigureAwait(false);
         using var connection = await OpenAsync(cancellationToken).ConfigureAwait(false);
         var keys = await ListKeysAsync(connection, cancellationToken).ConfigureAwait(false);
+        keys.RemoveAll(isKept);
         await ThrowIfClaimIsLostAsync(cancellationToken).ConfigureAwait(false);
 
         // After the keys were listed, so that it sees whoever has just written one.
@@ -131,7 +133,7 @@ internal sealed class ClaimedDatabase
     {
         using (_subscription)
         {
-            var doubt = await TryReplaceKeysAsync([], CancellationToken.None).ConfigureAwait(false);
+            var doubt = await TryReplaceKeysAsync([], static _ => false, CancellationToken.None).ConfigureAwait(false);
 
             // The server would notice the closed connection a little later.
             await _subscription.SendAsync([new Command("UNSUBSCRIBE")], CancellationToken.None).ConfigureAwait(false);

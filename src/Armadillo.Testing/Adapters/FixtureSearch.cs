@@ -146,11 +146,7 @@ internal sealed class FixtureSearch
             type == typeof(object) || type == typeof(IAsyncDisposable) || type == typeof(IDisposable);
     }
 
-    /// <summary>Only code that refers to this library can name a fixture. The library's own packages hold none for the user.</summary>
+    /// <summary>Only code that refers to this library can name a fixture.</summary>
     private bool IsUserType(Type type) => _userAssemblies.GetOrAdd(type.Assembly, static assembly =>
-        Array.Exists(assembly.GetReferencedAssemblies(), reference => reference.Name == _libraryName))
-        && !(type.Namespace?.StartsWith($"{_libraryName}.", StringComparison.Ordinal) == true && IsPackage(type.Assembly));
-
-    private static bool IsPackage(Assembly assembly) => assembly.GetName().Name is { } name
-        && name.StartsWith($"{_libraryName}.", StringComparison.Ordinal) && name.Count(character => character == '.') == 2;
+        Array.Exists(assembly.GetReferencedAssemblies(), reference => reference.Name == _libraryName));
 }

@@ -19,7 +19,8 @@ internal static class DumpDifference
         return [.. Format("-", missing, mask), .. Format("+", added, mask)];
     }
 
-    private static IEnumerable<string> Subtract(IReadOnlyList<string> lines, IReadOnlyList<string> others)
+    /// <summary>Returns the lines that the others lack, or have less often.</summary>
+    public static IEnumerable<string> Subtract(IReadOnlyList<string> lines, IReadOnlyList<string> others)
     {
         var counts = others.CountBy(line => line, StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
         foreach (var line in lines)

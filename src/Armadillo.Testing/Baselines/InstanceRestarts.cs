@@ -10,6 +10,9 @@ internal sealed class InstanceRestarts(Topology topology)
     /// <summary>The instances that were stopped, in the order of the topology.</summary>
     public IReadOnlyList<Instance> Stopped => [.. topology.Instances.Where(_stopped.Contains)];
 
+    /// <summary>Whether one of them may still be at work when it is ready.</summary>
+    public bool HasApplication => _stopped.Any(instance => Dependents.IsApplication(topology, instance));
+
     /// <summary>Stops instances, dependents first. One that is not running is only noted for the start.</summary>
     public async Task StopAsync(IEnumerable<Instance> instances, CancellationToken cancellationToken)
     {
@@ -38,9 +41,6 @@ internal sealed class InstanceRestarts(Topology topology)
                 await (server?.RestoreAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
             })).ConfigureAwait(false);
         }
-
-        var applications = _stopped.Where(instance => Dependents.GetDependencies(topology, instance).Count > 0);
-        await StartupWait.WaitAsync(applications, topology, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>An instance has more dependencies than each of them. Equals start together, as the members of a quorum must.</summary>

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Baselines;
@@ -11,7 +12,7 @@ namespace Armadillo.Testing.Baselines;
 /// <param name="keepsDumps">Whether the baseline is dumped, so that resets can be verified.</param>
 internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBaseline> servers, bool keepsDumps)
 {
-    private readonly Dictionary<ServerBaseline, IReadOnlyList<string>> _dumps = [];
+    private readonly Dictionary<ServerBaseline, BaselineDump> _dumps = [];
     private readonly HashSet<ServerBaseline> _captured = [];
 
     /// <summary>The launch of each server that its applications are connected to.</summary>
@@ -24,8 +25,12 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
     /// <summary>The report of the reset after the last test; null before it.</summary>
     public ResetReport? LastReport { get; private set; }
 
-    /// <summary>Whether there is anything to do after a test.</summary>
-    public bool IsEmpty => servers.Count == 0 && !topology.Instances.Any(instance => instance.Plan.Spec.RestartAfterEachTest);
+    /// <summary>What a slow reset may have taken from an application that kept running; null before such a reset.</summary>
+    public string? ApplicationWarning { get; private set; }
+
+    /// <summary>Whether there is nothing to do after a test.</summary>
+    public bool IsEmpty => servers.Count == 0 && HostedServices.IsEmpty
+        && !topology.Instances.Any(instance => instance.Plan.Spec.RestartAfterEachTest);
 
     /// <summary>
     /// Whether it was captured when a fixture was started, only in case code asks for a reset. Applications may have started since, so the
@@ -35,6 +40,8 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
 
     /// <summary>Whether there is something to return to.</summary>
     public bool HasBeenCaptured { get; private set; }
+
+    private RestartableServices HostedServices => topology.Activity.HostedServices;
 
     private IEnumerable<ServerBaseline> Captured => servers.Where(_captured.Contains);
 
@@ -53,7 +60,8 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
     }
 
     /// <summary>Captures the baselines that are missing or outdated. A server that the fixture has stopped has none.</summary>
-    public async Task CaptureAsync(CancellationToken cancellationToken)
+    /// <returns>What the output of the test should say.</returns>
+    public async Task<List<string>> CaptureAsync(CancellationToken cancellationToken)
     {
         LastReport = null;
         var missing = servers
@@ -62,19 +70,26 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
 
         // A capture that is cancelled or fails leaves half a baseline, so the next test must repeat it.
         _captured.ExceptWith(missing);
-        var applications = Dependents.Find(topology, [.. missing.Select(server => server.Instance)]);
-        await StartupWait.WaitAsync(applications, topology, cancellationToken).ConfigureAwait(false);
+        var lines = new List<string>();
+        if (missing.Count > 0)
+        {
+            lines.AddRange(await topology.Activity.WaitForStartupAsync(cancellationToken).ConfigureAwait(false));
+        }
+
+        missing.ForEach(server => server.BeginCapture());
         await CaptureDirectoriesAsync([.. missing.OfType<DataDirectoryBaseline>()], cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(missing.Where(server => server is not DataDirectoryBaseline)
             .Select(server => server.CaptureAsync(cancellationToken))).ConfigureAwait(false);
         foreach (var server in missing)
         {
-            _dumps[server] = keepsDumps ? await server.DumpAsync(cancellationToken).ConfigureAwait(false) : [];
+            _dumps[server] = new BaselineDump(keepsDumps ? await server.DumpAsync(cancellationToken).ConfigureAwait(false) : []);
+            lines.AddRange(server.TakeWarnings().Select(warning => $"{server.Instance.Name}: {warning}"));
             _captured.Add(server);
         }
 
         NoteRuns();
         HasBeenCaptured = true;
+        return lines;
     }
 
     /// <summary>Returns to the baseline.</summary>
@@ -112,7 +127,7 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         foreach (var server in Captured)
         {
             var dump = await server.DumpAsync(cancellationToken).ConfigureAwait(false);
-            var difference = DumpDifference.Find(_dumps[server], dump, topology.Parts.Secrets.Apply);
+            var difference = _dumps[server].FindDifferences(dump, server.TakeHasGrown(), topology.Parts.Secrets.Apply);
             lines.AddRange(difference.Select(line => $"{server.Instance.Name}: {line}"));
         }
 
@@ -124,6 +139,7 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
     private async Task ResetAsync(
         ResetReport report, IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
     {
+        await HostedServices.PauseAsync(cancellationToken).ConfigureAwait(false);
         var restarts = new InstanceRestarts(topology);
         var left = running.Where(instance => instance.State != InstanceState.Running && !instance.Parts.HasCompleted).ToList();
         var requested = running.Where(instance => instance.Plan.Spec.RestartAfterEachTest).ToList();
@@ -146,12 +162,19 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         var dependents = FindRunningDependents([.. reasons.Keys.Select(server => server.Instance)]);
         var directories = reasons.Keys.OfType<DataDirectoryBaseline>().Select(server => server.Instance);
         await restarts.StopAsync([.. dependents, .. directories], cancellationToken).ConfigureAwait(false);
-        if (reasons.Count == 0 && restarts.Stopped.Count == 0)
+        if (reasons.Count == 0 && restarts.Stopped.Count == 0 && HostedServices.IsEmpty)
         {
             return;
         }
 
+        WarnOfRunningApplications(reasons, report);
         await restarts.StartAsync(reasons.Keys, cancellationToken).ConfigureAwait(false);
+        await HostedServices.ResumeAsync(cancellationToken).ConfigureAwait(false);
+        if (restarts.HasApplication || !HostedServices.IsEmpty)
+        {
+            report.Lines.AddRange(await topology.Activity.WaitForStartupAsync(cancellationToken).ConfigureAwait(false));
+        }
+
         Describe("started", left, "");
         Describe("restarted", dependents.Except(left), " after the slow reset");
         Describe("restarted", disconnected.Except(left).Except(dependents), $", because the test restarted {List(restartedServers)}");
@@ -175,6 +198,20 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         }
 
         static string List(IEnumerable<Instance> instances) => string.Join(", ", instances.Select(instance => instance.Name));
+    }
+
+    /// <summary>An application in the test process cannot be restarted, so it believes that what it has created is still there.</summary>
+    private void WarnOfRunningApplications(Dictionary<ServerBaseline, string> reasons, ResetReport report)
+    {
+        foreach (var (server, reason) in reasons)
+        {
+            if (server.FindApplicationInTestProcess() is { } application)
+            {
+                ApplicationWarning = $"{application} runs in the test process, and has lost whatever it created on {server.Instance.Name} "
+                    + $"after the baseline was captured ({reason}). {server.AdviceOnLostObjects}";
+                report.Lines.Add(ApplicationWarning);
+            }
+        }
     }
 
     /// <summary>Takes the fast path on all servers at once.</summary>
@@ -215,6 +252,10 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         await restarts.StopAsync([.. instances, .. dependents], cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(directories.Select(server => server.CaptureAsync(cancellationToken))).ConfigureAwait(false);
         await restarts.StartAsync([], cancellationToken).ConfigureAwait(false);
+        if (restarts.HasApplication)
+        {
+            await topology.Activity.WaitForStartupAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private void NoteRuns()

@@ -45,7 +45,7 @@ internal sealed class ActivityHistory(TimeSpan quietPeriod, ConcurrentDictionary
         var current = _lastValues[source] = [];
         foreach (var mark in sample.Marks)
         {
-            if (mark.Kind == ActivityKind.Computing)
+            if (mark.Kind == ActivityMarkKind.Computing)
             {
                 RecordRepetition(mark.Name, _computingPatience, now);
                 continue;
@@ -53,7 +53,7 @@ internal sealed class ActivityHistory(TimeSpan quietPeriod, ConcurrentDictionary
 
             var name = $"{source}: {mark.Name} changed";
             current[name] = mark.Value;
-            var isNewValue = mark.Kind == ActivityKind.Progress && _seenValues.Add((name, mark.Value));
+            var isNewValue = mark.Kind == ActivityMarkKind.Progress && _seenValues.Add((name, mark.Value));
             if (previous is null || previous.GetValueOrDefault(name) == mark.Value)
             {
                 continue;

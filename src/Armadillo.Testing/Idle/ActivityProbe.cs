@@ -30,5 +30,6 @@ public abstract class ActivityProbe : IAsyncDisposable
 internal sealed record WatchedProbe(string Name, Instance? Instance, ActivityProbe Probe);
 
 /// <summary>Gives the core the probes of one kit.</summary>
-/// <param name="Create">Creates a probe for each server of the kit in the current topology.</param>
-internal sealed record KitProbes(Func<IEnumerable<WatchedProbe>> Create);
+/// <param name="GetInstances">Returns the servers of the kit in the current topology.</param>
+/// <param name="Create">Creates a probe for each of them.</param>
+internal sealed record KitProbes(Func<IEnumerable<Instance>> GetInstances, Func<IEnumerable<WatchedProbe>> Create);

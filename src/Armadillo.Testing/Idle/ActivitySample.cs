@@ -36,7 +36,7 @@ public sealed class ActivitySample
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(value);
-        _marks.Add(new ActivityMark(name, value, ActivityKind.Progress));
+        _marks.Add(new ActivityMark(name, value, ActivityMarkKind.Progress));
     }
 
     /// <summary>
@@ -49,14 +49,14 @@ public sealed class ActivitySample
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(value);
-        _marks.Add(new ActivityMark(name, value, ActivityKind.Writes));
+        _marks.Add(new ActivityMark(name, value, ActivityMarkKind.Writes));
     }
 
     internal void AddComputing(string application) =>
-        _marks.Add(new ActivityMark($"{application} uses the CPU", "", ActivityKind.Computing));
+        _marks.Add(new ActivityMark($"{application} uses the CPU", "", ActivityMarkKind.Computing));
 }
 
-internal enum ActivityKind
+internal enum ActivityMarkKind
 {
     Progress,
     Writes,
@@ -65,4 +65,4 @@ internal enum ActivityKind
     Computing,
 }
 
-internal sealed record ActivityMark(string Name, string Value, ActivityKind Kind);
+internal sealed record ActivityMark(string Name, string Value, ActivityMarkKind Kind);

@@ -50,8 +50,13 @@ public sealed class KitBuilder<TServer>
     {
         ArgumentNullException.ThrowIfNull(getInstance);
         ArgumentNullException.ThrowIfNull(create);
-        _services.AddSingleton(provider => new KitProbes(() => provider.GetRequiredService<KitServers<TServer>>().All.Select(server =>
-            new WatchedProbe(getInstance(server).Name, getInstance(server), create(server)))));
+        _services.AddSingleton(provider =>
+        {
+            var servers = provider.GetRequiredService<KitServers<TServer>>();
+            return new KitProbes(
+                () => servers.All.Select(getInstance),
+                () => servers.All.Select(server => new WatchedProbe(getInstance(server).Name, getInstance(server), create(server))));
+        });
         return this;
     }
 

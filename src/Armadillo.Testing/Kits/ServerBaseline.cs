@@ -1,3 +1,4 @@
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Workspaces;
 
@@ -12,6 +13,12 @@ public abstract class ServerBaseline
 {
     private readonly DataDirectorySnapshot _snapshot;
     private readonly List<string> _notes = [];
+    private readonly List<string> _warnings = [];
+    private readonly HashSet<string> _keptObjects = [];
+
+    /// <summary>The applications in the test process that were running at the capture. One that a test starts ends with that test.</summary>
+    private List<ApplicationHost> _hosts = [];
+    private bool _hasGrown;
 
     /// <summary>Creates the baseline of a server. Nothing is captured yet.</summary>
     /// <param name="topology">The topology of the server.</param>
@@ -36,6 +43,18 @@ public abstract class ServerBaseline
     /// kit's API. Default: never.
     /// </summary>
     public virtual bool IsOutdated => false;
+
+    /// <summary>What a user can do when the slow path has removed objects that an application in the test process had created.</summary>
+    public virtual string AdviceOnLostObjects =>
+        "If it creates them late, wait for that where the application is started, so that they are part of the baseline.";
+
+    /// <summary>Whether an application that uses the server is running, as an instance or in the test process.</summary>
+    /// <remarks>It remembers the objects that it has created at first use, so the fast path must empty them instead of deleting them.</remarks>
+    protected bool HasApplication => HasApplicationInTestProcess || Dependents.Find(Topology, [Instance])
+        .Any(instance => instance.State == InstanceState.Running && IsApplication(instance));
+
+    /// <summary>Whether an application in the test process has been using the server since the baseline was captured.</summary>
+    protected bool HasApplicationInTestProcess => FindApplicationInTestProcess() is not null;
 
     /// <summary>A private directory for the files of the baseline, outside of those that the server uses.</summary>
     protected string StorageDirectory
@@ -93,6 +112,25 @@ public abstract class ServerBaseline
     /// <summary>Returns the directory with the baselines of all servers of a topology.</summary>
     internal static string GetStorageRoot(Topology topology) => Path.Combine(topology.Workspace.Directory, ".baselines");
 
+    internal void BeginCapture() => _hosts = [.. ApplicationHosts.Alive];
+
+    /// <summary>Returns the name of an application in the test process that has been running since the capture; null for none.</summary>
+    internal string? FindApplicationInTestProcess() => Topology.Activity.Hosts.Intersect(_hosts).FirstOrDefault()?.Name;
+
+    /// <summary>Returns the warnings since the last call.</summary>
+    internal IReadOnlyList<string> TakeWarnings()
+    {
+        lock (_notes)
+        {
+            List<string> warnings = [.. _warnings];
+            _warnings.Clear();
+            return warnings;
+        }
+    }
+
+    /// <summary>Returns whether the reset has kept new objects since the last call.</summary>
+    internal bool TakeHasGrown() => Interlocked.Exchange(ref _hasGrown, false);
+
     /// <summary>Returns the notes since the last call.</summary>
     internal IReadOnlyList<string> TakeNotes()
     {
@@ -130,6 +168,38 @@ public abstract class ServerBaseline
         }
     }
 
+    /// <summary>
+    /// Reports objects that are not in the baseline, and that the fast path has emptied instead of deleting them. The output of the test
+    /// names each once, and the verification of the reset accepts them.
+    /// </summary>
+    /// <param name="objects">For example <c>exchange OrderShipped</c>.</param>
+    protected void NoteKept(IEnumerable<string> objects)
+    {
+        const int MaxNames = 5;
+        var added = objects.Where(_keptObjects.Add).ToList();
+        if (added.Count == 0)
+        {
+            return;
+        }
+
+        _hasGrown = true;
+        var rest = added.Count > MaxNames ? $" and {added.Count - MaxNames} more" : "";
+        Note($"new on {Instance.Name}, emptied and kept for the application: {string.Join(", ", added.Take(MaxNames))}{rest}");
+    }
+
+    /// <summary>Adds a risk that <see cref="CaptureAsync"/> has found to the output of the first test, with the line that avoids it.</summary>
+    /// <param name="text">The warning; <see langword="null"/> for none.</param>
+    protected void Warn(string? text)
+    {
+        if (text is not null)
+        {
+            lock (_notes)
+            {
+                _warnings.Add(text);
+            }
+        }
+    }
+
     /// <summary>Whether a connection to the server's main port comes from the tests, and not from an application of the topology.</summary>
     /// <param name="clientPort">The port of the client, as the server reports it.</param>
     /// <returns><see langword="null"/> when that cannot be found out, as in a container or on other systems than Linux.</returns>
@@ -146,4 +216,7 @@ public abstract class ServerBaseline
             ? OwnConnections.Contains(endpoint, clientPort)
             : null;
     }
+
+    /// <summary>The replicas of a kit have the address of its server too.</summary>
+    private bool IsApplication(Instance instance) => Dependents.IsApplication(Topology, instance) && !Topology.Activity.IsKitServer(instance);
 }

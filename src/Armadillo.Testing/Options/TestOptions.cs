@@ -103,10 +103,10 @@ public sealed class TestOptions
     public TimeSpan QuietPeriod { get; set; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
-    /// Limit for a wait for an idle system. After it, a test's wait fails, and the baseline is captured with a warning. Default: 30 s;
+    /// Limit for a wait for an idle system. After it, a test's wait fails, and the baseline is captured with a warning. Default: 15 s;
     /// multiplied by the option TimeoutMultiplier.
     /// </summary>
-    public TimeSpan IdleTimeout { get; set; } = TimeSpan.FromSeconds(30);
+    public TimeSpan IdleTimeout { get; set; } = TimeSpan.FromSeconds(15);
 
     /// <summary>Limit for the cleanup of a topology after a test. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan CleanupTimeout { get; set; } = TimeSpan.FromSeconds(60);

@@ -55,7 +55,8 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     {
         lease.Topology.Parts.Use.ThrowIfShared("Capturing the baseline");
         Baseline.Discard();
-        await lease.Topology.CancelOnCrashAsync(Baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
+        var lines = await lease.Topology.CancelOnCrashAsync(Baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
+        lines.ForEach(lease.Report);
         ForbidReplacement();
     }
 

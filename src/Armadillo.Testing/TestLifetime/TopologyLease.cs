@@ -51,6 +51,14 @@ internal sealed class TopologyLease
     public TimeSpan CleanupTimeout =>
         Topology.Parts.Deadlines.Scale(TestBed.Options.CleanupTimeout * Topology.Parts.SlowestInstanceMultiplier);
 
+    /// <summary>Writes a line to the output of the test and to the timeline.</summary>
+    public void Report(string line)
+    {
+        line = Topology.Parts.Secrets.ApplyWithNewFiles(line);
+        Topology.Events.Append(new Note(line));
+        Run.WriteOutput($"[{Topology.Name}] {line}");
+    }
+
     /// <summary>Returns the servers to the state that they had when the lease began. The lease goes on.</summary>
     /// <exception cref="InstanceCrashedException">A server has crashed.</exception>
     /// <exception cref="TestCleanupException">The reset failed.</exception>

@@ -11,6 +11,9 @@ internal sealed class TopologyActivity(Topology topology)
 {
     private readonly IdleWatch _watch = new();
 
+    /// <summary>Whether a start was not over in time. The servers of such a system are not watched again after each restart.</summary>
+    private bool _isNeverIdle;
+
     /// <summary>The probes of the kits. Null unless a fixture runs the topology, because the kits' servers belong to it.</summary>
     public IEnumerable<KitProbes>? Kits { get; set; }
 
@@ -20,7 +23,12 @@ internal sealed class TopologyActivity(Topology topology)
     /// <summary>The applications in the test process that have got an address of the topology.</summary>
     public IEnumerable<ApplicationHost> Hosts => ApplicationHosts.Alive.Where(Uses);
 
+    public RestartableServices HostedServices { get; } = new();
+
     private TestOptions Options => topology.Parts.Services.Provider.GetRequiredService<IOptions<TestOptions>>().Value;
+
+    /// <summary>Returns whether a kit watches an instance.</summary>
+    public bool IsKitServer(Instance instance) => (Kits ?? []).Any(kit => kit.GetInstances().Contains(instance));
 
     /// <summary>Waits for a test.</summary>
     /// <param name="timeout">Null for the option IdleTimeout; multiplied by the option TimeoutMultiplier.</param>
@@ -56,7 +64,7 @@ internal sealed class TopologyActivity(Topology topology)
     public async Task<List<string>> WaitForStartupAsync(CancellationToken cancellationToken)
     {
         var deadline = Deadline.After(topology.Parts.Deadlines.Scale(Options.IdleTimeout), TimeProvider.System);
-        var request = CreateRequest(CreateServerSources(), deadline) with { NeedsClients = true };
+        var request = CreateRequest(_isNeverIdle ? [] : CreateServerSources(), deadline) with { NeedsClients = true };
         var result = await RunAsync(request, cancellationToken).ConfigureAwait(false);
         var lines = new List<string>();
         if (result.NewHeartbeats.Count > 0)
@@ -66,7 +74,8 @@ internal sealed class TopologyActivity(Topology topology)
 
         if (!result.IsIdle)
         {
-            lines.Add($"the baseline was captured although the system was not idle: {Describe(result.Moves)}. "
+            _isNeverIdle = true;
+            lines.Add($"the applications may not have finished their start, because the system is not idle: {Describe(result.Moves)}. "
                 + $"Add housekeeping to ExcludeFromReset, or raise Tests:{nameof(TestOptions.IdleTimeout)} for a long start");
         }
 
@@ -79,8 +88,7 @@ internal sealed class TopologyActivity(Topology topology)
     {
         foreach (var instance in topology.Instances)
         {
-            var isWatched = sources.Exists(source => source.Instance == instance);
-            if (!isWatched && Dependents.IsApplication(topology, instance))
+            if (!IsKitServer(instance) && Dependents.IsApplication(topology, instance))
             {
                 sources.Add(new WatchedProbe(instance.Name, instance, new ProcessProbe(instance)));
             }

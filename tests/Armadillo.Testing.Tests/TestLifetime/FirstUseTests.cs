@@ -30,8 +30,8 @@ public sealed class FirstUseTests : IAsyncLifetime
     public async Task Two_tests_that_use_two_fixtures_in_opposite_order_both_pass()
     {
         var (database, cache) = (CreateFixture("database"), CreateFixture("cache"));
-        var hasDatabase = new TaskCompletionSource();
-        var asksForCache = new TaskCompletionSource();
+        var hasDatabase = CreateSignal();
+        var asksForCache = CreateSignal();
 
         var first = RunTestAsync<Orders>([], async () =>
         {
@@ -80,7 +80,7 @@ public sealed class FirstUseTests : IAsyncLifetime
     public async Task Of_two_running_tests_that_need_each_others_fixture_one_fails_with_the_remedy()
     {
         var (database, cache) = (CreateFixture("database"), CreateFixture("cache"));
-        var running = new[] { new TaskCompletionSource(), new TaskCompletionSource() };
+        var running = new[] { CreateSignal(), CreateSignal() };
 
         var results = await Task.WhenAll(
             RunTestAsync<Orders>([database], () => UseAsync(0, cache)), RunTestAsync<Sessions>([cache], () => UseAsync(1, database)));
@@ -179,6 +179,8 @@ public sealed class FirstUseTests : IAsyncLifetime
         Assert.Equal(["Created", null], values);
         Assert.Empty(Directory.GetFileSystemEntries(_root));
     }
+
+    private static TaskCompletionSource CreateSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private ShellFixture CreateFixture(string name) => CreateFixture(Shell(name, "exec sleep 1000"));
 

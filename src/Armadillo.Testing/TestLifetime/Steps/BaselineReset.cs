@@ -17,10 +17,21 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
                 baseline.Discard();
             }
 
-            await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, lease.Run.CancellationToken).ConfigureAwait(false);
+            var lines = await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, lease.Run.CancellationToken).ConfigureAwait(false);
+            lines.ForEach(lease.Report);
             _runningInstances = [.. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
             _baseline = baseline;
         }
+    }
+
+    public override Task ExamineAsync(TestEnd end)
+    {
+        if (end.Outcome == TestOutcome.Failed && _baseline?.ApplicationWarning is { } warning)
+        {
+            lease.Run.WriteOutput(lease.Topology.HideSecrets($"[{lease.Topology.Name}] possible cause, from an earlier reset: {warning}"));
+        }
+
+        return Task.CompletedTask;
     }
 
     public override async Task RestoreAsync(TestEnd end)

@@ -1,0 +1,224 @@
+using Armadillo.Testing.Postgres;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Npgsql;
+
+namespace Armadillo.Testing.Applications.Tests;
+
+public sealed class PostgresApplicationTests
+{
+    [Fact]
+    public async Task The_baseline_waits_for_an_application_that_computes_before_it_creates_its_tables()
+    {
+        await using var system = new TestSystem(new PostgresSpec());
+        using var host = await system.StartApplicationAsync(services => services.AddHostedService(_ => new BusyMigrator(system)));
+
+        await system.ResetAsync();
+
+        Assert.Equal(0L, await RunAsync(system, "SELECT count(*) FROM orders"));
+    }
+
+    [Fact]
+    public async Task Excluded_tables_keep_their_rows_with_their_sequences_and_partitions()
+    {
+        await using var system = new TestSystem(new PostgresSpec { ExcludeFromReset = ["QRTZ_*", "jobs.*", "counter"] });
+        await RunAsync(system, """
+            CREATE TABLE orders (id serial); CREATE TABLE qrtz_locks (id serial); CREATE SEQUENCE counter; CREATE SCHEMA jobs;
+            CREATE TABLE jobs.log (id int) PARTITION BY RANGE (id); CREATE TABLE part PARTITION OF jobs.log DEFAULT
+            """);
+        await system.CaptureBaselineAsync();
+        const string Insert = """
+            INSERT INTO orders DEFAULT VALUES; INSERT INTO qrtz_locks DEFAULT VALUES; INSERT INTO jobs.log SELECT nextval('counter')
+            """;
+
+        await RunAsync(system, Insert);
+        await system.ResetAsync();
+        await RunAsync(system, Insert);
+
+        Assert.Equal("{1} {1,2} {1,2}", await RunAsync(system, """
+            SELECT concat_ws(' ', ARRAY(SELECT id FROM orders), ARRAY(SELECT id FROM qrtz_locks), ARRAY(SELECT id FROM jobs.log))
+            """));
+    }
+
+    [Fact]
+    public async Task New_tables_are_emptied_and_kept_on_request_but_a_changed_one_takes_the_slow_path()
+    {
+        await using var system = new TestSystem(new PostgresSpec { KeepNewObjects = true });
+        await RunAsync(system, "CREATE TABLE orders (id int); INSERT INTO orders VALUES (7)");
+        await system.CaptureBaselineAsync();
+        var process = system.Topology.Instances[0].ProcessId;
+
+        await RunAsync(system, "CREATE TABLE late (id serial PRIMARY KEY); INSERT INTO late DEFAULT VALUES; DELETE FROM orders");
+        await system.ResetAsync();
+
+        Assert.Equal(process, system.Topology.Instances[0].ProcessId);
+        Assert.Equal(1, await RunAsync(system, "INSERT INTO late DEFAULT VALUES RETURNING id"));
+        Assert.Equal(7, await RunAsync(system, "SELECT id FROM orders"));
+
+        await RunAsync(system, "ALTER TABLE orders ADD note text");
+        await system.ResetAsync();
+
+        Assert.NotEqual(process, system.Topology.Instances[0].ProcessId);
+        Assert.Equal(false, await RunAsync(system, "SELECT to_regclass('late') IS NOT NULL"));
+    }
+
+    [Fact]
+    public async Task The_output_names_the_line_that_an_application_needs()
+    {
+        await using var system = new TestSystem(new PostgresSpec { ExcludeFromReset = ["typo_*"] });
+        await RunAsync(system, "CREATE TABLE qrtz_fired_triggers (id int)");
+        using var host = await system.StartApplicationAsync();
+
+        await RunAsync(system, "CREATE TABLE late (id int)");
+        await system.ResetAsync();
+
+        var notes = string.Join('\n', system.Topology.Events.Events);
+        Assert.Contains("ExcludeFromReset has 'typo_*', which nothing in the baseline matches", notes, StringComparison.Ordinal);
+        Assert.Contains("Add ExcludeFromReset = [\"qrtz_*\"] to the PostgresSpec", notes, StringComparison.Ordinal);
+        Assert.Matches("Shop runs in the test process, and has lost .* set KeepNewObjects = true", notes);
+    }
+
+    [Fact]
+    public async Task A_forgotten_transaction_on_a_connection_of_the_applications_pool_is_rolled_back()
+    {
+        await using var system = new TestSystem(new PostgresSpec());
+        await using var pool = NpgsqlDataSource.Create(system.ConnectionString);
+        await pool.CreateCommand("CREATE TABLE users (name text PRIMARY KEY)").ExecuteNonQueryAsync();
+        using var host = await system.StartApplicationAsync();
+        var forgotten = await pool.OpenConnectionAsync();
+        await forgotten.BeginTransactionAsync();
+        await using var insert = new NpgsqlCommand("INSERT INTO users VALUES ('ann')", forgotten);
+        await insert.ExecuteNonQueryAsync();
+
+        await system.ResetAsync();
+
+        Assert.Equal("ann", await RunAsync(system, "SET lock_timeout = '5s'; INSERT INTO users VALUES ('ann') RETURNING name"));
+    }
+
+    [Fact]
+    public async Task A_restarted_hosted_service_forgets_its_position()
+    {
+        await using var postgres = new TestSystem(new PostgresSpec());
+        await RunAsync(postgres, "CREATE TABLE events (id serial)");
+        var seen = new SeenEvents(postgres.ConnectionString);
+        using var host = await postgres.StartApplicationAsync(services =>
+        {
+            services.AddSingleton(seen).AddHostedService<EventPoller>();
+            #region docs/applications.md
+            services.RestartHostedService<EventPoller>(postgres);
+            #endregion
+        });
+
+        for (var round = 1; round <= 2; round++)
+        {
+            await RunAsync(postgres, "INSERT INTO events DEFAULT VALUES");
+            await postgres.Topology.WaitForAsync("the event is seen", _ => Task.FromResult(seen.Count), count => count == round);
+            await postgres.ResetAsync();
+        }
+
+        Assert.False(host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_hosted_service_that_is_not_registered_cannot_be_restarted()
+    {
+        await using var postgres = new PostgresFixture();
+
+        var error = Assert.Throws<InvalidOperationException>(() => new ServiceCollection().RestartHostedService<EventPoller>(postgres));
+
+        Assert.Contains("ConfigureTestServices", error.Message, StringComparison.Ordinal);
+    }
+
+    private static Task<object?> RunAsync(TestSystem system, string sql) => RunAsync(system.ConnectionString, sql);
+
+    private static async Task<object?> RunAsync(string connectionString, string sql)
+    {
+        await using var connection = new NpgsqlConnection($"{connectionString};Pooling=false");
+        await connection.OpenAsync();
+        await using var command = new NpgsqlCommand(sql, connection);
+        return await command.ExecuteScalarAsync();
+    }
+
+    private sealed class BusyMigrator(TestSystem system) : BackgroundService
+    {
+        private readonly string _connectionString = system.ConnectionString;
+
+        protected override Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            // The input of the test: several quiet periods without any sign on the server.
+            var watch = System.Diagnostics.Stopwatch.StartNew();
+            while (watch.Elapsed < TimeSpan.FromSeconds(1.5))
+            {
+                Thread.SpinWait(1000);
+            }
+
+            return RunAsync(_connectionString, "CREATE TABLE orders (id int)");
+        }
+    }
+
+    private sealed class SeenEvents(string connectionString)
+    {
+        public string ConnectionString => connectionString;
+
+        public int Count { get; set; }
+    }
+
+    private sealed class EventPoller(SeenEvents seen) : BackgroundService
+    {
+        private int _position;
+
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            while (true)
+            {
+                if (await RunAsync(seen.ConnectionString, $"SELECT min(id) FROM events WHERE id > {_position}") is int next)
+                {
+                    _position = next;
+                    seen.Count++;
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(200), stoppingToken);
+            }
+        }
+    }
+}
+
+/// <summary>A factory that tests only copy. Without a connection string, its application could not even start.</summary>
+[StartOnFirstUse]
+public sealed class CopiedFactory : WebApplicationFactory<Program>
+{
+    public PostgresFixture Postgres { get; } = new();
+
+    public int StartCount { get; private set; }
+
+    protected override void ConfigureWebHost(IWebHostBuilder builder) => StartCount++;
+}
+
+public sealed class StartOnFirstUseTests(CopiedFactory factory) : IClassFixture<CopiedFactory>
+{
+    [Fact]
+    public void The_adapter_does_not_start_the_application() => Assert.Equal(0, factory.StartCount);
+}
+
+public sealed class HeldFixtureServiceTests(HeldFixtureServiceTests.Holder holder, IFaults faults)
+    : IClassFixture<HeldFixtureServiceTests.Holder>
+{
+    [Fact]
+    public void A_class_can_ask_for_the_services_of_a_fixture_that_another_one_holds() => Assert.Same(holder.Topology.Faults, faults);
+
+    public sealed class Holder : IDisposable
+    {
+        private readonly Sleeper _server = new();
+
+        public Holder() => Topology = _server.Topology;
+
+        public Topology Topology { get; }
+
+        public void Dispose() => _server.Dispose();
+
+        private sealed class Sleeper() : ServerFixture("sleep", "1000");
+    }
+}

@@ -1,0 +1,146 @@
+using Armadillo.Testing.Postgres;
+using Armadillo.Testing.RabbitMq;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Mvc.Testing;
+
+namespace Armadillo.Testing.Applications.Tests;
+
+#region docs/applications.md
+public abstract class ShopHost(params ITopologySpec[] servers) : WebApplicationFactory<Program>, IAsyncLifetime
+{
+    public SystemFixture Servers { get; } = new ShopServers(servers);
+
+    public Task InitializeAsync() => Servers.StartAsync();
+
+    async Task IAsyncLifetime.DisposeAsync()
+    {
+        await DisposeAsync();
+        await Servers.DisposeAsync();
+    }
+
+    protected override void ConfigureWebHost(IWebHostBuilder builder)
+    {
+        foreach (var server in Servers.Topology.Instances)
+        {
+            builder.UseSetting($"ConnectionStrings:{server.Name}", server.Access["connectionString"]);
+        }
+    }
+
+    private sealed class ShopServers(ITopologySpec[] servers) : SystemFixture(servers);
+}
+
+public abstract class ShopProcess(params ITopologySpec[] servers) : SystemFixture([.. servers, CreateApplication(servers)])
+{
+    private static ApplicationSpec<Program> CreateApplication(ITopologySpec[] servers)
+    {
+        var application = new ApplicationSpec<Program>("web");
+        foreach (var name in servers.Select(server => server.ToTopologySpec().Name))
+        {
+            application.Environment[$"ConnectionStrings__{name}"] = $"{{{name}:connectionString}}";
+        }
+
+        return application;
+    }
+}
+
+public sealed class EfCoreHost() : ShopHost(new PostgresSpec { Name = "efcore" });
+
+public sealed class EfCoreProcess() : ShopProcess(new PostgresSpec { Name = "efcore" });
+#endregion
+
+#region docs/applications.md
+public sealed class MassTransitHost() : ShopHost(new PostgresSpec { Name = "masstransit" }, new RabbitMqSpec { Name = "bus" });
+
+public sealed class MassTransitProcess() : ShopProcess(new PostgresSpec { Name = "masstransit" }, new RabbitMqSpec { Name = "bus" });
+#endregion
+
+#region docs/applications.md
+public sealed class WolverineHost() : ShopHost(
+    new PostgresSpec { Name = "wolverine", ExcludeFromReset = ["wolverine_node*"] }, new RabbitMqSpec { Name = "bus" });
+
+public sealed class WolverineProcess() : ShopProcess(
+    new PostgresSpec { Name = "wolverine", ExcludeFromReset = ["wolverine_node*"] }, new RabbitMqSpec { Name = "bus" });
+#endregion
+
+#region docs/applications.md
+public sealed class MartenHost() : ShopHost(
+    new PostgresSpec { Name = "marten", KeepNewObjects = true, ExcludeFromReset = ["mt_events_sequence", "mt_event_progression"] });
+
+public sealed class MartenProcess() : ShopProcess(
+    new PostgresSpec { Name = "marten", KeepNewObjects = true, ExcludeFromReset = ["mt_events_sequence", "mt_event_progression"] });
+#endregion
+
+#region docs/applications.md
+public sealed class HangfireHost() : ShopHost(
+    new PostgresSpec { Name = "hangfire", ExcludeFromReset = ["hangfire.server", "hangfire.lock"] });
+
+public sealed class HangfireProcess() : ShopProcess(
+    new PostgresSpec { Name = "hangfire", ExcludeFromReset = ["hangfire.server", "hangfire.lock"] });
+#endregion
+
+#region docs/applications.md
+public sealed class QuartzHost() : ShopHost(new PostgresSpec { Name = "quartz", ExcludeFromReset = ["qrtz_*"] });
+
+public sealed class QuartzProcess() : ShopProcess(new PostgresSpec { Name = "quartz", ExcludeFromReset = ["qrtz_*"] });
+#endregion
+
+/// <summary>Each test places an order, and must find that one alone.</summary>
+/// <param name="servers">The servers.</param>
+/// <param name="shop">The application.</param>
+/// <param name="polls">Whether the order waits for a poll or a timer, which no wait for an idle system can see.</param>
+public abstract class RecipeTests(SystemFixture servers, HttpClient shop, bool polls)
+{
+    [Theory]
+    [InlineData("tea")]
+    [InlineData("milk")]
+    [InlineData("rice")]
+    public async Task An_order_is_processed_in_every_test(string product)
+    {
+        (await shop.PostAsync($"/orders/{product}", content: null)).EnsureSuccessStatusCode();
+        if (polls)
+        {
+            await servers.Topology.WaitForAsync("the order is stored", token => shop.GetStringAsync("/orders", token), text => text != "");
+        }
+
+        await servers.WaitUntilIdleAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(product, await shop.GetStringAsync("/orders"));
+        Assert.DoesNotContain(servers.Topology.Events.Events, note => note.ToString().Contains("slow reset", StringComparison.Ordinal));
+    }
+}
+
+public sealed class EfCoreHostTests(EfCoreHost shop)
+    : RecipeTests(shop.Servers, shop.CreateClient(), polls: false), IClassFixture<EfCoreHost>;
+
+public sealed class EfCoreProcessTests(EfCoreProcess shop)
+    : RecipeTests(shop, shop["web"].HttpClient, polls: false), IClassFixture<EfCoreProcess>;
+
+public sealed class MassTransitHostTests(MassTransitHost shop)
+    : RecipeTests(shop.Servers, shop.CreateClient(), polls: false), IClassFixture<MassTransitHost>;
+
+public sealed class MassTransitProcessTests(MassTransitProcess shop)
+    : RecipeTests(shop, shop["web"].HttpClient, polls: false), IClassFixture<MassTransitProcess>;
+
+public sealed class WolverineHostTests(WolverineHost shop)
+    : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<WolverineHost>;
+
+public sealed class WolverineProcessTests(WolverineProcess shop)
+    : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<WolverineProcess>;
+
+public sealed class MartenHostTests(MartenHost shop)
+    : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<MartenHost>;
+
+public sealed class MartenProcessTests(MartenProcess shop)
+    : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<MartenProcess>;
+
+public sealed class HangfireHostTests(HangfireHost shop)
+    : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<HangfireHost>;
+
+public sealed class HangfireProcessTests(HangfireProcess shop)
+    : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<HangfireProcess>;
+
+public sealed class QuartzHostTests(QuartzHost shop)
+    : RecipeTests(shop.Servers, shop.CreateClient(), polls: true), IClassFixture<QuartzHost>;
+
+public sealed class QuartzProcessTests(QuartzProcess shop)
+    : RecipeTests(shop, shop["web"].HttpClient, polls: true), IClassFixture<QuartzProcess>;

@@ -1,0 +1,51 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Armadillo.Testing.Applications.Tests;
+
+/// <summary>Servers that one test starts and resets itself. Each reset is compared with a dump.</summary>
+internal sealed class TestSystem(params ITopologySpec[] servers) : SystemFixture(servers)
+{
+    public string ConnectionString => Topology.Instances[0].Access["connectionString"];
+
+    /// <summary>Starts an application in the test process that has the address of the first server, and captures the baseline.</summary>
+    public async Task<IHost> StartApplicationAsync(Action<IServiceCollection>? configure = null)
+    {
+        await StartAsync();
+        var builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = "Shop" });
+        builder.Configuration["Server"] = ConnectionString;
+        configure?.Invoke(builder.Services);
+        var host = builder.Build();
+        await host.StartAsync();
+        await CaptureBaselineAsync();
+        return host;
+    }
+
+    protected override void ConfigureServices(IServiceCollection services) =>
+        services.Configure<TestOptions>(options => options.VerifyReset = true);
+}
+
+/// <summary>Work that goes on in the background until it is disposed.</summary>
+internal sealed class BackgroundLoop : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _loop;
+
+    /// <param name="stepAsync">One step; the pause between two is the input of the test.</param>
+    /// <param name="count">How many steps there are.</param>
+    public BackgroundLoop(Func<int, Task> stepAsync, int count = int.MaxValue) => _loop = Task.Run(async () =>
+    {
+        for (var step = 0; step < count && !_stop.IsCancellationRequested; step++)
+        {
+            await stepAsync(step);
+            await Task.Delay(TimeSpan.FromMilliseconds(20));
+        }
+    });
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _loop;
+        _stop.Dispose();
+    }
+}

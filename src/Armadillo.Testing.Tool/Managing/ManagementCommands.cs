@@ -42,7 +42,7 @@ internal static class ManagementCommands
 
             if (!StandbyTopologies.Print() && pages.Count == 0)
             {
-                Console.WriteLine("Nothing is running. Start something with: armadillo up cluster");
+                Console.WriteLine("Nothing is running. To see what you can start: armadillo up --help");
             }
         });
         return command;

@@ -5,7 +5,7 @@ using Armadillo.Testing.Postgres;
 
 namespace Examples.Postgres.ApplicationProcess;
 
-#region docs/postgres.md
+#region docs/applications.md
 public sealed class Shop() : ApplicationFixture<Program>(Migration.FromDirectory("migrations"));
 
 public sealed class OrderTests(Shop shop) : IClassFixture<Shop>

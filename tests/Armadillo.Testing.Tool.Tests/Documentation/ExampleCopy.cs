@@ -13,7 +13,8 @@ namespace Armadillo.Testing.Tool.Tests.Documentation;
 internal sealed partial record ExampleCopy(string Location, string Page, string Code, bool IsRun)
 {
     public static IEnumerable<ExampleCopy> ReadAll() =>
-        from project in Directory.GetDirectories(Path.Combine(Documentation.Page.Repository, "tests"), "Armadillo.Testing.Examples.*Tests")
+        from pattern in new[] { "Armadillo.Testing.Examples.*Tests", "Armadillo.Testing.Applications.Tests" }
+        from project in Directory.GetDirectories(Path.Combine(Documentation.Page.Repository, "tests"), pattern)
         from file in Directory.GetFiles(project, "*.cs", SearchOption.AllDirectories)
         where Path.GetRelativePath(project, file).Split(Path.DirectorySeparatorChar)[0] is not ("bin" or "obj")
         from copy in Parse(Path.GetRelativePath(Documentation.Page.Repository, file), File.ReadAllText(file))
@@ -49,12 +50,20 @@ internal sealed partial record ExampleCopy(string Location, string Page, string 
         {
             MethodDeclarationSyntax method when !method.Modifiers.Any(SyntaxKind.OverrideKeyword) =>
                 IsTest(method) || IsUsed(method.Identifier),
-            BaseTypeDeclarationSyntax type => type.ChildNodes().OfType<MethodDeclarationSyntax>().Any(IsTest) || IsUsed(type.Identifier),
+            BaseTypeDeclarationSyntax type => HasTests(type) || IsUsed(type.Identifier),
             _ => member.Parent is TypeDeclarationSyntax parent && IsReached(parent, visited),
         };
 
         bool IsUsed(SyntaxToken name) => node.SyntaxTree.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>()
             .Any(use => use.Identifier.Text == name.Text && IsReached(use, visited));
+    }
+
+    /// <summary>Returns whether a class declares tests, or inherits them from a class in the same file.</summary>
+    private static bool HasTests(BaseTypeDeclarationSyntax type)
+    {
+        var baseNames = type.BaseList?.Types.Select(baseType => baseType.Type.ToString()).ToList() ?? [];
+        return type.ChildNodes().OfType<MethodDeclarationSyntax>().Any(IsTest) || type.SyntaxTree.GetRoot().DescendantNodes()
+            .OfType<BaseTypeDeclarationSyntax>().Any(other => other != type && baseNames.Contains(other.Identifier.Text) && HasTests(other));
     }
 
     private static bool IsTest(MethodDeclarationSyntax method) => method.AttributeLists.SelectMany(list => list.Attributes)

@@ -7,7 +7,7 @@ public sealed class KitOutlineTests
 
     private static readonly string[] _requiredHeadings =
     [
-        "WebApplicationFactory", "Your application as a process", "NUnit", "Names and privileges", WithoutInstallation,
+        "Your application", "NUnit", "Names and privileges", WithoutInstallation,
         "An existing server", "Parallel tests", "Applications in any language", "Without a test framework",
     ];
 

@@ -6,6 +6,11 @@ if (args is ["once", var way])
     return 0;
 }
 
+if (args is ["check-transactions"])
+{
+    return TransactionCost.Run();
+}
+
 if (args is ["check-histories", _] or ["check-histories", _, "--cold"])
 {
     return HistoryChecks.Run(args[1], warmsUp: args.Length == 2);
@@ -45,6 +50,7 @@ if (args is not [var name] || !benchmarks.TryGetValue(name, out var benchmark))
     }
 
     Console.Error.WriteLine("  check-histories FOLDER [--cold]   the verdict and times of the checker for each of Jepsen's etcd logs");
+    Console.Error.WriteLine("  check-transactions                the time of the checker for 100,000 generated transactions");
     return 64;
 }
 

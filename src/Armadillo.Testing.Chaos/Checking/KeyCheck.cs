@@ -3,13 +3,26 @@ namespace Armadillo.Testing.Chaos.Checking;
 /// <summary>Decides whether the operations of one key are linearizable.</summary>
 internal static class KeyCheck
 {
+    private const int ShortcutBytesPerOperation = 256;
+
     /// <param name="model">The model, with both of its comparers.</param>
     /// <param name="operations">The operations.</param>
     /// <param name="budget">Ends the search.</param>
-    /// <returns>The verdict, and for a violation how far the search got.</returns>
+    /// <returns>The verdict, and how far the search got if that has found a violation.</returns>
     public static (Verdict Verdict, DeadEnd<TOutput>? DeadEnd) Run<TState, TInput, TOutput>(
         Model<TState, TInput, TOutput> model, Operation<TInput, TOutput>[] operations, SearchBudget budget)
     {
+        if (model.Shortcuts is { } shortcuts)
+        {
+            budget.Bytes = (long)operations.Length * ShortcutBytesPerOperation;
+            if (!budget.IsExhausted() && shortcuts.Decide(model.Initial, operations) is not Verdict.Unknown and var decided)
+            {
+                return (decided, null);
+            }
+
+            budget.Bytes = 0;
+        }
+
         var hasUnknown = Array.Exists(operations, operation => operation.Outcome == OperationOutcome.Unknown);
         operations = hasUnknown && model.Simplify is { } simplify ? simplify(operations) : operations;
         if (OperationOrder.Create(operations, model.IsReadOnly, budget) is not { } order)

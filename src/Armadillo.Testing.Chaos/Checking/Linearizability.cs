@@ -26,14 +26,23 @@ public static class Linearizability
         IReadOnlyList<Operation<TInput, TOutput>> history,
         Model<TState, TInput, TOutput> model,
         CheckLimits? limits = null,
-        CancellationToken cancellationToken = default)
+        CancellationToken cancellationToken = default) => Check(history, model, limits, static text => text, cancellationToken);
+
+    /// <summary>Checks the history of a run, whose secrets must be hidden before a value is cut.</summary>
+    internal static CheckResult Check<TState, TInput, TOutput>(
+        IReadOnlyList<Operation<TInput, TOutput>> history,
+        Model<TState, TInput, TOutput> model,
+        CheckLimits? limits,
+        Func<string, string> hideSecrets,
+        CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(history);
         ArgumentNullException.ThrowIfNull(model);
         limits ??= new();
         var deadline = Deadline.After(limits.Timeout, TimeProvider.System);
         var (states, outputs) = model.GetComparers();
-        model = model with { StateComparer = states, OutputComparer = outputs };
+        var shortcuts = model is { StateComparer: null, OutputComparer: null } ? model.Shortcuts : null;
+        model = model with { StateComparer = states, OutputComparer = outputs, Shortcuts = shortcuts };
 
         // Keys are independent (Horn and Kroening). A first round with little memory keeps a hard key from hiding the violation of another.
         var undecided = SplitByKey(history, model.Key);
@@ -49,11 +58,12 @@ public static class Linearizability
             foreach (var indexes in keys)
             {
                 var operations = Array.ConvertAll(indexes, index => history[index]);
+                var possible = Array.FindAll(operations, operation => operation.Outcome != OperationOutcome.Failed);
                 var maxBytes = Math.Min(getMaxBytes(indexes.Length), limits.MaxMemoryBytes);
-                var (verdict, deadEnd) = KeyCheck.Run(model, operations, new(deadline, maxBytes, long.MaxValue, cancellationToken));
-                if (deadEnd is not null)
+                var (verdict, deadEnd) = KeyCheck.Run(model, possible, new(deadline, maxBytes, long.MaxValue, cancellationToken));
+                if (verdict == Verdict.Violated)
                 {
-                    return Explain(model, operations, indexes, deadEnd, deadline.Remaining, Math.Min(EvidenceBytes, limits.MaxMemoryBytes));
+                    return Explain(operations, indexes, deadEnd, deadline.Remaining);
                 }
 
                 undecided.AddRange(verdict == Verdict.Unknown ? [indexes] : []);
@@ -61,39 +71,33 @@ public static class Linearizability
 
             return null;
         }
-    }
 
-    private static CheckResult Explain<TState, TInput, TOutput>(
-        Model<TState, TInput, TOutput> model,
-        Operation<TInput, TOutput>[] operations,
-        int[] indexes,
-        DeadEnd<TOutput> deadEnd,
-        TimeSpan timeout,
-        long maxBytes) => CheckResult.Violated(() =>
-    {
-        var deadline = Deadline.After(timeout, TimeProvider.System);
-        var (evidence, isProof) = new EvidenceSearch<TState, TInput, TOutput>(
-            model, operations, deadEnd, () => new(deadline, maxBytes, EvidenceSteps, CancellationToken.None)).Find();
-        var summary = DescribeViolation(operations[deadEnd.Culprit], deadEnd.PossibleOutput, isProof);
-        return (summary, evidence.Select(index => (indexes[index], operations[index])).ToList());
-    });
+        CheckResult Explain(Operation<TInput, TOutput>[] operations, int[] indexes, DeadEnd<TOutput>? deadEnd, TimeSpan timeout) =>
+            CheckResult.Violated(() =>
+            {
+                var end = Deadline.After(timeout, TimeProvider.System);
+                var maxBytes = Math.Min(EvidenceBytes, limits.MaxMemoryBytes);
+                var report = new ViolationReport<TState, TInput, TOutput>(
+                    model, operations, indexes, () => new(end, maxBytes, EvidenceSteps, CancellationToken.None), hideSecrets);
+                return report.Write(deadEnd, end);
+            });
+    }
 
     private static List<int[]> SplitByKey<TInput, TOutput>(IReadOnlyList<Operation<TInput, TOutput>> history, Func<TInput, object?>? getKey)
     {
-        var indexes = Enumerable.Range(0, history.Count).Where(index => history[index] switch
+        var count = history.Count;
+        for (var index = 0; index < count; index++)
         {
-            { Outcome: OperationOutcome.Succeeded } operation when operation.End < operation.Start =>
-                throw new ArgumentException($"The operation at index {index} ends before it starts.", nameof(history)),
-            var operation => operation.Outcome != OperationOutcome.Failed,
-        });
-        var comparer = new ValueComparer("let Key of the model return a string");
-        return [.. indexes.GroupBy(index => getKey?.Invoke(history[index].Input), comparer).Select(key => key.ToArray())];
-    }
+            if (history[index] is { Outcome: OperationOutcome.Succeeded } operation && operation.End < operation.Start)
+            {
+                throw new ArgumentException($"The operation at index {index} ends before it starts.", nameof(history));
+            }
+        }
 
-    private static string DescribeViolation<TInput, TOutput>(Operation<TInput, TOutput> culprit, TOutput possibleOutput, bool isProof) =>
-        $"The history is not linearizable: {OperationSummary.DescribeInput(culprit.Input)} returned {ValueText.Format(culprit.Output)}, "
-        + $"which no order of the operations allows; {ValueText.Format(possibleOutput)} would have been valid. "
-        + (isProof ? "These operations prove it:" : "These operations are closest to the contradiction:");
+        var comparer = new ValueComparer("let Key of the model return a string");
+        var keys = Enumerable.Range(0, count).GroupBy(index => getKey?.Invoke(history[index].Input), comparer);
+        return [.. keys.Select(key => key.ToArray())];
+    }
 
     private static string DescribeLimit(CheckLimits limits, bool isTimeout, int operationCount) => string.Create(
         CultureInfo.InvariantCulture,

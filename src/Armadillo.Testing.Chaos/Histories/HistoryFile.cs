@@ -105,7 +105,7 @@ internal static class HistoryFile
     /// </summary>
     private static (JsonElement? Json, string? Text) ToJson<T>(T value, Func<string, string> hideSecrets)
     {
-        var text = ValueText.Format(value);
+        var text = ValueText.Format(value, maxItems: int.MaxValue);
         var hiddenText = hideSecrets(text);
         try
         {

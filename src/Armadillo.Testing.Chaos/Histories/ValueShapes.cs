@@ -37,6 +37,7 @@ internal static class ValueShapes
 
     private static readonly ConcurrentDictionary<Type, ValueShape> _shapes = [];
     private static readonly ConcurrentDictionary<Type, FieldInfo[]> _fields = [];
+    private static readonly ConcurrentDictionary<Type, bool> _hasOwnText = [];
 
     public static ValueShape Get(Type type) => type == typeof(string) ? ValueShape.Equatable : _shapes.GetOrAdd(type, Find);
 
@@ -50,6 +51,20 @@ internal static class ValueShapes
         IEnumerable items => items.Cast<object?>(),
         _ => GetParts(value.GetType().GetMethod(nameof(Memory<>.ToArray))!.Invoke(value, null)!),
     };
+
+    /// <summary>Returns the fields of an object, each under the name of its property if the compiler has generated it.</summary>
+    public static IEnumerable<(string Name, object? Value)> GetMembers(object value) =>
+        GetFields(value.GetType()).Select(field => (field.Name.TrimStart('<').Split('>')[0], field.GetValue(value)));
+
+    public static bool IsTuple(Type type) => type.IsAssignableTo(typeof(ITuple)) || Is(type, typeof(KeyValuePair<,>));
+
+    /// <summary>Returns whether the author of a type has written its <see cref="object.ToString"/>.</summary>
+    public static bool HasOwnText(Type type) => _hasOwnText.GetOrAdd(type, static type =>
+    {
+        var method = type.GetMethod(nameof(ToString), Type.EmptyTypes)!;
+        var isInherited = method.DeclaringType == typeof(object) || method.DeclaringType == typeof(ValueType);
+        return !isInherited && !IsGenerated(method) && !IsGenerated(type) && !IsTuple(type);
+    });
 
     private static bool IsPlain(Type type, HashSet<Type> visited) => !visited.Add(type) || (type.IsSealed && Get(type) switch
     {

@@ -58,6 +58,9 @@ public sealed record Model<TState, TInput, TOutput>
     /// <summary>Rewrites the operations of one key into ones that have the same verdict and are faster to check.</summary>
     internal Func<Operation<TInput, TOutput>[], Operation<TInput, TOutput>[]>? Simplify { get; init; }
 
+    /// <summary>What a built-in model knows beyond its step function; null for other models.</summary>
+    internal ModelShortcuts<TState, TInput, TOutput>? Shortcuts { get; init; }
+
     /// <summary>Whether repeating operations leads to no more states than there are operations, as for a register.</summary>
     internal bool HasFewStates { get; init; }
 

@@ -13,6 +13,7 @@ internal static class RegisterModel
             command.Action == RegisterAction.Read || (command.Action == RegisterAction.CompareAndSet && result.IsApplied == false),
         Simplify = MergeUnobservedValues,
         HasFewStates = true,
+        Shortcuts = new(UniqueValueCheck.Run, ListOutputs, HasSeen),
     };
 
     private static (string? State, RegisterResult Output) Step(string? state, RegisterCommand command) => command.Action switch
@@ -21,6 +22,30 @@ internal static class RegisterModel
         RegisterAction.CompareAndSet when command.Expected != state => (state, RegisterResult.Mismatch),
         _ => (command.Value, RegisterResult.Applied),
     };
+
+    private static IEnumerable<RegisterResult> ListOutputs(string? initial, RegisterCommand command, RegisterOperation[] operations)
+    {
+        if (command.Action != RegisterAction.Read)
+        {
+            return [RegisterResult.Applied, RegisterResult.Mismatch];
+        }
+
+        // A value that is known to be written convinces more than one that may have been.
+        return operations.Where(operation => operation.Outcome == OperationOutcome.Succeeded && operation.Output != RegisterResult.Mismatch)
+            .OrderByDescending(operation => operation.End)
+            .Select(operation => operation.Input.Action == RegisterAction.Read ? operation.Output.Value : operation.Input.Value)
+            .Append(initial).Distinct(StringComparer.Ordinal).Select(RegisterResult.Found);
+    }
+
+    private static bool HasSeen(RegisterOperation reader, RegisterOperation writer)
+    {
+        if (writer.Input.Action == RegisterAction.Read || writer.Input.Value is null)
+        {
+            return false;
+        }
+
+        return writer.Input.Value == (reader.Input.Action == RegisterAction.Read ? reader.Output.Value : reader.Input.Expected);
+    }
 
     /// <summary>
     /// No operation can tell values apart that nobody has read or expected. With the same value, the writes whose outcome is unknown become

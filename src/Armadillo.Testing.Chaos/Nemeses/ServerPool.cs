@@ -1,3 +1,5 @@
+using Armadillo.Testing.Chaos.Calls;
+
 namespace Armadillo.Testing.Chaos.Nemeses;
 
 /// <summary>The servers that a run may disturb: those that run when it begins.</summary>
@@ -15,8 +17,14 @@ internal sealed class ServerPool(Topology topology, TimeSpan recoveryTimeout)
     public IReadOnlyList<Instance> Servers { get; } =
         [.. topology.Instances.Where(instance => instance is { State: InstanceState.Running, Role: not TrafficRole })];
 
-    /// <summary>The servers of each role that has a leader.</summary>
-    public IEnumerable<Instance[]> LeaderGroups => GroupByRole(Servers.Where(server => server.Plan.Spec.Leader is not null));
+    /// <summary>The groups of servers that have a leader each.</summary>
+    public IEnumerable<Instance[]> LeaderGroups => GroupByLeader(Servers);
+
+    public static List<Instance[]> GroupByLeader(IEnumerable<Instance> servers) =>
+    [
+        .. servers.Where(server => server.Plan.Spec.Leader is not null)
+            .GroupBy(server => server.Plan.Spec.LeaderGroup ?? server.Role, StringComparer.Ordinal).Select(group => group.ToArray()),
+    ];
 
     public static List<Instance[]> GroupByRole(IEnumerable<Instance> servers) =>
         [.. servers.GroupBy(server => server.Role, StringComparer.Ordinal).Select(role => role.ToArray())];
@@ -35,14 +43,15 @@ internal sealed class ServerPool(Topology topology, TimeSpan recoveryTimeout)
     {
         var deadline = Deadline.After(recoveryTimeout * topology.TimeoutMultiplier, TimeProvider.System);
         using var timeout = deadline.CreateTokenSource(CancellationToken.None);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var token = either.Token;
+        using var call = new CallCancellation();
+        using var cancelsCall = cancellationToken.Register(call.Cancel);
         try
         {
-            return await Task.Run(() => codeAsync(token), CancellationToken.None).WaitAsync(timeout.Token).ConfigureAwait(false);
+            return await Task.Run(() => codeAsync(call.Token), CancellationToken.None).WaitAsync(timeout.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException e) when (timeout.IsCancellationRequested)
         {
+            call.Cancel();
             throw new TimeoutException($"{name} did not return in time.", e);
         }
     }

@@ -31,7 +31,7 @@ public sealed class Target
     public static Target Leader { get; } = new(
         "the leader",
         $"servers with {nameof(ServerSpec.Leader)} in their spec",
-        static servers => ServerPool.GroupByRole(servers.Where(server => server.Plan.Spec.Leader is not null)),
+        ServerPool.GroupByLeader,
         getCount: null);
 
     /// <summary>The largest minority of one role that has at least three servers.</summary>

@@ -35,12 +35,12 @@ public sealed record ChaosReport
     public int UnknownCount { get; internal init; }
 
     /// <summary>The operations that show a violation, a line each. The last one has the output that is wrong.</summary>
-    public IReadOnlyList<string> Evidence => [.. EvidenceOperations.Select(operation => ReportText.Describe(operation, Faults))];
+    public IReadOnlyList<string> Evidence => ReportText.DescribeEvidence(this);
 
-    /// <summary>The file with the history as JSON Lines; <see langword="null"/> when the run has passed.</summary>
+    /// <summary>The file with the history as JSON Lines; <see langword="null"/> when it was not saved.</summary>
     public string? HistoryPath { get; internal init; }
 
-    /// <summary>The HTML file that draws the history; <see langword="null"/> when the run has passed.</summary>
+    /// <summary>The HTML file that draws the history; <see langword="null"/> when it was not saved.</summary>
     public string? PagePath { get; internal init; }
 
     internal IReadOnlyList<OperationSummary> EvidenceOperations { get; init; } = [];
@@ -48,8 +48,42 @@ public sealed record ChaosReport
     /// <summary>The most common error of the operations; null when there was none.</summary>
     internal string? CommonError { get; init; }
 
-    /// <summary>Sentences about shrinking and saving.</summary>
+    /// <summary>Sentences about coverage, shrinking and saving.</summary>
     internal IReadOnlyList<string> Remarks { get; init; } = [];
+
+    // Set by the run, which is the only creator of reports.
+    internal RunRecording Recording { get; init; } = null!;
+
+    /// <summary>Returns the operations of the run, whatever its verdict. Unlike a saved history, they may contain secrets.</summary>
+    /// <typeparam name="TInput">The input of the workload's operations.</typeparam>
+    /// <typeparam name="TOutput">Their output.</typeparam>
+    /// <exception cref="InvalidOperationException">The operations have other types; the message names them.</exception>
+    public History<TInput, TOutput> GetHistory<TInput, TOutput>()
+    {
+        HistoryTypes.Require<TInput, TOutput>(Recording.History.GetType());
+        return (History<TInput, TOutput>)Recording.History;
+    }
+
+    /// <summary>Writes <c>history.jsonl</c> and <c>history.html</c>, as a run that does not pass does by itself.</summary>
+    /// <param name="directory">Is created if it is missing. Files with these names are replaced.</param>
+    /// <returns>This report with the paths of the files.</returns>
+    public ChaosReport SaveHistory(string directory)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(directory);
+        directory = Directory.CreateDirectory(directory).FullName;
+        var saved = this with
+        {
+            HistoryPath = Path.Combine(directory, "history.jsonl"),
+            PagePath = Path.Combine(directory, "history.html"),
+        };
+        using (var file = File.Create(saved.HistoryPath))
+        {
+            Recording.WriteJsonLines(file);
+        }
+
+        HistoryPage.Write(saved.PagePath, this);
+        return saved;
+    }
 
     /// <summary>Returns the verdict with its evidence, the faults, and how to repeat them.</summary>
     public override string ToString() => ReportText.Compose(this);

@@ -6,10 +6,10 @@ public enum ChaosVerdict
     /// <summary>The run shows nothing: a nemesis had no effect, hardly any operation succeeded, or the checker reached a limit.</summary>
     Inconclusive,
 
-    /// <summary>Faults took effect, the system recovered, and the history is correct.</summary>
+    /// <summary>Its faults took effect, the system recovered, and the history is correct.</summary>
     Passed,
 
-    /// <summary>The history is wrong.</summary>
+    /// <summary>The history is wrong. This verdict takes precedence over all others.</summary>
     Violated,
 
     /// <summary>The system did not recover from a fault in time.</summary>

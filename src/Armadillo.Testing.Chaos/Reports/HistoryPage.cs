@@ -14,10 +14,9 @@ internal static class HistoryPage
 
     /// <param name="path">The file to create.</param>
     /// <param name="report">The run.</param>
-    /// <param name="evidence">The indexes of the operations that show the violation.</param>
-    /// <param name="summarize">Returns the operation with an index.</param>
-    public static void Write(string path, ChaosReport report, IReadOnlyList<int> evidence, Func<int, OperationSummary> summarize)
+    public static void Write(string path, ChaosReport report)
     {
+        var (evidence, summarize) = (report.Recording.Evidence, report.Recording.Summarize);
         var total = report.SucceededCount + report.FailedCount + report.UnknownCount;
         var first = Math.Clamp((evidence.Count > 0 ? evidence[0] : total) - (MaxOperations / 2), 0, Math.Max(0, total - MaxOperations));
         var data = new
@@ -26,7 +25,9 @@ internal static class HistoryPage
             summary = report.Summary,
             faults = report.Faults.Select(
                 fault => new { start = Round(fault.Start), end = Round(fault.End), fault.TookEffect, text = $"{fault}" }),
-            evidence = evidence.Select(index => ToRow(summarize(index))),
+            servers = report.Recording.Servers,
+            evidence = report.EvidenceOperations.Select(ToRow),
+            affected = report.Recording.Affected.Select(index => ToRow(summarize(index))),
             operations = Enumerable.Range(first, Math.Min(total, MaxOperations)).Select(index => ToRow(summarize(index))),
         };
         using var template = new StreamReader(typeof(HistoryPage).Assembly.GetManifestResourceStream(ResourceName)!);

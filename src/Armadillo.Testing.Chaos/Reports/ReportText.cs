@@ -36,11 +36,25 @@ internal static class ReportText
         return string.Join('\n', lines.OfType<string>());
     }
 
-    /// <summary>Returns an operation, and the fault during or after which it ran.</summary>
-    public static string Describe(OperationSummary operation, IReadOnlyList<ChaosFault> faults) => FindFault(operation, faults) is { } fault
-        ? string.Create(
-            CultureInfo.InvariantCulture, $"{operation}, {(operation.Start <= fault.End ? "during" : "after")} fault {fault.Number}")
-        : $"{operation}, before any fault";
+    /// <summary>Returns each operation of the evidence, and the fault during or after which it ran.</summary>
+    public static List<string> DescribeEvidence(ChaosReport report)
+    {
+        var lines = OperationSummary.Describe(report.EvidenceOperations);
+        for (var index = 0; index < lines.Count && report.Faults.Count > 0; index++)
+        {
+            var operation = report.EvidenceOperations[index];
+            if (FindFault(operation, report.Faults) is { } fault)
+            {
+                lines[index] += $", {(operation.Start <= fault.End ? "during" : "after")} fault {ValueText.Number(fault.Number)}";
+            }
+            else
+            {
+                lines[index] += ", before any fault";
+            }
+        }
+
+        return lines;
+    }
 
     private static ChaosFault? FindFault(OperationSummary operation, IReadOnlyList<ChaosFault> faults) =>
         faults.LastOrDefault(fault => fault.Start <= operation.End);

@@ -16,6 +16,8 @@ public sealed class Chaos
 {
     private const int MaxClients = 1000;
 
+    private static readonly TimeSpan _longestRunWithoutFaults = TimeSpan.FromDays(30);
+
     private readonly Topology _topology;
     private readonly IReadOnlyList<Nemesis> _nemeses;
     private readonly Workload? _workload;
@@ -32,7 +34,8 @@ public sealed class Chaos
     }
 
     /// <summary>
-    /// Adds kinds of faults. One is active at a time, and each is used at least once; see <see cref="Nemesis.Together"/>.
+    /// Adds kinds of faults. One is active at a time, and each is used at least once; see <see cref="Nemesis.Together"/>. Without
+    /// any, the run tests what concurrent clients alone do to the system.
     /// </summary>
     public Chaos With(params Nemesis[] nemeses)
     {
@@ -60,15 +63,20 @@ public sealed class Chaos
     /// <param name="cancellationToken">Ends the run. The active fault is healed first.</param>
     /// <returns>The report of a run that has passed.</returns>
     /// <exception cref="ChaosException">The history is wrong, the system has not recovered, or the run shows nothing.</exception>
-    /// <exception cref="InvalidOperationException">A nemesis or the workload is missing, or the topology lacks a target.</exception>
+    /// <exception cref="InvalidOperationException">The workload is missing, or the topology lacks a target.</exception>
     public async Task<ChaosReport> CheckAsync(
         TimeSpan duration, ChaosOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(duration, TimeSpan.Zero);
-        (options ??= new()).Validate(nameof(options));
-        if (_nemeses.Count == 0 || _workload is null)
+        if (_nemeses.Count == 0)
         {
-            throw new InvalidOperationException($"A chaos run needs faults and a workload. Call {nameof(With)} and {nameof(Run)} first.");
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(duration, _longestRunWithoutFaults);
+        }
+
+        (options ??= new()).Validate(nameof(options));
+        if (_workload is null)
+        {
+            throw new InvalidOperationException($"A chaos run needs a workload. Call {nameof(Run)} first.");
         }
 
         var pool = new ServerPool(_topology, options.RecoveryTimeout);
@@ -83,14 +91,14 @@ public sealed class Chaos
             return result.Report;
         }
 
-        if (options.ShrinkTimeout is { } timeout)
+        if (options.ShrinkTimeout is { } timeout && !cancellationToken.IsCancellationRequested)
         {
             var deadline = _topology.GetDeadline(timeout);
             result = await Shrinker.ShrinkAsync(result, RunAsync, options.Arrange is not null, deadline, cancellationToken)
                 .ConfigureAwait(false);
         }
 
-        throw new ChaosException(RunFiles.Save(_topology, result), result.Cause);
+        throw new ChaosException(RunFiles.Save(_topology, result.Report), result.Cause);
 
         Task<RunResult> RunAsync(Schedule schedule, CancellationToken token) =>
             new ScheduleRun(pool, schedule, _workload, _clients, options).RunAsync(token);

@@ -20,16 +20,18 @@ public sealed record ChaosOptions
     /// <summary>When a client gives up an operation, whose outcome is then unknown. More than zero. Default: 1 s.</summary>
     public TimeSpan OperationTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long the system may take to work again after a fault. More than zero. Default: 60 s.</summary>
+    /// <summary>
+    /// How long the system may take to work again after a fault, and the most time that a last read gets. More than zero. Default: 60 s.
+    /// </summary>
     public TimeSpan RecoveryTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Whether each client that has succeeded once must succeed again after each fault, which finds a server that stays broken. Turn it off
-    /// where a client may stay with a former primary. Default: yes.
+    /// Whether each client must succeed before the first fault, after each fault and in the last reads, which finds a server that stays
+    /// broken. Turn it off where a client may stay with a server that refuses it; the report then names such clients. Default: yes.
     /// </summary>
     public bool EveryClientMustRecover { get; init; } = true;
 
-    /// <summary>How long a set is read again before its missing values count as lost. At least zero. Default: 3 s.</summary>
+    /// <summary>How long missing values or messages may take to appear before they count as lost. At least zero. Default: 3 s.</summary>
     public TimeSpan SettleTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>
@@ -44,7 +46,7 @@ public sealed record ChaosOptions
     /// <summary>The same for the share of each kind of operation that has succeeded, from 0 to 1. Default: 0.05.</summary>
     public double MinSuccessShare { get; init; } = 0.05;
 
-    /// <summary>The limits of the linearizability checker. At one of them, the run is inconclusive.</summary>
+    /// <summary>The limits of the checker. At one of them, the run is inconclusive.</summary>
     public CheckLimits Limits { get; init; } = new();
 
     /// <summary>

@@ -14,7 +14,6 @@ internal sealed class ClientPool(WorkloadRun workload, IReadOnlyList<ChaosClient
 
     private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _loops = Task.CompletedTask;
-    private int _retryCount;
 
     /// <param name="run">Is cancelled when code of the test throws outside of an operation. Cancels the operations.</param>
     public void Start(CancellationTokenSource run) => _loops = Task.WhenAll(clients.Select(client => Task.Run(async () =>
@@ -35,26 +34,6 @@ internal sealed class ClientPool(WorkloadRun workload, IReadOnlyList<ChaosClient
     {
         _stop.TrySetResult();
         return _loops;
-    }
-
-    /// <summary>Repeats an attempt with one client after another, because some may never reach the right server.</summary>
-    /// <returns>Whether it has returned true before the deadline.</returns>
-    public async Task<bool> RetryAsync(
-        Func<ChaosClient, CancellationToken, Task<bool>> attemptAsync, Deadline deadline, CancellationToken cancellationToken)
-    {
-        for (var backoff = _shortestBackoff; ; backoff = Increase(backoff))
-        {
-            if (await attemptAsync(clients[_retryCount++ % clients.Count], cancellationToken).ConfigureAwait(false))
-            {
-                return true;
-            }
-
-            await Task.Delay(backoff, TimeProvider.System, cancellationToken).ConfigureAwait(false);
-            if (deadline.HasPassed)
-            {
-                return false;
-            }
-        }
     }
 
     private static TimeSpan Increase(TimeSpan backoff) =>

@@ -15,15 +15,34 @@ internal sealed record ScheduledFault(int Number, Nemesis Nemesis, TimeSpan Quie
 /// <summary>The faults of a run. They follow from the seed, the nemeses and the durations, and from nothing that the servers do.</summary>
 /// <param name="Seed">The seed.</param>
 /// <param name="Faults">The faults that are applied.</param>
-/// <param name="FullCount">The number of faults before some were left out.</param>
-internal sealed record Schedule(int Seed, IReadOnlyList<ScheduledFault> Faults, int FullCount)
+/// <param name="Planned">All faults. One that is left out keeps its time, so that no fault is blamed for what time alone does.</param>
+internal sealed record Schedule(int Seed, IReadOnlyList<ScheduledFault> Faults, IReadOnlyList<ScheduledFault> Planned)
 {
+    private const string NoFaults = "none";
+
     /// <summary>More would take days, because each fault waits for the system to recover.</summary>
     private const int MaxFaults = 100_000;
 
+    /// <summary>The time between the recovery from the last fault and the last reads.</summary>
+    public TimeSpan FinalQuiet { get; init; }
+
+    /// <summary>When the system had recovered from each fault in the run that is being shrunk, by the number of the fault.</summary>
+    public IReadOnlyDictionary<int, TimeSpan> Recoveries { get; init; } = new Dictionary<int, TimeSpan>();
+
     /// <summary>The value of the environment variable for this schedule, for example <c>42</c> or <c>42:2,5</c>.</summary>
-    public string Replay => string.Create(CultureInfo.InvariantCulture, $"{Seed}")
-        + (Faults.Count == FullCount ? "" : $":{string.Join(',', Faults.Select(fault => fault.Number))}");
+    public string Replay
+    {
+        get
+        {
+            var seed = Seed.ToString(CultureInfo.InvariantCulture);
+            if (Faults.Count == Planned.Count)
+            {
+                return seed;
+            }
+
+            return $"{seed}:{(Faults.Count == 0 ? NoFaults : string.Join(',', Faults.Select(fault => fault.Number)))}";
+        }
+    }
 
     /// <summary>Creates the schedule that the options or the environment variable ask for. Each nemesis is used at least once.</summary>
     /// <exception cref="FormatException">The environment variable is not valid.</exception>
@@ -31,16 +50,25 @@ internal sealed record Schedule(int Seed, IReadOnlyList<ScheduledFault> Faults, 
     {
         var (replayedSeed, numbers) = Parse(options.Replay);
         var seed = options.Seed ?? replayedSeed ?? Random.Shared.Next();
-        var faults = Generate(nemeses, duration, options, new Random(seed));
-        if (seed != replayedSeed || numbers.Count == 0)
+        if (nemeses.Count == 0)
         {
-            return new(seed, faults, faults.Count);
+            return new(seed, [], []) { FinalQuiet = duration };
         }
 
-        return numbers.Max() <= faults.Count
-            ? new(seed, faults.FindAll(fault => numbers.Contains(fault.Number)), faults.Count)
-            : throw new FormatException($"{ReportText.SeedVariable} is '{options.Replay}', but this schedule has only "
+        var faults = Generate(nemeses, duration, options, new Random(seed));
+        var schedule = new Schedule(seed, faults, faults) { FinalQuiet = options.QuietDuration };
+        if (seed != replayedSeed || numbers is null)
+        {
+            return schedule;
+        }
+
+        if (numbers.Any(number => number > faults.Count))
+        {
+            throw new FormatException($"{ReportText.SeedVariable} is '{options.Replay}', but this schedule has only "
                 + $"{ValueText.Count(faults.Count, "fault")}. Run only the test that printed it, with the same nemeses and durations.");
+        }
+
+        return schedule with { Faults = faults.FindAll(fault => numbers.Contains(fault.Number)) };
     }
 
     private static List<ScheduledFault> Generate(IReadOnlyList<Nemesis> nemeses, TimeSpan duration, ChaosOptions options, Random random)
@@ -64,14 +92,15 @@ internal sealed record Schedule(int Seed, IReadOnlyList<ScheduledFault> Faults, 
         TimeSpan Vary(TimeSpan average) => average * (0.5 + random.NextDouble());
     }
 
-    private static (int? Seed, IReadOnlyList<int> Numbers) Parse(string? text)
+    private static (int? Seed, IReadOnlyList<int>? Numbers) Parse(string? text)
     {
         // A value that is copied from the end of a sentence may have its period.
         var parts = text?.Trim().TrimEnd('.').Split(':', 2);
         return parts switch
         {
-            null or [""] => (null, []),
-            [var seed] => (ParseNumber(seed, int.MinValue), []),
+            null or [""] => (null, null),
+            [var seed] => (ParseNumber(seed, int.MinValue), null),
+            [var seed, NoFaults] => (ParseNumber(seed, int.MinValue), []),
             _ => (ParseNumber(parts[0], int.MinValue), [.. parts[1].Split(',').Select(number => ParseNumber(number, 1))]),
         };
 

@@ -14,27 +14,31 @@ internal sealed class ScheduleRun
     /// <summary>Timers have a limit, which a timeout would exceed while a debugger multiplies it.</summary>
     private static readonly TimeSpan _longestTimeout = TimeSpan.FromDays(40);
 
+    /// <summary>Whoever cancels a run wants it to end soon.</summary>
+    private static readonly TimeSpan _checkTimeoutAfterCancellation = TimeSpan.FromSeconds(2);
+
     private readonly ServerPool _pool;
     private readonly Schedule _schedule;
     private readonly ChaosOptions _options;
     private readonly OperationCaller _caller;
+    private readonly Workload _definition;
+    private readonly WorkloadContext _context;
     private readonly WorkloadRun _workload;
     private readonly ClientPool _clients;
     private readonly RunLog _log = new();
 
     public ScheduleRun(ServerPool pool, Schedule schedule, Workload workload, int clientCount, ChaosOptions options)
     {
-        (_pool, _schedule, _options) = (pool, schedule, options);
-        var timeout = options.OperationTimeout * pool.Topology.TimeoutMultiplier;
-        _caller = new OperationCaller(timeout < _longestTimeout ? timeout : _longestTimeout, options.HadNoEffect);
+        (_pool, _schedule, _definition, _options) = (pool, schedule, workload, options);
+        _caller = new OperationCaller(Scale(options.OperationTimeout), options.HadNoEffect);
         var runId = $"chaos_{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
-        var settleTimeout = options.SettleTimeout * pool.Topology.TimeoutMultiplier;
-        _workload = workload.Begin(new WorkloadContext(runId, clientCount, _caller, options.EveryClientMustRecover, settleTimeout));
+        _context = new(runId, clientCount, _caller, options.EveryClientMustRecover, Scale(options.SettleTimeout), Topology.HideSecrets);
+        _workload = workload.Begin(_context);
 
         // Not the numbers that the schedule was made of.
         var seeds = new Random(schedule.Seed ^ 0x2545F491);
-        List<ChaosClient> clients = [.. Enumerable.Range(0, clientCount).Select(number => new ChaosClient(number, seeds.Next(), runId))];
-        _clients = new ClientPool(_workload, clients, options.OperationInterval);
+        _log.Clients = [.. Enumerable.Range(0, clientCount).Select(number => new ChaosClient(number, seeds.Next(), runId))];
+        _clients = new ClientPool(_workload, _log.Clients, options.OperationInterval);
     }
 
     private Topology Topology => _pool.Topology;
@@ -51,22 +55,26 @@ internal sealed class ScheduleRun
         {
             await Topology.CancelOnCrashAsync(token => work = ApplyScheduleAsync(token), run.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (!run.IsCancellationRequested)
+        catch (Exception e)
         {
             _log.Failure = e;
         }
-        finally
+
+        // A crash or a cancellation abandons the work, which is still healing its fault.
+        await run.CancelAsync().ConfigureAwait(false);
+        await work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        try
         {
-            // A crash or a cancellation abandons the work, which is still healing its fault.
-            await run.CancelAsync().ConfigureAwait(false);
-            await work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await _clients.StopAsync().ConfigureAwait(false);
-            await _caller.WaitForAbandonedAsync().ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            // A client that ends with an exception cancels the run, so this is the cause.
+            _log.Failure = _log.Failure as InstanceCrashedException ?? e;
         }
 
-        var result = await Task.Run(
-            () => RunJudge.Judge(_schedule, _workload, _log, _options, Topology.HideSecrets, cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
+        await _caller.WaitForAbandonedAsync().ConfigureAwait(false);
+        var result = await Task.Run(() => Judge(cancellationToken), CancellationToken.None).ConfigureAwait(false);
 
         // A mistake in the test keeps its own exception, unless that would hide a violation.
         if (_log.Failure is not (null or InstanceCrashedException or TimeoutException) && result.Report.Verdict != ChaosVerdict.Violated)
@@ -78,7 +86,35 @@ internal sealed class ScheduleRun
     }
 
     private static Task PauseAsync(TimeSpan duration, CancellationToken cancellationToken) =>
-        Task.Delay(duration, TimeProvider.System, cancellationToken);
+        Task.Delay(duration > TimeSpan.Zero ? duration : TimeSpan.Zero, TimeProvider.System, cancellationToken);
+
+    private TimeSpan Scale(TimeSpan timeout)
+    {
+        var scaled = timeout * Topology.TimeoutMultiplier;
+        return scaled < _longestTimeout ? scaled : _longestTimeout;
+    }
+
+    private RunResult Judge(CancellationToken cancellationToken)
+    {
+        var limits = _options.Limits;
+        if (cancellationToken.IsCancellationRequested)
+        {
+            _log.Failure ??= new OperationCanceledException(cancellationToken);
+            limits = limits with { Timeout = _checkTimeoutAfterCancellation };
+            cancellationToken = CancellationToken.None;
+        }
+
+        List<CheckResult> checks = [_workload.Check(limits, cancellationToken)];
+        foreach (var check in _definition.AddedChecks)
+        {
+            if (!checks.Exists(result => result.Verdict == Verdict.Violated))
+            {
+                checks.Add(check(_workload.UntypedHistory, limits, cancellationToken));
+            }
+        }
+
+        return RunJudge.Judge(_schedule, _workload, checks, _log, _options, Topology.HideSecrets);
+    }
 
     private async Task<bool> ArrangeAsync(CancellationToken cancellationToken)
     {
@@ -88,31 +124,41 @@ internal sealed class ScheduleRun
 
     private async Task ApplyScheduleAsync(CancellationToken cancellationToken)
     {
-        await WaitForProgressAsync("Even before the first fault", cancellationToken).ConfigureAwait(false);
-        foreach (var fault in _schedule.Faults)
+        var when = _schedule.Faults.Count > 0 ? "Even before the first fault" : "From the start";
+        await WaitForProgressAsync(when, cancellationToken).ConfigureAwait(false);
+        _log.HasWorked = true;
+        when = "Without a fault";
+        var applied = _schedule.Faults.Select(fault => fault.Number).ToHashSet();
+        foreach (var fault in _schedule.Planned)
         {
             await PauseAsync(fault.Quiet, cancellationToken).ConfigureAwait(false);
-            await ApplyAsync(fault, cancellationToken).ConfigureAwait(false);
+            if (applied.Contains(fault.Number))
+            {
+                await ApplyAsync(fault, cancellationToken).ConfigureAwait(false);
+                when = string.Create(CultureInfo.InvariantCulture, $"After fault {fault.Number}");
 
-            // A server that was cut off may still act as a second leader, and lose its writes only when it steps down.
-            await Task.WhenAll(_pool.LeaderGroups.Select(group => _pool.WaitForLeaderAsync(group, cancellationToken)))
-                .ConfigureAwait(false);
-            await WaitForProgressAsync(string.Create(CultureInfo.InvariantCulture, $"After fault {fault.Number}"), cancellationToken)
-                .ConfigureAwait(false);
+                // A server that was cut off may still act as a second leader, and lose its writes only when it steps down.
+                await Task.WhenAll(_pool.LeaderGroups.Select(group => _pool.WaitForLeaderAsync(group, cancellationToken)))
+                    .ConfigureAwait(false);
+            }
+            else
+            {
+                await PauseAsync(fault.Duration, cancellationToken).ConfigureAwait(false);
+            }
+
+            var earlierRecovery = _schedule.Recoveries.GetValueOrDefault(fault.Number);
+            await PauseAsync(earlierRecovery - _workload.Elapsed, cancellationToken).ConfigureAwait(false);
+            await WaitForProgressAsync(when, cancellationToken).ConfigureAwait(false);
+            _log.Recoveries[fault.Number] = _workload.Elapsed;
         }
 
-        await PauseAsync(_options.QuietDuration, cancellationToken).ConfigureAwait(false);
+        await PauseAsync(_schedule.FinalQuiet, cancellationToken).ConfigureAwait(false);
+        await WaitForProgressAsync(when, cancellationToken).ConfigureAwait(false);
         await _clients.StopAsync().ConfigureAwait(false);
         _log.End = _workload.Elapsed;
-        await _workload.FinishAsync(async (goal, attemptAsync) =>
-        {
-            var (since, deadline) = (_workload.Elapsed, Topology.GetDeadline(_options.RecoveryTimeout + _options.SettleTimeout));
-            if (!await _clients.RetryAsync(attemptAsync, deadline, cancellationToken).ConfigureAwait(false))
-            {
-                throw new TimeoutException(
-                    $"After all faults, {goal} has not succeeded for {ValueText.Seconds(_workload.Elapsed - since)}.");
-            }
-        }).ConfigureAwait(false);
+        var phase = new FinalPhase(_context, _log.Clients, Scale(_options.RecoveryTimeout), cancellationToken);
+        await _workload.FinishAsync(phase).ConfigureAwait(false);
+        _log.Coverage.AddRange(phase.Coverage);
     }
 
     private async Task ApplyAsync(ScheduledFault fault, CancellationToken cancellationToken)
@@ -127,6 +173,7 @@ internal sealed class ScheduleRun
             var effects = healing.IsCompletedSuccessfully ? await healing.ConfigureAwait(false) : [];
             var description = Topology.HideSecrets(disruption.Description);
             _log.Faults.Add((new ChaosFault(fault.Number, description, start, _workload.Elapsed, TookEffect: false), effects));
+            _log.Recoveries[fault.Number] = _workload.Elapsed;
         }
 
         // What went wrong first is the cause.

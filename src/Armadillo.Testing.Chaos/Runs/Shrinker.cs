@@ -11,6 +11,8 @@ internal static class Shrinker
     private const string WrongWithoutFault = "It stopped, because a run was wrong without a fault. "
         + $"If the data has stayed wrong from the run before, set {nameof(ChaosOptions.Arrange)} to restore it.";
 
+    private const string NeedsNoFault = "The failure needs no fault: it also occurred in a run without a fault.";
+
     /// <param name="failed">The run that has failed.</param>
     /// <param name="runAsync">Makes another one.</param>
     /// <param name="canRestore">Whether the test restores the system before each run.</param>
@@ -34,17 +36,19 @@ internal static class Shrinker
         try
         {
             var reduction = new Reduction<ScheduledFault>(GetApplied(failed));
-            if (failed.Report.Verdict == ChaosVerdict.Violated)
-            {
-                await FailsAsync([]).ConfigureAwait(false);
-            }
-
+            await FailsAsync([]).ConfigureAwait(false);
             if (ending is null && reduction.Smallest.Count > 1 && !await FailsAsync([FindSuspect(failed)]).ConfigureAwait(false))
             {
                 while (ending is null && reduction.Candidate is { } candidate)
                 {
                     reduction.Report(await FailsAsync(candidate).ConfigureAwait(false));
                 }
+            }
+
+            // A race that needs no fault may have been missed once, and has then had many runs with faults to show in.
+            if (ending is null)
+            {
+                await FailsAsync([]).ConfigureAwait(false);
             }
         }
         catch (Exception e)
@@ -62,15 +66,33 @@ internal static class Shrinker
         async Task<bool> FailsAsync(IReadOnlyList<ScheduledFault> faults)
         {
             limit.Token.ThrowIfCancellationRequested();
-            var result = await runAsync(failed.Schedule with { Faults = faults }, limit.Token).ConfigureAwait(false);
+            var schedule = failed.Schedule with { Faults = faults, Recoveries = failed.Recoveries };
+            var result = await runAsync(schedule, limit.Token).ConfigureAwait(false);
+            var verdict = result.Report.Verdict;
             runCount++;
-            var isStuck =
-                result.Report.Verdict == ChaosVerdict.NoProgress ? !canRestore : result.Report.Faults.Count < Math.Min(1, faults.Count);
-            ending = result.Report.Verdict == ChaosVerdict.Violated && IsWrongFromTheStart(result) ? WrongWithoutFault
-                : isStuck || result.Report.Verdict == ChaosVerdict.Crashed ? $"It stopped at another failure: {result.Report.Summary}"
-                : null;
-            var hasFailed = ending is null && result.Report.Verdict == failed.Report.Verdict;
-            smallest = hasFailed ? result : smallest;
+            if (verdict == ChaosVerdict.Violated && IsWrongFromTheStart(result) && !canRestore)
+            {
+                ending = WrongWithoutFault;
+                return false;
+            }
+
+            // Whatever else went wrong before, a violation is the more important finding.
+            var hasFailed = verdict == failed.Report.Verdict || verdict == ChaosVerdict.Violated;
+            if (hasFailed && (verdict == ChaosVerdict.Violated || smallest.Report.Verdict != ChaosVerdict.Violated))
+            {
+                smallest = result;
+            }
+
+            var isStuck = verdict == ChaosVerdict.NoProgress ? !canRestore : result.Report.Faults.Count < Math.Min(1, faults.Count);
+            if (hasFailed && (faults.Count == 0 || (verdict == ChaosVerdict.Violated && IsWrongFromTheStart(result))))
+            {
+                ending = NeedsNoFault;
+            }
+            else if (isStuck || result.Cause is not null || (hasFailed && verdict != failed.Report.Verdict))
+            {
+                ending = hasFailed ? $"The first run: {failed.Report.Summary}" : $"It stopped at another failure: {result.Report.Summary}";
+            }
+
             return hasFailed;
         }
     }
@@ -78,14 +100,16 @@ internal static class Shrinker
     private static string? FindObstacle(RunResult failed, bool canRestore) => failed.Report.Verdict switch
     {
         ChaosVerdict.Inconclusive => "An inconclusive run shows no failure.",
-        ChaosVerdict.Crashed => "After a crash the servers cannot be used.",
+        _ when failed.Cause is not null => "After a crash the servers cannot be used.",
+        ChaosVerdict.NoProgress when failed.Report.Faults.Count == 0 => "The failure needs no fault.",
         ChaosVerdict.NoProgress when !canRestore => $"The system does not work any more. Set {nameof(ChaosOptions.Arrange)} to restore it.",
         ChaosVerdict.Violated when IsWrongFromTheStart(failed) => "The violation needs no fault.",
         _ => null,
     };
 
     private static bool IsWrongFromTheStart(RunResult result) =>
-        result.Report.Faults is not [var first, ..] || result.Report.EvidenceOperations[^1].End < first.Start;
+        result.Report.Faults is not [var first, ..]
+        || (result.Report.EvidenceOperations.Count > 0 && result.Report.EvidenceOperations.Max(operation => operation.End) < first.Start);
 
     private static List<ScheduledFault> GetApplied(RunResult result) =>
         [.. result.Schedule.Faults.Where(fault => result.Report.Faults.Any(applied => applied.Number == fault.Number))];
@@ -97,7 +121,8 @@ internal static class Shrinker
         var suspect = report.EvidenceOperations is [var first, .., var last]
             ? report.Faults.FirstOrDefault(fault => fault.End >= first.Start && fault.Start <= last.End)
             : null;
-        suspect ??= report.Faults.Last(fault => report.EvidenceOperations is not [.., var culprit] || fault.Start <= culprit.End);
+        suspect ??= report.Faults.LastOrDefault(fault => report.EvidenceOperations is not [.., var wrong] || fault.Start <= wrong.End);
+        suspect ??= report.Faults[0];
         return failed.Schedule.Faults.First(fault => fault.Number == suspect.Number);
     }
 

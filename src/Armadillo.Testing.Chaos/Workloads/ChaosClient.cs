@@ -1,3 +1,5 @@
+using Armadillo.Testing.Chaos.Workloads;
+
 namespace Armadillo.Testing.Chaos;
 
 /// <summary>One of the concurrent clients of a chaos run. It makes one operation at a time, unless one ignores its cancellation.</summary>
@@ -17,6 +19,11 @@ public sealed class ChaosClient
     public string RunId { get; }
 
     /// <summary>
+    /// The server that the client uses, for reports and the history page. <see cref="Pick"/> sets it unless your code already has.
+    /// </summary>
+    public string? Server { get; set; }
+
+    /// <summary>
     /// Returns this client's item, which is the same each time. Use it to spread the clients over servers or connections.
     /// </summary>
     /// <typeparam name="T">The type of the items.</typeparam>
@@ -25,6 +32,8 @@ public sealed class ChaosClient
     {
         ArgumentNullException.ThrowIfNull(items);
         ArgumentOutOfRangeException.ThrowIfZero(items.Count, nameof(items));
-        return items[Number % items.Count];
+        var index = Number % items.Count;
+        Server ??= ServerNames.Get(items, index);
+        return items[index];
     }
 }

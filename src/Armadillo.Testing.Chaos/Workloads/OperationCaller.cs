@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Armadillo.Testing.Chaos.Calls;
 
 namespace Armadillo.Testing.Chaos.Workloads;
 
@@ -9,7 +10,13 @@ namespace Armadillo.Testing.Chaos.Workloads;
 /// <param name="hadNoEffect">Returns whether an exception proves that the operation had no effect.</param>
 internal sealed class OperationCaller(TimeSpan timeout, Func<Exception, bool>? hadNoEffect)
 {
+    /// <summary>The error of an operation that was given up.</summary>
+    public const string TimeoutError = "timeout";
+
     private readonly ConcurrentDictionary<Task, bool> _abandoned = [];
+
+    /// <summary>The time that an ordinary operation gets.</summary>
+    public TimeSpan Timeout => timeout;
 
     /// <returns>The index of the operation in the history.</returns>
     public async Task<int> CallAsync<TInput, TOutput>(
@@ -17,19 +24,21 @@ internal sealed class OperationCaller(TimeSpan timeout, Func<Exception, bool>? h
         int client,
         TInput input,
         Func<CancellationToken, Task<TOutput>> invokeAsync,
+        TimeSpan callTimeout,
         CancellationToken cancellationToken)
     {
-        using var limit = Deadline.After(timeout, TimeProvider.System).CreateTokenSource(cancellationToken);
-        var token = limit.Token;
+        using var limit = Deadline.After(callTimeout, TimeProvider.System).CreateTokenSource(cancellationToken);
+        using var cancellation = new CallCancellation();
         var index = history.Begin(client, input);
-        var call = Task.Run(() => invokeAsync(token), CancellationToken.None);
+        var call = Task.Run(() => invokeAsync(cancellation.Token), CancellationToken.None);
         try
         {
-            history.Succeed(index, await call.WaitAsync(token).ConfigureAwait(false));
+            history.Succeed(index, await call.WaitAsync(limit.Token).ConfigureAwait(false));
         }
-        catch (Exception) when (token.IsCancellationRequested)
+        catch (Exception) when (limit.IsCancellationRequested)
         {
-            history.Abandon(index, cancellationToken.IsCancellationRequested ? "the run was cancelled" : "timeout");
+            history.Abandon(index, cancellationToken.IsCancellationRequested ? "the run was cancelled" : TimeoutError);
+            cancellation.Cancel();
             Watch(call);
         }
         catch (Exception e)

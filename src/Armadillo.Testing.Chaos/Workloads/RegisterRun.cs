@@ -47,19 +47,16 @@ internal sealed class RegisterRun(
         return index is not null;
     }
 
-    /// <summary>A write may have been lost after the last read of its key.</summary>
-    public override async Task FinishAsync(RetryAsync retryAsync)
+    /// <summary>A write may have been lost after the last read of its key, and on one server only.</summary>
+    public override Task FinishAsync(FinalPhase phase) => phase.ReadWithEveryClientAsync(_keys, async (reader, key) =>
     {
-        foreach (var command in _keys.Select(key => RegisterCommand.Read(key.Name)))
-        {
-            await retryAsync($"the last {command}", async (client, cancellationToken) =>
-                await CallAsync(client, command, token => InvokeAsync(client, command, token), cancellationToken).ConfigureAwait(false)
-                    is not null).ConfigureAwait(false);
-        }
-    }
+        var command = RegisterCommand.Read(key.Name);
+        var index = await ReadLastAsync(phase, reader, command, token => InvokeAsync(reader.Client, command, token)).ConfigureAwait(false);
+        return index is not null;
+    });
 
     public override CheckResult Check(CheckLimits limits, CancellationToken cancellationToken) =>
-        Linearizability.Check(History, Model.Register, limits, cancellationToken);
+        Linearizability.Check(History, Model.Register, limits, Context.HideSecrets, cancellationToken);
 
     /// <summary>Some clients only read, because those that write hang in a partition and would miss what it makes visible.</summary>
     private (KeyUsage Key, RegisterCommand Command) Choose(ChaosClient client)

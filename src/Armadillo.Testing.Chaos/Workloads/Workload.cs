@@ -1,14 +1,19 @@
+using Armadillo.Testing.Chaos.Histories;
 using Armadillo.Testing.Chaos.Workloads;
 
 namespace Armadillo.Testing.Chaos;
 
 /// <summary>What the clients of a chaos run do, and how their history is checked.</summary>
 /// <remarks>An operation that returns has succeeded. One that throws or times out has an unknown outcome.</remarks>
-public sealed class Workload
+public sealed partial class Workload
 {
+    private readonly Type _historyType;
     private readonly Func<WorkloadContext, WorkloadRun> _begin;
 
-    private Workload(Func<WorkloadContext, WorkloadRun> begin) => _begin = begin;
+    private Workload(Type historyType, Func<WorkloadContext, WorkloadRun> begin) => (_historyType, _begin) = (historyType, begin);
+
+    /// <summary>The checkers that the test has added. Each gets the history.</summary>
+    internal IReadOnlyList<Func<object, CheckLimits, CancellationToken, CheckResult>> AddedChecks { get; private init; } = [];
 
     /// <summary>
     /// Reads and writes keys, and checks that each behaves as a linearizable register. Half of the clients only read. Keys are new for each
@@ -29,10 +34,12 @@ public sealed class Workload
         ArgumentNullException.ThrowIfNull(read);
         ArgumentNullException.ThrowIfNull(write);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(keys);
-        return new(context => new RegisterRun(context, read, write, compareAndSet, keys));
+        return Create(context => new RegisterRun(context, read, write, compareAndSet, keys));
     }
 
-    /// <summary>Adds unique values to a set, and checks at the end that no acknowledged one is lost and that none is invented.</summary>
+    /// <summary>
+    /// Adds unique values to a set. At the end every client reads it, and none may lack an acknowledged value or find an invented one.
+    /// </summary>
     /// <param name="add">Gets the name of the set, which is new for each run, and a value.</param>
     /// <param name="read">Gets the name of the set. Returns all of its values.</param>
     public static Workload Set(
@@ -41,7 +48,29 @@ public sealed class Workload
     {
         ArgumentNullException.ThrowIfNull(add);
         ArgumentNullException.ThrowIfNull(read);
-        return new(context => new SetRun(context, add, read));
+        return Create(context => new SetRun(context, add, [new SetSource(Server: null, read)]));
+    }
+
+    /// <summary>
+    /// Adds unique values to a set. At the end each server is read, and none may lack an acknowledged value or have an invented one.
+    /// </summary>
+    /// <typeparam name="TServer">A server or a connection to one.</typeparam>
+    /// <param name="add">Gets the name of the set, which is new for each run, and a value.</param>
+    /// <param name="servers">The servers that must each have all values; at least one.</param>
+    /// <param name="read">Gets a server and the name of the set. Returns all values that this server has.</param>
+    public static Workload Set<TServer>(
+        Func<ChaosClient, string, string, CancellationToken, Task> add,
+        IReadOnlyList<TServer> servers,
+        Func<TServer, string, CancellationToken, Task<IEnumerable<string>>> read)
+    {
+        ArgumentNullException.ThrowIfNull(add);
+        ArgumentNullException.ThrowIfNull(servers);
+        ArgumentOutOfRangeException.ThrowIfZero(servers.Count, nameof(servers));
+        ArgumentNullException.ThrowIfNull(read);
+        var sources = servers
+            .Select((server, index) => new SetSource(ServerNames.Get(servers, index), (_, set, token) => read(server, set, token)))
+            .ToList();
+        return Create(context => new SetRun(context, add, sources));
     }
 
     /// <summary>Changes and reads data, and checks an invariant for everything that is read, such as a constant total.</summary>
@@ -60,7 +89,26 @@ public sealed class Workload
         ArgumentNullException.ThrowIfNull(change);
         ArgumentNullException.ThrowIfNull(read);
         ArgumentNullException.ThrowIfNull(holds);
-        return new(context => new InvariantRun<TState>(context, description, change, read, holds));
+        return Create(context => new InvariantRun<TState>(context, description, change, read, holds));
+    }
+
+    /// <summary>
+    /// Runs concurrent transactions that append unique values to lists and read those lists. It checks that they have no anomaly which an
+    /// isolation level forbids, and that no acknowledged append is lost.
+    /// </summary>
+    /// <param name="isolation">What the transactions are promised.</param>
+    /// <param name="execute">Begins a database transaction, calls <see cref="ListAppendTransaction.RunAsync"/>, and commits.</param>
+    /// <param name="keys">
+    /// How many lists are in use at a time; fewer cause more conflicts. Keys are new for each run, and one is replaced after 32 appends.
+    /// Default: 4.
+    /// </param>
+    public static Workload Transactions(
+        IsolationGuarantee isolation, Func<ChaosClient, ListAppendTransaction, CancellationToken, Task> execute, int keys = 4)
+    {
+        ListAppendChecker.ThrowIfUndefined(isolation);
+        ArgumentNullException.ThrowIfNull(execute);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(keys);
+        return Create(context => new TransactionRun(context, isolation, execute, keys));
     }
 
     /// <summary>Makes any operations, and checks that they are linearizable against a model.</summary>
@@ -85,21 +133,77 @@ public sealed class Workload
         ArgumentNullException.ThrowIfNull(next);
         ArgumentNullException.ThrowIfNull(invoke);
         _ = model.GetComparers();
-        if (kind is null && typeof(TInput) is { IsEnum: false, IsAbstract: false } type && type != typeof(RegisterCommand))
+        kind ??= InferKind<TInput>(nameof(kind));
+        return Create(context => new CustomRun<TInput, TOutput>(
+            context, next, invoke, kind, lastReads: [],
+            (history, limits, token) => Linearizability.Check(history, model, limits, context.HideSecrets, token)));
+    }
+
+    /// <summary>Makes any operations, and passes their history to your own checker.</summary>
+    /// <typeparam name="TInput">What a client asks for.</typeparam>
+    /// <typeparam name="TOutput">What it gets.</typeparam>
+    /// <param name="next">Returns the next input of a client.</param>
+    /// <param name="invoke">Sends it to the servers.</param>
+    /// <param name="check">
+    /// Judges the history, also that of a run which ended before its last reads. If it throws, the run is inconclusive.
+    /// </param>
+    /// <param name="kind">
+    /// Returns the kind of an input, such as <c>read</c>. Each kind must succeed for the run to pass. It can be left out where the input is
+    /// an enum, a <see cref="RegisterCommand"/>, or an abstract type with a derived one for each kind.
+    /// </param>
+    /// <param name="lastReads">The inputs that every client sends after the faults, until they succeed. Default: none.</param>
+    /// <exception cref="ArgumentException">The kind is missing.</exception>
+    public static Workload Custom<TInput, TOutput>(
+        Func<ChaosClient, TInput> next,
+        Func<ChaosClient, TInput, CancellationToken, Task<TOutput>> invoke,
+        Func<History<TInput, TOutput>, CheckResult> check,
+        Func<TInput, string>? kind = null,
+        IReadOnlyList<TInput>? lastReads = null)
+    {
+        ArgumentNullException.ThrowIfNull(next);
+        ArgumentNullException.ThrowIfNull(invoke);
+        ArgumentNullException.ThrowIfNull(check);
+        kind ??= InferKind<TInput>(nameof(kind));
+        List<TInput> reads = [.. lastReads ?? []];
+        return Create(context => new CustomRun<TInput, TOutput>(
+            context, next, invoke, kind, reads, (history, limits, token) => CustomCheck.Run(check, history, limits, token)));
+    }
+
+    /// <summary>Returns this workload with one more checker. The run passes only if all checkers find the history valid.</summary>
+    /// <typeparam name="TInput">The input of this workload's operations.</typeparam>
+    /// <typeparam name="TOutput">Their output.</typeparam>
+    /// <param name="check">
+    /// Judges the history, also that of a run which ended before its last reads. If it throws, the run is inconclusive.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The operations have other types; the message names them.</exception>
+    public Workload WithCheck<TInput, TOutput>(Func<History<TInput, TOutput>, CheckResult> check)
+    {
+        ArgumentNullException.ThrowIfNull(check);
+        HistoryTypes.Require<TInput, TOutput>(_historyType);
+        return new(_historyType, _begin) { AddedChecks = [.. AddedChecks, Check] };
+
+        CheckResult Check(object history, CheckLimits limits, CancellationToken token) =>
+            CustomCheck.Run(check, (History<TInput, TOutput>)history, limits, token);
+    }
+
+    internal WorkloadRun Begin(WorkloadContext context) => _begin(context);
+
+    private static Workload Create<TInput, TOutput>(Func<WorkloadContext, WorkloadRun<TInput, TOutput>> begin) =>
+        new(typeof(History<TInput, TOutput>), begin);
+
+    private static Func<TInput, string> InferKind<TInput>(string parameter)
+    {
+        if (typeof(TInput) is { IsEnum: false, IsAbstract: false } type && type != typeof(RegisterCommand))
         {
             throw new ArgumentException(
-                $"The type {type.Name} does not tell reads from writes, so a run could pass without a read. Pass {nameof(kind)}.",
-                nameof(kind));
+                $"The type {type.Name} does not tell reads from writes, so a run could pass without a read. Pass {parameter}.", parameter);
         }
 
-        kind ??= static input => input switch
+        return static input => input switch
         {
             Enum value => value.ToString(),
             RegisterCommand command => RegisterRun.GetKind(command),
             _ => input?.GetType().Name ?? "null",
         };
-        return new(context => new ModelRun<TState, TInput, TOutput>(context, model, next, invoke, kind));
     }
-
-    internal WorkloadRun Begin(WorkloadContext context) => _begin(context);
 }

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Armadillo.Testing.Chaos.Histories;
 
 namespace Armadillo.Testing.Chaos.Workloads;
 
@@ -12,12 +12,14 @@ internal readonly record struct OperationRecord(
 /// <param name="requiredKinds">
 /// The kinds that clients make all the time. Others may be rare, and count only while one is unsuccessful.
 /// </param>
-/// <param name="requiresEveryClient">Whether a client that has succeeded once must succeed again.</param>
-internal sealed class WorkloadProgress(IReadOnlyList<string> requiredKinds, bool requiresEveryClient)
+/// <param name="requiredClients">How many clients must succeed: all of them, or zero.</param>
+internal sealed class WorkloadProgress(IReadOnlyList<string> requiredKinds, int requiredClients)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Tally> _kinds = requiredKinds.ToDictionary(kind => kind, _ => new Tally(), StringComparer.Ordinal);
-    private readonly Dictionary<int, Tally> _clients = [];
+    private readonly Dictionary<int, Tally> _clients =
+        Enumerable.Range(0, requiredClients).ToDictionary(client => client, _ => new Tally());
+
     private (TimeSpan Since, TaskCompletionSource Source)? _waiter;
 
     public void Begin(string kind)
@@ -58,12 +60,20 @@ internal sealed class WorkloadProgress(IReadOnlyList<string> requiredKinds, bool
         lock (_lock)
         {
             var kinds = FindStuckKinds(since).Select(kind => $"no {kind.Key} has succeeded{kind.Value.DescribeError()}").ToList();
+            if (kinds.Count > 0)
+            {
+                return string.Join(", and ", kinds);
+            }
+
             var clients = FindStuckClients(since).OrderBy(client => client.Key).ToList();
-            var numbers = string.Join(", ", clients.Select(client => client.Key.ToString(CultureInfo.InvariantCulture)));
-            return kinds.Count > 0 ? string.Join(", and ", kinds)
-                : clients.Count > 0 ? $"no operation of client {numbers} has succeeded{clients[0].Value.DescribeError()}. "
-                    + "If a client may stay with a server that refuses it, set EveryClientMustRecover to false"
-                : "no operation has ended";
+            if (clients.Count == 0)
+            {
+                return "no operation has ended";
+            }
+
+            return $"no operation of {ValueText.Clients(clients.Select(client => client.Key))} has succeeded"
+                + $"{clients[0].Value.DescribeError()}. "
+                + "If a client may stay with a server that refuses it, set EveryClientMustRecover to false";
         }
     }
 
@@ -75,7 +85,7 @@ internal sealed class WorkloadProgress(IReadOnlyList<string> requiredKinds, bool
         && (kind.Value.InProgress > 0 || kind.Value.LastError is not null || requiredKinds.Contains(kind.Key)));
 
     private IEnumerable<KeyValuePair<int, Tally>> FindStuckClients(TimeSpan since) =>
-        _clients.Where(client => requiresEveryClient && client.Value.LastSuccess < since);
+        _clients.Where(client => client.Key < requiredClients && !(client.Value.LastSuccess >= since));
 
     private void ReleaseWaiter()
     {
@@ -103,6 +113,11 @@ internal sealed class WorkloadProgress(IReadOnlyList<string> requiredKinds, bool
             (LastSuccess, LastError) = (isLater ? operation.Start : LastSuccess, operation.Error);
         }
 
-        public string DescribeError() => LastError is null ? "" : $" (last error: {LastError})";
+        public string DescribeError() => LastError switch
+        {
+            null => "",
+            OperationCaller.TimeoutError => " (last error: timeout; raise OperationTimeout if it only needs more time)",
+            _ => $" (last error: {LastError})",
+        };
     }
 }

@@ -8,12 +8,14 @@ namespace Armadillo.Testing.Chaos.Workloads;
 /// <param name="Caller">Calls the code of the test.</param>
 /// <param name="RequiresEveryClient">Whether each client must succeed again after a fault.</param>
 /// <param name="SettleTimeout">How long a value that is missing at the end may take to appear.</param>
+/// <param name="HideSecrets">Replaces the secrets of the topology in a text.</param>
 internal sealed record WorkloadContext(
-    string RunId, int ClientCount, OperationCaller Caller, bool RequiresEveryClient, TimeSpan SettleTimeout);
-
-/// <summary>Repeats an attempt with one client after another until it returns true.</summary>
-/// <exception cref="TimeoutException">It has not in time.</exception>
-internal delegate Task RetryAsync(string goal, Func<ChaosClient, CancellationToken, Task<bool>> attemptAsync);
+    string RunId,
+    int ClientCount,
+    OperationCaller Caller,
+    bool RequiresEveryClient,
+    TimeSpan SettleTimeout,
+    Func<string, string> HideSecrets);
 
 /// <summary>A workload during one run.</summary>
 internal abstract class WorkloadRun
@@ -24,12 +26,15 @@ internal abstract class WorkloadRun
     /// <summary>Which kinds of operations have succeeded.</summary>
     public abstract WorkloadProgress Progress { get; }
 
+    /// <summary>The <see cref="History{TInput, TOutput}"/>, whose type depends on the workload.</summary>
+    public abstract object UntypedHistory { get; }
+
     /// <summary>Makes and records one operation.</summary>
     /// <returns>Whether it has succeeded.</returns>
     public abstract Task<bool> StepAsync(ChaosClient client, CancellationToken cancellationToken);
 
     /// <summary>Reads what has remained, after all faults and all other operations have ended.</summary>
-    public abstract Task FinishAsync(RetryAsync retryAsync);
+    public abstract Task FinishAsync(FinalPhase phase);
 
     public abstract CheckResult Check(CheckLimits limits, CancellationToken cancellationToken);
 
@@ -50,7 +55,9 @@ internal abstract class WorkloadRun<TInput, TOutput>(WorkloadContext context, IR
 {
     public sealed override TimeSpan Elapsed => History.Elapsed;
 
-    public sealed override WorkloadProgress Progress { get; } = new(kinds, context.RequiresEveryClient);
+    public sealed override WorkloadProgress Progress { get; } = new(kinds, context.RequiresEveryClient ? context.ClientCount : 0);
+
+    public sealed override object UntypedHistory => History;
 
     protected History<TInput, TOutput> History { get; } = new();
 
@@ -70,12 +77,28 @@ internal abstract class WorkloadRun<TInput, TOutput>(WorkloadContext context, IR
     protected async Task<int?> CallAsync(
         ChaosClient client, TInput input, Func<CancellationToken, Task<TOutput>> invokeAsync, CancellationToken cancellationToken)
     {
+        var index = await RecordAsync(client, input, invokeAsync, context.Caller.Timeout, cancellationToken).ConfigureAwait(false);
+        return History[index].Outcome == OperationOutcome.Succeeded ? index : null;
+    }
+
+    /// <summary>Makes and records a last read, which may take longer than other operations.</summary>
+    /// <returns>Its index in the history; null when it has not succeeded.</returns>
+    protected async Task<int?> ReadLastAsync(
+        FinalPhase phase, FinalReader reader, TInput input, Func<CancellationToken, Task<TOutput>> invokeAsync)
+    {
+        var index = await RecordAsync(reader.Client, input, invokeAsync, reader.Timeout, phase.CancellationToken).ConfigureAwait(false);
+        reader.RecordAttempt(History[index].Error);
+        return History[index].Outcome == OperationOutcome.Succeeded ? index : null;
+    }
+
+    private async Task<int> RecordAsync(
+        ChaosClient client, TInput input, Func<CancellationToken, Task<TOutput>> invokeAsync, TimeSpan timeout, CancellationToken token)
+    {
         var kind = getKind(input);
         Progress.Begin(kind);
-        var index = await context.Caller.CallAsync(History, client.Number, input, invokeAsync, cancellationToken).ConfigureAwait(false);
-        var operation = History[index];
-        Progress.End(ToRecord(operation, kind));
-        return operation.Outcome == OperationOutcome.Succeeded ? index : null;
+        var index = await context.Caller.CallAsync(History, client.Number, input, invokeAsync, timeout, token).ConfigureAwait(false);
+        Progress.End(ToRecord(History[index], kind));
+        return index;
     }
 
     private static OperationRecord ToRecord(Operation<TInput, TOutput> operation, string kind) =>

@@ -115,6 +115,18 @@ public sealed class PostgresServer : IAsyncDisposable
         ? WaitForReplayAsync(Replicas, static (_, status) => status.IsPromoted, timeout ?? ReplayWait.DefaultTimeout, cancellationToken)
         : throw new InvalidOperationException($"{Instance.Name} has no replicas. Set Replicas in the spec.");
 
+    /// <summary>
+    /// Kills the primary and promotes the replica that has received the most. In a chaos run, pass this method to <c>Nemesis.Failover</c>.
+    /// </summary>
+    /// <returns>
+    /// An object whose disposal switches back without losing data: the primary takes over the data of the promoted replica, and all
+    /// replicas follow it again.
+    /// </returns>
+    /// <exception cref="InvalidOperationException">No replica is running, or one was promoted before.</exception>
+    /// <exception cref="NotSupportedException">The servers run in containers.</exception>
+    public Task<IAsyncDisposable> FailOverAsync(CancellationToken cancellationToken = default) =>
+        PostgresFailover.BeginAsync(this, cancellationToken);
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {

@@ -20,11 +20,20 @@ internal static partial class PostgresTopologyBuilder
         "could not send end-of-streaming message", "could not send data to WAL stream", "could not start WAL streaming",
     ];
 
+    private static readonly Condition _isPrimary = Condition.When("it is a primary", static async (context, token) =>
+    {
+        var server = (Instance)context.Target;
+        var client = new SuperuserClient(server, PostgresAccess.FromInstance(server));
+        await using var closesClient = client.ConfigureAwait(false);
+        var status = await ReplicaStatus.ReadAsync(client, token).ConfigureAwait(false);
+        return (status.IsPromoted, status.IsPromoted ? "it accepts writes" : "it is a replica");
+    });
+
     /// <summary>Moves the migrations before the start of the replicas, which are copies of their result.</summary>
     private static TopologySpec AddReplicas(TopologySpec topology, PostgresSpec spec, PostgresInstallation? installation, SystemUser? user)
     {
         var names = ReplicaNames.List(spec.Name, spec.Replicas);
-        var primary = topology.Instances[0];
+        var primary = topology.Instances[0] with { Leader = _isPrimary, LeaderGroup = $"{Role}:{spec.Name}", IsLeaderManagedByKit = true };
         var migrations = topology.Seeds.Select(seed => seed with
         {
             RunAsync = (instances, token) => seed.RunAsync([Find(instances, spec.Name)], token),

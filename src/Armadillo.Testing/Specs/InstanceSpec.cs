@@ -95,6 +95,13 @@ public sealed record InstanceSpec
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool IsLeaderManagedByKit { get; init; }
 
+    /// <summary>
+    /// Names the instances among which one leads, for a kit whose primary and replicas have different roles. Default: those of the
+    /// same role.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string? LeaderGroup { get; init; }
+
     /// <summary>Whether the core takes care of the leader of its role.</summary>
     internal bool HasManagedLeader => Leader is not null && !IsLeaderManagedByKit;
 

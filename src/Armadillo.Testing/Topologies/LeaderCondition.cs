@@ -15,8 +15,8 @@ internal sealed class LeaderCondition(string description, IReadOnlyList<Instance
     /// <summary>Returns the instances with a leader condition. Each role has a leader of its own.</summary>
     public static IReadOnlyList<IReadOnlyList<Instance>> FindGroups(IEnumerable<Instance> instances) =>
     [
-        .. instances.Where(instance => instance.Plan.Spec.Leader is not null).GroupBy(instance => instance.Role, StringComparer.Ordinal)
-            .Select(group => group.ToList()),
+        .. instances.Where(instance => instance.Plan.Spec.Leader is not null)
+            .GroupBy(instance => instance.Plan.Spec.LeaderGroup ?? instance.Role, StringComparer.Ordinal).Select(group => group.ToList()),
     ];
 
     /// <summary>Says who claims to lead, for example <c>a and b claim to lead</c>.</summary>

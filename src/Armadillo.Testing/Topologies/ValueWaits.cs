@@ -63,7 +63,8 @@ internal static class ValueWaits
     {
         // It may have been removed from the topology, which is one way to lose a leader.
         ThrowIfWithoutCondition(previous, nameof(previous));
-        var others = topology.GetInstancesByRole(previous.Role)
+        var others = topology.Instances
+            .Where(other => (other.Plan.Spec.LeaderGroup ?? other.Role) == (previous.Plan.Spec.LeaderGroup ?? previous.Role))
             .Where(other => other.Name != previous.Name && other.Plan.Spec.Leader is not null);
         return others.Any() ? WaitForLeaderAsync(topology, others, timeout, cancellationToken) : throw new ArgumentException(
             $"No other instance with the role '{previous.Role}' has a leader condition. Give the servers that can replace "
@@ -74,6 +75,9 @@ internal static class ValueWaits
     private static IReadOnlyList<Instance> GetOnlyGroup(Topology topology) => LeaderCondition.FindGroups(topology.Instances) switch
     {
         [var group] => group,
+
+        // A database with replicas beside a cluster does not make it ambiguous whose election is meant.
+        var groups when groups.Where(group => group[0].Plan.Spec.LeaderGroup is null).ToList() is [var group] => group,
         [] => throw new InvalidOperationException(
             $"No instance of topology '{topology.Name}' has a leader condition. Set {nameof(ServerSpec.Leader)} in the spec."),
         var groups => throw new InvalidOperationException(

@@ -32,6 +32,31 @@ public sealed class BruteForceTests
         count: 6000);
 
     [Fact]
+    public void Registers_with_unique_values_get_the_same_verdict()
+    {
+        var (count, owner) = (0, (Random?)null);
+        Compare(
+            Model.Register,
+            null,
+            Model.Register.Step,
+            random =>
+            {
+                (count, owner) = (owner == random ? count : 0, random);
+                return random.Next(3) switch
+                {
+                    0 => RegisterCommand.Read("x"),
+                    1 => RegisterCommand.Write("x", $"{++count}"),
+                    _ => RegisterCommand.CompareAndSet("x", ChooseRecent(random), $"{++count}"),
+                };
+            },
+            (command, random) => command.Action == RegisterAction.Read ? RegisterResult.Found(ChooseRecent(random))
+                : new(null, command.Action == RegisterAction.Write || random.Next(2) == 0),
+            count: 20_000);
+
+        string? ChooseRecent(Random random) => count + random.Next(-2, 2) is > 0 and var value ? $"{value}" : null;
+    }
+
+    [Fact]
     public void Queues_get_the_same_verdict() => Compare(
         _queue with { IsReadOnly = (_, output) => output == -1 },
         _queue.Initial,

@@ -41,12 +41,12 @@ public sealed class LinearizabilityTests
             Write(0, 1, "1"), Write(2, 3, "2"), Read(4, 5, "2"), Write(4, 5, "9", key: "y"), Write(6, 7, "3"), Read(8, 9, "3"),
             Write(10, 11, "4"), Read(12, 13, "2"), Read(14, 15, "4"));
 
-        Assert.Equal([1, 4, 7], result.Evidence);
+        Assert.Equal([1, 6, 7], result.Evidence);
         Assert.Equal(
             """
             The history is not linearizable: read x returned "2", which no order of the operations allows; "4" would have been valid.
               0.002 s to 0.003 s, client 0: write x = "2" -> ok
-              0.006 s to 0.007 s, client 0: write x = "3" -> ok
+              0.010 s to 0.011 s, client 0: write x = "4" -> ok
               0.012 s to 0.013 s, client 0: read x -> "2"
             """,
             result.ToString().Replace(" These operations prove it:", "", StringComparison.Ordinal));
@@ -56,7 +56,7 @@ public sealed class LinearizabilityTests
     [Fact]
     public void The_evidence_has_the_read_that_decides_the_order_of_concurrent_writes()
     {
-        Assert.Equal([0, 2, 3], Check(Write(0, 3, "1"), Write(1, 4, "2"), Read(5, 6, "2"), Read(7, 8, "1")).Evidence);
+        Assert.Equal([0, 1, 2, 3], Check(Write(0, 3, "1"), Write(1, 4, "2"), Read(5, 6, "2"), Read(7, 8, "1")).Evidence);
         Assert.Equal([1], Check(Write(0, 1, "1"), Read(2, 3, "invented")).Evidence);
     }
 
@@ -74,6 +74,50 @@ public sealed class LinearizabilityTests
         Assert.Equal(history.Length, Check([.. history, Read(5000, 5001, "398")]).Evidence[^1]);
     }
 
+    [Theory]
+    [InlineData(20, false)]
+    [InlineData(100, false)]
+    [InlineData(20, true)]
+    [InlineData(100, true)]
+    [InlineData(1000, true)]
+    public void Unique_values_are_decided_for_any_number_of_clients(int clients, bool hasSwaps)
+    {
+        for (var seed = 0; seed < 50; seed++)
+        {
+            var history = Simulate(new Random(seed), clients, hasSwaps);
+            var end = (int)history.Max(operation => operation.End).TotalMilliseconds;
+            var overwritten = history.First(operation => operation.Input.Action == RegisterAction.Write).Input.Value;
+
+            var stale = Check([.. history, Write(end + 1, end + 2, "last"), Read(end + 3, end + 4, overwritten)]);
+
+            Assert.Equal(Verdict.Valid, Check([.. history]).Verdict);
+            Assert.Equal(Verdict.Violated, stale.Verdict);
+            Assert.InRange(stale.Evidence.Count, 3, 6);
+        }
+
+        // Operations take effect 10 ms apart. A swap expects what a client has seen last, as in the register workload.
+        static List<RegisterOperation> Simulate(Random random, int clients, bool hasSwaps)
+        {
+            List<RegisterOperation> history = [];
+            string? state = null;
+            for (var index = 0; index < 300; index++)
+            {
+                var (start, end) = (10 * index - random.Next(10 * clients), 10 * index + random.Next(10 * clients));
+                var seen = history.Where(other => other.End.TotalMilliseconds < start && other.Output.IsApplied != false)
+                    .OrderBy(other => other.End).Select(other => other.Input.Value ?? other.Output.Value).LastOrDefault();
+                history.Add(random.Next(8) switch
+                {
+                    < 2 => Write(start, end, $"{index}"),
+                    2 when hasSwaps && seen is not null => Swap(start, end, seen, $"{index}", isApplied: seen == state),
+                    _ => Read(start, end, state),
+                });
+                state = Model.Register.Step(state, history[^1].Input).State;
+            }
+
+            return history;
+        }
+    }
+
     [Fact]
     public void More_than_64_operations_can_be_in_progress()
     {
@@ -87,7 +131,7 @@ public sealed class LinearizabilityTests
     [Fact]
     public void At_a_limit_the_verdict_is_unknown_unless_another_key_is_wrong()
     {
-        RegisterOperation[] hard = [.. Enumerable.Range(0, 60).Select(value => Write(0, 1, $"{value}")), Read(2, 3, "invented")];
+        RegisterOperation[] hard = [.. Enumerable.Range(0, 60).Select(value => Write(0, 1, $"{value / 2}")), Read(2, 3, "invented")];
         var littleMemory = new CheckLimits { MaxMemoryBytes = 100_000 };
 
         var atMemory = Linearizability.Check(hard, Model.Register, littleMemory);

@@ -127,5 +127,7 @@ public sealed class HistoryTests
     private sealed record Faulty
     {
         public bool AsBoolean => throw new InvalidCastException(GetType().Name);
+
+        public override string ToString() => $"{AsBoolean}";
     }
 }

@@ -30,6 +30,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IDispos
         var frame = await (await page.QuerySelectorAsync("#frames iframe")).ContentFrameAsync();
         var total = File.ReadLines(Path.Combine(bundle, "files", "chaos-run-1", "history.jsonl")).Count();
         Assert.InRange(total, 50_000, int.MaxValue);
+        Assert.InRange(await CountShownAsync(frame), 1, total / 2);
+        await frame.EvaluateExpressionAsync("$('whole').click()");
         Assert.Equal(total, await CountShownAsync(frame));
         Assert.Contains(
             Markup, await frame.EvaluateExpressionAsync<string>("$('evidence').lastChild.textContent"), StringComparison.Ordinal);
@@ -48,6 +50,36 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IDispos
         Assert.Contains(Markup, await frame.EvaluateExpressionAsync<string>(PointAtViolation), StringComparison.Ordinal);
         await page.ScreenshotAsync(Path.Combine(pictures, "violation.png"));
         Assert.Empty(browser.ScriptErrors);
+    }
+
+    [ChromiumFact]
+    public async Task The_page_marks_every_lost_value_and_names_the_server_of_each_client()
+    {
+        var store = new Store();
+        string[] lost = ["3", "4", "5", "6", "7"];
+        await using var tests = new TestSeries<Nodes>(() => new Nodes());
+        var workload = Workload.Set(AddAsync, store.ReadSetAsync);
+        var nemesis = Do("waiting", () => { }).Until("enough was added", _ => Task.FromResult(store.Elements.Count > 20));
+        await tests.RunAsync(async () =>
+            (await FailAsync(Chaos.On(tests.Fixture.Topology).With(nemesis).Run(workload, clients: 2))).SaveHistory(_directory));
+        await using var page = await browser.OpenAsync(1280, "light");
+
+        await page.GoToAsync(new Uri(Path.Combine(_directory, "history.html")).AbsoluteUri, timeout: 0);
+
+        Assert.Equal(
+            lost.Select(value => $"add \"{value}\" -> ok"),
+            (await page.EvaluateExpressionAsync<string[]>("affected.filter(isShown).map(o => o.text)")).Order(StringComparer.Ordinal));
+        Assert.Equal(["client 0 (node-1)", $"client 1 ({Markup})"], await page.EvaluateExpressionAsync<string[]>("[0, 1].map(nameClient)"));
+        var pictures = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "pictures")).FullName;
+        await page.ScreenshotAsync(Path.Combine(pictures, "lost-values.png"));
+        Assert.Empty(browser.ScriptErrors);
+
+        Task AddAsync(ChaosClient client, string set, string value, CancellationToken token)
+        {
+            client.Server ??= client.Number == 1 ? Markup : null;
+            _ = client.Pick([tests.Fixture["node-1"]]);
+            return lost.Contains(value) ? Task.CompletedTask : store.AddAsync(client, set, value, token);
+        }
     }
 
     private static Task<int> CountShownAsync(IFrame frame) =>

@@ -45,6 +45,19 @@ public sealed class Nodes() : SystemFixture(
     public static async Task<ChaosReport> FailAsync(Chaos chaos, ChaosOptions? options = null) =>
         (await Assert.ThrowsAsync<ChaosException>(() => chaos.CheckAsync(Once, options ?? Quick))).Report;
 
+    /// <summary>Returns the report of a run, whatever its verdict.</summary>
+    public static async Task<ChaosReport> JudgeAsync(Chaos chaos, ChaosOptions options)
+    {
+        try
+        {
+            return await chaos.CheckAsync(Once, options);
+        }
+        catch (ChaosException e)
+        {
+            return e.Report;
+        }
+    }
+
     protected override void ConfigureServices(IServiceCollection services) => services
         .Configure<ArmadilloOptions>(options => options.Retention = Retention.Delete)
         .Configure<TestOptions>(

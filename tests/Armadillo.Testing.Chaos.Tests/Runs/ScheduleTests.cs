@@ -95,6 +95,25 @@ public sealed class ScheduleTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    public async Task A_fault_that_is_left_out_keeps_its_time()
+    {
+        // Only the slow nemesis makes the first run last long enough for the data to go wrong by itself.
+        var (start, age) = (0L, TimeSpan.FromMilliseconds(400));
+        var workload = Workload.Invariant("it is young", (_, _) => Task.CompletedTask, (_, _) => Task.FromResult(IsOld()), isOld => !isOld);
+        var slow = Do("slow", () => { }).Until("the data is old", _ => Task.FromResult(IsOld()));
+        var chaos = Chaos.On(nodes.Topology).With(slow).Run(workload);
+        var options = Quick with { Seed = 4, Arrange = _ => Task.FromResult(start = TimeProvider.System.GetTimestamp()) };
+
+        var report = await FailAsync(chaos, options with { ShrinkTimeout = TimeSpan.FromMinutes(5) });
+        var replayed = await FailAsync(chaos, options with { Replay = "4:none", FaultDuration = 2 * age });
+
+        Assert.Contains("needs no fault", report.ToString(), StringComparison.Ordinal);
+        Assert.Equal((ChaosVerdict.Violated, 0, "4:none"), (replayed.Verdict, replayed.Faults.Count, replayed.Replay));
+
+        bool IsOld() => TimeProvider.System.GetElapsedTime(start) >= age;
+    }
+
+    [Fact]
     public async Task A_later_exception_does_not_hide_a_violation()
     {
         var runCount = 0;
@@ -143,7 +162,7 @@ public sealed class ScheduleTests(Nodes nodes) : IClassFixture<Nodes>
         var error = await Assert.ThrowsAsync<ArgumentException>(() => Fragile.CheckAsync(Once, options));
 
         Assert.Matches("^FaultDuration must be .* MinSuccessShare must be", error.Message);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => Chaos.On(nodes.Topology).Run(_store.Set).CheckAsync(Once));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Chaos.On(nodes.Topology).CheckAsync(Once));
     }
 
     private static List<string> Describe(ChaosReport report) => [.. report.Faults.Select(fault => $"{fault.Number} {fault.Description}")];

@@ -86,9 +86,9 @@ public sealed class WorkloadTests(Nodes nodes) : IClassFixture<Nodes>
             return seen.Dequeue();
         });
 
-        await Chaos.On(nodes.Topology).With(Do("nothing", () => { })).Run(workload).CheckAsync(Once, Quick);
+        await Chaos.On(nodes.Topology).With(Do("nothing", () => { })).Run(workload, clients: 1).CheckAsync(Once, Quick);
 
-        Assert.Equal(3, readCount);
+        Assert.Equal(2 + 3, readCount);
     }
 
     [Fact]
@@ -97,12 +97,13 @@ public sealed class WorkloadTests(Nodes nodes) : IClassFixture<Nodes>
         var readCount = 0;
         var workload = Workload.Set(
             _store.AddAsync,
-            async (client, set, token) => (await _store.ReadSetAsync(client, set, token)).Except(++readCount < 3 ? ["1"] : []));
+            async (client, set, token) =>
+                (await _store.ReadSetAsync(client, set, token)).Except(Interlocked.Increment(ref readCount) < 3 ? ["1"] : []));
         var options = Quick with { SettleTimeout = TimeSpan.FromMinutes(5) };
 
         await Chaos.On(nodes.Topology).With(Do("nothing", () => { })).Run(workload).CheckAsync(Once, options);
 
-        Assert.Equal(3, readCount);
+        Assert.Equal(6 + 24, readCount);
     }
 
     [Fact]

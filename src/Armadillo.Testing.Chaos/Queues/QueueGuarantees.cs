@@ -1,0 +1,18 @@
+namespace Armadillo.Testing.Chaos;
+
+/// <summary>What a queue promises. Whatever is chosen, it must not deliver a message that nobody has published.</summary>
+[Flags]
+public enum QueueGuarantees
+{
+    /// <summary>Every acknowledged message is delivered.</summary>
+    AtLeastOnce = 1,
+
+    /// <summary>No message is delivered twice.</summary>
+    AtMostOnce = 2,
+
+    /// <summary>Every acknowledged message is delivered, and none twice.</summary>
+    ExactlyOnce = AtLeastOnce | AtMostOnce,
+
+    /// <summary>The messages of one key are first delivered in the order of their publishing. A redelivery may come later.</summary>
+    OrderedByKey = 4,
+}

@@ -17,15 +17,37 @@ internal sealed class EvidenceSearch<TState, TInput, TOutput>(
 
     private const int MaxCandidates = 64;
 
+    /// <summary>A proof that is far harder to check than the first one is not worth the wait, and no easier to read.</summary>
+    private const int StepGrowth = 2;
+
+    private const int MinSteps = 5000;
+
     private readonly int[] _begun =
         [.. Enumerable.Range(0, operations.Length).Where(index => operations[index].Start <= operations[deadEnd.Culprit].End)];
+
+    private long _maxSteps = MinSteps;
+    private long _lastSteps;
 
     /// <returns>The operations by their start, with the culprit last. Without a proof, those that the search suspects.</returns>
     public (IReadOnlyList<int> Operations, bool IsProof) Find()
     {
-        var proof = _begun.Length > MaxOperations ? null : GetCandidates().FirstOrDefault(IsProof);
+        var proof = _begun.Length > MaxOperations ? null : FindFirstProof();
         return ([.. (proof is null ? deadEnd.Suspects : Shrink(proof)).OrderBy(index => operations[index].Start), deadEnd.Culprit],
             proof is not null);
+    }
+
+    /// <summary>Ruling a candidate out is what takes long, so all of them get a short attempt before any gets a long one.</summary>
+    private IReadOnlyList<int>? FindFirstProof()
+    {
+        var proof = GetCandidates().FirstOrDefault(IsProof);
+        if (proof is null)
+        {
+            _maxSteps = long.MaxValue;
+            proof = GetCandidates().FirstOrDefault(IsProof);
+        }
+
+        _maxSteps = MinSteps + (StepGrowth * _lastSteps);
+        return proof;
     }
 
     private IEnumerable<IReadOnlyList<int>> GetCandidates()
@@ -63,6 +85,10 @@ internal sealed class EvidenceSearch<TState, TInput, TOutput>(
         var end = certain.Max(index => operations[index].End);
         var weakened = operations.Index().Where(entry => entry.Item.Start <= end).Select(entry =>
             certain.Contains(entry.Index) ? entry.Item : entry.Item with { Outcome = OperationOutcome.Unknown, Output = default! });
-        return KeyCheck.Run(model, [.. weakened], createBudget()).Verdict == Verdict.Violated;
+        var budget = createBudget();
+        budget.MaxSteps = Math.Min(budget.MaxSteps, _maxSteps);
+        var verdict = KeyCheck.Run(model, [.. weakened], budget).Verdict;
+        _lastSteps = budget.Steps;
+        return verdict == Verdict.Violated;
     }
 }

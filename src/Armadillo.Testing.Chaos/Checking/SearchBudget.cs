@@ -7,6 +7,14 @@ namespace Armadillo.Testing.Chaos.Checking;
 /// <param name="cancellationToken">Cancels the check.</param>
 internal sealed class SearchBudget(Deadline deadline, long maxBytes, long maxSteps, CancellationToken cancellationToken)
 {
+    /// <summary>Reading the clock takes longer than a step of a simple model.</summary>
+    private const int CallsPerClockReading = 16;
+
+    private int _callCount;
+    private bool _hasTimedOut;
+
+    public long MaxSteps { get; set; } = maxSteps;
+
     /// <summary>The bytes that the search holds.</summary>
     public long Bytes { get; set; }
 
@@ -16,7 +24,12 @@ internal sealed class SearchBudget(Deadline deadline, long maxBytes, long maxSte
     public bool IsExhausted()
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return Bytes > maxBytes || Steps > maxSteps || deadline.HasPassed;
+        if (_callCount++ % CallsPerClockReading == 0)
+        {
+            _hasTimedOut = deadline.HasPassed;
+        }
+
+        return Bytes > maxBytes || Steps > MaxSteps || _hasTimedOut;
     }
 
     /// <summary>Counts memory in a list or table, which may have twice the capacity, and holds its old array while it grows.</summary>

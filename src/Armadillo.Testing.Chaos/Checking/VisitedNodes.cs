@@ -39,6 +39,8 @@ internal sealed class VisitedNodes(int maskLength, int spentLength, SearchBudget
         var hash = GetHash(node, mask);
         for (var other = _buckets[hash & (_buckets.Length - 1)] - 1; other >= 0; other = _nextInBucket[other])
         {
+            // Nodes that differ only in what they have spent share a bucket, which can make this the larger part of the work.
+            budget.Steps++;
             var known = _nodes[other];
             if (known.Position == node.Position && known.State == node.State && GetMask(other).SequenceEqual(mask)
                 && IsSubset(GetSpent(known.Spent), spent.IsEmpty ? GetSpent(node.Spent) : spent))

@@ -23,6 +23,10 @@ internal sealed class SetRun(
     private const int MinReads = 3;
 
     private readonly List<int> _markers = [];
+
+    /// <summary>The additions with an unknown outcome that an up-to-date read has shown. All readers must agree on these too.</summary>
+    private readonly List<int> _observed = [];
+
     private List<int> _acknowledged = [];
     private List<Reader> _readers = [];
     private long _valueCount;
@@ -36,6 +40,7 @@ internal sealed class SetRun(
     public override async Task FinishAsync(FinalPhase phase)
     {
         _acknowledged = [.. Enumerable.Range(0, History.Count).Where(index => History[index].Outcome == OperationOutcome.Succeeded)];
+        var unknown = Enumerable.Range(0, History.Count).Where(index => History[index].Outcome == OperationOutcome.Unknown).ToList();
         _readers = CreateReaders(phase);
         var (missingCompleteReads, start) = (MinReads, Elapsed);
         while (true)
@@ -57,6 +62,11 @@ internal sealed class SetRun(
             if (Array.Exists(reads, read => read is { Lost.Count: > 0 }))
             {
                 missingCompleteReads = ReadsAfterMissingValues;
+            }
+
+            if (Observe(unknown, reads))
+            {
+                continue;
             }
 
             var behind = _readers.FindAll(reader => reader.UpToDate is not { Lost.Count: 0 });
@@ -94,8 +104,7 @@ internal sealed class SetRun(
         var complete = _readers.FindAll(reader => reader.UpToDate is { Lost.Count: 0 });
         if (worst is not null)
         {
-            problems.Add($"The set has lost {ValueText.Count(lost.Count, "acknowledged value")} of "
-                + $"{ValueText.Number(_acknowledged.Count)}: {ValueText.Format(lost.Select(GetValue))}.");
+            problems.AddRange(DescribeLoss(lost));
             evidence.AddRange([worst.Lost[0], worst.Lost[^1], worst.Marker]);
             if (complete.Count > 0)
             {
@@ -129,6 +138,37 @@ internal sealed class SetRun(
     }
 
     private static string JoinNames(List<Reader> readers) => FinalPhase.JoinNames(readers.Select(reader => reader.Final));
+
+    private IEnumerable<string> DescribeLoss(List<int> lost)
+    {
+        if (lost.Except(_observed).ToList() is [_, ..] acknowledged)
+        {
+            yield return $"The set has lost {ValueText.Count(acknowledged.Count, "acknowledged value")} of "
+                + $"{ValueText.Number(_acknowledged.Count)}: {ValueText.Format(acknowledged.Select(GetValue))}.";
+        }
+
+        if (lost.Intersect(_observed).ToList() is [_, ..] observed)
+        {
+            yield return $"The last reads disagree about {ValueText.Count(observed.Count, "unacknowledged value")}: "
+                + $"{ValueText.Format(observed.Select(GetValue))}.";
+        }
+    }
+
+    /// <returns>Whether the reads show a value for the first time that one of them lacks, so that all must be repeated.</returns>
+    private bool Observe(List<int> unknown, UpToDateRead?[] reads)
+    {
+        var sets = reads.OfType<UpToDateRead>().Select(read => ((string[])History[read.Index].Output).ToHashSet()).ToList();
+        var seen = unknown.Except(_observed).Where(addition => sets.Exists(values => values.Contains(GetValue(addition)))).ToList();
+        _observed.AddRange(seen);
+        if (seen.TrueForAll(addition => sets.TrueForAll(values => values.Contains(GetValue(addition)))))
+        {
+            return false;
+        }
+
+        // The value may have arrived only now, so it gets the full time to reach the others.
+        _readers.ForEach(reader => reader.FirstUpToDate = null);
+        return true;
+    }
 
     private List<Reader> CreateReaders(FinalPhase phase)
     {
@@ -206,7 +246,7 @@ internal sealed class SetRun(
         }
 
         reader.FirstUpToDate ??= History[index].Start;
-        reader.UpToDate = new(index, _markers[marker], _acknowledged.FindAll(addition => !values.Contains(GetValue(addition))));
+        reader.UpToDate = new(index, _markers[marker], [.. _acknowledged.Concat(_observed).Where(added => !values.Contains(GetValue(added)))]);
         reader.HasLostValues = reader.UpToDate.Lost.Count > 0 && History[index].Start - reader.FirstUpToDate >= Context.SettleTimeout;
         return reader.UpToDate;
 
@@ -216,7 +256,7 @@ internal sealed class SetRun(
 
     /// <param name="Index">The index of the read.</param>
     /// <param name="Marker">The index of the addition that shows it to be up to date.</param>
-    /// <param name="Lost">The indexes of the acknowledged additions that it lacks.</param>
+    /// <param name="Lost">The indexes of the acknowledged or observed additions that it lacks.</param>
     private sealed record UpToDateRead(int Index, int Marker, List<int> Lost);
 
     private sealed class Reader(FinalReader final, SetSource source)

@@ -9,7 +9,7 @@ public sealed class EvidenceTests
     public void Collections_inside_records_and_tuples_are_shown()
     {
         AssertShows("returned Snapshot { Balances = [60, 7] }", new Snapshot([60, 7]), new Snapshot([60, 40]));
-        AssertShows("returned (\"a\", [7])", ("a", new[] { 7 }), ("a", new[] { 8 }));
+        AssertShows("returned (\"a\", [7])", ("a", new List<int> { 7 }), ("a", new List<int> { 8 }));
     }
 
     [Fact]

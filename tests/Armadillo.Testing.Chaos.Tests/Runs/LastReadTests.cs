@@ -37,6 +37,23 @@ public sealed class LastReadTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    public async Task Servers_must_also_agree_on_a_value_that_was_not_acknowledged()
+    {
+        var workload = Workload.Set(AddAsync, _servers, (server, set, _) => ReadAsync(server, "b", set));
+
+        var report = await FailAsync(Calm.Run(workload, clients: 1));
+
+        Assert.Equal(
+            """The last reads disagree about 1 unacknowledged value: ["1"]. Values are missing for b, but not for a, c.""", report.Summary);
+
+        async Task AddAsync(ChaosClient client, string set, string value, CancellationToken token)
+        {
+            await _store.AddAsync(client, set, value, token);
+            await (value == "1" ? Task.FromException(new IOException()) : Task.CompletedTask);
+        }
+    }
+
+    [Fact]
     public async Task A_complete_read_does_not_make_up_for_the_damaged_server_behind_the_same_address()
     {
         var turn = 0;

@@ -3,10 +3,18 @@ namespace Armadillo.Testing.Chaos.Checking;
 /// <summary>What one search may use.</summary>
 /// <param name="deadline">When the whole check ends.</param>
 /// <param name="maxBytes">Its memory.</param>
-/// <param name="maxSteps">Its calls of the model. Unlike time, that gives the same result on every machine.</param>
+/// <param name="maxSteps">Its calls of the model and comparisons of nodes. Unlike time, that gives the same result on every machine.</param>
 /// <param name="cancellationToken">Cancels the check.</param>
 internal sealed class SearchBudget(Deadline deadline, long maxBytes, long maxSteps, CancellationToken cancellationToken)
 {
+    /// <summary>Reading the clock takes longer than a step of a simple model.</summary>
+    private const int CallsPerClockReading = 16;
+
+    private int _callCount;
+    private bool _hasTimedOut;
+
+    public long MaxSteps { get; set; } = maxSteps;
+
     /// <summary>The bytes that the search holds.</summary>
     public long Bytes { get; set; }
 
@@ -16,7 +24,12 @@ internal sealed class SearchBudget(Deadline deadline, long maxBytes, long maxSte
     public bool IsExhausted()
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return Bytes > maxBytes || Steps > maxSteps || deadline.HasPassed;
+        if (_callCount++ % CallsPerClockReading == 0)
+        {
+            _hasTimedOut = deadline.HasPassed;
+        }
+
+        return Bytes > maxBytes || Steps > MaxSteps || _hasTimedOut;
     }
 
     /// <summary>Counts memory in a list or table, which may have twice the capacity, and holds its old array while it grows.</summary>

@@ -1,67 +1,82 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.MongoDb.Protocol;
 using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb.Baselines;
 
-/// <summary>All collections and views with their options, their indexes and the server's hash of their documents.</summary>
-internal sealed class Catalog(Dictionary<CollectionName, CollectionState> collections)
+/// <summary>The collections and views that are reset, with their options and indexes.</summary>
+internal sealed class Catalog
 {
-    public IReadOnlyDictionary<CollectionName, CollectionState> Collections => collections;
+    public Dictionary<CollectionName, CollectionState> Collections { get; } = [];
 
-    public static async Task<Catalog> ReadAsync(MongoConnection primary, CancellationToken cancellationToken)
+    /// <summary>The collections that the spec excludes from the reset.</summary>
+    public List<CollectionName> Excluded { get; } = [];
+
+    /// <param name="primary">The primary.</param>
+    /// <param name="exclusions">What is left out.</param>
+    /// <param name="withIndexes">Whether to list the indexes, which takes one request for each collection.</param>
+    /// <param name="cancellationToken">Cancels the reading.</param>
+    public static async Task<Catalog> ReadAsync(
+        MongoConnection primary, ResetExclusions exclusions, bool withIndexes, CancellationToken cancellationToken)
     {
-        var collections = new Dictionary<CollectionName, CollectionState>();
+        var catalog = new Catalog();
         foreach (var database in await primary.ListDatabasesAsync(cancellationToken).ConfigureAwait(false))
         {
-            var hashes = (await primary.RunAsync(database, new("dbHash", 1), cancellationToken).ConfigureAwait(false))["collections"];
             foreach (var entry in await primary.ReadAsync(database, new("listCollections", 1), cancellationToken).ConfigureAwait(false))
             {
                 var name = new CollectionName(database, entry["name"].AsString);
-                if (name.IsBookkeeping)
+                if (name.IsExcluded(exclusions))
                 {
-                    continue;
+                    catalog.Excluded.Add(name);
                 }
-
-                var indexes = entry["type"] == "view"
-                    ? []
-                    : await primary.ReadAsync(database, new("listIndexes", name.Name), cancellationToken).ConfigureAwait(false);
-                collections[name] = new CollectionState(entry, hashes.AsBsonDocument.GetValue(name.Name, "").AsString, indexes);
+                else if (name is { IsBookkeeping: false, IsStorage: false })
+                {
+                    var state = catalog.Collections[name] = new CollectionState(entry);
+                    if (withIndexes && !state.IsView)
+                    {
+                        state.Indexes.AddRange(
+                            await primary.ReadAsync(database, new("listIndexes", name.Name), cancellationToken).ConfigureAwait(false));
+                    }
+                }
             }
         }
 
-        return new Catalog(collections);
+        return catalog;
     }
 
-    /// <summary>Returns the first difference to a later state; null when there is none.</summary>
-    public string? FindChange(Catalog later) => collections.Keys.Union(later.Collections.Keys)
-        .Select(name => (collections.GetValueOrDefault(name), later.Collections.GetValueOrDefault(name)) switch
+    /// <summary>Returns the first thing that a later catalog has lost or changed; null when it has only more.</summary>
+    public string? FindLoss(Catalog later, bool withIndexes)
+    {
+        foreach (var (name, then) in Collections)
         {
-            (null, _) => $"the test created {name}",
-            (_, null) => $"the test dropped {name}",
-            var (then, now) when !then.Definition.Equals(now.Definition) => $"the test replaced {name} or changed its options",
-            var (then, now) when !then.Indexes.ToHashSet().SetEquals(now.Indexes) => $"the test changed the indexes of {name}",
-            var (then, now) => then.Hash == now.Hash ? null : $"the test changed the documents of {name}",
-        })
-        .FirstOrDefault(change => change is not null);
-}
+            if (!later.Collections.TryGetValue(name, out var now))
+            {
+                return $"the test dropped {name}";
+            }
 
-internal sealed record CollectionName(string Database, string Name)
-{
-    /// <summary>Whether the server writes it for itself: signing keys, sessions and their transactions.</summary>
-    public bool IsBookkeeping => (Database, Name) is (MongoConnection.Admin, "system.keys")
-        or ("config", not ("settings" or "clusterParameters"));
+            if (!then.Definition.Equals(now.Definition))
+            {
+                return $"the test replaced {name} or changed its options";
+            }
 
-    /// <summary>Whether the server keeps a copy in memory, or refuses direct writes.</summary>
-    public bool IsSystem => Database == "config" || Name.StartsWith("system.", StringComparison.Ordinal);
+            if (withIndexes && then.Indexes.Except(now.Indexes).Any())
+            {
+                return $"the test changed the indexes of {name}";
+            }
+        }
 
-    public override string ToString() => $"{Database}.{Name}";
+        return null;
+    }
 }
 
 /// <param name="Definition">The entry of <c>listCollections</c>.</param>
-/// <param name="Hash">That of <c>dbHash</c>; empty for a view.</param>
-/// <param name="Indexes">The entries of <c>listIndexes</c>.</param>
-internal sealed record CollectionState(BsonDocument Definition, string Hash, List<BsonDocument> Indexes)
+internal sealed record CollectionState(BsonDocument Definition)
 {
+    /// <summary>The entries of <c>listIndexes</c>.</summary>
+    public List<BsonDocument> Indexes { get; } = [];
+
+    public bool IsView => Definition["type"] == "view";
+
     /// <summary>Whether documents can be deleted and inserted as they were.</summary>
     public bool IsOrdinary => Definition["type"] == "collection" && !Definition["options"].AsBsonDocument.Contains("capped");
 }

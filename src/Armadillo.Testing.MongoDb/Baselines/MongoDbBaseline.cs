@@ -6,13 +6,16 @@ using MongoDB.Bson;
 namespace Armadillo.Testing.MongoDb.Baselines;
 
 /// <summary>
-/// The baseline of a server or replica set. The fast path undoes changes with commands on the primary, and compares the server's hashes.
+/// The baseline of a server or replica set. The fast path reads the oplog, and undoes its changes with commands on the primary.
 /// The slow path restores the data directory of a single server. Several members would have to go back at the same instant, and a fresh
 /// topology is as fast as that.
 /// </summary>
 internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(server.Topology, server.Instance)
 {
     private static readonly TimeSpan _electionTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>For a transaction that an application has begun during the test.</summary>
+    private static readonly TimeSpan _transactionGracePeriod = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<Instance, MemberState> _members = [];
 
@@ -22,7 +25,6 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         using var primary = await ConnectAsync(cancellationToken).ConfigureAwait(false);
-        _data = await StoredData.ReadAsync(primary, cancellationToken).ConfigureAwait(false);
         await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
         foreach (var member in server.Members)
         {
@@ -30,12 +32,25 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
             _members[member] = await MemberState.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
         }
 
-        if (server.Members.Count == 1)
+        // Writers wait meanwhile, so that the documents, the position in the oplog and the data directory are of one moment.
+        await SettleTransactionsAsync(primary, cancellationToken).ConfigureAwait(false);
+        try
         {
-            // Without a checkpoint, the restored server would replay its oplog, in parallel and so in another order.
-            await primary.RunAsync(MongoConnection.Admin, new("fsync", 1), cancellationToken).ConfigureAwait(false);
-            await SaveDataDirectoryAsync(["mongod.lock"], cancellationToken).ConfigureAwait(false);
+            await primary.RunAsync(MongoConnection.Admin, new() { { "fsync", 1 }, { "lock", true } }, cancellationToken).ConfigureAwait(false);
+            _data = await StoredData.ReadAsync(server, primary, cancellationToken).ConfigureAwait(false);
+            if (server.Members.Count == 1)
+            {
+                await SaveDataDirectoryAsync(["mongod.lock"], cancellationToken).ConfigureAwait(false);
+            }
         }
+        finally
+        {
+            await UnlockAsync(Topology[primary.Name]).ConfigureAwait(false);
+        }
+
+        // After a failover, the new primary must have the position of the baseline in its oplog.
+        await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
+        Warn(server.Exclusions.DescribeUnmatched(_data.Names));
     }
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
@@ -54,19 +69,23 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         }
 
         using var primary = await ConnectAsync(cancellationToken).ConfigureAwait(false);
-        if (await Transactions.AbortAsync(primary, database: null, cancellationToken).ConfigureAwait(false) is > 0 and var count)
-        {
-            Note(string.Create(CultureInfo.InvariantCulture, $"open transactions aborted on {primary.Name}: {count}"));
-        }
-
-        var change = await _data.RestoreAsync(primary, cancellationToken).ConfigureAwait(false);
+        await SettleTransactionsAsync(primary, cancellationToken).ConfigureAwait(false);
+        var change = await _data.RestoreAsync(primary, HasApplication, cancellationToken).ConfigureAwait(false);
+        NoteKept(_data.Kept);
         await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
         return change;
     }
 
-    public override Task RestoreAsync(CancellationToken cancellationToken) => server.Members.Count == 1
-        ? base.RestoreAsync(cancellationToken)
-        : throw new InvalidOperationException($"{Instance.Name} is a replica set with several members, which is not restored in place");
+    public override async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        if (server.Members.Count > 1)
+        {
+            throw new InvalidOperationException($"{Instance.Name} is a replica set with several members, which is not restored in place");
+        }
+
+        await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        _data.OnRestored();
+    }
 
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
@@ -77,14 +96,18 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
             foreach (var entry in await primary.ReadAsync(database, new("listCollections", 1), cancellationToken).ConfigureAwait(false))
             {
                 var name = new CollectionName(database, entry["name"].AsString);
-                string[] commands = name.IsBookkeeping || entry["type"] == "view" ? [] : ["listIndexes", "find"];
-                lines.AddRange(name.IsBookkeeping ? [] : [$"{name}: {entry}"]);
-                foreach (var command in commands)
+                if (name.IsBookkeeping || name.IsStorage || name.IsExcluded(server.Exclusions))
                 {
-                    var documents = await primary.ReadAsync(database, new(command, name.Name), cancellationToken).ConfigureAwait(false);
-                    lines.AddRange(documents.Select((document, position) => command == "find"
-                        ? string.Create(CultureInfo.InvariantCulture, $"{name}, document {position}: {document}")
-                        : $"{name}, index: {document}"));
+                    continue;
+                }
+
+                lines.Add($"{name}: {entry}");
+                if (entry["type"] != "view")
+                {
+                    var indexes = await primary.ReadAsync(database, new("listIndexes", name.Name), cancellationToken).ConfigureAwait(false);
+                    var documents = await primary.ReadAsync(database, new("find", name.Name), cancellationToken).ConfigureAwait(false);
+                    lines.AddRange(indexes.Select(index => $"{name}, index: {index}"));
+                    lines.AddRange(documents.Select(document => $"{name}, document: {document}"));
                 }
             }
         }
@@ -109,6 +132,29 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         catch (InvalidOperationException)
         {
             // A primary or a candidate refuses it, and is not frozen.
+        }
+    }
+
+    /// <summary>On another connection, because a cancelled capture leaves its own in the middle of a response.</summary>
+    private static async Task UnlockAsync(Instance member)
+    {
+        try
+        {
+            await MongoConnection.RunAsync(member, new("fsyncUnlock", 1), CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (InvalidOperationException)
+        {
+            // The lock was never taken, and the exception of the capture says why.
+        }
+    }
+
+    private async Task SettleTransactionsAsync(MongoConnection primary, CancellationToken cancellationToken)
+    {
+        var count = await Transactions.SettleAsync(primary, _transactionGracePeriod * Topology.TimeoutMultiplier, cancellationToken)
+            .ConfigureAwait(false);
+        if (count > 0)
+        {
+            Note(string.Create(CultureInfo.InvariantCulture, $"open transactions aborted on {primary.Name}: {count}"));
         }
     }
 

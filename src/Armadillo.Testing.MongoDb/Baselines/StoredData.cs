@@ -3,117 +3,179 @@ using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb.Baselines;
 
-/// <summary>The collections of the baseline with their documents, and the commands that return to them.</summary>
-internal sealed class StoredData(Catalog catalog, Dictionary<CollectionName, List<BsonDocument>> documents)
+/// <summary>The collections of the baseline with their documents. The oplog says which of them must be put back.</summary>
+internal sealed class StoredData
 {
-    /// <summary>Larger collections are not kept in memory; a change to them takes the slow path.</summary>
-    private const int MaxCollectionBytes = 16 * 1024 * 1024;
+    /// <summary>What an application keeps writing is left to the next reset, which finds it in the oplog.</summary>
+    private const int MaxPasses = 3;
 
-    private const int BatchSize = 500;
+    private readonly MongoDbServer _server;
+    private readonly Catalog _catalog;
+    private readonly Dictionary<CollectionName, StoredDocuments> _documents = [];
+    private readonly BsonValue _capturedPosition;
 
-    /// <summary>An application may write in the background.</summary>
-    private const int MaxAttempts = 3;
+    /// <summary>Every change up to this position in the oplog has been undone.</summary>
+    private BsonValue _position;
 
-    public static async Task<StoredData> ReadAsync(MongoConnection primary, CancellationToken cancellationToken)
+    private StoredData(MongoDbServer server, Catalog catalog, BsonValue position)
     {
-        var catalog = await Catalog.ReadAsync(primary, cancellationToken).ConfigureAwait(false);
-        var documents = new Dictionary<CollectionName, List<BsonDocument>>();
+        _server = server;
+        _catalog = catalog;
+        _capturedPosition = _position = position;
+    }
+
+    /// <summary>The names by which the collections of the baseline can be excluded.</summary>
+    public List<string> Names => [.. _catalog.Collections.Keys.Concat(_catalog.Excluded).SelectMany(name => new[] { name.Name, $"{name}" })];
+
+    /// <summary>The new collections and indexes that are being kept for an application.</summary>
+    public List<string> Kept { get; } = [];
+
+    /// <summary>Reads everything. The caller keeps others from writing meanwhile.</summary>
+    public static async Task<StoredData> ReadAsync(MongoDbServer server, MongoConnection primary, CancellationToken cancellationToken)
+    {
+        var position = await Oplog.ReadPositionAsync(primary, cancellationToken).ConfigureAwait(false);
+        var catalog = await Catalog.ReadAsync(primary, server.Exclusions, withIndexes: true, cancellationToken).ConfigureAwait(false);
+        var data = new StoredData(server, catalog, position);
         foreach (var (name, _) in catalog.Collections.Where(collection => !collection.Key.IsSystem && collection.Value.IsOrdinary))
         {
-            var size = await primary.RunAsync(name.Database, new("dataSize", name.ToString()), cancellationToken).ConfigureAwait(false);
-            if (size["size"].ToInt64() <= MaxCollectionBytes && await TryFindAsync(name).ConfigureAwait(false) is { } found)
+            if (await StoredDocuments.TryReadAsync(primary, name, cancellationToken).ConfigureAwait(false) is { } documents)
             {
-                documents[name] = found;
+                data._documents[name] = documents;
             }
         }
 
-        return new StoredData(catalog, documents);
+        return data;
+    }
 
-        async Task<List<BsonDocument>?> TryFindAsync(CollectionName name)
+    /// <summary>Notes that the data directory, and with it the oplog, is that of the baseline again.</summary>
+    public void OnRestored()
+    {
+        _position = _capturedPosition;
+        Kept.Clear();
+    }
+
+    /// <param name="primary">The primary.</param>
+    /// <param name="keepsNewObjects">Whether new collections and indexes stay, because an application may have created them.</param>
+    /// <param name="cancellationToken">Cancels the reset.</param>
+    /// <returns>Why the slow path is needed; null when it is not.</returns>
+    public async Task<string?> RestoreAsync(MongoConnection primary, bool keepsNewObjects, CancellationToken cancellationToken)
+    {
+        for (var pass = 1; pass <= MaxPasses; pass++)
         {
-            try
+            var (changes, position) = await Oplog.ReadAsync(primary, _position, cancellationToken).ConfigureAwait(false);
+            changes.RemoveAll(change => change.Collection.IsExcluded(_server.Exclusions));
+            var hasCommands = changes.RemoveAll(change => change.Kind == "c" || change.Collection.IsStorage) > 0
+                || (Kept.Count > 0 && !keepsNewObjects);
+
+            // The profiler's collection is created without an entry in the oplog, so the first pass always looks at the catalog.
+            if (pass == 1 || hasCommands || changes.Exists(change => !_catalog.Collections.ContainsKey(change.Collection)))
             {
-                return await FindAsync(primary, name, cancellationToken).ConfigureAwait(false);
+                if (await RestoreCatalogAsync(primary, hasCommands, keepsNewObjects, cancellationToken).ConfigureAwait(false) is { } reason)
+                {
+                    return reason;
+                }
             }
-            catch (Exception e) when (e is InvalidOperationException or ArgumentException or FormatException)
+
+            var hasWritten = false;
+            foreach (var group in changes.GroupBy(change => change.Collection).Where(group => _catalog.Collections.ContainsKey(group.Key)))
             {
-                // The server stores documents that the BSON library refuses, such as those with a field name twice.
-                return null;
+                if (!_documents.TryGetValue(group.Key, out var stored) || group.Any(change => change.Id is null))
+                {
+                    return $"the test changed the documents of {group.Key}";
+                }
+
+                hasWritten |= await stored.RestoreAsync(primary, group.Select(change => change.Id!), cancellationToken).ConfigureAwait(false);
+            }
+
+            _position = position;
+            if (!hasWritten)
+            {
+                break;
+            }
+        }
+
+        return null;
+    }
+
+    private static Task<BsonDocument> EmptyAsync(MongoConnection primary, CollectionName name, CancellationToken cancellationToken) =>
+        primary.RunAsync(
+            name.Database,
+            new() { { "delete", name.Name }, { "deletes", new BsonArray { BsonDocument.Parse("{ q: {}, limit: 0 }") } } },
+            cancellationToken);
+
+    private async Task<string?> RestoreCatalogAsync(
+        MongoConnection primary, bool withIndexes, bool keepsNewObjects, CancellationToken cancellationToken)
+    {
+        var current = await Catalog.ReadAsync(primary, _server.Exclusions, withIndexes, cancellationToken).ConfigureAwait(false);
+        if (_catalog.FindLoss(current, withIndexes) is { } loss)
+        {
+            return loss;
+        }
+
+        var added = current.Collections.Keys.Except(_catalog.Collections.Keys).ToList();
+        if (added.Find(name => name.IsSystem) is { } system)
+        {
+            return $"the test created {system}";
+        }
+
+        if (!keepsNewObjects)
+        {
+            Kept.Clear();
+            await DropAsync(primary, current, added, cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+
+        foreach (var name in added.Where(name => !current.Collections[name].IsView))
+        {
+            await EmptyAsync(primary, name, cancellationToken).ConfigureAwait(false);
+        }
+
+        var indexes = FindNewIndexes(current).Select(index => $"index {index.Name} of {index.Collection}");
+        Kept.AddRange([.. added.Select(name => $"collection {name}").Concat(indexes).Except(Kept)]);
+        return null;
+    }
+
+    private IEnumerable<(CollectionName Collection, BsonValue Name)> FindNewIndexes(Catalog current)
+    {
+        foreach (var (name, now) in current.Collections)
+        {
+            foreach (var index in now.Indexes.Except(_catalog.Collections.GetValueOrDefault(name)?.Indexes ?? []))
+            {
+                if (index["name"] != "_id_")
+                {
+                    yield return (name, index["name"]);
+                }
             }
         }
     }
 
-    /// <returns>What differs from the baseline afterwards, by the server's hashes; null when nothing does.</returns>
-    public async Task<string?> RestoreAsync(MongoConnection primary, CancellationToken cancellationToken)
+    private async Task DropAsync(MongoConnection primary, Catalog current, List<CollectionName> added, CancellationToken cancellationToken)
     {
-        var current = await Catalog.ReadAsync(primary, cancellationToken).ConfigureAwait(false);
-        for (var attempt = 1; ; attempt++)
+        var files = 0;
+        foreach (var (collection, index) in FindNewIndexes(current).Where(index => !added.Contains(index.Collection)))
         {
-            await UndoAsync(primary, current, cancellationToken).ConfigureAwait(false);
-            current = await Catalog.ReadAsync(primary, cancellationToken).ConfigureAwait(false);
-            var change = catalog.FindChange(current);
-            if (change is null || attempt == MaxAttempts)
-            {
-                return change;
-            }
-        }
-    }
-
-    private static Task<List<BsonDocument>> FindAsync(MongoConnection primary, CollectionName name, CancellationToken cancellationToken) =>
-        primary.ReadAsync(name.Database, new("find", name.Name), cancellationToken);
-
-    /// <summary>Rewrites everything from the first difference on, because a query without a sort returns the order of insertion.</summary>
-    private static async Task RewriteAsync(
-        MongoConnection primary, CollectionName name, List<BsonDocument> stored, CancellationToken cancellationToken)
-    {
-        var current = await FindAsync(primary, name, cancellationToken).ConfigureAwait(false);
-        var unchanged = stored.Zip(current)
-            .TakeWhile(pair => MongoConnection.Serialize(pair.First).SequenceEqual(MongoConnection.Serialize(pair.Second))).Count();
-        foreach (var batch in current.Skip(unchanged).Chunk(BatchSize))
-        {
-            var deletes = batch.Select(document =>
-                new BsonDocument { { "q", new BsonDocument("_id", new BsonDocument("$eq", document["_id"])) }, { "limit", 1 } });
-            await RunAsync(new() { { "delete", name.Name }, { "deletes", new BsonArray(deletes) } }).ConfigureAwait(false);
-        }
-
-        foreach (var batch in stored.Skip(unchanged).Chunk(BatchSize))
-        {
-            await RunAsync(new() { { "insert", name.Name }, { "documents", new BsonArray(batch) }, { "bypassDocumentValidation", true } })
+            await primary.RunAsync(collection.Database, new() { { "dropIndexes", collection.Name }, { "index", index } }, cancellationToken)
                 .ConfigureAwait(false);
+            files++;
         }
 
-        Task RunAsync(BsonDocument command) => primary.RunAsync(name.Database, command, cancellationToken);
-    }
-
-    private async Task UndoAsync(MongoConnection primary, Catalog current, CancellationToken cancellationToken)
-    {
-        var newDatabases = current.Collections.Keys.Select(name => name.Database)
-            .Except([.. catalog.Collections.Keys.Select(name => name.Database), MongoConnection.Admin, "config"]).ToList();
-        foreach (var database in newDatabases)
+        HashSet<string> remaining =
+            [MongoConnection.Admin, .. _catalog.Collections.Keys.Concat(current.Excluded).Select(name => name.Database)];
+        foreach (var database in added.GroupBy(name => name.Database))
         {
-            await primary.RunAsync(database, new("dropDatabase", 1), cancellationToken).ConfigureAwait(false);
-        }
-
-        foreach (var (name, now) in current.Collections.Where(entry => !entry.Key.IsSystem && !newDatabases.Contains(entry.Key.Database)))
-        {
-            if (!catalog.Collections.TryGetValue(name, out var then))
+            if (!remaining.Contains(database.Key))
             {
-                await primary.RunAsync(name.Database, new("drop", name.Name), cancellationToken).ConfigureAwait(false);
+                await _server.DroppedFiles.DropAsync(primary, database.Key, cancellationToken).ConfigureAwait(false);
                 continue;
             }
 
-            foreach (var index in now.Indexes.Select(index => index["name"]).Except(then.Indexes.Select(index => index["name"])))
+            foreach (var name in database)
             {
-                await primary.RunAsync(name.Database, new() { { "dropIndexes", name.Name }, { "index", index } }, cancellationToken)
-                    .ConfigureAwait(false);
-            }
-
-            // The hash does not show the order, which also differs between members.
-            if (now.Definition.Equals(then.Definition) && documents.TryGetValue(name, out var stored)
-                && (now.Hash != then.Hash || stored.Count > 1))
-            {
-                await RewriteAsync(primary, name, stored, cancellationToken).ConfigureAwait(false);
+                await primary.RunAsync(name.Database, new("drop", name.Name), cancellationToken).ConfigureAwait(false);
+                files += 1 + current.Collections[name].Indexes.Count;
             }
         }
+
+        await _server.DroppedFiles.AddAsync(primary, files, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -5,15 +5,35 @@ namespace Armadillo.Testing.MongoDb.Protocol;
 /// <summary>Ends transactions that were left open, whose locks would hold up the cleanup for a minute.</summary>
 internal static class Transactions
 {
+    private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>Gives the transactions that are open now time to end, and aborts those that do not.</summary>
+    /// <returns>How many were aborted.</returns>
+    public static async Task<int> SettleAsync(MongoConnection primary, TimeSpan gracePeriod, CancellationToken cancellationToken)
+    {
+        var deadline = Deadline.After(gracePeriod, TimeProvider.System);
+        var open = await FindAllAsync(primary, cancellationToken).ConfigureAwait(false);
+        while (open.Count > 0 && !deadline.HasPassed)
+        {
+            await Task.Delay(_pollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            open = [.. open.Intersect(await FindAllAsync(primary, cancellationToken).ConfigureAwait(false))];
+        }
+
+        return await AbortAsync(primary, open, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <param name="primary">The primary.</param>
-    /// <param name="database">Only those that hold a lock in this database; null for all.</param>
+    /// <param name="database">Only those that hold a lock in this database are aborted.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     /// <returns>How many there were.</returns>
-    public static async Task<int> AbortAsync(MongoConnection primary, string? database, CancellationToken cancellationToken)
+    public static async Task<int> AbortAsync(MongoConnection primary, string database, CancellationToken cancellationToken)
     {
-        var sessions = database is null
-            ? await FindAllAsync(primary, cancellationToken).ConfigureAwait(false)
-            : await FindHoldersAsync(primary, database, cancellationToken).ConfigureAwait(false);
+        var sessions = await FindHoldersAsync(primary, database, cancellationToken).ConfigureAwait(false);
+        return await AbortAsync(primary, sessions, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<int> AbortAsync(MongoConnection primary, List<BsonValue> sessions, CancellationToken cancellationToken)
+    {
         if (sessions.Count > 0)
         {
             var ids = new BsonArray(sessions.Select(session => new BsonDocument("id", session["id"])).Distinct());
@@ -29,10 +49,9 @@ internal static class Transactions
             { aggregate: 1, cursor: {}, pipeline: [
               { $currentOp: { allUsers: true, idleSessions: true } },
               { $match: { 'transaction.parameters.autocommit': false } },
-              { $project: { lsid: 1 } }] }
+              { $project: { _id: 0, id: '$lsid.id', number: '$transaction.parameters.txnNumber' } }] }
             """);
-        return (await primary.ReadAsync(MongoConnection.Admin, command, cancellationToken).ConfigureAwait(false))
-            .ConvertAll(operation => operation["lsid"]);
+        return [.. await primary.ReadAsync(MongoConnection.Admin, command, cancellationToken).ConfigureAwait(false)];
     }
 
     /// <summary>Only the lock table says which database an idle transaction uses.</summary>

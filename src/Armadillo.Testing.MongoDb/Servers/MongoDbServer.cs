@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.MongoDb.FailurePoints;
 using Armadillo.Testing.MongoDb.Protocol;
 
@@ -15,9 +16,10 @@ public sealed class MongoDbServer
 
     private int _databaseCount;
 
-    internal MongoDbServer(Topology topology, IReadOnlyList<Instance> members)
+    internal MongoDbServer(Topology topology, IReadOnlyList<Instance> members, ResetExclusions exclusions, bool keepsHistory)
     {
-        (Topology, Members) = (topology, members);
+        (Topology, Members, Exclusions) = (topology, members, exclusions);
+        DroppedFiles = new DroppedFiles(members, keepsHistory);
         foreach (var member in members)
         {
             member.FailurePoints.UseServer(new MemberFailurePoints(member));
@@ -34,6 +36,10 @@ public sealed class MongoDbServer
     public string ConnectionString => Instance.Access["connectionString"];
 
     internal Topology Topology { get; }
+
+    internal ResetExclusions Exclusions { get; }
+
+    internal DroppedFiles DroppedFiles { get; }
 
     /// <summary>Waits until exactly one running member is the primary, and returns it.</summary>
     /// <param name="timeout">Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
@@ -82,7 +88,8 @@ public sealed class MongoDbServer
         {
             using var primary = await ConnectToPrimaryAsync(token).ConfigureAwait(false);
             await Transactions.AbortAsync(primary, database.Name, token).ConfigureAwait(false);
-            return await primary.RunAsync(database.Name, new("dropDatabase", 1), token).ConfigureAwait(false);
+            await DroppedFiles.DropAsync(primary, database.Name, token).ConfigureAwait(false);
+            return true;
         },
         timeout: _dropTimeout);
 

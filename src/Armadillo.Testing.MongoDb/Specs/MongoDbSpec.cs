@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MongoDb.Baselines;
+using Armadillo.Testing.MongoDb.Idle;
+using Armadillo.Testing.MongoDb.Protocol;
 using Armadillo.Testing.MongoDb.Specs;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -36,6 +38,13 @@ public sealed record MongoDbSpec : ITopologySpec
     /// <summary>More arguments of each server. Default: none.</summary>
     public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
 
+    /// <summary>
+    /// Collections that the reset leaves alone, for example <c>locks</c>, or <c>hangfire.*</c> for a whole database.
+    /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// </summary>
+    [ListSetting]
+    public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
+
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec() => MongoDbTopologyBuilder.Build(this);
 
@@ -50,11 +59,17 @@ public sealed record MongoDbSpec : ITopologySpec
     IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
-        .AddKit<MongoDbSpec, MongoDbServer>(static (topology, spec) =>
-            new MongoDbServer(topology, [.. MongoDbTopologyBuilder.GetMemberNames(spec).Select(name => topology[name])]))
+        .AddKit<MongoDbSpec, MongoDbServer>(static (topology, spec) => new MongoDbServer(
+            topology,
+            [.. MongoDbTopologyBuilder.GetMemberNames(spec).Select(name => topology[name])],
+            new ResetExclusions(spec.ExcludeFromReset),
+            keepsHistory: spec.Settings.ContainsKey(DroppedFiles.HistorySetting)))
         .WithTestResource(
             static (server, _) => Task.FromResult(server.CreateDatabase()), static (server, database) => server.DropAsync(database))
         .WithBaseline(static server => new MongoDbBaseline(server))
+        .WithActivityProbe(
+            static server => server.Members.FirstOrDefault(member => member.State == InstanceState.Running) ?? server.Instance,
+            static server => new MongoDbProbe(server))
         .WithBundleSection("MongoDB members", static server => server.Instance, static (server, token) => server.DescribeAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<MongoDbSpec>("MongoDb");

@@ -55,7 +55,8 @@ internal static class MongoDbTopologyBuilder
             Readiness = isListening.Then(spec.Members == 1 ? ReplicaSet.FormedAlone : Condition.Tcp()),
             Leader = ReplicaSet.IsPrimary,
             LeaderMayChange = true,
-            IsImportantLogLine = static line => line.Contains("\"s\":\"F\"", StringComparison.Ordinal),
+            IsImportantLogLine = static line => line.Contains("\"s\":\"F\"", StringComparison.Ordinal)
+                || line.Contains("Too many open files", StringComparison.Ordinal),
         };
         return new TopologySpec
         {

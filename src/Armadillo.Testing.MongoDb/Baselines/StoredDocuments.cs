@@ -1,0 +1,119 @@
+using Armadillo.Testing.MongoDb.Protocol;
+using MongoDB.Bson;
+using MongoDB.Bson.Serialization;
+
+namespace Armadillo.Testing.MongoDb.Baselines;
+
+/// <summary>The documents of one collection at the baseline, as bytes, which tell 1 from 1.0.</summary>
+internal sealed class StoredDocuments(CollectionName name)
+{
+    /// <summary>Larger collections are not kept in memory; a change to them takes the slow path.</summary>
+    private const int MaxCollectionBytes = 64 * 1024 * 1024;
+
+    private const int BatchSize = 500;
+
+    /// <summary>A command may have 16 MB.</summary>
+    private const int MaxBatchBytes = 8 * 1024 * 1024;
+
+    private readonly Dictionary<string, byte[]> _documents = [];
+
+    /// <summary>Returns null for a collection that is too large, or that cannot be read.</summary>
+    public static async Task<StoredDocuments?> TryReadAsync(
+        MongoConnection primary, CollectionName name, CancellationToken cancellationToken)
+    {
+        var size = await primary.RunAsync(name.Database, new("dataSize", name.ToString()), cancellationToken).ConfigureAwait(false);
+        if (size["size"].ToInt64() > MaxCollectionBytes)
+        {
+            return null;
+        }
+
+        try
+        {
+            var stored = new StoredDocuments(name);
+            foreach (var document in await primary.ReadAsync(name.Database, new("find", name.Name), cancellationToken).ConfigureAwait(false))
+            {
+                stored._documents[GetKey(document["_id"])] = MongoConnection.Serialize(document);
+            }
+
+            return stored;
+        }
+        catch (Exception e) when (e is InvalidOperationException or ArgumentException or FormatException)
+        {
+            // The server stores documents that the BSON library refuses, such as those with a field name twice.
+            return null;
+        }
+    }
+
+    /// <summary>Puts back those of the given documents that differ. No other document is read or written.</summary>
+    /// <returns>Whether any differed.</returns>
+    public async Task<bool> RestoreAsync(MongoConnection primary, IEnumerable<BsonValue> ids, CancellationToken cancellationToken)
+    {
+        var touched = ids.DistinctBy(GetKey).ToList();
+        var toRestore = touched.Select(GetKey).Where(_documents.ContainsKey).ToHashSet();
+        var added = new List<BsonValue>();
+        foreach (var batch in touched.Chunk(BatchSize))
+        {
+            var find = new BsonDocument { { "find", name.Name }, { "filter", MatchAny(batch) } };
+            foreach (var document in await primary.ReadAsync(name.Database, find, cancellationToken).ConfigureAwait(false))
+            {
+                var key = GetKey(document["_id"]);
+                if (!_documents.TryGetValue(key, out var stored))
+                {
+                    added.Add(document["_id"]);
+                }
+                else if (stored.AsSpan().SequenceEqual(MongoConnection.Serialize(document)))
+                {
+                    toRestore.Remove(key);
+                }
+            }
+        }
+
+        // New documents go first, because they may hold the unique values of old ones.
+        await DeleteAsync(primary, added, cancellationToken).ConfigureAwait(false);
+        var documents = toRestore.Select(key => _documents[key]).ToList();
+        try
+        {
+            await ReplaceAsync(primary, documents, cancellationToken).ConfigureAwait(false);
+        }
+        catch (InvalidOperationException e) when (e.Message.Contains("E11000", StringComparison.Ordinal))
+        {
+            // Documents have swapped their unique values.
+            await DeleteAsync(primary, documents.Select(bytes => Parse(bytes)["_id"]), cancellationToken).ConfigureAwait(false);
+            await ReplaceAsync(primary, documents, cancellationToken).ConfigureAwait(false);
+        }
+
+        return added.Count + documents.Count > 0;
+    }
+
+    private static string GetKey(BsonValue id) => Convert.ToBase64String(MongoConnection.Serialize(new BsonDocument("", id)));
+
+    private static BsonDocument Parse(byte[] bytes) => BsonSerializer.Deserialize<BsonDocument>(bytes);
+
+    private static BsonDocument MatchAny(IEnumerable<BsonValue> ids) => new("_id", new BsonDocument("$in", new BsonArray(ids)));
+
+    private async Task DeleteAsync(MongoConnection primary, IEnumerable<BsonValue> ids, CancellationToken cancellationToken)
+    {
+        foreach (var batch in ids.Chunk(BatchSize))
+        {
+            var deletes = new BsonArray { new BsonDocument { { "q", MatchAny(batch) }, { "limit", 0 } } };
+            await primary.RunAsync(name.Database, new() { { "delete", name.Name }, { "deletes", deletes } }, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    private async Task ReplaceAsync(MongoConnection primary, List<byte[]> documents, CancellationToken cancellationToken)
+    {
+        var largest = documents.Select(bytes => bytes.Length).DefaultIfEmpty(1).Max();
+        foreach (var batch in documents.Chunk(Math.Clamp(MaxBatchBytes / largest, 1, BatchSize)))
+        {
+            var updates = new BsonArray(batch.Select(Parse).Select(document => new BsonDocument
+            {
+                { "q", new BsonDocument("_id", new BsonDocument("$eq", document["_id"])) },
+                { "u", document },
+                { "upsert", true },
+            }));
+            var command = new BsonDocument { { "update", name.Name }, { "updates", updates }, { "bypassDocumentValidation", true } };
+            await primary.RunAsync(name.Database, command, cancellationToken).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,6 +1,7 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Copies;
+using Armadillo.Testing.MariaDb.Idle;
 using Armadillo.Testing.MariaDb.Reset;
 using Armadillo.Testing.MariaDb.Sql;
 
@@ -42,6 +43,8 @@ public sealed class MariaDbServer
             KeepChangeOfSetUp();
         });
     }
+
+    internal MariaDbProbe CreateProbe() => new(_context);
 
     internal async Task<TestMariaDb> CreateTestDatabaseAsync(CancellationToken cancellationToken)
     {

@@ -69,6 +69,19 @@ public sealed record MariaDbSpec : ITopologySpec
     /// <summary>More options of the server, for example <c>--sql-mode=ANSI</c>. Default: none.</summary>
     public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
 
+    /// <summary>
+    /// Tables and sequences that the reset leaves alone, for example <c>qrtz_*</c>, or <c>jobs.*</c> for a whole database. An asterisk
+    /// stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// </summary>
+    [ListSetting]
+    public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
+
+    /// <summary>
+    /// Whether the reset empties new tables and keeps them, with new views, for an application that creates its schema at first use.
+    /// Default: no; a change of the schema takes the slow path, which removes them.
+    /// </summary>
+    public bool KeepNewObjects { get; init => field = Assign(value); }
+
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
@@ -127,6 +140,7 @@ public sealed record MariaDbSpec : ITopologySpec
         .WithTestResource(
             static (server, token) => server.CreateTestDatabaseAsync(token), static (_, test) => test.DisposeAsync().AsTask())
         .WithBaseline(static server => server.Baseline)
+        .WithActivityProbe(static server => server.Instance, static server => server.CreateProbe())
         .WithBundleSection(
             "MariaDB queries", static server => server.Instance, static (server, token) => server.DescribeQueriesAsync(token));
 
@@ -134,7 +148,11 @@ public sealed record MariaDbSpec : ITopologySpec
 
     private static MariaDbServer CreateServer(IServiceProvider services, Topology topology, MariaDbSpec spec)
     {
-        var context = spec.GetContext(topology[spec.Name]);
+        var context = spec.GetContext(topology[spec.Name]) with
+        {
+            Exclusions = new ResetExclusions(spec.ExcludeFromReset),
+            KeepsNewObjects = spec.KeepNewObjects,
+        };
         return new MariaDbServer(context, SqlBaseline.Create(topology, context, services.GetRequiredService<TimeProvider>()));
     }
 

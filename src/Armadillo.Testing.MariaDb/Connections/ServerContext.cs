@@ -1,3 +1,6 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Tables;
+
 namespace Armadillo.Testing.MariaDb.Connections;
 
 /// <summary>What the kit needs to work on a running server, whether it has started that server or not.</summary>
@@ -32,4 +35,13 @@ internal sealed record ServerContext(Instance Instance, Product Product)
 
     /// <summary>What the name of each test database has before its number. It needs no quotes.</summary>
     public required string CopyPrefix { get; init; }
+
+    /// <summary>The tables and sequences that the reset leaves alone.</summary>
+    public ResetExclusions Exclusions { get; init; } = new([]);
+
+    /// <summary>Whether the reset empties and keeps new tables.</summary>
+    public bool KeepsNewObjects { get; init; }
+
+    /// <summary>Whether the reset leaves a table or sequence alone. The server's accounts and routines are always compared.</summary>
+    public bool IsExcluded(TableName table) => table.Database != "mysql" && Exclusions.Contains(table.Name, $"{table}");
 }

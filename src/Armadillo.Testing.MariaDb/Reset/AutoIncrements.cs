@@ -11,6 +11,18 @@ internal sealed class AutoIncrements(Dictionary<TableName, string> values)
         new(await ReadAsync(session, tables.Where(table => table.HasAutoIncrement).Select(table => table.Name), cancellationToken)
             .ConfigureAwait(false));
 
+    /// <summary>Returns these counters, and 1 for each table that they lack.</summary>
+    public AutoIncrements Add(IEnumerable<Table> tables)
+    {
+        var all = new Dictionary<TableName, string>(values);
+        foreach (var table in tables.Where(table => table.HasAutoIncrement))
+        {
+            all.TryAdd(table.Name, "1");
+        }
+
+        return new AutoIncrements(all);
+    }
+
     /// <summary>Sets back the counters of some tables. The server keeps each above the rows that an application has added since.</summary>
     public async Task RestoreAsync(SqlSession session, IEnumerable<TableName> tables, LockRetry retry, CancellationToken cancellationToken)
     {

@@ -13,7 +13,6 @@ namespace Armadillo.Testing.MariaDb.Reset;
 /// </summary>
 internal sealed class DatabaseBaseline(Topology topology, ServerContext server, TimeProvider time) : SqlBaseline(topology, server, time)
 {
-    private SavedDatabases _database = null!;
     private string _login = "";
 
     private Account Account => new(Server.User);
@@ -32,7 +31,7 @@ internal sealed class DatabaseBaseline(Topology topology, ServerContext server, 
 
         var reason = await ReadLoginAsync(session, cancellationToken).ConfigureAwait(false) != _login
             ? "the user was changed"
-            : await _database.CompareDefinitionsAsync(session, Retry, cancellationToken).ConfigureAwait(false);
+            : await CompareDefinitionsAsync(session, cancellationToken).ConfigureAwait(false);
 
         // A job that has read the rows of the test may write its result after they are gone, so that takes another pass.
         for (var pass = 0; reason is null && pass < MaxPasses; pass++)
@@ -43,7 +42,7 @@ internal sealed class DatabaseBaseline(Topology topology, ServerContext server, 
             }
 
             HashSet<TableName> restored = [];
-            reason = await _database.RestoreRowsAsync(session, Retry, restored, cancellationToken).ConfigureAwait(false);
+            reason = await Databases.RestoreRowsAsync(session, Retry, restored, cancellationToken).ConfigureAwait(false);
             if (restored.Count == 0)
             {
                 break;
@@ -59,10 +58,11 @@ internal sealed class DatabaseBaseline(Topology topology, ServerContext server, 
         await using var disposesSession = session.ConfigureAwait(false);
         await Proof.ThrowIfInDoubtAsync(session, cancellationToken).ConfigureAwait(false);
         await Account.DisconnectAsync(session, database: null, cancellationToken).ConfigureAwait(false);
-        var positions = await _database.Rows.ReadKeptPositionsAsync(_ => Task.FromResult(session), cancellationToken).ConfigureAwait(false);
+        var positions = await Databases.Rows.ReadKeptPositionsAsync(_ => Task.FromResult(session), cancellationToken).ConfigureAwait(false);
         var drop = $"SET lock_wait_timeout = 10; DROP DATABASE IF EXISTS {SqlText.Quote(Server.Database)}";
         await session.ExecuteAsync(drop, cancellationToken).ConfigureAwait(false);
         await Dump.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        ForgetKeptTables();
         await Proof.MarkAgainAsync(session, cancellationToken).ConfigureAwait(false);
         await session.ExecuteAsync($"{string.Concat(positions)}DO 0", cancellationToken).ConfigureAwait(false);
         if (await TryResetAsync(cancellationToken).ConfigureAwait(false) is { } reason)
@@ -79,7 +79,7 @@ internal sealed class DatabaseBaseline(Topology topology, ServerContext server, 
             await session.ExecuteAsync($"FLUSH LOCAL TABLES {table.Name.Quoted}", cancellationToken).ConfigureAwait(false);
         }
 
-        _database = await SavedDatabases.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
+        await CaptureDatabasesAsync(session, cancellationToken).ConfigureAwait(false);
         _login = await ReadLoginAsync(session, cancellationToken).ConfigureAwait(false);
         await Dump.SaveAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -95,7 +95,7 @@ internal sealed class DatabaseBaseline(Topology topology, ServerContext server, 
     {
         try
         {
-            foreach (var saved in _database.Rows.Tables)
+            foreach (var saved in Databases.Rows.Tables)
             {
                 var probe = $"LOCK TABLES {saved.Table.Name.Quoted} WRITE; UNLOCK TABLES";
                 await Retry.RunAsync(() => session.QueryAsync(probe, cancellationToken), cancellationToken).ConfigureAwait(false);

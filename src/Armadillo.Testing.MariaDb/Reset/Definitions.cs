@@ -65,6 +65,14 @@ internal sealed partial class Definitions(HashSet<(string Name, string Text)> de
             : null;
     }
 
+    /// <summary>Names the new tables and views if they are the only difference from the baseline; otherwise none.</summary>
+    public List<string> FindOnlyNewTables(Definitions baseline)
+    {
+        var added = _definitions.Except(baseline._definitions).Select(definition => definition.Name).Distinct().ToList();
+        var areTables = added.TrueForAll(name => name.Split(' ')[0] is "table" or "view");
+        return areTables && _definitions.IsSupersetOf(baseline._definitions) ? added : [];
+    }
+
     private static async Task<IEnumerable<string[]>> ReadProgramsAsync(SqlSession session, CancellationToken cancellationToken)
     {
         // Of a view, MySQL's catalog lacks the algorithm.

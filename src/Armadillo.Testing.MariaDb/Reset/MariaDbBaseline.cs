@@ -13,7 +13,8 @@ namespace Armadillo.Testing.MariaDb.Reset;
 internal sealed class MariaDbBaseline : SqlBaseline
 {
     private readonly LockHolders _locks;
-    private State _state = null!;
+    private GlobalVariables _variables = null!;
+    private HashSet<string> _preparedTransactions = [];
 
     /// <summary>The counters when the server was last known to be at the baseline, and the launch that they belong to.</summary>
     private (Activity Activity, object? Run) _mark;
@@ -31,13 +32,9 @@ internal sealed class MariaDbBaseline : SqlBaseline
     {
         // Closes MyISAM and Aria tables for the copy, and empties the caches of sequences, so that the first test gets the same ids as all.
         await session.ExecuteAsync("FLUSH LOCAL TABLES", cancellationToken).ConfigureAwait(false);
-        var rows = await SavedRows.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
-        _state = new State(
-            rows,
-            await AutoIncrements.CaptureAsync(session, rows.Tables.Select(saved => saved.Table), cancellationToken).ConfigureAwait(false),
-            await Definitions.ReadAsync(session, cancellationToken).ConfigureAwait(false),
-            await GlobalVariables.CaptureAsync(session, cancellationToken).ConfigureAwait(false),
-            await ReadPreparedTransactionsAsync(session, cancellationToken).ConfigureAwait(false));
+        await CaptureDatabasesAsync(session, cancellationToken).ConfigureAwait(false);
+        _variables = await GlobalVariables.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
+        _preparedTransactions = await ReadPreparedTransactionsAsync(session, cancellationToken).ConfigureAwait(false);
         await _locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         await SaveDataDirectoryAsync(["ibtmp1"], cancellationToken).ConfigureAwait(false);
         await MarkAsync(cancellationToken).ConfigureAwait(false);
@@ -52,19 +49,20 @@ internal sealed class MariaDbBaseline : SqlBaseline
 
         var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
         return await EndTransactionsAsync(session, cancellationToken).ConfigureAwait(false)
-            ?? await _state.Variables.DescribeChangeAsync(session, cancellationToken).ConfigureAwait(false)
+            ?? await _variables.DescribeChangeAsync(session, cancellationToken).ConfigureAwait(false)
             ?? await ResetTablesAsync(session, cancellationToken).ConfigureAwait(false);
     }
 
     public override async Task RestoreAsync(CancellationToken cancellationToken)
     {
-        var positions = await _state.Rows.ReadKeptPositionsAsync(Connection.GetAsync, cancellationToken).ConfigureAwait(false);
+        var positions = await Databases.Rows.ReadKeptPositionsAsync(Connection.GetAsync, cancellationToken).ConfigureAwait(false);
         await Connection.DisposeAsync().ConfigureAwait(false);
         await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        ForgetKeptTables();
 
         // The data directory lacks global variables, the rows of MEMORY tables, and AUTO_INCREMENT values that no row has used.
         var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
-        await _state.Variables.RestoreAsync(session, cancellationToken).ConfigureAwait(false);
+        await _variables.RestoreAsync(session, cancellationToken).ConfigureAwait(false);
         await session.ExecuteAsync($"{string.Concat(positions)}DO 0", cancellationToken).ConfigureAwait(false);
         await MarkAsync(cancellationToken).ConfigureAwait(false);
         if (await ResetTablesAsync(session, cancellationToken).ConfigureAwait(false) is { } reason)
@@ -90,7 +88,7 @@ internal sealed class MariaDbBaseline : SqlBaseline
             await _locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         }
 
-        return await EndTransactionsAsync(session, _locks, _state.PreparedTransactions, cancellationToken).ConfigureAwait(false);
+        return await EndTransactionsAsync(session, _locks, _preparedTransactions, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>A job that has read the rows of the test may write its result after they are gone, so that takes another pass.</summary>
@@ -124,34 +122,26 @@ internal sealed class MariaDbBaseline : SqlBaseline
         }
 
         var hasSchemaStatements = activity.HasSchemaStatementsSince(_mark.Activity);
-        if (hasSchemaStatements)
+        if (hasSchemaStatements && await CompareDefinitionsAsync(session, cancellationToken).ConfigureAwait(false) is { } difference)
         {
-            var definitions = await Retry.RunAsync(() => Definitions.ReadAsync(session, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
-            if (definitions.DescribeDifference(_state.Definitions) is { } difference)
-            {
-                return difference;
-            }
+            return difference;
         }
 
         var written = activity.GetWrittenTablesSince(_mark.Activity);
-        var sequences = _state.Rows.Tables.Where(saved => saved.Table.IsSequence).Select(saved => saved.Table.Name).ToHashSet();
+        var sequences = Databases.Rows.Sequences.ToHashSet();
         var candidates = hasSchemaStatements || _mustCompareAll || activity.HasUnattributedWritesSince(_mark.Activity, sequences)
-            ? [.. _state.Rows.Tables]
-            : await Retry.RunAsync(() => _state.Rows.FindCandidatesAsync(session, written, cancellationToken), cancellationToken)
+            ? [.. Databases.Rows.Tables]
+            : await Retry.RunAsync(() => Databases.Rows.FindCandidatesAsync(session, written, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
         var names = candidates.ConvertAll(saved => saved.Table.Name);
         var reason = await Retry.RunAsync(
-            () => _state.Rows.RestoreAsync(session, candidates, restored, cancellationToken), cancellationToken).ConfigureAwait(false);
+            () => Databases.Rows.RestoreAsync(session, candidates, restored, cancellationToken), cancellationToken).ConfigureAwait(false);
         if (reason is null)
         {
-            await _state.Counters.RestoreAsync(session, names, Retry, cancellationToken).ConfigureAwait(false);
+            await Databases.Counters.RestoreAsync(session, names, Retry, cancellationToken).ConfigureAwait(false);
             (_mark.Activity, _mustCompareAll) = (activity, false);
         }
 
         return reason;
     }
-
-    private sealed record State(
-        SavedRows Rows, AutoIncrements Counters, Definitions Definitions, GlobalVariables Variables, HashSet<string> PreparedTransactions);
 }

@@ -12,7 +12,6 @@ namespace Armadillo.Testing.MariaDb.Reset;
 internal sealed class MySqlBaseline : SqlBaseline
 {
     private readonly LockHolders _locks;
-    private SavedDatabases _databases = null!;
     private GlobalVariables _variables = null!;
     private HashSet<string> _preparedTransactions = [];
 
@@ -49,6 +48,7 @@ internal sealed class MySqlBaseline : SqlBaseline
     {
         await Connection.DisposeAsync().ConfigureAwait(false);
         await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        ForgetKeptTables();
 
         // The data directory lacks global variables and the rows of MEMORY tables.
         var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
@@ -66,7 +66,7 @@ internal sealed class MySqlBaseline : SqlBaseline
     {
         // Closes MyISAM tables for the copy.
         await session.ExecuteAsync("FLUSH LOCAL TABLES", cancellationToken).ConfigureAwait(false);
-        _databases = await SavedDatabases.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
+        await CaptureDatabasesAsync(session, cancellationToken).ConfigureAwait(false);
         _variables = await GlobalVariables.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         _preparedTransactions = await ReadPreparedTransactionsAsync(session, cancellationToken).ConfigureAwait(false);
         await _locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
@@ -83,11 +83,11 @@ internal sealed class MySqlBaseline : SqlBaseline
     /// <summary>A job that has read the rows of the test may write its result after they are gone, so that takes another pass.</summary>
     private async Task<string?> ResetTablesAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        var reason = await _databases.CompareDefinitionsAsync(session, Retry, cancellationToken).ConfigureAwait(false);
+        var reason = await CompareDefinitionsAsync(session, cancellationToken).ConfigureAwait(false);
         for (var pass = 0; reason is null && pass < MaxPasses; pass++)
         {
             HashSet<TableName> restored = [];
-            reason = await _databases.RestoreRowsAsync(session, Retry, restored, cancellationToken).ConfigureAwait(false);
+            reason = await Databases.RestoreRowsAsync(session, Retry, restored, cancellationToken).ConfigureAwait(false);
             if (restored.Count == 0)
             {
                 break;

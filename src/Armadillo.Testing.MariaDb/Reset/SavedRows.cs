@@ -1,3 +1,4 @@
+using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 using MySqlConnector;
@@ -6,13 +7,30 @@ namespace Armadillo.Testing.MariaDb.Reset;
 
 /// <summary>The rows of all tables at the baseline. Puts them back so that other connections see all of that or nothing.</summary>
 internal sealed class SavedRows(
-    Dictionary<TableName, SavedTable> tables, ILookup<TableName, TableName> cascades, ILookup<TableName, SavedTrigger> triggers)
+    Dictionary<TableName, SavedTable> tables,
+    List<Table> excluded,
+    ILookup<TableName, TableName> cascades,
+    ILookup<TableName, SavedTrigger> triggers)
 {
     public IEnumerable<SavedTable> Tables => tables.Values;
 
-    public static async Task<SavedRows> CaptureAsync(SqlSession session, CancellationToken cancellationToken)
+    /// <summary>The tables and sequences that the reset leaves alone.</summary>
+    public IReadOnlyList<Table> Excluded => excluded;
+
+    /// <summary>All sequences, the excluded ones too.</summary>
+    public IEnumerable<TableName> Sequences =>
+        Tables.Select(saved => saved.Table).Concat(excluded).Where(table => table.IsSequence).Select(table => table.Name);
+
+    /// <summary>Saves the rows of all tables.</summary>
+    /// <param name="session">A connection of the kit.</param>
+    /// <param name="server">Says which tables are excluded.</param>
+    /// <param name="earlier">When new tables are kept, the rows that were saved before. The new tables are saved as empty.</param>
+    /// <param name="cancellationToken">Cancels the capture.</param>
+    public static async Task<SavedRows> CaptureAsync(
+        SqlSession session, ServerContext server, SavedRows? earlier, CancellationToken cancellationToken)
     {
         var catalog = await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false);
+        var excludedNames = await FindExcludedAsync(session, server, catalog, cancellationToken).ConfigureAwait(false);
         var triggers = await SavedTrigger.ReadAsync(session, cancellationToken).ConfigureAwait(false);
         var cascades = await session.QueryAsync(
             $"""
@@ -24,17 +42,27 @@ internal sealed class SavedRows(
             """,
             cancellationToken).ConfigureAwait(false);
         var tables = new Dictionary<TableName, SavedTable>();
-        foreach (var table in catalog)
+        foreach (var table in catalog.Where(table => !excludedNames.Contains(table.Name)))
         {
-            tables[table.Name] = await SavedTable.CaptureAsync(session, table, cancellationToken).ConfigureAwait(false);
+            if (earlier is null)
+            {
+                tables[table.Name] = await SavedTable.CaptureAsync(session, table, cancellationToken).ConfigureAwait(false);
+            }
+            else
+            {
+                tables[table.Name] = earlier.Find(table.Name) ?? SavedTable.CreateEmpty(table);
+            }
         }
 
         await session.ExecuteAsync("COMMIT", cancellationToken).ConfigureAwait(false);
         return new SavedRows(
             tables,
+            catalog.FindAll(table => excludedNames.Contains(table.Name)),
             cascades.ToLookup(row => new TableName(row[0], row[1]), row => new TableName(row[2], row[3])),
             triggers.ToLookup(trigger => trigger.Table));
     }
+
+    public SavedTable? Find(TableName name) => tables.GetValueOrDefault(name);
 
     /// <summary>Adds to the written tables those whose changes the server does not count.</summary>
     public async Task<List<SavedTable>> FindCandidatesAsync(
@@ -107,6 +135,30 @@ internal sealed class SavedRows(
         return statements;
     }
 
+    /// <summary>Returns the excluded tables, and the sequences that their defaults name.</summary>
+    private static async Task<HashSet<TableName>> FindExcludedAsync(
+        SqlSession session, ServerContext server, List<Table> catalog, CancellationToken cancellationToken)
+    {
+        var names = catalog.Select(table => table.Name).Where(server.IsExcluded).ToHashSet();
+        var sequences = catalog.Where(table => table.IsSequence).Select(table => table.Name).ToList();
+        if (names.Count == 0 || sequences.Count == 0)
+        {
+            return names;
+        }
+
+        var query = "SELECT table_schema, table_name, column_default FROM information_schema.columns "
+            + $"WHERE {session.Covers("table_schema")} AND table_schema <> 'sys' AND column_default LIKE '%nextval(%'";
+        foreach (var column in await session.QueryAsync(query, cancellationToken).ConfigureAwait(false))
+        {
+            if (server.IsExcluded(new TableName(column[0], column[1])))
+            {
+                names.UnionWith(sequences.Where(sequence => column[2].Contains($"nextval({sequence.Quoted})", StringComparison.Ordinal)));
+            }
+        }
+
+        return names;
+    }
+
     private static async Task<List<TableChange>> CompareAsync(
         SqlSession session, List<SavedTable> candidates, CancellationToken cancellationToken)
     {
@@ -166,7 +218,7 @@ internal sealed class SavedRows(
     private async Task<string?> WriteLockedAsync(SqlSession session, List<SavedTable> changed, CancellationToken cancellationToken)
     {
         // An INSERT needs the sequences that the defaults of its table name.
-        var locked = changed.Union(Tables.Where(saved => saved.Table.IsSequence)).Select(saved => $"{saved.Table.Name.Quoted} WRITE");
+        var locked = changed.Select(saved => saved.Table.Name).Union(Sequences).Select(name => $"{name.Quoted} WRITE");
         await session.ExecuteAsync($"LOCK TABLES {string.Join(", ", locked)}", cancellationToken).ConfigureAwait(false);
         var dropped = new List<SavedTrigger>();
         try

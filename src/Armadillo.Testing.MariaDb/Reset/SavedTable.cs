@@ -18,12 +18,13 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
     /// <summary>Whether it is a sequence from which applications may hold ids in advance, so that its position is not compared.</summary>
     public bool KeepsPosition { get; private init; }
 
+    /// <summary>Describes a table that was created after the baseline, so that the reset empties it.</summary>
+    public static SavedTable CreateEmpty(Table table) =>
+        new(table, [], hasValues: true, table.IsSequence ? "it is a new sequence" : FindWhyNotWritable(table));
+
     public static async Task<SavedTable> CaptureAsync(SqlSession session, Table table, CancellationToken cancellationToken)
     {
-        var whyNotWritable = table.Name.Database == "mysql" ? "the server's accounts, routines, events or settings are stored there"
-            : table.IsVersioned ? "it is system-versioned"
-            : table.Engine is not ("InnoDB" or "Aria" or "MyISAM" or "MEMORY") ? $"its engine is {table.Engine}"
-            : null;
+        var whyNotWritable = FindWhyNotWritable(table);
         var hasValues = whyNotWritable is null && table.Size <= MaxSize;
         var rows = await TableRows.ReadAsync(session, table, hasValues, cancellationToken).ConfigureAwait(false);
         if (!table.IsSequence || !hasValues || Math.Abs(GetIncrement(table, rows[0])) == 1)
@@ -71,6 +72,14 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
         var obstacle = whyNotWritable ?? (missing.Count > 0 && !hasValues ? "it is too large to keep in memory" : null);
         return new TableChange(this, missing, deletes.Concat(TableRows.GetInserts(table, table.Name.Quoted, missing)), obstacle);
     }
+
+    private static string? FindWhyNotWritable(Table table) => table switch
+    {
+        { Name.Database: "mysql" } => "the server's accounts, routines, events or settings are stored there",
+        { IsVersioned: true } => "it is system-versioned",
+        { Engine: not ("InnoDB" or "Aria" or "MyISAM" or "MEMORY") } => $"its engine is {table.Engine}",
+        _ => null,
+    };
 
     private static decimal GetIncrement(Table sequence, Row row) => decimal.Parse(
         Encoding.ASCII.GetString(row.Values[sequence.Columns.Index().First(column => column.Item.Name == "increment").Index]!),

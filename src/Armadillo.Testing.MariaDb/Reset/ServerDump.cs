@@ -27,7 +27,8 @@ internal static partial class ServerDump
         SHOW REPLICA STATUS;
         """;
 
-    public static async Task<IReadOnlyList<string>> CreateAsync(ServerContext server, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<string>> CreateAsync(
+        ServerContext server, IReadOnlyList<Table> excluded, CancellationToken cancellationToken)
     {
         var clients = new ClientPrograms(server);
 
@@ -40,7 +41,7 @@ internal static partial class ServerDump
         string[] arguments =
         [
             "--routines", "--events", "--triggers", "--hex-blob", .. history, "--skip-extended-insert", "--compact", "--skip-lock-tables",
-            "--force", .. scope,
+            "--force", .. excluded.Select(table => $"--ignore-table={table.Name}"), .. scope,
         ];
         var dump = await clients.RunAsync(new ClientCommand(server.Product.Dump, arguments), cancellationToken).ConfigureAwait(false);
         var queries = new ClientCommand(server.Product.Client, ["--batch", "--skip-column-names"])

@@ -12,10 +12,17 @@ internal abstract class SqlBaseline(Topology topology, ServerContext server, Tim
     protected const int MaxPasses = 3;
 
     private volatile bool _isOutdated;
+    private SavedDatabases _captured = null!;
 
     public sealed override bool IsOutdated => _isOutdated;
 
+    public sealed override string AdviceOnLostObjects =>
+        $"If it creates its tables late or at first use, set {nameof(MariaDbSpec.KeepNewObjects)} = true in the {nameof(MariaDbSpec)}.";
+
     protected ServerContext Server => server;
+
+    /// <summary>The databases at the baseline, with the new tables that have been kept since.</summary>
+    protected SavedDatabases Databases { get; private set; } = null!;
 
     protected BaselineSession Connection { get; } = new(server);
 
@@ -39,7 +46,7 @@ internal abstract class SqlBaseline(Topology topology, ServerContext server, Tim
     }
 
     public sealed override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
-        ServerDump.CreateAsync(server, cancellationToken);
+        ServerDump.CreateAsync(server, Databases?.Rows.Excluded ?? [], cancellationToken);
 
     public ValueTask DisposeAsync() => Connection.DisposeAsync();
 
@@ -50,6 +57,36 @@ internal abstract class SqlBaseline(Topology topology, ServerContext server, Tim
     }
 
     protected abstract Task CaptureAsync(SqlSession session, CancellationToken cancellationToken);
+
+    protected async Task CaptureDatabasesAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        Databases = _captured = await SavedDatabases.CaptureAsync(session, server, cancellationToken).ConfigureAwait(false);
+        Warn(server.Exclusions.DescribeUnmatched(
+            [.. Databases.Rows.Excluded.SelectMany(table => new[] { table.Name.Name, $"{table.Name}" })]));
+        if (Databases.Rows.Tables.Any(saved => saved.Table.Name.Name.Equals("qrtz_triggers", StringComparison.OrdinalIgnoreCase)))
+        {
+            Warn($"{Instance.Name} has the tables of Quartz, whose jobs stop running when they are reset. "
+                + $"Set {nameof(MariaDbSpec.ExcludeFromReset)} = [\"qrtz_*\"] in the {nameof(MariaDbSpec)}.");
+        }
+    }
+
+    /// <summary>The slow path removes the tables that were kept.</summary>
+    protected void ForgetKeptTables() => Databases = _captured;
+
+    /// <summary>Compares the definitions with the baseline. New tables join the baseline if the spec says so.</summary>
+    /// <returns>Why the slow path is needed; <see langword="null"/> when it is not.</returns>
+    protected async Task<string?> CompareDefinitionsAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        var definitions = await Retry.RunAsync(() => Definitions.ReadAsync(session, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+        if (server.KeepsNewObjects && definitions.FindOnlyNewTables(Databases.Definitions) is [_, ..] added)
+        {
+            Databases = await Databases.AddNewTablesAsync(session, server, definitions, cancellationToken).ConfigureAwait(false);
+            NoteKept(added);
+        }
+
+        return definitions.DescribeDifference(Databases.Definitions);
+    }
 
     /// <summary>Ends the connections of tests that keep a lock.</summary>
     /// <returns>Why the slow path is needed; <see langword="null"/> when it is not.</returns>

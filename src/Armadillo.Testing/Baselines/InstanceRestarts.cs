@@ -38,7 +38,11 @@ internal sealed class InstanceRestarts(Topology topology)
                     await instance.Parts.Start.RunAsync(onLaunched: null, crashEndsWaits: false, cancellationToken).ConfigureAwait(false);
                 }
 
-                await (server?.RestoreAsync(cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+                if (server is not null)
+                {
+                    server.ForgetKeptObjects();
+                    await server.RestoreAsync(cancellationToken).ConfigureAwait(false);
+                }
             })).ConfigureAwait(false);
         }
     }

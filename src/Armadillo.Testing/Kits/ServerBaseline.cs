@@ -128,6 +128,9 @@ public abstract class ServerBaseline
         }
     }
 
+    /// <summary>The slow path removes them, so they are new again when an application creates them.</summary>
+    internal void ForgetKeptObjects() => _keptObjects.Clear();
+
     /// <summary>Returns whether the reset has kept new objects since the last call.</summary>
     internal bool TakeHasGrown() => Interlocked.Exchange(ref _hasGrown, false);
 

@@ -77,8 +77,11 @@ public sealed class RunningApplicationTests
 
         for (var test = 0; test < 15; test++)
         {
-            Assert.Equal("", await tests.RunAsync(() =>
-                tests.Fixture.Topology.WaitAsync(application.NewLogLine("pg_sleep"), application, TimeSpan.FromMinutes(1))));
+            var output = await tests.RunAsync(() =>
+                tests.Fixture.Topology.WaitAsync(application.NewLogLine("pg_sleep"), application, TimeSpan.FromMinutes(1)));
+
+            // The output of the first test says how the wait for the baseline has judged the job.
+            Assert.DoesNotMatch(test == 0 ? "slow path|restart|fresh topology" : ".", output);
         }
     }
 

@@ -1,0 +1,81 @@
+using System.Globalization;
+using Armadillo.Testing.MariaDb;
+using Microsoft.Extensions.DependencyInjection;
+using MySqlConnector;
+
+namespace Armadillo.Testing.Applications.Tests;
+
+public sealed class MariaDbApplicationTests
+{
+    private const string Schema = """
+        CREATE TABLE jobs (id int PRIMARY KEY, done bool); INSERT INTO jobs SELECT seq, false FROM seq_0_to_149;
+        CREATE TABLE leases (renewed datetime(6)); INSERT INTO leases VALUES (now(6));
+        CREATE TABLE log (id int);
+        CREATE SEQUENCE numbers; CREATE TABLE qrtz_triggers (id int DEFAULT nextval(numbers));
+        """;
+
+    [Fact]
+    public async Task Excluded_tables_stay_and_new_ones_are_emptied_until_the_slow_path_removes_them()
+    {
+        const string Create = "CREATE TABLE late (id int PRIMARY KEY AUTO_INCREMENT); INSERT INTO late VALUES (), ()";
+        await using var system = new TestSystem(
+            new MariaDbSpec { Migrations = [SqlMigration.FromSql(Schema)], ExcludeFromReset = ["QRTZ_*"], KeepNewObjects = true });
+        await system.CaptureBaselineAsync();
+
+        await RunAsync(system, $"INSERT INTO qrtz_triggers VALUES (); DELETE FROM jobs; {Create}");
+        await system.ResetAsync();
+
+        Assert.Equal("150", await RunAsync(system, "SELECT count(*) FROM jobs"));
+        Assert.Equal("1", await RunAsync(system, "INSERT INTO late VALUES () RETURNING id"));
+        Assert.Equal("1,2", await RunAsync(system, "INSERT INTO qrtz_triggers VALUES (); SELECT group_concat(id) FROM qrtz_triggers"));
+
+        await RunAsync(system, "DROP TABLE log");
+        await system.ResetAsync();
+        await RunAsync(system, Create);
+        await system.ResetAsync();
+
+        Assert.Equal("0", await RunAsync(system, "SELECT count(*) FROM late"));
+    }
+
+    [Fact]
+    public async Task A_wait_outlasts_a_backlog_but_not_a_heartbeat_and_names_an_open_transaction()
+    {
+        await using var system = new PatientMariaDb();
+        await system.StartAsync();
+        await using var heartbeat = new BackgroundLoop(_ => RunAsync(system, "UPDATE leases SET renewed = now(6); DELETE FROM log"));
+        await using var worker = new BackgroundLoop(id => RunAsync(system, $"UPDATE jobs SET done = true WHERE id = {id}"), count: 150);
+
+        await system.WaitUntilIdleAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal("0", await RunAsync(system, "SELECT count(*) FROM jobs WHERE NOT done"));
+
+        await using var connection = await OpenAsync(system);
+        await using var update = new MySqlCommand("BEGIN; UPDATE jobs SET done = false", connection);
+        await update.ExecuteNonQueryAsync();
+
+        var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => system.WaitUntilIdleAsync(TimeSpan.FromSeconds(3)));
+
+        Assert.Contains("mariadb: a transaction is open in database app", error.Message, StringComparison.Ordinal);
+    }
+
+    private static async Task<MySqlConnection> OpenAsync(SystemFixture system)
+    {
+        var connection = new MySqlConnection($"{system["mariadb"].Access["connectionString"]};Pooling=false");
+        await connection.OpenAsync();
+        return connection;
+    }
+
+    private static async Task<string?> RunAsync(SystemFixture system, string sql)
+    {
+        await using var connection = await OpenAsync(system);
+        await using var command = new MySqlCommand(sql, connection);
+        return Convert.ToString(await command.ExecuteScalarAsync(), CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>The quiet period is long, so that a stalled test machine does not look like a finished worker.</summary>
+    private sealed class PatientMariaDb() : SystemFixture(new MariaDbSpec { Migrations = [SqlMigration.FromSql(Schema)] })
+    {
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(options => options.QuietPeriod = TimeSpan.FromSeconds(1));
+    }
+}

@@ -4,6 +4,7 @@ using Armadillo.Testing.MariaDb.Accounts;
 using Armadillo.Testing.MariaDb.Clients;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MariaDb.Wire;
 
 namespace Armadillo.Testing.MariaDb.Launch;
 
@@ -36,6 +37,7 @@ internal sealed class ServerLaunch(ServerOptions options)
         return server with
         {
             Scheme = "mysql",
+            CreateProtocol = static () => new MariaDbProtocol(),
             Questions = answers => answers.Count == 0 ? questions : [],
             Arguments = plan =>
             [

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.MongoDb.Protocol;
+using Armadillo.Testing.MongoDb.Wire;
 
 namespace Armadillo.Testing.MongoDb.Specs;
 
@@ -50,6 +51,7 @@ internal static class MongoDbTopologyBuilder
             Program = spec.Executable ?? "mongod",
             Container = spec.Image is null ? null : new ContainerSpec(spec.Image),
             Scheme = "mongodb",
+            CreateProtocol = static () => new MongoProtocol(),
             Arguments = plan => GetArguments(spec, plan.Self),
             Access = plan => GetAccess(spec, plan),
             Readiness = isListening.Then(spec.Members == 1 ? ReplicaSet.FormedAlone : Condition.Tcp()),

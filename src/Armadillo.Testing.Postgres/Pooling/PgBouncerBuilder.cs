@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Programs;
+using Armadillo.Testing.Postgres.Wire;
 
 namespace Armadillo.Testing.Postgres.Pooling;
 
@@ -30,6 +31,7 @@ internal static class PgBouncerBuilder
             Role = Role,
             Program = program,
             Scheme = "postgresql",
+            CreateProtocol = static () => new PostgresProtocol(),
             Container = image is null ? null : new ContainerSpec(image) { User = ContainerUser.Find(systemUser) },
             Arguments = plan => [.. leadingArguments, GetPath(plan, "pgbouncer.ini")],
             WithheldVariables = ShellVariables.Names,

@@ -4,8 +4,9 @@ using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Databases;
-using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Postgres.Pooling;
+using Armadillo.Testing.Postgres.Programs;
+using Armadillo.Testing.Postgres.Wire;
 
 namespace Armadillo.Testing.Postgres.Specs;
 
@@ -136,6 +137,7 @@ internal static partial class PostgresTopologyBuilder
             Role = Role,
             Program = program,
             Scheme = "postgresql",
+            CreateProtocol = static () => new PostgresProtocol(),
             Container = spec.Image is null ? null : new ContainerSpec(spec.Image) { User = user?.ToContainerUser() },
             Arguments = plan => [.. leadingArguments, .. installation is null ? Array.Empty<string>() : ["-D", plan.Self.Directories.Data], "-c", $"config_file={GetConfigurationPath(plan)}"],
             WithheldVariables = ShellVariables.Names,

@@ -3,6 +3,7 @@ using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Leases;
 using Armadillo.Testing.RabbitMq.Protocol;
+using Armadillo.Testing.RabbitMq.Wire;
 
 namespace Armadillo.Testing.RabbitMq.Specs;
 
@@ -76,6 +77,7 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         Container = spec.Image is null ? null : new ContainerSpec(spec.Image),
         Ports = [PortSpec.Main, new(Management), new(Distribution), new(PortMapper), .. _plugins.Ports],
         Scheme = "amqp",
+        CreateProtocol = static () => new AmqpProtocol(),
         Environment = plan => GetEnvironment(plan).Concat(GetLoginEnvironment(plan)),
 
         // Those of the user's shell are for another server.

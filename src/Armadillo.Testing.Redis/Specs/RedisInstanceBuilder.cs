@@ -5,6 +5,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Leases;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Redis.Replication;
+using Armadillo.Testing.Redis.Wire;
 
 namespace Armadillo.Testing.Redis.Specs;
 
@@ -77,6 +78,7 @@ internal static partial class RedisInstanceBuilder
         return instance with
         {
             Scheme = RedisInstances.Scheme,
+            CreateProtocol = static () => new RedisProtocol(),
             Questions = answers => answers.Count > 0 ? []
                 : spec.Image is null ? [new ProgramQuestion(executable, "--version")]
                 : [new ProgramQuestion(executable, "--version"), ImageModules.Question],

@@ -26,11 +26,21 @@ public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
     /// <inheritdoc cref="DotnetApplicationSpec.ObserveActivities"/>
     public bool ObserveActivities { get; init; }
 
+    /// <summary>Whether sweeps see the connections of the whole system, as with <see cref="ObserveConnectionsAttribute"/>. Default: no.</summary>
+    public bool ObserveConnections { get; init; }
+
     /// <summary>Changes the resulting instance: limits, health, stop signal. Default: unchanged.</summary>
     public Func<InstanceSpec, InstanceSpec> Adjust { get; init; } = static instance => instance;
 
     /// <inheritdoc/>
-    public TopologySpec ToTopologySpec() => new() { Name = Name, Source = this, Instances = [ToInstanceSpec()] };
+    public TopologySpec ToTopologySpec() => new()
+    {
+        Name = Name,
+        Source = this,
+        Instances = [ToInstanceSpec()],
+        AllowLinkFaults = ObserveConnections,
+        ObservesConnections = ObserveConnections,
+    };
 
     /// <summary>Whether both describe the same application.</summary>
     public bool Equals(ApplicationSpec<TProgram>? other) => Fingerprint.AreEqual(this, other);

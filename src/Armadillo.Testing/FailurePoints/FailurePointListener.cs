@@ -16,10 +16,12 @@ internal sealed class FailurePointListener : IDisposable
 
     public FailurePointListener() => _listener.Start();
 
+    public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+
     /// <summary>What tells the application where to connect.</summary>
     public IEnumerable<KeyValuePair<string, string>> Variables =>
     [
-        new(TestHostClient.PortVariable, ((IPEndPoint)_listener.LocalEndpoint).Port.ToString(CultureInfo.InvariantCulture)),
+        new(TestHostClient.PortVariable, Port.ToString(CultureInfo.InvariantCulture)),
         new(TestHostClient.SecretVariable, _secret),
     ];
 

@@ -301,6 +301,12 @@ public abstract partial class TopologyFixture<TSpec> : ITopologyFixture, IAsyncD
             collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowLinkFaults = true);
         }
 
+        if (GetType().IsDefined(typeof(ObserveConnectionsAttribute), inherit: true))
+        {
+            collection.Configure<ArmadilloOptions>(static options =>
+                (options.Lifecycle.AllowLinkFaults, options.Lifecycle.ObservesConnections) = (true, true));
+        }
+
         if (GetType().IsDefined(typeof(AllowDiskFaultsAttribute), inherit: true))
         {
             collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowDiskFaults = true);

@@ -25,10 +25,18 @@ internal sealed class InstanceFailurePoints : IFailurePointTarget
 
     public string Advice => _parts.Plan.Spec.ObservesActivities ? "" : "Its activities are failure points only with ObserveActivities.";
 
+    /// <summary>Where the last launch asks the test host; null without failure points.</summary>
+    public int? ListenerPort { get; private set; }
+
     public TimeProvider Time => _parts.Host.Time;
 
     /// <summary>Returns the listener for the next launch; null when the instance has no failure points.</summary>
-    public FailurePointListener? Listen() => _parts.Plan.Spec.HasFailurePoints ? new FailurePointListener() : null;
+    public FailurePointListener? Listen()
+    {
+        var listener = _parts.Plan.Spec.HasFailurePoints ? new FailurePointListener() : null;
+        ListenerPort = listener?.Port;
+        return listener;
+    }
 
     /// <summary>Returns the environment of a launch with what activates the failure points.</summary>
     public IReadOnlyDictionary<string, string> Activate(IReadOnlyDictionary<string, string> environment, FailurePointListener? listener)

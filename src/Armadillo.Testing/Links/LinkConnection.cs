@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Links;
 
@@ -7,7 +8,7 @@ namespace Armadillo.Testing.Links;
 /// One connection through a link. When one end closes its direction or resets the connection, the other end sees that at the same
 /// position in the stream.
 /// </summary>
-internal sealed class LinkConnection
+internal sealed class LinkConnection : ITapOwner
 {
     private readonly LinkLoop _loop;
     private readonly LinkTimers _timers;
@@ -36,6 +37,7 @@ internal sealed class LinkConnection
         _requests = new LinkPipe(LinkDirections.Requests, _faults, loop);
         _responses = new LinkPipe(LinkDirections.Responses, _faults, loop);
         _client = loop.Add(client, () => Advance(_requests), () => Advance());
+        Tap = target.IsObserved ? new ConnectionTap(target, target.Protocol?.CreateReader() ?? new HttpReader(), this) : null;
     }
 
     private enum Phase
@@ -55,8 +57,11 @@ internal sealed class LinkConnection
 
     public IPEndPoint CallerAddress { get; }
 
+    /// <summary>Reads its traffic; null when its port is not observed.</summary>
+    public ConnectionTap? Tap { get; }
+
     /// <summary>Whether it waits for <see cref="SetCaller"/>.</summary>
-    public bool NeedsCaller => _undecidedFaults.Count > 0 && _phase != Phase.Closed;
+    public bool NeedsCaller => (_undecidedFaults.Count > 0 || Tap is { NeedsCaller: true }) && _phase != Phase.Closed;
 
     /// <summary>Whether it waits for the server to close, after <see cref="DiscardHeldData"/>.</summary>
     public bool IsDraining => _phase == Phase.Draining;
@@ -78,6 +83,13 @@ internal sealed class LinkConnection
     {
         faults.ForEach(fault => Consider(fault, isNew: true));
         Advance(_requests);
+    }
+
+    /// <summary>Shows its traffic to another gate, or to none.</summary>
+    public void SetGate(IWireGate? gate)
+    {
+        Tap?.SetGate(gate);
+        Advance();
     }
 
     /// <summary>Applies a fault that has just begun, if the connection is in its scope.</summary>
@@ -107,6 +119,7 @@ internal sealed class LinkConnection
     public void SetCaller(LinkCaller caller)
     {
         _caller = caller;
+        Tap?.Caller = caller;
         var undecidedFaults = _undecidedFaults.ToList();
         _undecidedFaults.Clear();
         undecidedFaults.ForEach(undecided => Consider(undecided.Fault, undecided.IsNew));
@@ -152,11 +165,20 @@ internal sealed class LinkConnection
         {
             _phase = Phase.Closed;
             _timer?.Dispose();
+            Tap?.OnClosed();
             _loop.Close(_server, reset);
             _loop.Close(_client, reset);
             _onClosed(this);
         }
     }
+
+    void ITapOwner.Forward(LinkDirections direction, LinkChunkKind kind, ReadOnlySpan<byte> data) => Forward(direction, kind, data);
+
+    void ITapOwner.Advance() => Advance();
+
+    void ITapOwner.Break() => Close(reset: true);
+
+    IDisposable ITapOwner.StartTimer(TimeSpan delay, Action action) => _timers.Start(delay, () => _loop.Post(action));
 
     private void Consider(LinkFault fault, bool isNew)
     {
@@ -254,12 +276,12 @@ internal sealed class LinkConnection
 
     private void Receive(LinkPipe? pipe)
     {
-        if (pipe is not { WantsToRead: true } || (pipe == _requests && _phase == Phase.Draining))
+        if (pipe is null || !WantsToRead(pipe) || (pipe == _requests && _phase == Phase.Draining))
         {
             return;
         }
 
-        var (sender, receiver) = pipe == _requests ? (_client, ConnectedServer) : (_server!, _client);
+        var sender = pipe == _requests ? _client : _server!;
         var count = sender.Socket.Receive(_loop.Buffer.AsSpan(), SocketFlags.None, out var error);
         if (error == SocketError.WouldBlock)
         {
@@ -269,7 +291,7 @@ internal sealed class LinkConnection
         var data = _loop.Buffer.AsSpan(0, error == SocketError.Success ? count : 0);
         if (data.IsEmpty)
         {
-            pipe.Add(error == SocketError.Success ? LinkChunkKind.End : LinkChunkKind.Reset, data, receiver);
+            Admit(pipe, error == SocketError.Success ? LinkChunkKind.End : LinkChunkKind.Reset, data);
             return;
         }
 
@@ -286,7 +308,34 @@ internal sealed class LinkConnection
         }
 
         LastResponse = pipe == _responses && LastLateRequest is not null ? TimeProvider.System.GetTimestamp() : LastResponse;
-        pipe.Add(LinkChunkKind.Data, data, receiver);
+        Admit(pipe, LinkChunkKind.Data, data);
+    }
+
+    private bool WantsToRead(LinkPipe pipe) =>
+        pipe.WantsToRead && (Tap is null || (pipe == _requests ? Tap.WantsRequests : Tap.WantsResponses));
+
+    private void Admit(LinkPipe pipe, LinkChunkKind kind, ReadOnlySpan<byte> data)
+    {
+        if (Tap is null)
+        {
+            Forward(pipe.Direction, kind, data);
+        }
+        else
+        {
+            Tap.Add(pipe.Direction, kind, data);
+        }
+    }
+
+    private void Forward(LinkDirections direction, LinkChunkKind kind, ReadOnlySpan<byte> data)
+    {
+        if (direction == LinkDirections.Requests)
+        {
+            _requests.Add(kind, data, ConnectedServer);
+        }
+        else
+        {
+            _responses.Add(kind, data, _client);
+        }
     }
 
     private void Deliver()
@@ -332,9 +381,9 @@ internal sealed class LinkConnection
     private void Wait()
     {
         var isPaused = NeedsCaller;
-        _client.WantsToRead = !isPaused && _requests.WantsToRead;
+        _client.WantsToRead = !isPaused && WantsToRead(_requests);
         _client.WantsToWrite = !isPaused && _responses.WantsToWrite;
-        _server?.WantsToRead = !isPaused && !_server.IsConnecting && _responses.WantsToRead;
+        _server?.WantsToRead = !isPaused && !_server.IsConnecting && WantsToRead(_responses);
         _server?.WantsToWrite = !isPaused && _requests.WantsToWrite;
 
         var (request, response) = (_requests.NextDue, _responses.NextDue);

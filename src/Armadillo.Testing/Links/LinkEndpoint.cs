@@ -1,4 +1,5 @@
 using System.Net;
+using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Links;
 
@@ -18,6 +19,12 @@ internal sealed record LinkTarget(string Server, int Port, IPEndPoint Address)
 {
     /// <summary>Whether tests are given this port; otherwise other instances are.</summary>
     public bool IsForTests { get; init; }
+
+    /// <summary>Whether its connections are read, for sweeps.</summary>
+    public bool IsObserved { get; init; }
+
+    /// <summary>What a kit says that the port speaks. Default: HTTP is tried.</summary>
+    public IWireProtocol? Protocol { get; init; }
 }
 
 /// <summary>Who has opened a connection.</summary>

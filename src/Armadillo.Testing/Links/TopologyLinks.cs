@@ -31,6 +31,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     private Task _lastLookup = Task.CompletedTask;
     private long _connectionCount;
+    private IWireGate? _gate;
     private volatile IReadOnlyList<LinkFault> _publishedFaults = [];
     private volatile LinkLoop? _loop;
 
@@ -47,6 +48,28 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     /// <summary>Number of open connections.</summary>
     public int ConnectionCount => _loop?.Invoke(() => _connections.Count) ?? 0;
+
+    /// <summary>The observed connections that are open. Only the loop may use them.</summary>
+    public List<ConnectionTap> Taps => [.. _connections.Keys.Select(connection => connection.Tap).OfType<ConnectionTap>()];
+
+    /// <summary>Runs a command on the loop, where gates and taps live.</summary>
+    /// <returns>Its result; the default when the links have closed.</returns>
+    public T? Invoke<T>(Func<T> command) => _loop is { } loop ? loop.Invoke(command) : default;
+
+    /// <summary>Shows the observed connections to a gate, or to none. The task ends when the gate knows the callers it needs.</summary>
+    /// <exception cref="InvalidOperationException">Another gate is in place.</exception>
+    public Task SetGateAsync(IWireGate? gate) => _loop?.Invoke(() =>
+    {
+        if (gate is not null && _gate is not null)
+        {
+            throw new InvalidOperationException("Another sweep is running on these servers. Await one sweep before you start the next.");
+        }
+
+        _gate = gate;
+        var connections = ListConnections();
+        connections.ForEach(connection => connection.SetGate(gate));
+        return IdentifyAsync(connections);
+    }) ?? Task.CompletedTask;
 
     /// <summary>Starts to accept connections for all instances.</summary>
     /// <exception cref="PortException">A process outside of this library has taken the port.</exception>
@@ -234,6 +257,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     {
         var connection = new LinkConnection(socket, target, _loop!, _timers, closed => _connections.Remove(closed));
         _connections[connection] = _connectionCount++;
+        connection.Tap?.SetGate(_gate);
         connection.Open(_faults);
         if (connection.NeedsCaller)
         {

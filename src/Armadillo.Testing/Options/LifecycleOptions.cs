@@ -40,6 +40,9 @@ public sealed class LifecycleOptions
     /// <summary>Turns on <see cref="TopologySpec.AllowLinkFaults"/> for every spec. Default: no.</summary>
     public bool AllowLinkFaults { get; set; }
 
+    /// <summary>Whether the links read the traffic, for sweeps. It needs <see cref="AllowLinkFaults"/>.</summary>
+    internal bool ObservesConnections { get; set; }
+
     /// <summary>
     /// Whether the data directory of each server process is on a disk of its own, which a test can fill. The disk is a tmpfs, so the data
     /// takes memory. Where that is not possible the servers start as usual, and tests that fill a disk are skipped. Default: no.
@@ -70,6 +73,7 @@ public sealed class LifecycleOptions
     internal TopologySpec ApplyTo(TopologySpec spec) => !ChangesSpecs ? spec : spec with
     {
         AllowLinkFaults = spec.AllowLinkFaults || AllowLinkFaults,
+        ObservesConnections = spec.ObservesConnections || ObservesConnections,
         StartTimeout = StartTimeout is { } timeout && timeout * spec.Instances.Count > spec.StartTimeout ? timeout * spec.Instances.Count : spec.StartTimeout,
         Instances = AddRecorder([.. spec.Instances.Select(instance => ApplyTimesTo(Wrap(instance)))]),
     };

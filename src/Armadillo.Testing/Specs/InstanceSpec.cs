@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Armadillo.Testing.Identity;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
@@ -69,6 +70,9 @@ public sealed record InstanceSpec
 
     /// <summary>Scheme of <see cref="Instance.Endpoint"/>. Default: <c>http</c> when the readiness condition is an HTTP request, else <c>tcp</c>.</summary>
     public string? Scheme { get; init; }
+
+    /// <summary>Creates the protocol of its first port, which sweeps read. Called once for each instance. Default: HTTP/1.1 is tried.</summary>
+    public Func<IWireProtocol>? CreateProtocol { get; init; }
 
     /// <summary>Dependencies that must be ready before the launch. Default: none.</summary>
     public IReadOnlyList<Dependency> DependsOn { get; init; } = [];

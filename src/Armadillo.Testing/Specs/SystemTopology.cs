@@ -21,6 +21,7 @@ internal static class SystemTopology
             CollectDiagnostics = parts.Any(part => part.CollectDiagnostics is not null) ? (directory, instances, token) => CollectAsync(parts, directory, instances, token) : null,
             ServerDescription = string.Join(", ", parts.Select(Describe)),
             AllowLinkFaults = parts.Any(part => part.AllowLinkFaults),
+            ObservesConnections = parts.Any(part => part.ObservesConnections),
             ListenAddress = parts.Count == 0 ? "127.0.0.1" : parts[0].ListenAddress,
             Parts = parts,
         };

@@ -57,6 +57,9 @@ public sealed record TopologySpec
     /// </summary>
     public bool AllowLinkFaults { get; init; }
 
+    /// <summary>Whether the links read the traffic, for sweeps. It needs <see cref="AllowLinkFaults"/>.</summary>
+    internal bool ObservesConnections { get; init; }
+
     /// <summary>The address of this machine on which all servers listen, for example <c>::1</c>. Default: <c>127.0.0.1</c>. Link faults need the default.</summary>
     public string ListenAddress { get; init; } = "127.0.0.1";
 

@@ -1,21 +1,27 @@
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Sweeps;
 
 namespace Armadillo.Testing.FailurePoints;
 
-/// <summary>Crashes an application at every point of an action.</summary>
+/// <summary>Runs an action again and again, with a failure at each of its points.</summary>
 public static class SweepExtensions
 {
     /// <summary>
-    /// Runs the action once and records the failure points that it passes. Then, for each of them: resets the servers, runs the action,
-    /// crashes the application there, restarts it, and waits until the invariant holds.
+    /// Records the points of an action. Then, for each of them: resets the servers, runs the action, crashes the application there,
+    /// restarts it, and checks the invariant.
     /// </summary>
+    /// <remarks>
+    /// With <see cref="ObserveConnectionsAttribute"/> on the fixture, the points are the lasting effects of the application, and the
+    /// invariant is checked when the system is idle. Without it, they are the activities that carry the trace id of the action. Marked
+    /// failure points take part in both.
+    /// </remarks>
     /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
     /// <param name="fixture">The fixture, which is reset.</param>
-    /// <param name="application">The application, usually with <c>ObserveActivities</c> in its spec.</param>
-    /// <param name="action">Makes it work, for example with a request. Only work that carries the action's trace id is swept.</param>
+    /// <param name="application">The application.</param>
+    /// <param name="action">Makes the application work, for example with a request. It may throw when the application crashes.</param>
     /// <param name="invariant">Throws while the data is inconsistent, for example with an assertion. It is called repeatedly.</param>
     /// <param name="options">Default: crash at all points.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">Cancels the sweep.</param>
     /// <returns>The points that were tried.</returns>
     /// <exception cref="SweepException">A point breaks the invariant, the action passes none, or other ones each time.</exception>
     public static Task<IReadOnlyList<string>> SweepAsync<TSpec>(
@@ -27,10 +33,88 @@ public static class SweepExtensions
         CancellationToken cancellationToken = default)
         where TSpec : ITopologySpec, new()
     {
-        ArgumentNullException.ThrowIfNull(fixture);
         ArgumentNullException.ThrowIfNull(application);
         ArgumentNullException.ThrowIfNull(action);
-        ArgumentNullException.ThrowIfNull(invariant);
-        return new CrashSweep(fixture.ResetAsync, application, action, invariant, options ?? new(), cancellationToken).RunAsync();
+        options ??= new SweepOptions();
+        var host = CreateHost(fixture, invariant, options.Arrange, options.Output, cancellationToken);
+        var spec = application.Plan.Spec;
+        if (!host.Topology.Plan.Spec.ObservesConnections && !spec.HasFailurePoints)
+        {
+            throw new InvalidOperationException($"{application.Name} has no failure points, and its connections are not observed. "
+                + "Put [ObserveConnections] on the class of the fixture.");
+        }
+
+        if (!host.Topology.Plan.Spec.ObservesConnections || options.Throw || (spec.ObservesActivities && NamesActivity(options.Only)))
+        {
+            return new ActivitySweep(host, application, action, options).RunAsync();
+        }
+
+        return EffectSweep.RunAsync(host, new EffectSweepRequest(application, action, options, IsCrash: true));
     }
+
+    /// <summary>
+    /// Records the lasting effects of an action. Then, for each of them: resets the servers, runs the action, lets the effect happen,
+    /// breaks the connection before the response arrives, and checks the invariant when the system is idle. The fixture needs
+    /// <see cref="ObserveConnectionsAttribute"/>.
+    /// </summary>
+    /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
+    /// <param name="fixture">The fixture, which is reset.</param>
+    /// <param name="action">Makes the application work, for example with a request. It may throw when the connection breaks.</param>
+    /// <param name="invariant">Throws while the data is inconsistent, for example with an assertion. It is called repeatedly.</param>
+    /// <param name="options">Default: all points.</param>
+    /// <param name="application">
+    /// The application whose responses are lost. Default: the test process, which includes a <c>WebApplicationFactory</c>.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the sweep.</param>
+    /// <returns>The points that were tried.</returns>
+    /// <exception cref="SweepException">A point breaks the invariant, the action has no effect, or other ones each time.</exception>
+    /// <exception cref="InvalidOperationException">The fixture does not observe its connections.</exception>
+    public static Task<IReadOnlyList<string>> SweepLostResponsesAsync<TSpec>(
+        this TopologyFixture<TSpec> fixture,
+        Func<CancellationToken, Task> action,
+        Func<CancellationToken, Task> invariant,
+        SweepOptions? options = null,
+        Instance? application = null,
+        CancellationToken cancellationToken = default)
+        where TSpec : ITopologySpec, new()
+    {
+        ArgumentNullException.ThrowIfNull(action);
+        options ??= new SweepOptions();
+        if (options.Throw)
+        {
+            throw new ArgumentException($"{nameof(SweepOptions.Throw)} has no effect on a sweep of lost responses.", nameof(options));
+        }
+
+        var host = CreateHost(fixture, invariant, options.Arrange, options.Output, cancellationToken);
+        return EffectSweep.RunAsync(host, new EffectSweepRequest(application, action, options, IsCrash: false));
+    }
+
+    internal static SweepHost CreateHost<TSpec>(
+        TopologyFixture<TSpec> fixture,
+        Func<CancellationToken, Task> invariant,
+        Func<CancellationToken, Task>? arrange,
+        Action<string>? output,
+        CancellationToken cancellationToken)
+        where TSpec : ITopologySpec, new()
+    {
+        ArgumentNullException.ThrowIfNull(fixture);
+        ArgumentNullException.ThrowIfNull(invariant);
+        var topology = fixture.Topology;
+        var write = output ?? ((ITopologyFixture)fixture).TestBed!.Reports.WriteToTests;
+        return new SweepHost(topology, fixture.ResetAsync, write, cancellationToken)
+        {
+            Invariant = invariant,
+            Arrange = arrange,
+            WriteProgress = output,
+        };
+    }
+
+    /// <summary>The name of an activity's point is a phase, a source and a number, such as <c>after Npgsql #1</c>.</summary>
+    private static bool NamesActivity(string? point) => point?.Split(' ') switch
+    {
+        ["before", ..] => true,
+        ["after", _, "#1"] => true,
+        ["after", var source, ['#', ..]] => source.Any(char.IsUpper) && source.Any(char.IsLower),
+        _ => false,
+    };
 }

@@ -28,7 +28,7 @@ internal sealed class InstanceChanges(TopologyParts parts) : IDisposable
         _addedLeases[instance] = leases;
         try
         {
-            parts.Links?.Add(TopologyParts.AsLinkEndpoint(instance));
+            parts.Links?.Add(parts.AsLinkEndpoint(instance));
             await parts.Containers.PrepareAsync([plan], line => parts.Events.Append(new Note(line)), cancellationToken).ConfigureAwait(false);
             await parts.Disks.PrepareAsync([plan], cancellationToken).ConfigureAwait(false);
             await instance.Parts.Start.RunAsync(onLaunched: null, crashEndsWaits: false, cancellationToken).ConfigureAwait(false);

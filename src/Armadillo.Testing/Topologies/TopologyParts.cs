@@ -112,16 +112,22 @@ internal sealed class TopologyParts : IDisposable
     /// <summary>Which server runs, for reports.</summary>
     public string ServerDescription => Plan.Spec.ServerDescription ?? string.Join(", ", Plan.Instances.Select(Describe).Distinct(StringComparer.Ordinal));
 
-    public static LinkEndpoint AsLinkEndpoint(Instance instance)
+    public LinkEndpoint AsLinkEndpoint(Instance instance)
     {
         var allocation = instance.Plan.Allocation;
+        var protocol = Plan.Spec.ObservesConnections ? instance.Plan.Spec.CreateProtocol?.Invoke() : null;
         var targets = GetTargets(allocation.PeerPorts, isForTests: false).Concat(GetTargets(allocation.ClientPorts, isForTests: true));
         return new LinkEndpoint(instance.Name, [.. targets], () => instance.LastProcess, () => instance.IsLaunching);
 
         IEnumerable<LinkTarget> GetTargets(IEnumerable<KeyValuePair<string, int>> linkPorts, bool isForTests) =>
             from port in linkPorts.Except(allocation.Ports)
             let address = new IPEndPoint(IPAddress.Loopback, allocation.GetPort(port.Key))
-            select new LinkTarget(instance.Name, port.Value, address) { IsForTests = isForTests };
+            select new LinkTarget(instance.Name, port.Value, address)
+            {
+                IsForTests = isForTests,
+                IsObserved = Plan.Spec.ObservesConnections,
+                Protocol = port.Key == allocation.Ports[0].Key ? protocol : null,
+            };
     }
 
     /// <summary>Adds an instance that has not been started.</summary>

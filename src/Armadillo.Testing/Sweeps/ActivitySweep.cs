@@ -1,32 +1,26 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
-using Armadillo.Testing.Callbacks;
+using System.Text;
 using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>
-/// One sweep. A point is the n-th hit of its group within the trace of the action, so background work does not shift it.
+/// A sweep whose points are activities and marked failure points. A point is the n-th hit of its group within the trace of the action, so
+/// background work does not shift it.
 /// </summary>
-internal sealed class CrashSweep(
-    Func<CancellationToken, Task> resetAsync,
-    Instance application,
-    Func<CancellationToken, Task> actionAsync,
-    Func<CancellationToken, Task> invariantAsync,
-    SweepOptions options,
-    CancellationToken cancellationToken)
+internal sealed class ActivitySweep(SweepHost host, Instance application, Func<CancellationToken, Task> actionAsync, SweepOptions options)
 {
     private const string Before = "before ";
     private const string After = "after ";
 
-    private static readonly TimeSpan _callTimeout = TimeSpan.FromSeconds(60);
-
     /// <summary>For a point that the application passes after it has responded.</summary>
     private static readonly TimeSpan _lateHitTimeout = TimeSpan.FromSeconds(10);
 
-    private Deadlines Deadlines => application.Parts.Host.Deadlines;
+    /// <summary>Returns whether the group of a point is that of an activity.</summary>
+    public static bool IsActivity(string group) =>
+        group.StartsWith(Before, StringComparison.Ordinal) || group.StartsWith(After, StringComparison.Ordinal);
 
     public async Task<IReadOnlyList<string>> RunAsync()
     {
@@ -44,28 +38,55 @@ internal sealed class CrashSweep(
         }
 
         var broken = new List<(Point Point, Exception Failure)>();
-        foreach (var point in points)
+        foreach (var (index, point) in points.Index())
         {
+            host.ShowProgress($"sweep: point {index + 1} of {points.Count}, {point.Id}");
             if (await TryAsync(point).ConfigureAwait(false) is { } failure)
             {
                 broken.Add((point, failure));
+                if (options.StopAtFirstFailure)
+                {
+                    break;
+                }
             }
         }
 
-        return broken.Count == 0 ? points.ConvertAll(point => point.Id) : throw CreateException(broken, points.Count);
+        if (broken.Count > 0)
+        {
+            throw CreateException(broken, points.Count);
+        }
+
+        WriteSummary(points);
+        return points.ConvertAll(point => point.Id);
+    }
+
+    private void WriteSummary(List<Point> points)
+    {
+        var text = new StringBuilder();
+        var heading = $"The invariant holds at {EffectReport.Count(points.Count, "point")} of {application.Name}:";
+        EffectReport.AppendList(text, heading, points.Select(point => point.Id));
+        EffectReport.AppendList(
+            text,
+            "Not covered, because this sweep has only activities and marked points; [ObserveConnections] and a crash sweep cover more:",
+            [
+                "calls without an activity, such as a COMMIT, an acknowledgement and the commands of some cache clients, and files",
+                "work without the trace id of the action, such as outbox relays and background jobs",
+                "damage that appears after the invariant has held once, such as a duplicate after a redelivery",
+            ]);
+        host.Write(text.ToString().TrimStart());
     }
 
     private async Task<List<Point>> RecordAsync()
     {
-        await PrepareAsync().ConfigureAwait(false);
+        await host.PrepareAsync().ConfigureAwait(false);
         var (trace, hits) = (ActivityTraceId.CreateRandom(), new ConcurrentQueue<FailurePointHit>());
         application.FailurePoints.Passed += hits.Enqueue;
         try
         {
             await ActAsync(trace).ConfigureAwait(false);
-            if (await WaitForInvariantAsync().ConfigureAwait(false) is { } failure)
+            if (await host.WaitForInvariantAsync(options.RecoveryTimeout).ConfigureAwait(false) is { } failure)
             {
-                throw new SweepException($"The invariant is broken even without a failure: {Describe(failure)}", [], failure);
+                throw new SweepException($"The invariant is broken even without a failure: {host.Describe(failure)}", [], failure);
             }
         }
         finally
@@ -87,7 +108,7 @@ internal sealed class CrashSweep(
     /// <returns>How the invariant is broken; null when it holds.</returns>
     private async Task<Exception?> TryAsync(Point point)
     {
-        await PrepareAsync().ConfigureAwait(false);
+        await host.PrepareAsync().ConfigureAwait(false);
         var trace = ActivityTraceId.CreateRandom();
         var fail = (options.Throw ? Fail.Throw() : Fail.Crash).AfterSkipping(point.Number - 1).Once();
         var active = application.FailurePoints.Set(point.Id, fail, hit => hit.Group == point.Group && hit.TraceId == trace.ToHexString());
@@ -96,7 +117,7 @@ internal sealed class CrashSweep(
         {
             // The action fails with the application.
             await action.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await active.WaitForHitAsync(1, _lateHitTimeout, cancellationToken).ConfigureAwait(false);
+            await active.WaitForHitAsync(1, _lateHitTimeout, host.CancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException e)
         {
@@ -113,59 +134,22 @@ internal sealed class CrashSweep(
 
         if (!options.Throw)
         {
-            await application.RestartAsync(cancellationToken).ConfigureAwait(false);
+            await application.RestartAsync(host.CancellationToken).ConfigureAwait(false);
         }
 
-        return await WaitForInvariantAsync().ConfigureAwait(false);
+        return await host.WaitForInvariantAsync(options.RecoveryTimeout).ConfigureAwait(false);
     }
 
-    private async Task PrepareAsync()
-    {
-        await resetAsync(cancellationToken).ConfigureAwait(false);
-        await (options.Arrange is { } arrange ? CallAsync("The arrangement", arrange) : Task.CompletedTask).ConfigureAwait(false);
-    }
-
-    private Task ActAsync(ActivityTraceId trace) => CallAsync("The action", async token =>
+    private Task ActAsync(ActivityTraceId trace) => host.CallAsync("The action", async token =>
     {
         using var activity = new Activity("sweep").SetParentId(trace, ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded).Start();
         await actionAsync(token).ConfigureAwait(false);
     });
 
-    private async Task<Exception?> WaitForInvariantAsync()
-    {
-        var (deadline, schedule) = (Deadlines.After(options.RecoveryTimeout), default(PollSchedule));
-        while (true)
-        {
-            var isLastCheck = deadline.HasPassed;
-            try
-            {
-                await CallAsync("The invariant", invariantAsync).ConfigureAwait(false);
-                return null;
-            }
-            catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
-            {
-                if (isLastCheck)
-                {
-                    return e;
-                }
-            }
-
-            var pause = deadline.Clamp(schedule.Next(PollSchedule.LongestPause));
-            await Task.Delay(pause, Deadlines.Time, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    private Task CallAsync(string name, Func<CancellationToken, Task> code) =>
-        Callback.RunAsync($"{name} of the sweep", code, Deadlines.After(_callTimeout), cancellationToken);
-
-    private string Describe(Exception failure) => Mask(failure.Message.ReplaceLineEndings(" "));
-
-    private string Mask(string text) => application.Parts.Host.Secrets.ApplyWithNewFiles(text);
-
     private SweepException CreateException(List<(Point Point, Exception Failure)> broken, int total)
     {
         var lines = broken.Select(entry =>
-            $"  - {(options.Throw ? "threw" : "killed")} {Mask(entry.Point.Name)}: {Describe(entry.Failure)}\n"
+            $"  - {(options.Throw ? "threw" : "killed")} {host.Mask(entry.Point.Name)}: {host.Describe(entry.Failure)}\n"
             + $"    to try only this one: new {nameof(SweepOptions)} {{ {nameof(SweepOptions.Only)} = \"{entry.Point.Id}\" }}");
         var count = string.Create(CultureInfo.InvariantCulture, $"{broken.Count} of {total}");
         return new SweepException(

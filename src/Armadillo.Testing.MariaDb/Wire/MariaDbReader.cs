@@ -1,0 +1,325 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.MariaDb.Wire;
+
+/// <summary>Creates the readers of a server.</summary>
+internal sealed class MariaDbProtocol : IWireProtocol
+{
+    public ProtocolReader CreateReader() => new MariaDbReader();
+}
+
+/// <summary>Reads one connection to MariaDB or MySQL. See https://mariadb.com/kb/en/clientserver-protocol/.</summary>
+internal sealed class MariaDbReader : ProtocolReader
+{
+    private const uint CompressionCapabilities = 0x20 | 0x4000000;
+    private const uint TlsCapability = 0x800;
+    private const uint NoEofCapability = 0x1000000;
+    private const uint QueryAttributesCapability = 0x8000000;
+
+    private const int InTransactionStatus = 0x1;
+    private const int AutocommitStatus = 0x2;
+    private const int MoreResultsStatus = 0x8;
+    private const int CursorStatus = 0x40;
+
+    private const byte Ok = 0x00;
+    private const byte LocalFile = 0xFB;
+    private const byte End = 0xFE;
+    private const byte Error = 0xFF;
+    private const int ProgressReport = 0xFFFF;
+    private const int Deadlock = 1213;
+
+    /// <summary>MariaDB's identifier for the statement that was prepared last.</summary>
+    private const uint LastStatement = uint.MaxValue;
+
+    private readonly PacketScanner _requests = new();
+    private readonly PacketScanner _responses = new();
+    private readonly SqlConversation _sql = new(hasBackslashEscapes: true);
+    private readonly StatementTexts<uint> _statements = new();
+    private uint? _capabilities;
+    private bool _isInTransaction;
+    private Part _part;
+    private long _remainingDefinitions;
+
+    /// <summary>The request whose LOAD DATA is receiving a file.</summary>
+    private ProtocolRequest? _upload;
+
+    private enum Part
+    {
+        Greeting,
+        Start,
+        Columns,
+        Rows,
+
+        /// <summary>The parameters and columns of a statement that was prepared.</summary>
+        Definitions,
+    }
+
+    private bool SendsEof => (_capabilities & NoEofCapability) == 0;
+
+    public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
+    {
+        if (!_requests.TryRead(ref data))
+        {
+            return null;
+        }
+
+        var payload = _requests.Payload;
+        if (_capabilities is null)
+        {
+            _capabilities = ReadCapabilities(payload);
+            return ProtocolRequest.Passing;
+        }
+
+        if (_upload is { } upload)
+        {
+            _upload = payload.IsEmpty ? null : upload;
+            return payload.IsEmpty ? SqlConversation.Continue(upload) : ProtocolRequest.Passing;
+        }
+
+        return _requests.SequenceNumber == 0 ? ReadCommand(payload[0], payload[1..]) : ProtocolRequest.Passing;
+    }
+
+    public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
+    {
+        while (_responses.TryRead(ref data))
+        {
+            var payload = _responses.Payload;
+            if (_part == Part.Greeting)
+            {
+                ReadGreeting(payload);
+            }
+            else if (request is not null && ReadPacket(payload, request) is { } response)
+            {
+                _part = Part.Start;
+                return response;
+            }
+        }
+
+        return null;
+    }
+
+    private static uint ReadCapabilities(ReadOnlySpan<byte> login)
+    {
+        var capabilities = BinaryPrimitives.ReadUInt32LittleEndian(login);
+        if ((capabilities & TlsCapability) != 0)
+        {
+            throw new InvalidDataException("it uses TLS");
+        }
+
+        if ((capabilities & CompressionCapabilities) != 0)
+        {
+            throw new InvalidDataException("it uses compression");
+        }
+
+        return capabilities;
+    }
+
+    private void ReadGreeting(ReadOnlySpan<byte> payload)
+    {
+        _part = Part.Start;
+        if (payload[0] != Error)
+        {
+            _sql.SessionId = BinaryPrimitives.ReadUInt32LittleEndian(payload[(payload.IndexOf((byte)0) + 1)..]);
+        }
+    }
+
+    private ProtocolRequest ReadCommand(byte command, ReadOnlySpan<byte> body)
+    {
+        switch (command)
+        {
+            case 0x03: // COM_QUERY
+                _sql.AddStatements(ReadQueryText(body), _requests.IsTruncated);
+                return _sql.EndRequest();
+            case 0x16: // COM_STMT_PREPARE
+                var prepared = (Encoding.UTF8.GetString(body), _requests.IsTruncated);
+                _statements.Set(LastStatement, prepared);
+                return new PrepareRequest(prepared);
+            case 0x17 or 0xFA: // COM_STMT_EXECUTE, COM_STMT_BULK_EXECUTE
+                var statement = _statements.Find(BinaryPrimitives.ReadUInt32LittleEndian(body));
+                _sql.AddStatements(statement?.Sql, statement?.IsTruncated ?? false);
+                return _sql.EndRequest();
+            case 0x19: // COM_STMT_CLOSE
+                _statements.Set(BinaryPrimitives.ReadUInt32LittleEndian(body), null);
+                return ProtocolRequest.Passing;
+            case 0x01 or 0x18: // COM_QUIT, COM_STMT_SEND_LONG_DATA
+                return ProtocolRequest.Passing;
+            case 0x04 or 0x1C: // COM_FIELD_LIST, COM_STMT_FETCH
+                return new CommandRequest(static first => first == End);
+            case 0x11 or 0x1F: // COM_CHANGE_USER, COM_RESET_CONNECTION
+                return new CommandRequest(static first => first == Ok) { Reset = _sql.EndRequest() };
+            case 0x02 or 0x09 or 0x0E or 0x1A or 0x1B: // COM_INIT_DB, COM_STATISTICS, COM_PING, COM_STMT_RESET, COM_SET_OPTION
+                return new CommandRequest(static _ => true);
+            default:
+                throw new InvalidDataException(string.Create(CultureInfo.InvariantCulture, $"it uses the unknown command {command}"));
+        }
+    }
+
+    /// <returns>Null when attributes with values of any type come first.</returns>
+    private string? ReadQueryText(ReadOnlySpan<byte> body)
+    {
+        if ((_capabilities & QueryAttributesCapability) == 0)
+        {
+            return Encoding.UTF8.GetString(body);
+        }
+
+        var count = (int)PacketScanner.TakeNumber(ref body);
+        PacketScanner.TakeNumber(ref body);
+        if (count == 0)
+        {
+            return Encoding.UTF8.GetString(body);
+        }
+
+        // Tracing adds attributes, which are strings. After the bitmap of nulls and a flag come all types and names, then all values.
+        var bitmapLength = (count + 7) / 8;
+        var areStrings = !body[..bitmapLength].ContainsAnyExcept((byte)0);
+        body = body[(bitmapLength + 1)..];
+        for (var index = 0; index < 2 * count && areStrings; index++)
+        {
+            if (index < count)
+            {
+                areStrings = body[0] is 0x0F or >= 0xF9;
+                body = body[2..];
+            }
+
+            var length = (int)PacketScanner.TakeNumber(ref body);
+            body = body[length..];
+        }
+
+        return areStrings ? Encoding.UTF8.GetString(body) : null;
+    }
+
+    private ProtocolResponse? ReadPacket(ReadOnlySpan<byte> payload, ProtocolRequest request)
+    {
+        var marker = payload.IsEmpty || _responses.IsHuge ? (byte)1 : payload[0];
+        if (marker == Error)
+        {
+            return ReadError(BinaryPrimitives.ReadUInt16LittleEndian(payload[1..]), request);
+        }
+
+        switch (request)
+        {
+            case PrepareRequest prepare:
+                return ReadPreparation(payload, prepare);
+            case CommandRequest command when !command.IsLastPacket(marker):
+                return null;
+            case CommandRequest { Reset: { } reset }:
+                _isInTransaction = false;
+                _sql.IsAutocommit = true;
+                _sql.SetRolledBack();
+                return _sql.EndResponse(reset, isInTransaction: false);
+            case CommandRequest:
+                return new ProtocolResponse("ok") { IsInTransaction = _isInTransaction };
+            default:
+                return ReadResult(marker, payload, request);
+        }
+    }
+
+    private ProtocolResponse? ReadError(int code, ProtocolRequest request)
+    {
+        if (code == ProgressReport)
+        {
+            return null;
+        }
+
+        if (request is PrepareRequest or CommandRequest { Reset: null })
+        {
+            return new ProtocolResponse("error") { IsInTransaction = _isInTransaction };
+        }
+
+        // An error has no status. It leaves the transaction open, unless the server has resolved a deadlock with it.
+        if (code == Deadlock)
+        {
+            _isInTransaction = false;
+            _sql.SetRolledBack();
+        }
+
+        _sql.SetError(code.ToString(CultureInfo.InvariantCulture));
+        return _sql.EndResponse((request as CommandRequest)?.Reset ?? request, _isInTransaction);
+    }
+
+    private ProtocolResponse? ReadPreparation(ReadOnlySpan<byte> payload, PrepareRequest request)
+    {
+        if (_part == Part.Start)
+        {
+            _statements.Set(BinaryPrimitives.ReadUInt32LittleEndian(payload[1..]), request.Statement);
+            _part = Part.Definitions;
+            _remainingDefinitions = CountPackets(payload[5..]) + CountPackets(payload[7..]);
+        }
+        else
+        {
+            _remainingDefinitions--;
+        }
+
+        return _remainingDefinitions == 0 ? new ProtocolResponse("ok") { IsInTransaction = _isInTransaction } : null;
+
+        int CountPackets(ReadOnlySpan<byte> field)
+        {
+            var count = BinaryPrimitives.ReadUInt16LittleEndian(field);
+            return count > 0 && SendsEof ? count + 1 : count;
+        }
+    }
+
+    private ProtocolResponse? ReadResult(byte marker, ReadOnlySpan<byte> payload, ProtocolRequest request)
+    {
+        switch (_part)
+        {
+            case Part.Start when marker == Ok:
+                return EndResult(ReadOk(payload), request);
+            case Part.Start when marker == LocalFile:
+                _upload = request;
+                return new ProtocolResponse("ready for the data") { IsInTransaction = true };
+            case Part.Start:
+                // MariaDB adds a flag that says whether the client has the definitions of the columns already.
+                var columns = PacketScanner.TakeNumber(ref payload);
+                _remainingDefinitions = payload is [0] ? 0 : columns;
+                _part = SendsEof ? Part.Columns : Part.Rows;
+                return null;
+            case Part.Columns when marker == End:
+                var status = BinaryPrimitives.ReadUInt16LittleEndian(payload[3..]);
+                (_part, _remainingDefinitions) = (Part.Rows, 0);
+                return (status & CursorStatus) != 0 ? EndResult(status, request) : null;
+            case Part.Rows when marker == End:
+                return EndResult(SendsEof ? BinaryPrimitives.ReadUInt16LittleEndian(payload[3..]) : ReadOk(payload), request);
+            case Part.Rows when _remainingDefinitions-- <= 0:
+                _sql.AddReturnedRows(1);
+                return null;
+            default:
+                return null;
+        }
+    }
+
+    /// <returns>The status.</returns>
+    private int ReadOk(ReadOnlySpan<byte> payload)
+    {
+        var fields = payload[1..];
+        _sql.AddAffectedRows(PacketScanner.TakeNumber(ref fields));
+        PacketScanner.TakeNumber(ref fields);
+        return BinaryPrimitives.ReadUInt16LittleEndian(fields);
+    }
+
+    private ProtocolResponse? EndResult(int status, ProtocolRequest request)
+    {
+        _part = Part.Start;
+        _isInTransaction = (status & InTransactionStatus) != 0;
+        _sql.IsAutocommit = (status & AutocommitStatus) != 0;
+        return (status & MoreResultsStatus) != 0 ? null : _sql.EndResponse(request, _isInTransaction);
+    }
+
+    private sealed class PrepareRequest((string Sql, bool IsTruncated) statement) : ProtocolRequest(RequestKind.Session, "PREPARE")
+    {
+        public (string Sql, bool IsTruncated) Statement => statement;
+    }
+
+    /// <summary>A command that runs no SQL.</summary>
+    /// <param name="isLastPacket">Gets the first byte of each packet of the response.</param>
+    private sealed class CommandRequest(Func<byte, bool> isLastPacket) : ProtocolRequest(RequestKind.Session, "command")
+    {
+        /// <summary>Stands for the rollback of a command that resets the session; null for other commands.</summary>
+        public ProtocolRequest? Reset { get; init; }
+
+        public bool IsLastPacket(byte first) => isLastPacket(first);
+    }
+}

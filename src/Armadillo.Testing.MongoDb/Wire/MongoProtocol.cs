@@ -1,0 +1,48 @@
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.MongoDb.Wire;
+
+/// <summary>Creates the readers of a server, and follows its transactions, whose commands may use different connections.</summary>
+internal sealed class MongoProtocol : IWireProtocol
+{
+    private const int MaxSessions = 10_000;
+    private const int MaxNames = 6;
+
+    private readonly Dictionary<string, MongoTransaction> _transactions = [];
+
+    public ProtocolReader CreateReader() => new MongoReader(this);
+
+    /// <summary>Returns the transaction of a session. It stays known after its commit, which a driver may repeat.</summary>
+    public MongoTransaction GetTransaction(string session, bool isNew)
+    {
+        if (isNew || !_transactions.TryGetValue(session, out var transaction))
+        {
+            if (_transactions.Count >= MaxSessions)
+            {
+                _transactions.Clear();
+            }
+
+            // Nothing is known about the writes of one that has begun out of sight.
+            transaction = _transactions[session] = new MongoTransaction { HasChanged = !isNew };
+        }
+
+        return transaction;
+    }
+
+    internal sealed class MongoTransaction
+    {
+        private readonly List<string> _writes = [];
+
+        public bool HasChanged { get; set; }
+
+        public string Writes => string.Join(", ", _writes);
+
+        public void AddWrite(string name)
+        {
+            if (_writes.Count < MaxNames && !_writes.Contains(name))
+            {
+                _writes.Add(name);
+            }
+        }
+    }
+}

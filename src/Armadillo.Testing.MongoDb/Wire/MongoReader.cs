@@ -1,0 +1,203 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.MongoDb.Wire;
+
+/// <summary>Reads one connection. See https://www.mongodb.com/docs/manual/reference/mongodb-wire-protocol/.</summary>
+internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
+{
+    private const int HeaderLength = 16;
+    private const int MaxMessageLength = 64 * 1024 * 1024;
+    private const int ReplyCode = 1;
+    private const int QueryCode = 2004;
+    private const int CompressedCode = 2012;
+    private const int MessageCode = 2013;
+    private const int ReplyFieldsLength = 20;
+    private const int MoreToComeFlag = 2;
+
+    private static readonly HashSet<string> _sessionCommands = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "hello", "isMaster", "ping", "buildInfo", "saslStart", "saslContinue", "authenticate", "getLastError", "endSessions", "killCursors",
+    };
+
+    private static readonly HashSet<string> _readCommands = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "find", "getMore", "count", "distinct", "explain", "listCollections", "listIndexes", "listDatabases", "collStats", "dbStats",
+        "serverStatus", "connectionStatus", "getParameter", "replSetGetStatus",
+    };
+
+    private readonly ByteScanner _requests = new();
+    private readonly ByteScanner _responses = new();
+    private long? _connectionId;
+
+    public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
+    {
+        if (!_requests.TryReadMessage(ref data, HeaderLength, GetLength))
+        {
+            return null;
+        }
+
+        var message = _requests.Kept;
+        var id = BinaryPrimitives.ReadInt32LittleEndian(message[4..]);
+        if (GetCode(message) == QueryCode)
+        {
+            // Servers accept this old format only for the first hello.
+            return new MongoRequest(RequestKind.Session, "hello") { Id = id };
+        }
+
+        return CreateRequest(id, ReadBody(message), hasResponse: (message[HeaderLength] & MoreToComeFlag) == 0);
+    }
+
+    public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
+    {
+        while (_responses.TryReadMessage(ref data, HeaderLength, GetLength))
+        {
+            // A monitoring connection gets further responses without asking.
+            var message = _responses.Kept;
+            if (request is MongoRequest own && own.Id == BinaryPrimitives.ReadInt32LittleEndian(message[8..]))
+            {
+                var isOld = GetCode(message) == ReplyCode;
+                return CreateResponse(own, isOld ? BsonFields.Read(message[(HeaderLength + ReplyFieldsLength)..]) : ReadBody(message));
+            }
+        }
+
+        return null;
+    }
+
+    private static int GetCode(ReadOnlySpan<byte> header) => BinaryPrimitives.ReadInt32LittleEndian(header[12..]);
+
+    private static long GetLength(ReadOnlySpan<byte> header)
+    {
+        var length = BinaryPrimitives.ReadInt32LittleEndian(header);
+        if (GetCode(header) is ReplyCode or QueryCode or MessageCode && length <= MaxMessageLength)
+        {
+            return length;
+        }
+
+        if (GetCode(header) == CompressedCode)
+        {
+            throw new InvalidDataException("it uses compression");
+        }
+
+        throw new InvalidDataException(header[0] == 0x16 ? "it uses TLS" : "it does not speak the protocol of MongoDB");
+    }
+
+    /// <summary>Returns the fields of the section with the command; none when other sections have pushed it out of the kept bytes.</summary>
+    private static OrderedDictionary<string, object> ReadBody(ReadOnlySpan<byte> message)
+    {
+        var sections = message[(HeaderLength + sizeof(int))..];
+        while (sections.Length > sizeof(int) && sections[0] != 0)
+        {
+            var length = 1L + BinaryPrimitives.ReadUInt32LittleEndian(sections[1..]);
+            sections = sections[(int)Math.Min(length, sections.Length)..];
+        }
+
+        return BsonFields.Read(sections.IsEmpty ? [] : sections[1..]);
+    }
+
+    private static bool IsRead(string command, OrderedDictionary<string, object> fields)
+    {
+        if (command == "aggregate" && fields.GetValueOrDefault("pipeline") is byte[] pipeline && fields.ContainsKey("$db"))
+        {
+            return pipeline.AsSpan().IndexOf("$out\0"u8) < 0 && pipeline.AsSpan().IndexOf("$merge\0"u8) < 0;
+        }
+
+        return _readCommands.Contains(command);
+    }
+
+    /// <summary>Returns how many documents a command has changed; null when its response does not say so.</summary>
+    private static long? CountChanges(OrderedDictionary<string, object> fields)
+    {
+        if (fields.GetValueOrDefault("lastErrorObject") is byte[] outcome)
+        {
+            return BsonFields.Read(outcome).GetValueOrDefault("n") as long?;
+        }
+
+        var name = fields.ContainsKey("nModified") && !fields.ContainsKey("upserted") ? "nModified" : "n";
+        return fields.ContainsKey("nInserted") ? null : fields.GetValueOrDefault(name) as long?;
+    }
+
+    private static string Describe(OrderedDictionary<string, object> fields, long? count)
+    {
+        if (fields.GetValueOrDefault("writeErrors") is byte[] errors && BsonFields.Read(errors).GetValueOrDefault("0") is byte[] first)
+        {
+            fields = BsonFields.Read(first);
+        }
+
+        if (fields.GetValueOrDefault("code") is long code)
+        {
+            return string.Create(CultureInfo.InvariantCulture, $"error {code}");
+        }
+
+        if (fields.GetValueOrDefault("cursor") is byte[] cursor && BsonFields.Read(cursor).GetValueOrDefault("firstBatch") is byte[] batch)
+        {
+            count = BsonFields.Read(batch).Count;
+        }
+
+        return count switch
+        {
+            null => "ok",
+            1 => "1 document",
+            _ => string.Create(CultureInfo.InvariantCulture, $"{count} documents"),
+        };
+    }
+
+    private MongoRequest CreateRequest(int id, OrderedDictionary<string, object> fields, bool hasResponse)
+    {
+        var (command, target) = fields.Count > 0 ? fields.GetAt(0) : new("a long command", "");
+        var name = target is string { Length: > 0 } collection ? $"{command} {RequestNames.Generalize(collection)}" : command;
+        var kind = IsRead(command, fields) ? RequestKind.Read : RequestKind.Write;
+        if (_sessionCommands.Contains(command))
+        {
+            kind = RequestKind.Session;
+        }
+
+        MongoProtocol.MongoTransaction? transaction = null;
+        if (fields.ContainsKey("autocommit") && fields.GetValueOrDefault("lsid") is byte[] session)
+        {
+            transaction = protocol.GetTransaction(Convert.ToHexString(session), isNew: fields.ContainsKey("startTransaction"));
+        }
+
+        var mayHaveEffect = kind == RequestKind.Write && transaction is null;
+        if (transaction is not null && command == "commitTransaction")
+        {
+            name = $"{command} ({transaction.Writes})";
+            mayHaveEffect = transaction.HasChanged;
+        }
+        else if (kind == RequestKind.Write && command != "abortTransaction")
+        {
+            transaction?.AddWrite(name);
+        }
+
+        return new MongoRequest(kind, name)
+        {
+            Id = id,
+            Transaction = transaction,
+            MayHaveEffect = mayHaveEffect,
+            HasResponse = hasResponse,
+            MayWait = command == "getMore" && fields.ContainsKey("maxTimeMS"),
+            SessionId = _connectionId,
+        };
+    }
+
+    private ProtocolResponse CreateResponse(MongoRequest request, OrderedDictionary<string, object> fields)
+    {
+        _connectionId ??= fields.GetValueOrDefault("connectionId") as long?;
+        var count = request.Kind == RequestKind.Write ? CountChanges(fields) : null;
+        var hasChanged = request.Kind == RequestKind.Write && count != 0;
+        if (hasChanged && request.Transaction is { } transaction && !request.Name.StartsWith("commitTransaction", StringComparison.Ordinal))
+        {
+            transaction.HasChanged = true;
+        }
+
+        return new ProtocolResponse(Describe(fields, count)) { HasEffect = request.MayHaveEffect && hasChanged };
+    }
+
+    private sealed class MongoRequest(RequestKind kind, string name) : ProtocolRequest(kind, name)
+    {
+        public required int Id { get; init; }
+
+        public MongoProtocol.MongoTransaction? Transaction { get; init; }
+    }
+}

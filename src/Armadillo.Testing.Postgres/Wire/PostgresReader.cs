@@ -1,0 +1,230 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Postgres.Wire;
+
+/// <summary>Creates the readers of a server.</summary>
+internal sealed class PostgresProtocol : IWireProtocol
+{
+    public ProtocolReader CreateReader() => new PostgresReader();
+}
+
+/// <summary>
+/// Reads one connection. A request ends with Query or Sync, and its response with ReadyForQuery.
+/// See https://www.postgresql.org/docs/current/protocol-message-formats.html.
+/// </summary>
+internal sealed class PostgresReader : ProtocolReader
+{
+    private const int HeaderLength = 5;
+    private const int SslRequest = 80877103;
+    private const int GssRequest = 80877104;
+    private const int MaxStartupLength = 10_000;
+
+    private readonly ByteScanner _requests = new();
+    private readonly ByteScanner _responses = new();
+    private readonly SqlConversation _sql = new(hasBackslashEscapes: false);
+    private readonly StatementTexts<string> _statements = new();
+    private readonly StatementTexts<string> _portals = new();
+    private bool _hasStarted;
+    private bool _awaitsEncryptionChoice;
+    private bool _isLoggedIn;
+    private bool _wasLastRequestSimple;
+
+    /// <summary>The request whose COPY is receiving data.</summary>
+    private ProtocolRequest? _copy;
+
+    public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
+    {
+        if (!_hasStarted)
+        {
+            return ReadStartup(ref data);
+        }
+
+        while (_requests.TryReadMessage(ref data, HeaderLength, GetLength))
+        {
+            if (ReadClientMessage((char)_requests.Kept[0], _requests.Kept[HeaderLength..]) is { } request)
+            {
+                return request;
+            }
+        }
+
+        return null;
+    }
+
+    public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
+    {
+        if (_awaitsEncryptionChoice && !data.IsEmpty)
+        {
+            if (data[0] != 'N')
+            {
+                throw new InvalidDataException("it uses TLS");
+            }
+
+            _awaitsEncryptionChoice = false;
+            data = data[1..];
+        }
+
+        while (_responses.TryReadMessage(ref data, HeaderLength, GetLength))
+        {
+            if (ReadServerMessage((char)_responses.Kept[0], _responses.Kept[HeaderLength..], request) is { } response)
+            {
+                return response;
+            }
+        }
+
+        return null;
+    }
+
+    private static long GetLength(ReadOnlySpan<byte> header) => 1L + BinaryPrimitives.ReadInt32BigEndian(header[1..]);
+
+    private static long GetStartupLength(ReadOnlySpan<byte> header)
+    {
+        var length = BinaryPrimitives.ReadInt32BigEndian(header);
+        return length is >= 8 and <= MaxStartupLength
+            ? length
+            : throw new InvalidDataException(header[0] == 0x16 ? "it uses TLS" : "it does not speak the protocol of PostgreSQL");
+    }
+
+    /// <summary>Removes a string that ends with a zero, or with the bytes that were kept.</summary>
+    private static string TakeString(ref ReadOnlySpan<byte> body, out bool isTruncated)
+    {
+        var end = body.IndexOf((byte)0);
+        isTruncated = end < 0;
+        var text = Encoding.UTF8.GetString(isTruncated ? body : body[..end]);
+        body = isTruncated ? [] : body[(end + 1)..];
+        return text;
+    }
+
+    private static string FindErrorCode(ReadOnlySpan<byte> fields)
+    {
+        while (!fields.IsEmpty)
+        {
+            if (TakeString(ref fields, out _) is ['C', .. var code])
+            {
+                return code;
+            }
+        }
+
+        return "";
+    }
+
+    private ProtocolRequest? ReadStartup(ref ReadOnlySpan<byte> data)
+    {
+        if (!_requests.TryReadMessage(ref data, sizeof(int), GetStartupLength))
+        {
+            return null;
+        }
+
+        _awaitsEncryptionChoice = BinaryPrimitives.ReadInt32BigEndian(_requests.Kept[4..]) is SslRequest or GssRequest;
+        _hasStarted = !_awaitsEncryptionChoice;
+        return ProtocolRequest.Passing;
+    }
+
+    private ProtocolRequest? ReadClientMessage(char type, ReadOnlySpan<byte> body)
+    {
+        switch (type)
+        {
+            case 'Q':
+                _sql.AddStatements(TakeString(ref body, out var isQueryTruncated), isQueryTruncated);
+                _wasLastRequestSimple = true;
+                return _sql.EndRequest();
+            case 'F':
+                _sql.AddStatements("SELECT fastpath_function()");
+                return _sql.EndRequest();
+            case 'P':
+                var name = TakeString(ref body, out _);
+                var sql = TakeString(ref body, out var isTruncated);
+                _statements.Set(name, (sql, isTruncated));
+                return null;
+            case 'B':
+                var portal = TakeString(ref body, out _);
+                _portals.Set(portal, _statements.Find(TakeString(ref body, out _)));
+                return null;
+            case 'E':
+                var statement = _portals.Find(TakeString(ref body, out _));
+                _sql.AddStatements(statement?.Sql, statement?.IsTruncated ?? false);
+                return null;
+            case 'C' when body is [var kind, .. var rest]:
+                (kind == 'S' ? _statements : _portals).Set(TakeString(ref rest, out _), null);
+                return null;
+            case 'D':
+                return null;
+            case 'S' when _copy is null:
+                _wasLastRequestSimple = false;
+                return _sql.EndRequest();
+            case 'c' or 'f' when _copy is not null:
+                return EndCopy();
+            default:
+                // The client may wait for the server after these: a password, Flush, the data of a COPY.
+                return ProtocolRequest.Passing;
+        }
+    }
+
+    private ProtocolRequest EndCopy()
+    {
+        if (!_wasLastRequestSimple)
+        {
+            // The server has ignored the Sync of the request, and clients differ in how many they send afterwards.
+            throw new InvalidDataException("it runs COPY FROM STDIN as a prepared statement");
+        }
+
+        var request = SqlConversation.Continue(_copy!);
+        _copy = null;
+        return request;
+    }
+
+    private ProtocolResponse? ReadServerMessage(char type, ReadOnlySpan<byte> body, ProtocolRequest? request)
+    {
+        switch (type)
+        {
+            case 'K':
+                _sql.SessionId = BinaryPrimitives.ReadInt32BigEndian(body);
+                break;
+            case 'C':
+                ReadCommandTag(TakeString(ref body, out _).Split(' '));
+                break;
+            case 'E' when _isLoggedIn:
+                _sql.SetError(FindErrorCode(body));
+                _sql.SetRolledBack();
+                break;
+            case 'G' when request is not null:
+                _copy = request;
+                return new ProtocolResponse("ready for the data") { IsInTransaction = true };
+            case 'W':
+                throw new InvalidDataException("it streams replication data");
+            case 'Z' when !_isLoggedIn:
+                _isLoggedIn = true;
+                break;
+            case 'Z' when request is not null:
+                return _sql.EndResponse(request, isInTransaction: body[0] != 'I');
+            case 'Z' when _copy is not null:
+                // The COPY has failed while the client was still sending its data.
+                _sql.EndResponse(_copy, isInTransaction: body[0] != 'I');
+                _copy = null;
+                break;
+        }
+
+        return null;
+    }
+
+    private void ReadCommandTag(string[] words)
+    {
+        if (words is ["ROLLBACK"])
+        {
+            _sql.SetRolledBack();
+        }
+        else if (long.TryParse(words[^1], CultureInfo.InvariantCulture, out var rows))
+        {
+            if (words[0] is "INSERT" or "UPDATE" or "DELETE" or "MERGE")
+            {
+                _sql.AddAffectedRows(rows);
+            }
+            else
+            {
+                _sql.AddReturnedRows(rows);
+            }
+        }
+    }
+}

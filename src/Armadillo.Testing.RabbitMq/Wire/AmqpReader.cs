@@ -1,0 +1,210 @@
+using System.Buffers.Binary;
+using System.Text;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.RabbitMq.Wire;
+
+/// <summary>Creates the readers of a broker.</summary>
+internal sealed class AmqpProtocol : IWireProtocol
+{
+    public ProtocolReader CreateReader() => new AmqpReader();
+}
+
+/// <summary>
+/// Reads one connection in AMQP 0-9-1. The effects are publishes, acknowledgements, commits and the removal of messages. None of them has
+/// a response here, because confirmations are optional and come in batches. See https://www.rabbitmq.com/amqp-0-9-1-reference.
+/// </summary>
+internal sealed class AmqpReader : ProtocolReader
+{
+    private const int HeaderLength = 7;
+    private const byte MethodFrame = 1;
+    private const byte ContentHeaderFrame = 2;
+    private const byte BodyFrame = 3;
+
+    private readonly ByteScanner _requests = new();
+    private readonly ByteScanner _responses = new();
+    private readonly Dictionary<ushort, ChannelState> _channels = [];
+    private bool _hasStarted;
+
+    /// <summary>The class in the upper half, and the method in the lower one.</summary>
+    private enum Method
+    {
+        ChannelClose = (20 << 16) | 40,
+        QueuePurge = (50 << 16) | 30,
+        QueueDelete = (50 << 16) | 40,
+        Consume = (60 << 16) | 20,
+        Cancel = (60 << 16) | 30,
+        Publish = (60 << 16) | 40,
+        Get = (60 << 16) | 70,
+        Ack = (60 << 16) | 80,
+        Reject = (60 << 16) | 90,
+        Nack = (60 << 16) | 120,
+        TxSelect = (90 << 16) | 10,
+        TxCommit = (90 << 16) | 20,
+        TxRollback = (90 << 16) | 30,
+    }
+
+    public override int ConsumerCount => _channels.Values.Sum(channel => channel.ConsumerCount);
+
+    public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
+    {
+        if (!_hasStarted)
+        {
+            return ReadProtocolHeader(ref data);
+        }
+
+        // A message counts with its last frame, because the broker ignores one that is incomplete.
+        return _requests.TryReadMessage(ref data, HeaderLength, GetLength) ? ReadFrame(_requests.Kept) ?? ProtocolRequest.Passing : null;
+    }
+
+    public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
+    {
+        while (_responses.TryReadMessage(ref data, HeaderLength, GetLength))
+        {
+            var frame = _responses.Kept;
+            if (frame[0] == MethodFrame)
+            {
+                CountConsumers(frame);
+            }
+        }
+
+        return null;
+    }
+
+    private static long GetLength(ReadOnlySpan<byte> header) => HeaderLength + BinaryPrimitives.ReadUInt32BigEndian(header[3..]) + 1L;
+
+    private static Method GetMethod(ReadOnlySpan<byte> frame) => (Method)BinaryPrimitives.ReadInt32BigEndian(frame[HeaderLength..]);
+
+    private static string TakeName(ref ReadOnlySpan<byte> arguments)
+    {
+        var name = Encoding.UTF8.GetString(arguments.Slice(1, arguments[0]));
+        arguments = arguments[(1 + arguments[0])..];
+        return RequestNames.Generalize(name);
+    }
+
+    private static ProtocolRequest CreateEffect(string name) => new(RequestKind.Write, name) { MayHaveEffect = true, HasResponse = false };
+
+    private static ProtocolRequest? ReadMethod(Method method, ReadOnlySpan<byte> arguments, ChannelState channel)
+    {
+        // Those methods that have names begin with a reserved number.
+        var names = arguments[Math.Min(arguments.Length, sizeof(short))..];
+        switch (method)
+        {
+            case Method.Publish:
+                string[] parts = [TakeName(ref names), TakeName(ref names)];
+                channel.Publish = $"publish {string.Join('/', parts.Where(part => part.Length > 0))}";
+                return null;
+            case Method.Ack:
+                return channel.Apply("ack");
+            case Method.Nack or Method.Reject:
+                return channel.Apply("reject");
+            case Method.Get:
+                var queue = TakeName(ref names);
+                var removesMessage = (names[0] & 1) != 0;
+                return removesMessage ? CreateEffect($"get {queue}") : null;
+            case Method.QueuePurge or Method.QueueDelete:
+                return CreateEffect($"{(method == Method.QueuePurge ? "purge" : "delete")} {TakeName(ref names)}");
+            case Method.TxSelect or Method.TxRollback:
+                channel.Uncommitted = [];
+                return null;
+            case Method.TxCommit when channel.Uncommitted is [_, ..] effects:
+                channel.Uncommitted = [];
+                return CreateEffect($"commit ({string.Join(", ", effects)})");
+            default:
+                return null;
+        }
+    }
+
+    private ProtocolRequest? ReadProtocolHeader(ref ReadOnlySpan<byte> data)
+    {
+        var expected = "AMQP\0\0\u0009\u0001"u8;
+        _hasStarted = _requests.TryReadBlock(ref data, expected.Length);
+        if (!expected.StartsWith(_requests.Kept))
+        {
+            throw new InvalidDataException(_requests.Kept[0] == 0x16 ? "it uses TLS" : "it does not speak AMQP 0-9-1");
+        }
+
+        return _hasStarted ? ProtocolRequest.Passing : null;
+    }
+
+    private ProtocolRequest? ReadFrame(ReadOnlySpan<byte> frame)
+    {
+        var channel = GetChannel(frame);
+        var payload = frame[HeaderLength..];
+        switch (frame[0])
+        {
+            case MethodFrame:
+                CountConsumers(frame);
+                return ReadMethod(GetMethod(frame), payload[sizeof(int)..], channel);
+            case ContentHeaderFrame:
+                channel.MissingBytes = BinaryPrimitives.ReadInt64BigEndian(payload[4..]);
+                break;
+            case BodyFrame:
+                channel.MissingBytes -= _requests.Length - HeaderLength - 1;
+                break;
+            default:
+                return null;
+        }
+
+        return channel.MissingBytes <= 0 ? channel.Apply(channel.Publish) : null;
+    }
+
+    /// <summary>Either side can cancel a consumer or close a channel.</summary>
+    private void CountConsumers(ReadOnlySpan<byte> frame)
+    {
+        switch (GetMethod(frame))
+        {
+            case Method.Consume:
+                GetChannel(frame).ConsumerCount++;
+                break;
+            case Method.Cancel when GetChannel(frame) is { ConsumerCount: > 0 } channel:
+                channel.ConsumerCount--;
+                break;
+            case Method.ChannelClose:
+                _channels.Remove(BinaryPrimitives.ReadUInt16BigEndian(frame[1..]));
+                break;
+        }
+    }
+
+    private ChannelState GetChannel(ReadOnlySpan<byte> frame)
+    {
+        var number = BinaryPrimitives.ReadUInt16BigEndian(frame[1..]);
+        if (!_channels.TryGetValue(number, out var channel))
+        {
+            channel = _channels[number] = new ChannelState();
+        }
+
+        return channel;
+    }
+
+    private sealed class ChannelState
+    {
+        private const int MaxNames = 6;
+
+        public int ConsumerCount { get; set; }
+
+        /// <summary>The name of the publish whose content is being sent.</summary>
+        public string Publish { get; set; } = "publish";
+
+        public long MissingBytes { get; set; }
+
+        /// <summary>What the next commit makes last; null when the channel has no transactions.</summary>
+        public List<string>? Uncommitted { get; set; }
+
+        /// <returns>The effect; null when it waits for a commit.</returns>
+        public ProtocolRequest? Apply(string name)
+        {
+            if (Uncommitted is null)
+            {
+                return CreateEffect(name);
+            }
+
+            if (Uncommitted.Count < MaxNames && !Uncommitted.Contains(name))
+            {
+                Uncommitted.Add(name);
+            }
+
+            return null;
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using System.Collections.Frozen;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Redis.Wire;
+
+/// <summary>What the commands of Redis do. One that is missing here counts as a write.</summary>
+internal static class CommandKinds
+{
+    private static readonly FrozenSet<string> _connectionState = Split("""
+        ASKING AUTH CLIENT DISCARD HELLO MULTI QUIT READONLY READWRITE RESET SELECT UNWATCH
+        """);
+
+    private static readonly FrozenSet<string> _housekeeping = Split("""
+        CLUSTER COMMAND CONFIG ECHO INFO PING ROLE SCRIPT SENTINEL TIME WAIT WAITAOF
+        """);
+
+    private static readonly FrozenSet<string> _reads = Split("""
+        BITCOUNT BITFIELD_RO BITPOS DBSIZE DUMP EVALSHA_RO EVAL_RO EXISTS EXPIRETIME FCALL_RO GEODIST GEOHASH GEOPOS GEOSEARCH GET GETBIT
+        GETRANGE HEXISTS HGET HGETALL HKEYS HLEN HMGET HPTTL HRANDFIELD HSCAN HSTRLEN HTTL HVALS KEYS LCS LINDEX LLEN LPOS LRANGE MEMORY
+        MGET OBJECT PEXPIRETIME PFCOUNT PTTL PUBSUB RANDOMKEY SCAN SCARD SDIFF SINTER SINTERCARD SISMEMBER SMEMBERS SMISMEMBER SORT_RO
+        SRANDMEMBER SSCAN STRLEN SUNION TOUCH TTL TYPE WATCH XINFO XLEN XPENDING XRANGE XREAD XREVRANGE ZCARD ZCOUNT ZDIFF ZINTER
+        ZINTERCARD ZLEXCOUNT ZMSCORE ZRANDMEMBER ZRANGE ZRANGEBYLEX ZRANGEBYSCORE ZRANK ZREVRANGE ZREVRANGEBYLEX ZREVRANGEBYSCORE
+        ZREVRANK ZSCAN ZSCORE ZUNION
+        """);
+
+    private static readonly FrozenSet<string> _blocking = Split("BLMOVE BLMPOP BLPOP BRPOP BRPOPLPUSH BZMPOP BZPOPMAX BZPOPMIN");
+
+    /// <summary>They return null, zero or an empty array only when they have changed nothing.</summary>
+    private static readonly FrozenSet<string> _conditional = Split("""
+        BLMOVE BLMPOP BLPOP BRPOP BRPOPLPUSH BZMPOP BZPOPMAX BZPOPMIN DEL EXEC EXPIRE EXPIREAT GETDEL GETEX HDEL HSETNX LMOVE LMPOP LPOP
+        LREM MSETNX PERSIST PEXPIRE PEXPIREAT RPOP RPOPLPUSH SADD SETNX SMOVE SPOP SREM UNLINK XACK XDEL XREADGROUP XTRIM ZMPOP ZPOPMAX
+        ZPOPMIN ZREM ZREMRANGEBYLEX ZREMRANGEBYRANK ZREMRANGEBYSCORE
+        """);
+
+    public static RequestKind GetKind(string command)
+    {
+        if (_connectionState.Contains(command) || _housekeeping.Contains(command))
+        {
+            return RequestKind.Session;
+        }
+
+        return _reads.Contains(command) ? RequestKind.Read : RequestKind.Write;
+    }
+
+    public static bool UsesConnectionState(string command) => _connectionState.Contains(command) || command is "WATCH" or "EXEC" or "WAIT";
+
+    public static bool MayWait(string command, IReadOnlyList<string> words) =>
+        _blocking.Contains(command) || (command is "XREAD" or "XREADGROUP" && HasOption(words, "BLOCK"));
+
+    /// <summary>Returns whether an empty reply means that the command has changed nothing.</summary>
+    public static bool IsConditional(string command, IReadOnlyList<string> words) =>
+        _conditional.Contains(command) || (command == "SET" && !HasOption(words, "GET"));
+
+    private static bool HasOption(IReadOnlyList<string> words, string option) =>
+        words.Skip(1).Contains(option, StringComparer.OrdinalIgnoreCase);
+
+    private static FrozenSet<string> Split(string names) =>
+        names.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).ToFrozenSet(StringComparer.Ordinal);
+}

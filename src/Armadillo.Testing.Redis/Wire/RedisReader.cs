@@ -1,0 +1,186 @@
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Redis.Wire;
+
+/// <summary>Creates the readers of a server.</summary>
+internal sealed class RedisProtocol : IWireProtocol
+{
+    public ProtocolReader CreateReader() => new RedisReader();
+}
+
+/// <summary>Reads one connection.</summary>
+internal sealed class RedisReader : ProtocolReader
+{
+    private const int MaxNames = 6;
+    private const int MaxShownLength = 40;
+
+    private readonly RespScanner _requests = new();
+    private readonly RespScanner _responses = new();
+
+    /// <summary>The writes since MULTI; null outside of a transaction.</summary>
+    private List<string>? _queuedWrites;
+    private bool _usesResp3;
+    private bool _isSubscribed;
+
+    public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
+    {
+        if (!_requests.TryRead(ref data))
+        {
+            return null;
+        }
+
+        var words = _requests.Strings;
+        if (_requests.Type != '*' || words.Count == 0)
+        {
+            throw new InvalidDataException("it does not speak the protocol of Redis");
+        }
+
+        var command = words[0].ToUpperInvariant();
+        if (command is "MONITOR" or "SYNC" or "PSYNC" || (command == "CLIENT" && IsWord(words, 1, "REPLY")))
+        {
+            throw new InvalidDataException($"it uses {command}");
+        }
+
+        _usesResp3 |= command == "HELLO" && IsWord(words, 1, "3");
+        if (command.EndsWith("SUBSCRIBE", StringComparison.Ordinal))
+        {
+            // RESP2 has no way to tell replies from messages afterwards.
+            _isSubscribed = !_usesResp3;
+            return ProtocolRequest.Passing;
+        }
+
+        if (_isSubscribed)
+        {
+            return CommandKinds.GetKind(command) == RequestKind.Session
+                ? ProtocolRequest.Passing
+                : throw new InvalidDataException("it sends commands after a subscription");
+        }
+
+        return ReadTransactionCommand(command, words) ?? CreateRequest(command, words);
+    }
+
+    public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
+    {
+        while (_responses.TryRead(ref data))
+        {
+            if (request is RedisRequest own && _responses.Type != '>')
+            {
+                return CreateResponse(own);
+            }
+        }
+
+        return null;
+    }
+
+    private static bool IsWord(IReadOnlyList<string> words, int index, string word) =>
+        index < words.Count && words[index].Equals(word, StringComparison.OrdinalIgnoreCase);
+
+    private static string GetName(string command, IReadOnlyList<string> words)
+    {
+        var keyIndex = 1;
+        if (command.StartsWith("EVAL", StringComparison.Ordinal))
+        {
+            // A client sends the text of a script first, and only its hash later.
+            (command, keyIndex) = ("EVAL", 3);
+        }
+        else if (command is "XREAD" or "XREADGROUP")
+        {
+            keyIndex = words.TakeWhile(word => !word.Equals("STREAMS", StringComparison.OrdinalIgnoreCase)).Count() + 1;
+        }
+
+        return keyIndex < words.Count ? $"{command} {RequestNames.Generalize(words[keyIndex])}" : command;
+    }
+
+    private static string Shorten(string word)
+    {
+        if (word.Any(character => character == '\uFFFD' || (char.IsControl(character) && !char.IsWhiteSpace(character))))
+        {
+            return "(binary)";
+        }
+
+        return (word.Length > MaxShownLength ? word[..MaxShownLength] + "…" : word).ReplaceLineEndings(" ");
+    }
+
+    private static RedisRequest CreateRequest(string command, IReadOnlyList<string> words)
+    {
+        var kind = CommandKinds.GetKind(command);
+        if (kind == RequestKind.Session || (words.Count > 1 && words[1].StartsWith("__Booksleeve_", StringComparison.Ordinal)))
+        {
+            // The arguments may be a password. StackExchange.Redis reads a key of its own when it connects.
+            return new RedisRequest(RequestKind.Session, command) { IsIndependent = !CommandKinds.UsesConnectionState(command) };
+        }
+
+        var mayWait = CommandKinds.MayWait(command, words);
+        return new RedisRequest(kind, GetName(command, words))
+        {
+            Text = string.Join(' ', words.Select(Shorten)),
+            MayHaveEffect = kind == RequestKind.Write,
+            MayWait = mayWait,
+            IsIndependent = !mayWait && !CommandKinds.UsesConnectionState(command),
+            IsConditional = CommandKinds.IsConditional(command, words),
+        };
+    }
+
+    /// <returns>Null for a command outside of a transaction.</returns>
+    private RedisRequest? ReadTransactionCommand(string command, IReadOnlyList<string> words)
+    {
+        if (command == "MULTI")
+        {
+            _queuedWrites = [];
+        }
+
+        if (_queuedWrites is not { } writes)
+        {
+            return null;
+        }
+
+        if (command is "EXEC" or "DISCARD" or "RESET")
+        {
+            _queuedWrites = null;
+        }
+
+        if (command == "EXEC")
+        {
+            return writes.Count == 0
+                ? new RedisRequest(RequestKind.Read, command)
+                : new RedisRequest(RequestKind.Write, $"EXEC ({string.Join(", ", writes)})") { MayHaveEffect = true, IsConditional = true };
+        }
+
+        var name = GetName(command, words);
+        if (CommandKinds.GetKind(command) == RequestKind.Write && writes.Count < MaxNames && !writes.Contains(name))
+        {
+            writes.Add(name);
+        }
+
+        return new RedisRequest(RequestKind.Session, command);
+    }
+
+    private ProtocolResponse CreateResponse(RedisRequest request)
+    {
+        var (type, header) = (_responses.Type, _responses.Header);
+        if (type is '-' or '!')
+        {
+            // A script keeps what it has written before its error.
+            var isScript = request.Name.Split(' ')[0] is "EVAL" or "FCALL";
+            var code = header.Split(' ')[0];
+            return new ProtocolResponse($"error {code}") { HasEffect = request.MayHaveEffect && isScript && code != "NOSCRIPT" };
+        }
+
+        var isNull = type == '_' || (type is '$' or '*' && header == "-1");
+        var isEmpty = isNull || (type is ':' or '*' or '~' or '%' && header == "0");
+        var text = type switch
+        {
+            _ when isNull => "nil",
+            '$' or '=' => Shorten(_responses.Strings[0]),
+            '*' or '~' or '%' => $"{header} values",
+            _ => Shorten(header),
+        };
+        return new ProtocolResponse(text) { HasEffect = request.MayHaveEffect && !(request.IsConditional && isEmpty) };
+    }
+
+    private sealed class RedisRequest(RequestKind kind, string name) : ProtocolRequest(kind, name)
+    {
+        /// <summary>Whether an empty reply means that it has changed nothing.</summary>
+        public bool IsConditional { get; init; }
+    }
+}

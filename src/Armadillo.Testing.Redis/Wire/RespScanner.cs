@@ -1,0 +1,100 @@
+using System.Globalization;
+using System.Text;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Redis.Wire;
+
+/// <summary>
+/// Finds the values of one direction in RESP2 or RESP3, and keeps the first strings of each.
+/// See https://redis.io/docs/latest/develop/reference/protocol-spec/.
+/// </summary>
+internal sealed class RespScanner
+{
+    private const int MaxStrings = 12;
+    private const int MaxStringLength = 200;
+
+    private readonly ByteScanner _scanner = new();
+    private readonly List<string> _strings = [];
+
+    /// <summary>The number of elements that the value still lacks, at any depth.</summary>
+    private long _missing;
+    private long? _blockLength;
+
+    /// <summary>The first character of the value, for example <c>*</c> for an array.</summary>
+    public char Type { get; private set; }
+
+    /// <summary>The rest of its first line: a length, or the content of a simple value.</summary>
+    public string Header { get; private set; } = "";
+
+    /// <summary>The beginnings of its first bulk strings.</summary>
+    public IReadOnlyList<string> Strings => _strings;
+
+    public bool TryRead(ref ReadOnlySpan<byte> data)
+    {
+        do
+        {
+            if (_blockLength is null && !TryReadLine(ref data))
+            {
+                return false;
+            }
+
+            if (_blockLength is { } length)
+            {
+                if (!_scanner.TryReadBlock(ref data, length + "\r\n".Length))
+                {
+                    return false;
+                }
+
+                _blockLength = null;
+                if (_strings.Count < MaxStrings)
+                {
+                    _strings.Add(Encoding.UTF8.GetString(_scanner.Kept[..(int)Math.Min(length, MaxStringLength)]));
+                }
+            }
+        }
+        while (--_missing > 0);
+
+        return true;
+    }
+
+    private static long ParseLength(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out var length)
+        ? length
+        : throw new InvalidDataException("a value has an invalid length");
+
+    private bool TryReadLine(ref ReadOnlySpan<byte> data)
+    {
+        var isComplete = _scanner.TryReadLine(ref data);
+        if (_scanner.Kept is [var first, ..] && !"+-:$*_#,(!=%~>"u8.Contains(first))
+        {
+            throw new InvalidDataException(first == 0x16 ? "it uses TLS" : "it uses inline commands or attributes");
+        }
+
+        if (!isComplete)
+        {
+            return false;
+        }
+
+        var type = (char)_scanner.Kept[0];
+        var text = Encoding.UTF8.GetString(_scanner.Kept[1..Math.Min(_scanner.Kept.Length, MaxStringLength)]).TrimEnd();
+        if (_missing == 0)
+        {
+            (Type, Header, _missing) = (type, text, 1);
+            _strings.Clear();
+        }
+
+        switch (type)
+        {
+            case '$' or '!' or '=' when ParseLength(text) is >= 0 and var length:
+                _blockLength = length;
+                break;
+            case '*' or '~' or '>':
+                _missing += Math.Max(0, ParseLength(text));
+                break;
+            case '%':
+                _missing += 2 * ParseLength(text);
+                break;
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,414 @@
+using System.Buffers;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Links;
+
+/// <summary>
+/// Reads the traffic of one connection on its way into the pipes. Without a gate, it forwards every byte at once. With a gate, it forwards
+/// whole requests and responses, when the gate lets them pass. The client always gets its responses in the order of its requests.
+/// </summary>
+internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, ITapOwner owner)
+{
+    /// <summary>An incomplete request or response is forwarded when it has this size.</summary>
+    private const int MaxIncompleteBytes = 1024 * 1024;
+
+    /// <summary>So many requests without a response mean that the reader has lost its place.</summary>
+    private const int MaxUnanswered = 200_000;
+
+    /// <summary>A sender that pauses within a request or response may be waiting for something that its reader does not know of.</summary>
+    private static readonly TimeSpan _maxPause = TimeSpan.FromSeconds(1);
+
+    private readonly List<WireExchange> _undelivered = [];
+
+    /// <summary>In the order in which the server has got the requests.</summary>
+    private readonly Queue<WireExchange> _unanswered = [];
+
+    /// <summary>In the order in which the client has sent the requests.</summary>
+    private readonly Queue<WireExchange> _unforwarded = [];
+
+    private readonly ArrayBufferWriter<byte> _incompleteRequest = new();
+    private readonly ArrayBufferWriter<byte> _toServer = new();
+    private readonly ArrayBufferWriter<byte> _toClient = new();
+    private ProtocolReader _reader = reader;
+    private IWireGate? _gate;
+    private WireExchange? _lastAnswered;
+    private IDisposable? _pauseTimer;
+    private LinkChunkKind? _clientEnding;
+    private LinkChunkKind? _serverEnding;
+    private bool _hasClientEnded;
+    private bool _hasServerEnded;
+    private bool _isRequestBegun;
+    private bool _isPauseOver;
+    private long _requestBytes;
+    private long _responseBytes;
+
+    public LinkTarget Target => target;
+
+    /// <summary>Who has opened the connection; null while no gate has asked.</summary>
+    public LinkCaller? Caller { get; set; }
+
+    public bool NeedsCaller => Caller is null && _gate is not null && _gate.NeedsCaller(target);
+
+    /// <summary>Why the connection cannot be read; null while it can.</summary>
+    public string? UnreadableReason { get; private set; }
+
+    /// <summary>Whether a transaction is open and has read or written something.</summary>
+    public bool HasOpenWork { get; private set; }
+
+    /// <summary>Whether nothing is forwarded any more. Such a connection can only be broken.</summary>
+    public bool IsFrozen { get; private set; }
+
+    public int ConsumerCount => _reader.ConsumerCount;
+
+    /// <summary>The oldest request that the server is working on.</summary>
+    public WireExchange? Pending => _unanswered.TryPeek(out var exchange) ? exchange : null;
+
+    public bool WantsRequests => !_hasClientEnded && !IsFrozen && _requestBytes < LinkPipe.Capacity;
+
+    public bool WantsResponses => !_hasServerEnded && !IsFrozen && _responseBytes < LinkPipe.Capacity;
+
+    /// <summary>Returns whether no earlier request of the client keeps it from getting a response.</summary>
+    public bool IsFirstInLine(WireExchange exchange) => _unforwarded.TryPeek(out var first) && first == exchange;
+
+    /// <summary>Returns whether the client has sent further requests that await a response.</summary>
+    public bool HasFollowers(WireExchange exchange) => _unforwarded.Count > 0 && _unforwarded.Last() != exchange;
+
+    /// <summary>Replaces the gate. What the previous one holds is released, and a frozen connection is broken.</summary>
+    public void SetGate(IWireGate? gate)
+    {
+        _gate = gate;
+        if (IsFrozen)
+        {
+            Break();
+            return;
+        }
+
+        foreach (var exchange in _undelivered.Concat(_unforwarded))
+        {
+            (exchange.IsRequestHeld, exchange.IsResponseHeld) = (false, false);
+        }
+
+        Pump();
+    }
+
+    /// <summary>Takes what has arrived from one end.</summary>
+    public void Add(LinkDirections direction, LinkChunkKind kind, ReadOnlySpan<byte> data)
+    {
+        _isPauseOver = false;
+        if (kind != LinkChunkKind.Data && direction == LinkDirections.Requests)
+        {
+            (_hasClientEnded, _clientEnding) = (true, kind);
+        }
+        else if (kind != LinkChunkKind.Data)
+        {
+            (_hasServerEnded, _serverEnding) = (true, kind);
+            AbandonUnanswered();
+        }
+        else
+        {
+            Read(direction, data);
+        }
+
+        Pump();
+    }
+
+    /// <summary>Forwards what the gate has released. The gate must not call this from one of its callbacks.</summary>
+    public void Resume()
+    {
+        Pump();
+        owner.Advance();
+    }
+
+    public void Freeze() => IsFrozen = true;
+
+    /// <summary>Resets the connection at both ends. The gate must not call this from one of its callbacks.</summary>
+    public void Break() => owner.Break();
+
+    public void OnClosed()
+    {
+        IsFrozen = true;
+        _pauseTimer?.Dispose();
+        foreach (var exchange in _undelivered.Concat(_unforwarded))
+        {
+            exchange.IsAbandoned = true;
+        }
+    }
+
+    private void Read(LinkDirections direction, ReadOnlySpan<byte> data)
+    {
+        var hasAdvanced = true;
+        while (!data.IsEmpty && !IsFrozen)
+        {
+            var count = direction == LinkDirections.Requests ? ReadRequest(data) : ReadResponse(data);
+            if (count == 0 && !hasAdvanced)
+            {
+                GiveUp("its reader makes no progress");
+            }
+
+            hasAdvanced = count > 0;
+            data = data[count..];
+        }
+
+        if (_unforwarded.Count > MaxUnanswered)
+        {
+            GiveUp("its responses are not recognized");
+        }
+    }
+
+    /// <returns>The number of bytes that were read.</returns>
+    private int ReadRequest(ReadOnlySpan<byte> data)
+    {
+        var rest = data;
+        ProtocolRequest? request;
+        try
+        {
+            request = _reader.ReadRequest(ref rest);
+        }
+        catch (Exception e)
+        {
+            GiveUp(e);
+            return 0;
+        }
+
+        var count = data.Length - rest.Length;
+        _incompleteRequest.Write(data[..count]);
+        _requestBytes += count;
+        if (request is not null)
+        {
+            var exchange = new WireExchange(this, request, _incompleteRequest.WrittenSpan.ToArray())
+            {
+                IsIndependent = request.IsIndependent && !_isRequestBegun,
+            };
+            _incompleteRequest.ResetWrittenCount();
+            _isRequestBegun = false;
+            _undelivered.Add(exchange);
+            if (request.HasResponse)
+            {
+                _unforwarded.Enqueue(exchange);
+            }
+        }
+
+        return count;
+    }
+
+    /// <returns>The number of bytes that were read.</returns>
+    private int ReadResponse(ReadOnlySpan<byte> data)
+    {
+        var rest = data;
+        var pending = Pending;
+        ProtocolResponse? response;
+        try
+        {
+            response = _reader.ReadResponse(ref rest, pending?.Request);
+        }
+        catch (Exception e)
+        {
+            GiveUp(e);
+            return 0;
+        }
+
+        // What the server sends without a request stays behind the response before it.
+        var count = data.Length - rest.Length;
+        if ((pending ?? _lastAnswered) is { IsForwarded: false } carrier)
+        {
+            (carrier.ResponseBytes ??= new ArrayBufferWriter<byte>()).Write(data[..count]);
+            _responseBytes += count;
+        }
+        else
+        {
+            _toClient.Write(data[..count]);
+        }
+
+        if (response is not null && pending is not null)
+        {
+            _lastAnswered = _unanswered.Dequeue();
+            pending.Response = response;
+            HasOpenWork = response.IsInTransaction && (HasOpenWork || pending.Request.Kind != RequestKind.Session);
+            pending.IsResponseHeld = _gate?.HoldsResponse(pending) ?? false;
+        }
+
+        return count;
+    }
+
+    private void GiveUp(Exception failure) =>
+        GiveUp(failure is InvalidDataException ? failure.Message : $"its reader has failed with {failure.GetType().Name}");
+
+    private void GiveUp(string reason)
+    {
+        UnreadableReason ??= reason;
+        _reader = new OpaqueReader();
+        HasOpenWork = false;
+        _undelivered.ForEach(exchange => exchange.IsAbandoned = true);
+        AbandonUnanswered();
+    }
+
+    private void AbandonUnanswered()
+    {
+        while (_unanswered.TryDequeue(out var exchange))
+        {
+            exchange.IsAbandoned = true;
+            _lastAnswered = exchange;
+        }
+    }
+
+    private void Pump()
+    {
+        DeliverRequests();
+        var isWithinRequest = !IsFrozen && !TryDeliverIncompleteRequest();
+        var isWithinResponse = !IsFrozen && !TryForwardResponses();
+        Flush(LinkDirections.Requests, _toServer);
+        Flush(LinkDirections.Responses, _toClient);
+        if (!IsFrozen)
+        {
+            ForwardEndings();
+        }
+
+        _pauseTimer?.Dispose();
+        _pauseTimer = isWithinRequest || isWithinResponse ? owner.StartTimer(_maxPause, EndPause) : null;
+    }
+
+    private void EndPause()
+    {
+        _isPauseOver = true;
+        Resume();
+    }
+
+    private void DeliverRequests()
+    {
+        var isBehindHeld = false;
+        foreach (var exchange in _undelivered)
+        {
+            if (IsFrozen || (isBehindHeld && !(exchange.IsIndependent && _gate is { AllowsOvertaking: true })))
+            {
+                break;
+            }
+
+            if (!exchange.WasOffered)
+            {
+                exchange.WasOffered = true;
+                exchange.IsRequestHeld = _gate?.HoldsRequest(exchange) ?? false;
+            }
+
+            if (!exchange.IsRequestHeld && !IsFrozen)
+            {
+                Deliver(exchange);
+            }
+            else if (exchange.IsIndependent)
+            {
+                isBehindHeld = true;
+            }
+            else
+            {
+                break;
+            }
+        }
+
+        _undelivered.RemoveAll(static exchange => exchange.IsDelivered);
+    }
+
+    private void Deliver(WireExchange exchange)
+    {
+        _toServer.Write(exchange.RequestBytes);
+        _requestBytes -= exchange.RequestBytes.Length;
+        exchange.RequestBytes = [];
+        exchange.IsDelivered = true;
+        exchange.IsAbandoned |= _hasServerEnded;
+        if (exchange.IsInServer)
+        {
+            _unanswered.Enqueue(exchange);
+        }
+
+        _gate?.OnDelivered(exchange);
+    }
+
+    /// <returns>False when bytes wait only for the rest of their request.</returns>
+    private bool TryDeliverIncompleteRequest()
+    {
+        if (_incompleteRequest.WrittenCount == 0 || _undelivered.Count > 0)
+        {
+            return true;
+        }
+
+        if (!_hasClientEnded && WaitsForRest(_incompleteRequest))
+        {
+            return false;
+        }
+
+        _toServer.Write(_incompleteRequest.WrittenSpan);
+        _requestBytes -= _incompleteRequest.WrittenCount;
+        _incompleteRequest.ResetWrittenCount();
+        _isRequestBegun = true;
+        return true;
+    }
+
+    /// <returns>False when bytes wait only for the rest of their response.</returns>
+    private bool TryForwardResponses()
+    {
+        while (_unforwarded.TryPeek(out var exchange) && exchange is { IsDelivered: true, IsResponseHeld: false })
+        {
+            if (exchange.ResponseBytes is { } bytes)
+            {
+                if (exchange.IsInServer && exchange.Request.Kind != RequestKind.Session && WaitsForRest(bytes))
+                {
+                    return false;
+                }
+
+                _toClient.Write(bytes.WrittenSpan);
+                _responseBytes -= bytes.WrittenCount;
+                exchange.ResponseBytes = null;
+            }
+
+            if (exchange.IsInServer)
+            {
+                break;
+            }
+
+            _unforwarded.Dequeue().IsForwarded = true;
+        }
+
+        return true;
+    }
+
+    private bool WaitsForRest(ArrayBufferWriter<byte> bytes) =>
+        _gate is not null && !_isPauseOver && bytes.WrittenCount < MaxIncompleteBytes;
+
+    private void Flush(LinkDirections direction, ArrayBufferWriter<byte> bytes)
+    {
+        if (bytes.WrittenCount > 0)
+        {
+            owner.Forward(direction, LinkChunkKind.Data, bytes.WrittenSpan);
+            bytes.ResetWrittenCount();
+        }
+    }
+
+    /// <summary>An end of the stream comes after everything that was sent before it.</summary>
+    private void ForwardEndings()
+    {
+        if (_clientEnding is { } clientEnding && _undelivered.Count == 0)
+        {
+            _clientEnding = null;
+            owner.Forward(LinkDirections.Requests, clientEnding, []);
+        }
+
+        if (_serverEnding is { } serverEnding && _responseBytes == 0)
+        {
+            _serverEnding = null;
+            owner.Forward(LinkDirections.Responses, serverEnding, []);
+        }
+    }
+}
+
+/// <summary>The connection that a tap belongs to.</summary>
+internal interface ITapOwner
+{
+    /// <summary>Puts data, or the end of the stream, into a pipe.</summary>
+    void Forward(LinkDirections direction, LinkChunkKind kind, ReadOnlySpan<byte> data);
+
+    /// <summary>Delivers what the pipes hold, after the tap has acted by itself.</summary>
+    void Advance();
+
+    void Break();
+
+    /// <summary>Calls an action on the loop, unless the result is disposed first.</summary>
+    IDisposable StartTimer(TimeSpan delay, Action action);
+}

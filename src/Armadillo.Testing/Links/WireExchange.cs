@@ -1,0 +1,76 @@
+using System.Buffers;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Links;
+
+/// <summary>Sees the requests and responses of all observed connections, and may hold them. It is called on the loop.</summary>
+internal interface IWireGate
+{
+    /// <summary>Whether independent requests may pass a held one on the same connection.</summary>
+    bool AllowsOvertaking { get; }
+
+    /// <summary>Returns whether connections through a port must wait until their caller is known.</summary>
+    bool NeedsCaller(LinkTarget target);
+
+    /// <summary>Is called when a request could be delivered.</summary>
+    /// <returns>Whether it is held until <see cref="WireExchange.ReleaseRequest"/>.</returns>
+    bool HoldsRequest(WireExchange exchange);
+
+    void OnDelivered(WireExchange exchange);
+
+    /// <summary>Is called when a response is complete.</summary>
+    /// <returns>Whether it is held until <see cref="WireExchange.ReleaseResponse"/>.</returns>
+    bool HoldsResponse(WireExchange exchange);
+}
+
+/// <summary>One request on an observed connection, with its response. Only the loop changes it.</summary>
+internal sealed class WireExchange(ConnectionTap connection, ProtocolRequest request, byte[] bytes)
+{
+    public ConnectionTap Connection => connection;
+
+    public ProtocolRequest Request => request;
+
+    public ProtocolResponse? Response { get; set; }
+
+    /// <summary>What has not been delivered of the request.</summary>
+    public byte[] RequestBytes { get; set; } = bytes;
+
+    /// <summary>What has not been forwarded of the response.</summary>
+    public ArrayBufferWriter<byte>? ResponseBytes { get; set; }
+
+    /// <summary>Whether other requests may overtake it, and it may overtake them.</summary>
+    public bool IsIndependent { get; init; }
+
+    /// <summary>Whether the gate has seen the request.</summary>
+    public bool WasOffered { get; set; }
+
+    public bool IsRequestHeld { get; set; }
+
+    public bool IsDelivered { get; set; }
+
+    public bool IsResponseHeld { get; set; }
+
+    /// <summary>Whether the client has got the response.</summary>
+    public bool IsForwarded { get; set; }
+
+    /// <summary>Whether its response will not be recognized, because the connection has closed or has become unreadable.</summary>
+    public bool IsAbandoned { get; set; }
+
+    /// <summary>Whether the server is working on it.</summary>
+    public bool IsInServer => IsDelivered && request.HasResponse && Response is null && !IsAbandoned;
+
+    /// <summary>Whether it is known to have had an effect, or must be assumed to.</summary>
+    public bool HasEffect => request.HasResponse ? Response is { HasEffect: true } : IsDelivered && request.MayHaveEffect;
+
+    public void ReleaseRequest()
+    {
+        IsRequestHeld = false;
+        connection.Resume();
+    }
+
+    public void ReleaseResponse()
+    {
+        IsResponseHeld = false;
+        connection.Resume();
+    }
+}

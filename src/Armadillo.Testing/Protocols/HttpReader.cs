@@ -1,0 +1,170 @@
+using System.Text;
+
+namespace Armadillo.Testing.Protocols;
+
+/// <summary>Reads HTTP/1.1. Every request whose method is not a safe one counts as an effect, whatever its status.</summary>
+internal sealed class HttpReader : ProtocolReader
+{
+    private const string NotHttp = "its protocol is unknown";
+    private const int MaxMethodLength = 16;
+
+    private readonly ByteScanner _requests = new();
+    private readonly ByteScanner _responses = new();
+    private Part _requestPart;
+    private Part _responsePart;
+    private HttpBody? _requestBody;
+    private HttpBody? _responseBody;
+    private ProtocolRequest? _request;
+    private string _status = "";
+
+    private enum Part
+    {
+        StartLine,
+        Headers,
+        Body,
+
+        /// <summary>A body that ends with the connection.</summary>
+        Rest,
+    }
+
+    public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
+    {
+        if (_requestPart == Part.StartLine)
+        {
+            var isComplete = _requests.TryReadLine(ref data);
+            CheckMethod(_requests.Kept);
+            if (!isComplete)
+            {
+                return null;
+            }
+
+            _request = ParseRequestLine(Encoding.Latin1.GetString(_requests.Kept).TrimEnd());
+            (_requestPart, _requestBody) = (Part.Headers, new HttpBody(_requests));
+        }
+
+        if (_requestPart == Part.Headers)
+        {
+            if (!_requestBody!.TryReadHeaders(ref data))
+            {
+                return null;
+            }
+
+            _requestPart = Part.Body;
+            if (_requestBody.ExpectsContinue)
+            {
+                // The server may respond without the body, so the headers are the request.
+                var request = _request;
+                _request = ProtocolRequest.Passing;
+                return request;
+            }
+        }
+
+        if (!_requestBody!.TrySkip(ref data))
+        {
+            return null;
+        }
+
+        _requestPart = Part.StartLine;
+        return _request;
+    }
+
+    public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
+    {
+        // A response counts with its headers, because its body may be an endless stream.
+        while (true)
+        {
+            if (_responsePart == Part.Rest || (_responsePart == Part.Body && !_responseBody!.TrySkip(ref data)))
+            {
+                data = [];
+                return null;
+            }
+
+            if (_responsePart != Part.Headers && !TryReadStatus(ref data, request))
+            {
+                return null;
+            }
+
+            if (!_responseBody!.TryReadHeaders(ref data))
+            {
+                return null;
+            }
+
+            _responsePart = Part.StartLine;
+            if (_status[0] == '1')
+            {
+                continue;
+            }
+
+            if (_status is not ("204" or "304") && !request!.Name.StartsWith("HEAD ", StringComparison.Ordinal))
+            {
+                _responsePart = _responseBody.HasKnownEnd ? Part.Body : Part.Rest;
+            }
+
+            return new ProtocolResponse(_status) { HasEffect = request!.MayHaveEffect };
+        }
+    }
+
+    /// <summary>Another protocol may never send a line feed, so its first bytes must give it away.</summary>
+    private static void CheckMethod(ReadOnlySpan<byte> line)
+    {
+        var end = line.IndexOfAnyExceptInRange((byte)'A', (byte)'Z');
+        if (line is [0x16, ..])
+        {
+            throw new InvalidDataException("it uses TLS");
+        }
+
+        if (end == 0 || (end < 0 ? line.Length : end) > MaxMethodLength || (end > 0 && line[end] != ' '))
+        {
+            throw new InvalidDataException(NotHttp);
+        }
+    }
+
+    private static ProtocolRequest ParseRequestLine(string line)
+    {
+        if (line.Split(' ') is not [var method and not "CONNECT", var target, var version and ("HTTP/1.1" or "HTTP/1.0" or "HTTP/2.0")])
+        {
+            throw new InvalidDataException(NotHttp);
+        }
+
+        if (version == "HTTP/2.0")
+        {
+            throw new InvalidDataException("it uses HTTP/2");
+        }
+
+        // A query string may contain secrets.
+        var path = target.Split('?')[0];
+        var isSafe = method is "GET" or "HEAD" or "OPTIONS" or "TRACE";
+        return new ProtocolRequest(isSafe ? RequestKind.Read : RequestKind.Write, $"{method} {RequestNames.Generalize(path)}")
+        {
+            Text = $"{method} {path}",
+            MayHaveEffect = !isSafe,
+        };
+    }
+
+    private bool TryReadStatus(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
+    {
+        _responsePart = Part.StartLine;
+        if (request is null && !data.IsEmpty)
+        {
+            throw new InvalidDataException(_request is null ? NotHttp : "the server has responded before the end of a request");
+        }
+
+        if (!_responses.TryReadLine(ref data))
+        {
+            return false;
+        }
+
+        if (Encoding.Latin1.GetString(_responses.Kept).TrimEnd().Split(' ') is not ["HTTP/1.1" or "HTTP/1.0", { Length: 3 } status, ..])
+        {
+            throw new InvalidDataException(NotHttp);
+        }
+
+        if (status == "101")
+        {
+            throw new InvalidDataException("it has switched from HTTP to another protocol");
+        }
+
+        (_status, _responsePart, _responseBody) = (status, Part.Headers, new HttpBody(_responses));
+        return true;
+    }
+}

@@ -1,0 +1,26 @@
+namespace Armadillo.Testing.Protocols;
+
+/// <summary>
+/// Finds the requests and responses in the bytes of one connection. It must accept any slicing of the two streams, keep a bounded amount
+/// of memory, and never block.
+/// </summary>
+/// <remarks>
+/// A reader that cannot follow a connection, for example because it switches to TLS, throws an <see cref="InvalidDataException"/> with the
+/// reason. The connection keeps working, and a crash sweep treats everything that the client sends from then on as an effect.
+/// </remarks>
+public abstract class ProtocolReader
+{
+    /// <summary>The number of subscriptions through which the server delivers messages to this connection.</summary>
+    public virtual int ConsumerCount => 0;
+
+    /// <summary>Reads what the client has sent, up to the end of the next request.</summary>
+    /// <param name="data">The bytes. The reader removes those that it has read.</param>
+    /// <returns>The request; <see langword="null"/> when all bytes are read and no request has ended.</returns>
+    public abstract ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data);
+
+    /// <summary>Reads what the server has sent, up to the end of the response to a request.</summary>
+    /// <param name="data">The bytes. The reader removes those that it has read.</param>
+    /// <param name="request">The oldest request that awaits its response; <see langword="null"/> when none does.</param>
+    /// <returns>The response to that request; <see langword="null"/> when all bytes are read and it has not ended.</returns>
+    public abstract ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request);
+}

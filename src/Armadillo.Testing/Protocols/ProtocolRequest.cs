@@ -1,0 +1,43 @@
+namespace Armadillo.Testing.Protocols;
+
+/// <summary>One request of a client. A reader may derive from it to remember what it needs for the response.</summary>
+/// <param name="kind">What it does.</param>
+/// <param name="name">A short name without values that change from run to run, for example <c>INSERT orders</c>.</param>
+public class ProtocolRequest(RequestKind kind, string name)
+{
+    /// <summary>Stands for bytes that pass at once and get no response of their own, such as a part of a login.</summary>
+    public static ProtocolRequest Passing { get; } = new(RequestKind.Session, "") { HasResponse = false };
+
+    /// <summary>What it does.</summary>
+    public RequestKind Kind => kind;
+
+    /// <summary>A short name without values that change from run to run. The points of a crash sweep are named after it.</summary>
+    public string Name => name;
+
+    /// <summary>What reports show, for example the SQL text. Default: <see cref="Name"/>.</summary>
+    public string Text { get => field ?? name; init; }
+
+    /// <summary>What all requests from the same place in an application have in common. Default: <see cref="Name"/>.</summary>
+    public string Pattern { get => field ?? name; init; }
+
+    /// <summary>
+    /// Whether it may have a lasting effect, like a commit, and unlike a statement inside a transaction. Without a response, it is assumed
+    /// to have one. Default: no.
+    /// </summary>
+    public bool MayHaveEffect { get; init; }
+
+    /// <summary>Whether the server responds to it. Default: yes.</summary>
+    public bool HasResponse { get; init; } = true;
+
+    /// <summary>Whether the server delays its response until there is something to return, as for a blocking pop. Default: no.</summary>
+    public bool MayWait { get; init; }
+
+    /// <summary>
+    /// Whether it neither uses nor changes the state of its connection. A race sweep lets such requests overtake each other, because some
+    /// clients send those of all callers through one connection. Default: no.
+    /// </summary>
+    public bool IsIndependent { get; init; }
+
+    /// <summary>The server's number for the connection, which the kit's lock probe gets. Default: none.</summary>
+    public long? SessionId { get; init; }
+}

@@ -1,0 +1,147 @@
+namespace Armadillo.Testing.Protocols;
+
+/// <summary>What an SQL statement does, as far as its text shows.</summary>
+internal enum SqlRole
+{
+    /// <summary>It concerns only the connection.</summary>
+    Setting,
+
+    Begin,
+    Commit,
+    Rollback,
+    Query,
+
+    /// <summary>It takes or releases locks, and changes no data.</summary>
+    Locking,
+
+    /// <summary>It changes data if the server reports affected rows.</summary>
+    Change,
+
+    /// <summary>It may change anything, and the response does not tell: a function, a procedure, DDL.</summary>
+    Unknown,
+}
+
+/// <summary>The role of one SQL statement, and its name, such as <c>INSERT orders</c>.</summary>
+internal sealed record SqlSummary(SqlRole Role, string Name)
+{
+    private static readonly string[] _modifiers =
+        ["INTO", "FROM", "ONLY", "IGNORE", "LOW_PRIORITY", "HIGH_PRIORITY", "QUICK", "TABLE", "IF", "NOT", "EXISTS"];
+
+    public static SqlSummary Of(List<string> tokens)
+    {
+        var start = Math.Max(0, tokens.FindIndex(token => token != "("));
+        var verb = GetWord(tokens, start);
+        var second = GetWord(tokens, start + 1);
+        switch (verb)
+        {
+            case "BEGIN" when second != "NOT":
+            case "START" when second == "TRANSACTION":
+                return new(SqlRole.Begin, HasWord(tokens, "SNAPSHOT") ? "BEGIN WITH SNAPSHOT" : "BEGIN");
+            case "COMMIT" or "END" when second != "PREPARED":
+            case "PREPARE" when second == "TRANSACTION":
+                return new(SqlRole.Commit, "COMMIT");
+            case "ROLLBACK" when HasWord(tokens, "TO"):
+                return new(SqlRole.Locking, "ROLLBACK TO SAVEPOINT");
+            case "ROLLBACK" or "ABORT" when second != "PREPARED":
+                return new(SqlRole.Rollback, "ROLLBACK");
+            case "SET" when second is not ("STATEMENT" or "GLOBAL" or "PERSIST") && !HasWord(tokens, "SELECT") && FindCall(tokens) is null:
+            case "SAVEPOINT" or "RELEASE" or "RESET" or "DISCARD" or "DEALLOCATE" or "PREPARE" or "LISTEN" or "UNLISTEN" or "USE":
+            case "CLOSE" or "SHOW":
+                return new(SqlRole.Setting, verb);
+            case "LOCK" or "UNLOCK":
+                return new(SqlRole.Locking, verb);
+            case "INSERT" or "UPDATE" or "DELETE" or "MERGE" or "REPLACE":
+                return new(SqlRole.Change, NameWithTarget(tokens, start));
+            case "COPY" when second != "(" && HasWord(tokens, "FROM"):
+                return new(SqlRole.Change, NameWithTarget(tokens, start));
+            case "SELECT" or "WITH" or "VALUES" or "TABLE" or "COPY" or "DECLARE" or "FETCH" or "MOVE" or "EXPLAIN" or "DESCRIBE":
+                return OfQuery(tokens, verb);
+            case "CALL" or "EXECUTE" or "TRUNCATE" or "NOTIFY":
+                return new(SqlRole.Unknown, NameWithTarget(tokens, start));
+            case "CREATE" or "ALTER" or "DROP":
+                return new(SqlRole.Unknown, $"{verb} {second}");
+            default:
+                return new(SqlRole.Unknown, verb);
+        }
+    }
+
+    private static SqlSummary OfQuery(List<string> tokens, string verb)
+    {
+        var isLocking = false;
+        for (var index = 1; index < tokens.Count; index++)
+        {
+            var word = GetWord(tokens, index);
+            var previous = GetWord(tokens, index - 1);
+            if (word is "UPDATE" or "SHARE" && previous is "FOR" or "KEY" or "IN")
+            {
+                isLocking = true;
+            }
+            else if (word is "INSERT" or "UPDATE" or "DELETE" or "MERGE" && previous != ".")
+            {
+                // The response counts the rows of the outer statement only.
+                var isOuter = verb == "WITH" && previous == ")";
+                return new(isOuter ? SqlRole.Change : SqlRole.Unknown, NameWithTarget(tokens, index));
+            }
+            else if (word == "INTO" && GetWord(tokens, index + 1) != "@")
+            {
+                return new(SqlRole.Unknown, $"SELECT {NameWithTarget(tokens, index)}");
+            }
+
+            isLocking |= SqlFunctions.IsLock(word);
+        }
+
+        if (FindCall(tokens) is { } function)
+        {
+            return new(SqlRole.Unknown, $"SELECT {function}()");
+        }
+
+        var from = tokens.FindIndex(token => token.Equals("FROM", StringComparison.OrdinalIgnoreCase));
+        var name = $"SELECT {(from < 0 ? "" : FindTarget(tokens, from))}".TrimEnd();
+        return new(isLocking ? SqlRole.Locking : SqlRole.Query, name);
+    }
+
+    /// <summary>Returns the first function that may write.</summary>
+    private static string? FindCall(List<string> tokens)
+    {
+        for (var index = 1; index + 1 < tokens.Count; index++)
+        {
+            // These words come before a type or an alias, whose parentheses are no call.
+            if (tokens[index + 1] != "(" || !SqlTokens.IsName(tokens[index])
+                || GetWord(tokens, index - 1) is "AS" or ":" or ")" or "WITH" or "RECURSIVE" or "COPY")
+            {
+                continue;
+            }
+
+            var name = tokens[index].TrimStart('"');
+            if (!SqlFunctions.IsHarmless(name) && !SqlFunctions.IsLock(name))
+            {
+                return name;
+            }
+        }
+
+        return null;
+    }
+
+    private static string NameWithTarget(List<string> tokens, int verb) => $"{GetWord(tokens, verb)} {FindTarget(tokens, verb)}".TrimEnd();
+
+    /// <summary>Returns the name after a word, without its schema.</summary>
+    private static string FindTarget(List<string> tokens, int word)
+    {
+        var index = word + 1;
+        while (_modifiers.Contains(GetWord(tokens, index)))
+        {
+            index++;
+        }
+
+        while (GetWord(tokens, index + 1) == ".")
+        {
+            index += 2;
+        }
+
+        return index < tokens.Count && SqlTokens.IsName(tokens[index]) ? RequestNames.Generalize(tokens[index].TrimStart('"')) : "";
+    }
+
+    private static bool HasWord(List<string> tokens, string word) => tokens.Contains(word, StringComparer.OrdinalIgnoreCase);
+
+    private static string GetWord(List<string> tokens, int index) => index < tokens.Count ? tokens[index].ToUpperInvariant() : "";
+}

@@ -1,0 +1,60 @@
+using System.Runtime.Versioning;
+using Armadillo.Testing.Links;
+using Armadillo.Testing.Native;
+using Armadillo.Testing.Network;
+
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>Finds traffic of applications that does not pass a link, so that no sweep can see it.</summary>
+internal static class Bypasses
+{
+    /// <summary>Returns a description of each.</summary>
+    public static List<string> Find(Topology topology, TopologyLinks links, IEnumerable<Instance> applications)
+    {
+        var bypasses = topology.Instances.Where(instance => instance.Plan.Spec.External is not null)
+            .Select(instance => $"the traffic to {instance.Name}, because an existing server has no link").ToList();
+        foreach (var application in applications)
+        {
+            if (application.Plan.Allocation is { IsInContainer: true, ListenAddress: "0.0.0.0" })
+            {
+                bypasses.Add($"the traffic of {application.Name} in the network of its container; put it on the host's network");
+            }
+            else if (HostPlatform.IsLinux && application.ProcessId is { } pid)
+            {
+                bypasses.AddRange(FileErrors.ReadOr([], () => HostPlatform.IsLinux ? FindConnections(application, pid, links) : []));
+            }
+            else
+            {
+                bypasses.Add($"any traffic of {application.Name} that bypasses the links, because this system does not show its sockets");
+            }
+        }
+
+        return bypasses;
+    }
+
+    [SupportedOSPlatform("linux")]
+    private static List<string> FindConnections(Instance application, int pid, TopologyLinks links)
+    {
+        var inodes = ProcessSnapshot.Take().GetDescendants(pid).Select(process => process.Pid).Append(pid)
+            .SelectMany(process => FileErrors.ReadOr([], () => OpenSockets.GetInodes(process).ToList())).ToHashSet();
+        var ownPorts = TcpTable.ReadListeners().Where(listener => inodes.Contains(listener.Inode))
+            .Select(listener => listener.Address.Port).ToHashSet();
+        var targets = links.Callers.Endpoints.SelectMany(endpoint => endpoint.Targets).ToList();
+        var bypasses = new List<string>();
+        foreach (var socket in TcpTable.ReadConnections().Where(socket => socket.IsEstablished && inodes.Contains(socket.Inode)))
+        {
+            var port = socket.Remote.Port;
+            if (ownPorts.Contains(socket.Local.Port) || ownPorts.Contains(port) || port == application.Parts.FailurePoints.ListenerPort
+                || targets.Exists(target => target.Port == port))
+            {
+                continue;
+            }
+
+            bypasses.Add(targets.Find(target => target.Address.Port == port) is { } server
+                ? $"the traffic of {application.Name} to {server.Server}, which bypasses its link; use {{{server.Server}:address}}"
+                : $"the traffic of {application.Name} to {socket.Remote}, which is no server of the fixture");
+        }
+
+        return bypasses;
+    }
+}

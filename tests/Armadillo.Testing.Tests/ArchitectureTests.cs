@@ -15,7 +15,7 @@ public sealed partial class ArchitectureTests
         string[] others =
         [
             "Armadillo.Testing", "Armadillo.Testing.Analyzers", "Armadillo.Testing.Guardian", "Armadillo.Testing.MSTest.Generator",
-            "Armadillo.Testing.Tool", "Armadillo.FailurePoints",
+            "Armadillo.Testing.Tool", "Armadillo.FailurePoints", "Armadillo.Testing.StartupHook",
         ];
         foreach (var project in Directory.GetDirectories(_sources).Select(Path.GetFileName).Except(others))
         {

@@ -24,7 +24,7 @@ public sealed record DotnetApplicationSpec : ITopologySpec
 
     /// <summary>
     /// Whether the start and the end of each traced call, such as an Npgsql command or an HTTP request, is a failure point, with no change
-    /// to the application. Npgsql's COMMIT, Redis commands and acknowledgements are not traced. It must target .NET 10. Default: no.
+    /// to the application. Npgsql's COMMIT, Redis commands and acknowledgements are not traced. It needs .NET 8 or later. Default: no.
     /// </summary>
     public bool ObserveActivities { get; init; }
 

@@ -54,7 +54,7 @@ internal sealed class InstanceFailurePoints : IFailurePointTarget
 
         if (_parts.Plan.Spec.ObservesActivities)
         {
-            var hook = typeof(InstanceFailurePoints).Assembly.Location;
+            var hook = StartupHookFile.Unpack(_parts.Plan.Allocation.Directories.Root);
             var others = variables.GetValueOrDefault(HooksVariable);
             variables[HooksVariable] = string.IsNullOrEmpty(others) ? hook : others + Path.PathSeparator + hook;
         }

@@ -4,7 +4,7 @@ using Armadillo.FailurePoints;
 
 /// <summary>
 /// Makes the start and the end of each outgoing call of an application a failure point. .NET runs it in the application's process before
-/// <c>Main</c>. It must use nothing but the framework, because the dependencies of this assembly are not available there.
+/// <c>Main</c>. It must use nothing but the framework, because no dependency would be available there.
 /// </summary>
 [SuppressMessage("Design", "CA1050", Justification = ".NET looks for this name without a namespace.")]
 internal static class StartupHook

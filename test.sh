@@ -72,7 +72,7 @@ results=$(mktemp -d)
 
 # Debian has no MySQL. It stays off PATH, where its programs would hide those of MariaDB.
 mysql=
-if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects == *.Kits.Tests* || $projects == *.Containers.Tests* ]]; then
+if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects == *.Kits.Tests* || $projects == *.Sweeps.Tests* || $projects == *.Containers.Tests* ]]; then
   export MYSQL_SERVER_DIRECTORY=$PWD/artifacts/tools/mysql/bin
   scripts/install-conda-package.sh mysql mysql-server mysql-client &
   mysql=$!

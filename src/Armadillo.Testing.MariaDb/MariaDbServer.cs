@@ -3,6 +3,7 @@ using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Copies;
 using Armadillo.Testing.MariaDb.Reset;
 using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MariaDb.Wire;
 
 namespace Armadillo.Testing.MariaDb;
 
@@ -48,6 +49,9 @@ public sealed class MariaDbServer
         var name = await _databases.CreateAsync(cancellationToken).ConfigureAwait(false);
         return new TestMariaDb(name, _databases.GetConnectionString(name), () => _databases.DropAsync(name, CancellationToken.None));
     }
+
+    internal Task<bool> IsWaitingForLockAsync(long connection, CancellationToken cancellationToken) =>
+        MariaDbLocks.IsWaitingAsync(_context, connection, cancellationToken);
 
     /// <summary>Returns the running queries, and the slow ones since the start. On an existing server, only those of the tests.</summary>
     internal async Task<IReadOnlyList<string>> DescribeQueriesAsync(CancellationToken cancellationToken)

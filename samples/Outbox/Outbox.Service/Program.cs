@@ -9,7 +9,8 @@ builder.Services
     .AddSingleton<NaiveOrders>()
     .AddSingleton<OutboxOrders>()
     .AddSingleton<Stock>()
-    .AddHostedService<OutboxRelay>();
+    .AddHostedService<OutboxRelay>()
+    .AddHostedService<Invoicing>();
 var app = builder.Build();
 
 app.MapPost("/naive/orders", (NaiveOrders orders) => orders.PlaceAsync());

@@ -8,6 +8,8 @@ public sealed class Publisher(IConnection connection) : IAsyncDisposable
 {
     public const string Queue = "orders";
 
+    public IConnection Connection => connection;
+
     public static async Task<Publisher> ConnectAsync(string url)
     {
         var connection = await new ConnectionFactory { Uri = new Uri(url) }.CreateConnectionAsync();

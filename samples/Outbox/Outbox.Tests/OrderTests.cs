@@ -1,12 +1,10 @@
 using Armadillo.Testing;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Postgres;
-using Armadillo.Testing.RabbitMq;
-using Outbox.Service;
 
 namespace Outbox.Tests;
 
-public sealed class OrderTests(OrderSystem shop, TestDatabase database, RabbitMqServer broker) : IClassFixture<OrderSystem>
+public sealed class OrderTests(OrderSystem shop, TestDatabase database) : IClassFixture<OrderSystem>
 {
     private readonly Instance _web = shop["web"];
 
@@ -14,23 +12,30 @@ public sealed class OrderTests(OrderSystem shop, TestDatabase database, RabbitMq
     public async Task The_sweep_finds_the_lost_message_of_the_naive_version()
     {
         // This version has nothing that could recover.
-        var options = new SweepOptions { RecoveryTimeout = TimeSpan.Zero };
+        var options = new SweepOptions { RecoveryTimeout = TimeSpan.Zero, StopAtFirstFailure = true };
 
         var failure = await Assert.ThrowsAsync<SweepException>(
-            () => shop.SweepAsync(_web, token => PostAsync("/naive/orders", token), AssertPublishedAsync, options));
+            () => shop.SweepAsync(_web, token => PostAsync("/naive/orders", token), AssertInvoicedAsync, options));
 
-        // The client ends its activity when it has queued the message for sending, so a crash after it may or may not lose the message.
-        var certain = failure.BrokenPoints.Where(point => point != "after RabbitMQ.Client.Publisher #1");
-        Assert.Equal(["after Npgsql #1", "before RabbitMQ.Client.Publisher #1"], certain);
-        Assert.Matches("killed after Npgsql: INSERT INTO orders .*: 1 orders, 0 messages", failure.Message);
+        Assert.Contains("after INSERT orders", failure.BrokenPoints);
+        Assert.Contains("after INSERT orders: 1 orders, 0 invoices", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task The_sweep_finds_nothing_in_the_version_with_an_outbox()
+    public async Task The_request_the_relay_and_the_consumer_of_the_version_with_an_outbox_survive_every_crash()
     {
-        var points = await shop.SweepAsync(_web, token => PostAsync("/outbox/orders", token), AssertPublishedAsync);
+        var points = await shop.SweepAsync(_web, token => PostAsync("/outbox/orders", token), AssertInvoicedAsync);
 
-        Assert.Equal(["before Npgsql #1", "after Npgsql #1", "before Npgsql #2", "after Npgsql #2"], points);
+        Assert.Superset(
+            new HashSet<string>
+            {
+                "after COMMIT (INSERT orders, INSERT outbox)", // the request
+                "after publish orders", // the relay
+                "after DELETE outbox",
+                "after INSERT invoices", // the consumer
+                "after ack",
+            },
+            points.ToHashSet());
     }
 
     [Fact]
@@ -41,10 +46,10 @@ public sealed class OrderTests(OrderSystem shop, TestDatabase database, RabbitMq
         // The crash may come before the response.
         await Task.WhenAny(PostAsync("/outbox/orders"));
         await point.WaitForHitAsync();
-        Assert.Equal(0, await CountMessagesAsync());
+        Assert.Equal(0, await CountAsync("invoices"));
         await _web.RestartAsync();
 
-        await shop.Topology.WaitForAsync("the message is published", async token => await CountMessagesAsync(token) > 0);
+        await shop.Topology.WaitForAsync("the order has its invoice", async token => await CountAsync("invoices", token) > 0);
     }
 
     [Fact]
@@ -66,14 +71,12 @@ public sealed class OrderTests(OrderSystem shop, TestDatabase database, RabbitMq
         response.EnsureSuccessStatusCode();
     }
 
-    /// <summary>A message may be published twice, but not without its order.</summary>
-    private async Task AssertPublishedAsync(CancellationToken cancellationToken)
+    private async Task AssertInvoicedAsync(CancellationToken cancellationToken)
     {
-        var orders = await database.ExecuteScalarAsync<long>("SELECT count(*) FROM orders", cancellationToken: cancellationToken);
-        var messages = await CountMessagesAsync(cancellationToken);
-        Assert.True(orders > 0 == messages > 0, $"{orders} orders, {messages} messages");
+        var (orders, invoices) = (await CountAsync("orders", cancellationToken), await CountAsync("invoices", cancellationToken));
+        Assert.True(orders == invoices, $"{orders} orders, {invoices} invoices");
     }
 
-    private async Task<long> CountMessagesAsync(CancellationToken cancellationToken = default) =>
-        (await broker.GetQueueLengthsAsync(cancellationToken))[Publisher.Queue];
+    private Task<long> CountAsync(string table, CancellationToken cancellationToken = default) =>
+        database.ExecuteScalarAsync<long>($"SELECT count(*) FROM {table}", cancellationToken: cancellationToken);
 }

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MongoDb.Baselines;
 using Armadillo.Testing.MongoDb.Specs;
+using Armadillo.Testing.MongoDb.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 [assembly: UpCommand<Armadillo.Testing.MongoDb.MongoDbSpec>("mongodb")]
@@ -52,6 +53,7 @@ public sealed record MongoDbSpec : ITopologySpec
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<MongoDbSpec, MongoDbServer>(static (topology, spec) =>
             new MongoDbServer(topology, [.. MongoDbTopologyBuilder.GetMemberNames(spec).Select(name => topology[name])]))
+        .WithLockProbe(static server => server.Members, static (_, member, id, token) => MongoLocks.IsWaitingAsync(member, id, token))
         .WithTestResource(
             static (server, _) => Task.FromResult(server.CreateDatabase()), static (server, database) => server.DropAsync(database))
         .WithBaseline(static server => new MongoDbBaseline(server))

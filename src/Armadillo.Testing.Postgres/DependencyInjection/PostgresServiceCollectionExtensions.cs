@@ -1,6 +1,7 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Baselines;
 using Armadillo.Testing.Postgres.Idle;
+using Armadillo.Testing.Postgres.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -24,6 +25,7 @@ public static class PostgresServiceCollectionExtensions
             .WithBaselines(static server => server.Replicas.Select(replica => new ReplicaBaseline(server, replica)))
             .WithBaseline(PgBouncerBaseline.Of)
             .WithActivityProbe(static server => server.Instance, static server => new PostgresProbe(server))
+            .WithLockProbe(static server => [server.Instance], static (server, _, id, token) => PostgresLocks.IsWaitingAsync(server, id, token))
             .WithTestResource(static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database));
         return services;
     }

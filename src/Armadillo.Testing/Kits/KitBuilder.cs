@@ -77,6 +77,21 @@ public sealed class KitBuilder<TServer>
             return [];
         });
 
+    /// <summary>Lets a race sweep ask whether a request is waiting for a lock. Without it, a second without a response counts as that.</summary>
+    /// <param name="getInstances">Returns the instances that can be asked.</param>
+    /// <param name="isWaitingAsync">Gets the server, the instance, and the <c>SessionId</c> that the kit's reader gave the request.</param>
+    public KitBuilder<TServer> WithLockProbe(
+        Func<TServer, IEnumerable<Instance>> getInstances, Func<TServer, Instance, long, CancellationToken, Task<bool>> isWaitingAsync)
+    {
+        ArgumentNullException.ThrowIfNull(getInstances);
+        ArgumentNullException.ThrowIfNull(isWaitingAsync);
+        _services.AddSingleton(provider => new KitLockProbes(() =>
+            from server in provider.GetRequiredService<KitServers<TServer>>().All
+            from instance in getInstances(server)
+            select new LockProbe(instance.Name, (session, token) => isWaitingAsync(server, instance, session, token))));
+        return this;
+    }
+
     /// <summary>Offers the running server also as another type, to <c>GetServer</c> and to test classes that ask for it in their constructors.</summary>
     /// <typeparam name="TOther">The type. It needs <see cref="ExclusiveAccessAttribute"/> if tests can disturb the server with it.</typeparam>
     /// <param name="get">Returns the object, always the same for a server; <see langword="null"/> when this server has none.</param>

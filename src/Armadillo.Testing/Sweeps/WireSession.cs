@@ -98,7 +98,7 @@ internal sealed class WireSession : IAsyncDisposable
     {
         try
         {
-            var source = new ActivitySource("the connections", Instance: null, probe);
+            var source = new WatchedProbe("the connections", Instance: null, probe);
             await _host.Topology.Activity.WaitAsync(timeout: null, [source], _host.CancellationToken).ConfigureAwait(false);
         }
         catch (WaitTimeoutException e)

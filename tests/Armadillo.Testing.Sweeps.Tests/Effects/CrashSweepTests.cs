@@ -1,0 +1,101 @@
+using Armadillo.Testing.Postgres;
+
+namespace Armadillo.Testing.Sweeps.Tests.Effects;
+
+public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFixture<Shop>
+{
+    private readonly List<string> _output = [];
+
+    private SweepOptions Options => new() { RecoveryTimeout = TimeSpan.Zero, Output = _output.Add };
+
+    [Fact]
+    public async Task A_failure_tells_the_story_of_the_broken_point_and_how_to_replay_it()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync("/two-inserts", Options with { StopAtFirstFailure = true }));
+
+        Assert.Equal(["after INSERT orders"], failure.BrokenPoints);
+        Assert.StartsWith(
+            "The invariant is broken by a crash of web at 1 of 3 points. The sweep stopped there.\n\n"
+            + "after INSERT orders: 1 orders, 0 lines\n",
+            failure.Message,
+            StringComparison.Ordinal);
+        Assert.Matches(
+            @"web → db +INSERT orders  \[1 row, response lost\]\n  ✖ web is killed\n    web restarts\n(.*\n)*    no further effect\n"
+            + "  Replay: new SweepOptions { Only = \"after INSERT orders\" }$",
+            failure.Message);
+        Assert.Equal("sweep: point 2 of 3, after INSERT orders", _output[^1]);
+        var diagram = await File.ReadAllTextAsync(shop.Topology.Parts.BundleFiles.Values.Single().Path);
+        Assert.Contains("INSERT INTO orders DEFAULT VALUES <b>[1 row, response lost]</b>", diagram, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task One_point_can_be_tried_alone_and_an_unknown_one_is_refused_with_the_list()
+    {
+        var points = await SweepAsync("/two-inserts", Options with { Only = "after SELECT add_line()" });
+        var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync("/two-inserts", Options with { Only = "after DELETE x" }));
+
+        Assert.Equal(["after SELECT add_line()"], points);
+        Assert.EndsWith(
+            "It passes:\n  - without INSERT orders\n  - after INSERT orders\n  - after SELECT add_line()",
+            failure.Message,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_transaction_has_two_points_and_a_client_that_retries_meets_the_new_process()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(
+            shop["web"],
+            async token =>
+            {
+                while (await Record.ExceptionAsync(() => shop["web"].HttpClient.PostAsync("/save", token)) is HttpRequestException)
+                {
+                    await Task.Delay(TimeSpan.FromMilliseconds(50), token);
+                }
+            },
+            async _ => Assert.Equal(1, await database.CountAsync("orders")),
+            Options));
+
+        Assert.Equal(["after COMMIT (INSERT lines, INSERT orders)"], failure.BrokenPoints);
+        Assert.Contains("at 1 of 2 points", failure.Message, StringComparison.Ordinal);
+        Assert.Matches(@"web restarts\n(.*\n)*    web → db +COMMIT \(INSERT lines, INSERT orders\)  \[ok\]", failure.Message);
+    }
+
+    [Fact]
+    public async Task Parallel_writes_are_tried_in_each_order()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync("/parallel", Options));
+
+        Assert.Equal(["without INSERT lines", "without INSERT orders"], failure.BrokenPoints.Order(StringComparer.Ordinal));
+        Assert.Contains("without INSERT lines: 1 orders, 0 lines", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("without INSERT orders: 0 orders, 1 lines", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_sweep_that_passes_lists_its_points_with_the_marked_ones_and_the_traffic_that_bypasses_the_links()
+    {
+        await SweepAsync($"/marked?port={shop["db"].Endpoint!.Port}", Options);
+
+        Assert.Equal(
+            """
+            The invariant holds after a crash of web at 3 points:
+              - without INSERT orders, INSERT lines
+              - after INSERT orders, INSERT lines
+              - order-stored #1
+            Not covered:
+              - the traffic of web to db, which bypasses its link; use {db:address}
+              - files and memory, and work that a timer starts after the system has become idle
+            """,
+            _output[^1]);
+    }
+
+    private Task<IReadOnlyList<string>> SweepAsync(string path, SweepOptions options) => shop.SweepAsync(
+        shop["web"],
+        token => shop["web"].HttpClient.PostAsync(path, token),
+        async _ =>
+        {
+            var (orders, lines) = (await database.CountAsync("orders"), await database.CountAsync("lines"));
+            Assert.True(orders == lines, $"{orders} orders, {lines} lines");
+        },
+        options);
+}

@@ -1,0 +1,104 @@
+using System.Net.Sockets;
+using Armadillo.Testing.Postgres;
+using Armadillo.Testing.Redis;
+
+namespace Armadillo.Testing.Sweeps.Tests.Effects;
+
+public sealed class LostResponseTests(Backend backend, TestDatabase database) : IClassFixture<Backend>
+{
+    private static readonly SweepOptions _options = new() { RecoveryTimeout = TimeSpan.Zero };
+
+    [Fact]
+    public async Task The_retry_of_EF_Core_stores_a_row_twice_unless_the_application_chooses_the_key()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync("/save", "orders"));
+        var points = await SweepAsync($"/save?id={Guid.NewGuid()}", "orders");
+
+        Assert.Contains("after COMMIT (INSERT lines, INSERT orders): 2 orders", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(["after COMMIT (INSERT lines, INSERT orders)"], points);
+    }
+
+    [Fact]
+    public async Task The_standard_resilience_handler_sends_a_POST_twice_which_needs_an_idempotency_key()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync("/pay", "charges"));
+        var points = await SweepAsync("/pay?key=k1", "charges");
+
+        Assert.Contains("after POST /charges: 2 charges", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(["after POST /charges"], points);
+    }
+
+    [Fact]
+    public async Task The_responses_to_an_application_in_another_process_can_be_lost_too()
+    {
+        var payments = backend["payments"];
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => backend.SweepLostResponsesAsync(
+            token => payments.HttpClient.PostAsync("/save", token), _ => AssertOneAsync("orders"), _options, payments));
+
+        Assert.Contains("✖ payments loses its connection to db", failure.Message, StringComparison.Ordinal);
+    }
+
+    private async Task<IReadOnlyList<string>> SweepAsync(string path, string table)
+    {
+        await using var factory = backend.CreateFactory();
+        using var client = factory.CreateClient();
+        return await backend.SweepLostResponsesAsync(token => client.PostAsync(path, token), _ => AssertOneAsync(table), _options);
+    }
+
+    private async Task AssertOneAsync(string table)
+    {
+        var count = await database.CountAsync(table);
+        Assert.True(count == 1, $"{count} {table}");
+    }
+}
+
+public sealed class SweepLimitTests(Stores stores, RedisServer cache) : IClassFixture<Stores>
+{
+    [Fact]
+    public async Task Every_request_on_a_connection_that_cannot_be_read_is_a_point()
+    {
+        var output = new List<string>();
+
+        var points = await stores.SweepLostResponsesAsync(
+            async token =>
+            {
+                using var client = new TcpClient("127.0.0.1", cache.Instance.ClientEndpoint!.Port);
+                using var reader = new StreamReader(client.GetStream());
+                await client.GetStream().WriteAsync("PING\r\n"u8.ToArray(), token);
+                await reader.ReadLineAsync(token);
+                await client.GetStream().WriteAsync("PING\r\n"u8.ToArray(), token);
+                await reader.ReadLineAsync(token);
+            },
+            _ => Task.CompletedTask,
+            new SweepOptions { Output = output.Add });
+
+        Assert.Equal(["after request to cache", "after request to cache #2"], points);
+        Assert.Contains("what the requests to cache mean, because it uses inline commands", output[^1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_sweep_without_an_effect_or_with_a_broken_invariant_proves_nothing()
+    {
+        var reading = await Assert.ThrowsAsync<SweepException>(
+            () => stores.SweepLostResponsesAsync(_ => cache.ExecuteAsync("GET", "key"), _ => Task.CompletedTask));
+        var broken = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
+            _ => Task.CompletedTask, _ => throw new InvalidOperationException("never"), new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+
+        Assert.StartsWith("The action had no lasting effect", reading.Message, StringComparison.Ordinal);
+        Assert.Equal("The invariant is broken even without a failure: never", broken.Message);
+        Assert.Empty(reading.BrokenPoints.Concat(broken.BrokenPoints));
+    }
+
+    [Fact]
+    public async Task A_fixture_that_does_not_observe_its_connections_is_told_the_missing_line()
+    {
+        await using var plain = new RedisFixture();
+        await plain.StartAsync();
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => plain.SweepLostResponsesAsync(_ => Task.CompletedTask, _ => Task.CompletedTask));
+
+        Assert.EndsWith("Put [ObserveConnections] on the class of the fixture.", failure.Message, StringComparison.Ordinal);
+    }
+}

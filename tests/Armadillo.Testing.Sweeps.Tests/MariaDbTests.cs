@@ -1,0 +1,118 @@
+using System.Globalization;
+using Armadillo.Testing.Kits.Tests;
+using Armadillo.Testing.Sweeps.Tests.Readers;
+using MySqlConnector;
+
+namespace Armadillo.Testing.Sweeps.Tests;
+
+public sealed class MariaDbTests(Maria maria) : IClassFixture<Maria>
+{
+    [Fact]
+    public Task The_reader_finds_the_effects_in_any_slicing() => new LedgerChecks(maria).ReadAsync();
+
+    [Fact]
+    public Task A_race_sweep_finds_a_lost_update_and_sees_the_lock_that_prevents_it() => new LedgerChecks(maria).RaceAsync();
+}
+
+public sealed class MySqlTests
+{
+    [MySqlFact]
+    public async Task The_reader_and_the_race_sweep_work_as_on_MariaDB()
+    {
+        await using var mySql = new MySql();
+        await mySql.StartAsync();
+
+        await new LedgerChecks(mySql).ReadAsync();
+        await new LedgerChecks(mySql).RaceAsync();
+    }
+}
+
+internal sealed class LedgerChecks(SystemFixture system)
+{
+    public async Task ReadAsync()
+    {
+        using var transcript = new Transcript(system["db"]);
+        await using var connection = await OpenAsync(transcript.ConnectionString);
+        await RunAsync(connection, "SELECT repeat('x', 100000) FROM accounts");
+        await RunAsync(connection, "UPDATE accounts SET balance = 1 WHERE id = 9");
+        await RunAsync(connection, "INSERT INTO accounts VALUES (3, 0); SELECT 1");
+        await Assert.ThrowsAsync<MySqlException>(() => RunAsync(connection, "INSERT INTO accounts VALUES (3, 0)"));
+        foreach (var sql in new[] { "DELETE FROM accounts WHERE id = @id", "SELECT * FROM accounts WHERE id < @id" })
+        {
+            await using var prepared = new MySqlCommand(sql, connection);
+            prepared.Parameters.AddWithValue("@id", 3);
+            await prepared.PrepareAsync();
+            await prepared.ExecuteNonQueryAsync();
+        }
+
+        await RunAsync(connection, "BEGIN", "UPDATE accounts SET balance = 5", "COMMIT", "BEGIN", "DELETE FROM accounts", "ROLLBACK");
+        await RunAsync(connection, "SET autocommit = 0", "UPDATE accounts SET balance = 6", "COMMIT", "DELETE FROM accounts");
+        await connection.ResetConnectionAsync();
+        await RunAsync(connection, "UPDATE accounts SET balance = 7");
+
+        Assert.Equal(
+            [
+                "SELECT accounts: 2 rows",
+                "UPDATE accounts: 0 rows",
+                "! INSERT accounts: 1 row",
+                "INSERT accounts: error 1062",
+                "! DELETE accounts: 1 row",
+                "SELECT accounts: 2 rows",
+                "UPDATE accounts: 2 rows",
+                "! COMMIT (UPDATE accounts): ok",
+                "DELETE accounts: 2 rows",
+                "ROLLBACK: ok",
+                "UPDATE accounts: 2 rows",
+                "! COMMIT (UPDATE accounts): ok",
+                "DELETE accounts: 2 rows",
+                "! UPDATE accounts: 2 rows",
+            ],
+            transcript.Read().SkipWhile(line => !line.StartsWith("SELECT accounts", StringComparison.Ordinal)));
+    }
+
+    public async Task RaceAsync()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync(""));
+        var result = await SweepAsync("FOR UPDATE");
+
+        Assert.Contains("UPDATE accounts SET balance = 110", failure.Message, StringComparison.Ordinal);
+        Assert.True(result.IsComplete, result.ToString());
+        Assert.InRange(result.Orders.Count, 4, 20);
+
+        Task<RaceSweepResult> SweepAsync(string locking) => system.SweepRacesAsync(
+            _ => DepositAsync(locking),
+            _ => DepositAsync(locking),
+            async _ =>
+            {
+                await using var connection = await OpenAsync(system["db"].Access["connectionString"]);
+                Assert.Equal(120, await RunAsync(connection, "SELECT balance FROM accounts WHERE id = 1"));
+            });
+    }
+
+    private static async Task<MySqlConnection> OpenAsync(string connectionString)
+    {
+        var connection = new MySqlConnection($"{connectionString};Pooling=false");
+        await connection.OpenAsync();
+        return connection;
+    }
+
+    private static async Task<object?> RunAsync(MySqlConnection connection, params string[] statements)
+    {
+        object? result = null;
+        foreach (var sql in statements)
+        {
+            await using var command = new MySqlCommand(sql, connection);
+            result = await command.ExecuteScalarAsync();
+        }
+
+        return result;
+    }
+
+    private async Task DepositAsync(string locking)
+    {
+        await using var connection = await OpenAsync(system["db"].Access["connectionString"]);
+        var balance = (int)(await RunAsync(connection, "BEGIN", $"SELECT balance FROM accounts WHERE id = 1 {locking}"))!;
+        var update = string.Create(CultureInfo.InvariantCulture, $"UPDATE accounts SET balance = {balance + 10} WHERE id = 1");
+        await RunAsync(connection, update, "COMMIT");
+    }
+}

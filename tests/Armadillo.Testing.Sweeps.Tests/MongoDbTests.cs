@@ -1,0 +1,87 @@
+using Armadillo.Testing.MongoDb.Tests;
+using Armadillo.Testing.Sweeps.Tests.Readers;
+using MongoDB.Bson;
+using MongoDB.Driver;
+
+namespace Armadillo.Testing.Sweeps.Tests;
+
+public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
+{
+    [MongoFact]
+    public async Task The_reader_finds_the_effects_in_any_slicing()
+    {
+        using var transcript = new Transcript(mongo["db"]);
+        using var client = new MongoClient($"mongodb://127.0.0.1:{transcript.Port}/?directConnection=true");
+        var accounts = GetAccounts(client);
+        await accounts.InsertOneAsync(new() { { "_id", 1 }, { "note", new string('x', 100_000) } });
+        await accounts.UpdateOneAsync("{ _id: 9 }", "{ $set: { balance: 1 } }");
+        await accounts.UpdateOneAsync("{ _id: 2 }", "{ $set: { balance: 1 } }", new UpdateOptions { IsUpsert = true });
+        await accounts.FindOneAndDeleteAsync("{ _id: 9 }");
+        await accounts.FindOneAndDeleteAsync("{ _id: 1 }");
+        await Assert.ThrowsAsync<MongoWriteException>(() => accounts.InsertOneAsync(new("_id", 2)));
+        await accounts.CountDocumentsAsync("{}");
+        using var session = await client.StartSessionAsync();
+        foreach (var commits in new[] { false, true })
+        {
+            session.StartTransaction();
+            await accounts.InsertOneAsync(session, new("_id", 3));
+            await (commits ? session.CommitTransactionAsync() : session.AbortTransactionAsync());
+        }
+
+        Assert.Equal(
+            [
+                "! insert accounts: 1 document",
+                "update accounts: 0 documents",
+                "! update accounts: 1 document",
+                "findAndModify accounts: 0 documents",
+                "! findAndModify accounts: 1 document",
+                "insert accounts: error 11000",
+                "aggregate accounts: 1 document",
+                "insert accounts: 1 document",
+                "abortTransaction: ok",
+                "insert accounts: 1 document",
+                "! commitTransaction (insert accounts): ok",
+            ],
+            transcript.Read());
+    }
+
+    [MongoFact]
+    public async Task A_race_sweep_finds_a_lost_update_and_follows_a_write_that_waits_for_a_transaction()
+    {
+        using var client = new MongoClient(mongo["db"].Access["connectionString"]);
+        var accounts = GetAccounts(client);
+        var options = new RaceOptions { Arrange = token => accounts.InsertOneAsync(new("balance", 100), cancellationToken: token) };
+
+        var failure = await Assert.ThrowsAsync<SweepException>(
+            () => mongo.SweepRacesAsync(DepositAsync, IncrementAsync, AssertBalanceAsync, options));
+        var result = await mongo.SweepRacesAsync(DepositInTransactionAsync, IncrementAsync, AssertBalanceAsync, options);
+
+        Assert.Equal(["ABA"], failure.BrokenPoints);
+        Assert.Contains("AABAB", result.Orders);
+
+        Task IncrementAsync(CancellationToken token) => accounts.UpdateOneAsync("{}", "{ $inc: { balance: 10 } }", cancellationToken: token);
+
+        async Task AssertBalanceAsync(CancellationToken token) => Assert.Equal(120, (await accounts.Find("{}").SingleAsync(token))["balance"]);
+
+        async Task DepositAsync(CancellationToken token)
+        {
+            using var session = await client.StartSessionAsync(cancellationToken: token);
+            await ReadAndWriteAsync(session, token);
+        }
+
+        async Task DepositInTransactionAsync(CancellationToken token)
+        {
+            using var session = await client.StartSessionAsync(cancellationToken: token);
+            await session.WithTransactionAsync(ReadAndWriteAsync, cancellationToken: token);
+        }
+
+        async Task<UpdateResult> ReadAndWriteAsync(IClientSessionHandle session, CancellationToken token)
+        {
+            var balance = (await accounts.Find(session, "{}").SingleAsync(token))["balance"].AsInt32;
+            return await accounts.UpdateOneAsync(session, "{}", $"{{ $set: {{ balance: {balance + 10} }} }}", cancellationToken: token);
+        }
+    }
+
+    private static IMongoCollection<BsonDocument> GetAccounts(MongoClient client) =>
+        client.GetDatabase("bank").GetCollection<BsonDocument>("accounts");
+}

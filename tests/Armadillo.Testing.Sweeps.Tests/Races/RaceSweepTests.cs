@@ -1,0 +1,175 @@
+using Armadillo.Testing.Postgres;
+using Armadillo.Testing.SweptProgram;
+using Npgsql;
+using StackExchange.Redis;
+
+namespace Armadillo.Testing.Sweeps.Tests.Races;
+
+public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClassFixture<Stores>
+{
+    [Fact]
+    public async Task A_lost_update_is_shown_side_by_side_and_its_order_replays_it()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync(DepositAsync));
+        var replayed = await Assert.ThrowsAsync<SweepException>(() => SweepAsync(DepositAsync, new() { Only = failure.BrokenPoints[0] }));
+
+        Assert.Equal(
+            """
+            The invariant is broken by order ABBA, with 1 preemption: the balance is 110
+
+              A                                                              │ B
+              SELECT balance FROM accounts WHERE id = 1 [1 row]              │
+                                                                             │ SELECT balance FROM accounts WHERE id = 1 [1 row]
+                                                                             │ UPDATE accounts SET balance = $1 WHERE id = 1 [1 row]
+              UPDATE accounts SET balance = $1 WHERE id = 1 [1 row]          │
+
+            Replay: new RaceOptions { Only = "ABBA" }
+            """,
+            failure.Message);
+        Assert.Equal(failure.Message, replayed.Message);
+        Assert.Equal(2, stores.Topology.Parts.BundleFiles.Count);
+    }
+
+    [Fact]
+    public async Task An_action_that_waits_for_a_lock_lets_the_other_go_on_and_a_pass_says_what_it_covered()
+    {
+        var result = await SweepAsync(token => InTransactionAsync(token, $"{Store.ReadBalance} FOR UPDATE", Add(1, 10)));
+
+        Assert.Equal(["AAABBB", "BBBAAA", "ABAABBB", "AABABBB", "BABBAAA", "BBABAAA"], result.Orders);
+        Assert.Equal(
+            """
+            The invariant holds in 6 orders: all with at most 2 preemptions.
+            Not covered:
+              - races with background jobs, which were held
+              - races in memory, and within one statement or batch
+            """,
+            result.ToString());
+    }
+
+    [Fact]
+    public async Task A_deadlock_is_an_outcome_that_the_invariant_judges()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
+            token => InTransactionAsync(token, Add(1, 10), Add(2, 10)),
+            token => InTransactionAsync(token, Add(2, 10), Add(1, 10)),
+            AssertBalanceAsync));
+
+        Assert.Matches(@"(?s)\[waits\].*\[error 40P01\].*throws PostgresException", failure.Message);
+    }
+
+    [Fact]
+    public async Task A_spin_lock_with_few_attempts_raises_no_false_alarm()
+    {
+        await using var redis = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
+        var cache = redis.GetDatabase();
+
+        var result = await SweepAsync(async token =>
+        {
+            for (var attempt = 1; !await cache.StringSetAsync("lock", Guid.NewGuid().ToString(), when: When.NotExists); attempt++)
+            {
+                Assert.True(attempt < 3, "The lock is busy.");
+            }
+
+            await DepositAsync(token);
+            await cache.KeyDeleteAsync("lock");
+        });
+
+        Assert.True(result.Orders.Count > 2, result.ToString());
+        Assert.DoesNotContain("has thrown", result.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_stale_cache_is_found_although_both_actions_share_one_connection_to_Redis()
+    {
+        await using var redis = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
+        var cache = redis.GetDatabase();
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
+            async token => await cache.StringSetAsync("balance", await ReadBalanceAsync(token)),
+            async token =>
+            {
+                await database.ExecuteAsync(Add(1, 10), cancellationToken: token);
+                await cache.KeyDeleteAsync("balance");
+            },
+            async _ => Assert.NotEqual(100, (int?)await cache.StringGetAsync("balance"))));
+
+        Assert.Matches(@"(?s)cache: UNLINK balance.*cache: SET balance 100", failure.Message);
+    }
+
+    [Fact]
+    public async Task A_lock_in_the_application_passes_even_if_the_sweep_makes_its_timeout_expire()
+    {
+        using var gate = new SemaphoreSlim(1);
+
+        var result = await SweepAsync(
+            async token =>
+            {
+                Assert.True(await gate.WaitAsync(TimeSpan.FromMilliseconds(900), token));
+                try
+                {
+                    await DepositAsync(token);
+                }
+                finally
+                {
+                    gate.Release();
+                }
+            },
+            new RaceOptions { MaxOrders = 3 });
+
+        Assert.False(result.IsComplete);
+        Assert.Contains("the orders beyond MaxOrders, which is 3", result.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_failure_of_a_serial_order_is_no_race_and_actions_that_never_meet_prove_nothing()
+    {
+        var serial = await Assert.ThrowsAsync<SweepException>(() => SweepAsync(ReadBalanceAsync));
+        var apart = await Assert.ThrowsAsync<SweepException>(
+            () => stores.SweepRacesAsync(DepositAsync, _ => throw new InvalidOperationException("no"), _ => Task.CompletedTask));
+
+        Assert.Equal("This is no race: the invariant is broken when B runs after A has ended. the balance is 100", serial.Message);
+        Assert.StartsWith(
+            "The race sweep is inconclusive: the actions never overlapped on a server. A used db, and B used none.\n"
+            + "B has thrown in at least one order: InvalidOperationException: no",
+            apart.Message,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task All_invalid_options_are_named_at_once()
+    {
+        var failure = await Assert.ThrowsAsync<ArgumentException>(
+            () => SweepAsync(DepositAsync, new RaceOptions { MaxPreemptions = 0, MaxOrders = 2, Only = "ABC" }));
+
+        Assert.Matches("^MaxPreemptions is 0.*MaxOrders is 2.*Only is 'ABC'", failure.Message);
+    }
+
+    private static string Add(int account, int amount) => $"UPDATE accounts SET balance = balance + {amount} WHERE id = {account}";
+
+    private Task<RaceSweepResult> SweepAsync(Func<CancellationToken, Task> action, RaceOptions? options = null) =>
+        stores.SweepRacesAsync(action, action, AssertBalanceAsync, options);
+
+    private Task<int> ReadBalanceAsync(CancellationToken token) => database.ExecuteScalarAsync<int>(Store.ReadBalance, cancellationToken: token);
+
+    private async Task DepositAsync(CancellationToken token) =>
+        await database.ExecuteAsync("UPDATE accounts SET balance = $1 WHERE id = 1", [await ReadBalanceAsync(token) + 10], token);
+
+    private async Task AssertBalanceAsync(CancellationToken token)
+    {
+        var balance = await ReadBalanceAsync(token);
+        Assert.True(balance == 120, $"the balance is {balance}");
+    }
+
+    private async Task InTransactionAsync(CancellationToken token, params string[] statements)
+    {
+        await using var connection = await database.DataSource.OpenConnectionAsync(token);
+        await using var transaction = await connection.BeginTransactionAsync(token);
+        foreach (var sql in statements)
+        {
+            await using var command = new NpgsqlCommand(sql, connection);
+            await command.ExecuteNonQueryAsync(token);
+        }
+
+        await transaction.CommitAsync(token);
+    }
+}

@@ -1,0 +1,48 @@
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Sweeps.Tests.Readers;
+
+public sealed class SqlConversationTests
+{
+    [Theory]
+    [InlineData("SELECT count(*), lower(name)::varchar(10) FROM \"Shop\".\"Users\" u WHERE id IN (1)", "Read SELECT Users")]
+    [InlineData("select 'DELETE FROM a; --', $x$ ; UPDATE b $x$ /* a /* nested */ INSERT */ from t -- ; DROP", "Read SELECT t")]
+    [InlineData("SELECT * FROM jobs FOR NO KEY UPDATE SKIP LOCKED", "Write SELECT jobs")]
+    [InlineData("SELECT pg_advisory_lock(1)", "Write SELECT")]
+    [InlineData("SELECT * FROM transport.fetch_messages($1)", "Write ! SELECT fetch_messages()")]
+    [InlineData("WITH next AS (SELECT id FROM jobs FOR UPDATE) UPDATE jobs SET taken = true", "Write ! UPDATE jobs")]
+    [InlineData("SELECT * INTO copy_17 FROM t", "Write ! SELECT INTO copy_*")]
+    [InlineData("CALL settle(3)", "Write ! CALL settle")]
+    [InlineData("DO $$ BEGIN DELETE FROM t; END $$", "Write ! DO")]
+    [InlineData("BEGIN; DELETE FROM ONLY a; UPDATE b SET c = 1; END", "Write ! COMMIT (DELETE a, UPDATE b)")]
+    [InlineData("BEGIN; DELETE FROM a", "Write BEGIN, DELETE a")]
+    [InlineData("DISCARD ALL; SET search_path = shop; SAVEPOINT s", "Session DISCARD, SET, SAVEPOINT")]
+    public void Statements_are_classified_by_their_words(string sql, string expected) =>
+        Assert.Equal(expected, Describe(Read(sql, hasBackslashEscapes: false)));
+
+    [Theory]
+    [InlineData(@"SELECT 'it\'s; DELETE FROM a', ""; DELETE"" FROM `t` # ; DELETE", "Read SELECT t")]
+    [InlineData("/*!40101 REPLACE LOW_PRIORITY INTO shop.`stock` VALUES (1) */", "Write ! REPLACE stock")]
+    [InlineData("SELECT 1 INTO @one FROM t LOCK IN SHARE MODE", "Write SELECT t")]
+    [InlineData("start transaction with consistent snapshot", "Read BEGIN WITH SNAPSHOT")]
+    public void The_dialect_with_backslashes_has_its_own_strings_and_comments(string sql, string expected) =>
+        Assert.Equal(expected, Describe(Read(sql, hasBackslashEscapes: true)));
+
+    [Fact]
+    public void Statements_that_differ_only_in_their_values_have_one_pattern()
+    {
+        var pattern = Read("SELECT a FROM t WHERE b IN (1, 2) AND c = 'x'", hasBackslashEscapes: true).Pattern;
+
+        Assert.Equal(pattern, Read("SELECT a FROM t WHERE b IN (3)  AND c = 'y'", hasBackslashEscapes: true).Pattern);
+        Assert.NotEqual(pattern, Read("SELECT a FROM t WHERE b IN (1, 2) AND d = 'x'", hasBackslashEscapes: true).Pattern);
+    }
+
+    private static string Describe(ProtocolRequest request) => $"{request.Kind} {(request.MayHaveEffect ? "! " : "")}{request.Name}";
+
+    private static ProtocolRequest Read(string sql, bool hasBackslashEscapes)
+    {
+        var conversation = new SqlConversation(hasBackslashEscapes);
+        conversation.AddStatements(sql);
+        return conversation.EndRequest();
+    }
+}

@@ -1,0 +1,73 @@
+using Armadillo.Testing;
+using Armadillo.Testing.Kits.Tests;
+using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.MongoDb;
+using Armadillo.Testing.Postgres;
+using Armadillo.Testing.Redis;
+using Armadillo.Testing.SweptProgram;
+using Microsoft.AspNetCore.Mvc.Testing;
+
+[assembly: ArmadilloTestFramework]
+
+namespace Armadillo.Testing.Sweeps.Tests;
+
+public static class Schema
+{
+    public const string Accounts = """
+        CREATE TABLE accounts (id int PRIMARY KEY, balance int NOT NULL);
+        INSERT INTO accounts VALUES (1, 100), (2, 100);
+        """;
+
+    private const string Shop = """
+        CREATE TABLE orders (id uuid PRIMARY KEY DEFAULT gen_random_uuid());
+        CREATE TABLE lines (LIKE orders INCLUDING ALL);
+        CREATE TABLE charges (key text PRIMARY KEY);
+        CREATE TABLE heartbeats AS SELECT now() AS at;
+        CREATE FUNCTION add_line() RETURNS int LANGUAGE sql AS 'INSERT INTO lines DEFAULT VALUES RETURNING 1';
+        """;
+
+    public static PostgresSpec Database => new() { Name = "db", Migrations = [SqlMigration.FromSql(Accounts + Shop)] };
+
+    public static ApplicationSpec<Store> Application(string name) => new(name) { Environment = { ["Db"] = "{db:connectionString}" } };
+
+    public static async Task PostAsync(this HttpClient client, string path, CancellationToken cancellationToken)
+    {
+        using var response = await client.PostAsync(path, content: null, cancellationToken);
+        response.EnsureSuccessStatusCode();
+    }
+
+    public static Task<long> CountAsync(this TestDatabase database, string table) =>
+        database.ExecuteScalarAsync<long>($"SELECT count(*) FROM {table}");
+}
+
+/// <summary>The application as a process. Its spec turns the observation on.</summary>
+public sealed class Shop() : SystemFixture(Schema.Database, Schema.Application("web") with { ObserveConnections = true });
+
+/// <summary>Two instances of the application. The first has a heartbeat and polls.</summary>
+[ObserveConnections]
+public sealed class BusyShop() : SystemFixture(
+    Schema.Database with { ExcludeFromReset = ["heartbeats"] },
+    Schema.Application("web") with { Environment = new() { ["Db"] = "{db:connectionString}", ["Housekeeping"] = "on" } },
+    Schema.Application("twin"));
+
+/// <summary>The servers of an application in the test process.</summary>
+[ObserveConnections]
+public sealed class Backend() : SystemFixture(Schema.Database, Schema.Application("payments"))
+{
+    public WebApplicationFactory<Store> CreateFactory() => new WebApplicationFactory<Store>().WithWebHostBuilder(host => host
+        .UseSetting("Db", this["db"].Access["connectionString"])
+        .UseSetting("Payments", this["payments"].Access["url"]));
+}
+
+[ObserveConnections]
+public sealed class Stores() : SystemFixture(Schema.Database, new RedisSpec { Name = "cache" });
+
+[ObserveConnections]
+public sealed class Maria() : SystemFixture(new MariaDbSpec { Name = "db", Migrations = [SqlMigration.FromSql(Schema.Accounts)] });
+
+[ObserveConnections]
+public sealed class MySql() : SystemFixture(
+    new MariaDbSpec { Name = "db", Executable = MySqlFactAttribute.Executable, Migrations = [SqlMigration.FromSql(Schema.Accounts)] });
+
+[ObserveConnections]
+public sealed class Mongo() : SystemFixture(new MongoDbSpec { Name = "db" });

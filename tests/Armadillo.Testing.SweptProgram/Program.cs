@@ -1,0 +1,51 @@
+using System.Net;
+using System.Net.Sockets;
+using Armadillo.FailurePoints;
+using Armadillo.Testing.SweptProgram;
+using Npgsql;
+
+// An application with defects that only a sweep shows, each beside its correct version.
+const string AddOrder = "INSERT INTO orders DEFAULT VALUES";
+const string AddLine = "INSERT INTO lines DEFAULT VALUES";
+
+var builder = WebApplication.CreateBuilder(args);
+builder.Logging.SetMinimumLevel(LogLevel.Critical);
+builder.Services.AddSingleton(_ => NpgsqlDataSource.Create(builder.Configuration["Db"]!));
+builder.Services.AddSingleton<Store>();
+builder.Services.AddHttpClient("payments").AddStandardResilienceHandler(options => options.Retry.Delay = TimeSpan.FromMilliseconds(10));
+if (builder.Configuration["Housekeeping"] is not null)
+{
+    builder.Services.AddHostedService<Housekeeper>();
+}
+
+var app = builder.Build();
+var directConnections = new List<TcpClient>();
+app.MapPost("/two-inserts", async (Store store) =>
+{
+    await store.RunAsync(AddOrder);
+    await store.RunAsync("SELECT add_line()");
+});
+app.MapPost("/parallel", (Store store) => Task.WhenAll(store.RunAsync(AddOrder), store.RunAsync(AddLine)));
+app.MapPost("/marked", async (Store store, int? port) =>
+{
+    if (port is not null)
+    {
+        directConnections.Add(new TcpClient(IPAddress.Loopback.ToString(), port.Value));
+    }
+
+    await store.RunAsync($"{AddOrder}; {AddLine}");
+    await FailPoint.HitAsync("order-stored");
+});
+app.MapPost("/save", (Store store, Guid? id) => store.SaveAsync(id));
+app.MapPost("/charges", (Store store, string? key) =>
+    store.RunAsync("INSERT INTO charges VALUES ($1) ON CONFLICT DO NOTHING", key ?? Guid.NewGuid().ToString()));
+app.MapPost("/pay", async (IHttpClientFactory clients, IConfiguration settings, string? key) =>
+{
+    using var content = new StringContent("10 EUR");
+    var address = new Uri(new Uri(settings["Payments"]!), key is null ? "/charges" : $"/charges?key={key}");
+    using var response = await clients.CreateClient("payments").PostAsync(address, content);
+    response.EnsureSuccessStatusCode();
+});
+app.MapPost("/deposit", async (Store store) =>
+    await store.RunAsync("UPDATE accounts SET balance = $1 WHERE id = 1", (int)(await store.RunAsync(Store.ReadBalance))! + 10));
+await app.RunAsync();

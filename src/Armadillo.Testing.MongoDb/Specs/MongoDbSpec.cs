@@ -5,6 +5,7 @@ using Armadillo.Testing.MongoDb.Baselines;
 using Armadillo.Testing.MongoDb.Idle;
 using Armadillo.Testing.MongoDb.Protocol;
 using Armadillo.Testing.MongoDb.Specs;
+using Armadillo.Testing.MongoDb.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 [assembly: UpCommand<Armadillo.Testing.MongoDb.MongoDbSpec>("mongodb")]
@@ -64,6 +65,7 @@ public sealed record MongoDbSpec : ITopologySpec
             [.. MongoDbTopologyBuilder.GetMemberNames(spec).Select(name => topology[name])],
             new ResetExclusions(spec.ExcludeFromReset),
             keepsHistory: spec.Settings.ContainsKey(DroppedFiles.HistorySetting)))
+        .WithLockProbe(static server => server.Members, static (_, member, id, token) => MongoLocks.IsWaitingAsync(member, id, token))
         .WithTestResource(
             static (server, _) => Task.FromResult(server.CreateDatabase()), static (server, database) => server.DropAsync(database))
         .WithBaseline(static server => new MongoDbBaseline(server))

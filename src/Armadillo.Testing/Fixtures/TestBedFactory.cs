@@ -89,6 +89,15 @@ internal static class TestBedFactory
             collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowLinkFaults = true);
         }
 
+        if (fixtureType.IsDefined(typeof(ObserveConnectionsAttribute), inherit: true))
+        {
+            collection.Configure<ArmadilloOptions>(static options =>
+            {
+                options.Lifecycle.AllowLinkFaults = true;
+                options.Lifecycle.ObservesConnections = true;
+            });
+        }
+
         if (fixtureType.IsDefined(typeof(AllowDiskFaultsAttribute), inherit: true))
         {
             collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowDiskFaults = true);

@@ -21,7 +21,7 @@ command -v dotnet >/dev/null || fail "dotnet was not found. Install the .NET SDK
 scripts/check-line-width.sh 28be43793502e3576276863f03003c4d0f030e3b || fail "Wrap these lines."
 
 # program:package of every server and tool that tests start
-needed="redis-server:redis-server etcd:etcd-server nginx:nginx-light pg_ctlcluster:postgresql pgbouncer:pgbouncer gdb:gdb g++:g++ eu-stack:elfutils valgrind:valgrind zstd:zstd xz:xz-utils tcpdump:tcpdump chromium:chromium setsid:util-linux ps:procps ip:iproute2 node:nodejs npm:npm python3:python3 javac:default-jdk-headless dockerd:docker.io docker-registry:docker-registry curl:curl ssh:openssh-client sshd:openssh-server mariadbd:mariadb-server rabbitmq-server:rabbitmq-server /usr/lib/wine/wine64:wine64"
+needed="redis-server:redis-server etcd:etcd-server nginx:nginx-light pg_ctlcluster:postgresql pgbouncer:pgbouncer gdb:gdb g++:g++ eu-stack:elfutils valgrind:valgrind zstd:zstd xz:xz-utils tcpdump:tcpdump chromium:chromium setsid:util-linux ps:procps ip:iproute2 node:nodejs npm:npm python3:python3 javac:default-jdk-headless dockerd:docker.io docker-registry:docker-registry curl:curl ssh:openssh-client sshd:openssh-server mariadbd:mariadb-server rabbitmq-server:rabbitmq-server nats-server:nats-server /usr/lib/wine/wine64:wine64"
 missing=""
 for pair in $needed; do
   command -v "${pair%%:*}" >/dev/null || [ -x "/usr/sbin/${pair%%:*}" ] || missing="$missing ${pair##*:}"

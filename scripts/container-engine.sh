@@ -34,11 +34,38 @@ import() {
   shift 2
   local program files
   files=$(for program in "$@"; do
-    program=$(command -v "$program")
+    [ -f "$program" ] && [[ $program == /* ]] || program=$(command -v "$program")
     echo "$program"
     ldd "$program" 2>/dev/null | grep -o '/[^ ]*' || true
   done | sort -u)
   tar -ch --absolute-names --transform 's,^/*,,' --exclude=proc -C "$root" . $files 2>/dev/null | docker import "${changes[@]}" - "$name" >/dev/null
+}
+
+# Debian's PostgreSQL under the name that samples/ExternalServers uses. Like the official image, it fills an empty data directory.
+postgres_image() {
+  local root bin
+  root=$(mktemp -d)
+  bin=$(ls -d /usr/lib/postgresql/*/bin | tail -1)
+  mkdir -p "$root"/{tmp,data,etc,var/run/postgresql,usr/share}
+  chmod 755 "$root"
+  chmod 1777 "$root/tmp" "$root/data" "$root/var/run/postgresql"
+  echo 'postgres:x:999:999::/data:/bin/sh' > "$root/etc/passwd"
+  cp -rL /usr/share/postgresql /usr/share/zoneinfo "$root/usr/share"
+  cat > "$root/entrypoint.sh" <<'END'
+#!/bin/sh
+set -e
+export PGDATA=/data/files
+if [ ! -s $PGDATA/PG_VERSION ]; then
+  echo "$POSTGRES_PASSWORD" > /tmp/password
+  initdb --no-sync --username="$POSTGRES_USER" --pwfile=/tmp/password
+  echo 'host all all all scram-sha-256' >> $PGDATA/pg_hba.conf
+fi
+exec postgres -c 'listen_addresses=*' "$@"
+END
+  chmod +x "$root/entrypoint.sh"
+  changes=(-c 'ENTRYPOINT ["/entrypoint.sh"]' -c 'USER postgres' -c 'STOPSIGNAL SIGINT' -c "ENV PATH=$bin:/usr/bin:/bin")
+  import postgres:17 "$root" "$bin"/{postgres,initdb,pg_isready,psql} /bin/sh "${bin%bin}"lib/{plpgsql,dict_snowball}.so
+  rm -rf "$root"
 }
 
 images() {
@@ -58,6 +85,8 @@ images() {
   if command -v node >/dev/null; then import node:20 "$root" node; fi
   import armadillo-tests/no-entry-point:1 "$root" /bin/sh
   rm -rf "$root"
+
+  if command -v pg_ctlcluster >/dev/null; then postgres_image; fi
 
   # Has only the usual top-level links: with /usr of this machine mounted, it runs every program that is installed here.
   root=$(mktemp -d)

@@ -82,6 +82,15 @@ public sealed record MariaDbSpec : ITopologySpec
     /// </summary>
     public bool KeepNewObjects { get; init => field = Assign(value); }
 
+    /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    public TimeSpan StartTimeout { get; init => field = Assign(value); } = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
+    /// dependencies, forbidden log texts. Use <see cref="TopologySpec.ReplaceInstances"/> in it. Default: unchanged.
+    /// </summary>
+    public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
+
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
@@ -101,10 +110,9 @@ public sealed record MariaDbSpec : ITopologySpec
         SeedStep[] privileges = existing is { IsSuperuser: true }
             ? [CreateStep("privileges", static (server, token) => new MainDatabase(server).PromoteUserAsync(token))]
             : [];
-        return new TopologySpec
+        var topology = new TopologySpec
         {
             Name = Name,
-            Source = this,
             ServerDescription = existing is null
                 ? Image ?? Executable ?? "MariaDB"
                 : $"existing server at {Login.Parse(existing.Administrator).Address}",
@@ -118,6 +126,7 @@ public sealed record MariaDbSpec : ITopologySpec
                 CreateStep("template", static (server, token) => new DatabaseTemplate(server).SaveAsync(token)),
             ],
         };
+        return Adjust(topology.WithStartTimeout(StartTimeout)) with { Source = this };
     }
 
     /// <summary>Returns the name. The other properties may hold passwords.</summary>

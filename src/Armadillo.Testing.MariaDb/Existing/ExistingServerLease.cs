@@ -7,6 +7,7 @@ using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Ownership;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.Specs;
+using Armadillo.Testing.MariaDb.Wire;
 using MySqlConnector;
 
 namespace Armadillo.Testing.MariaDb.Existing;
@@ -50,6 +51,7 @@ internal sealed class ExistingServerLease : IServerLease
     public static InstanceSpec CreateSpec(string name, LeaseRequest request) =>
         InstanceSpec.ForExternal(name, name, new Uri($"mysql://{Login.Parse(request.Administrator).Address}")) with
         {
+            CreateProtocol = static () => new MariaDbProtocol(),
             AcquireLease = (plan, token) => AcquireAsync(request, plan, token),
         };
 

@@ -5,9 +5,11 @@ using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.MariaDb.Wire;
 
-/// <summary>Creates the readers of a server.</summary>
-internal sealed class MariaDbProtocol : IWireProtocol
+/// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
+/// <remarks>Creates the readers of a server.</remarks>
+public sealed class MariaDbProtocol : IWireProtocol
 {
+    /// <inheritdoc/>
     public ProtocolReader CreateReader() => new MariaDbReader();
 }
 

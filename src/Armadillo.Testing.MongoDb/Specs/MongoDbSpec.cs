@@ -46,8 +46,18 @@ public sealed record MongoDbSpec : ITopologySpec
     [ListSetting]
     public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
 
+    /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    public TimeSpan StartTimeout { get; init => field = Assign(value); } = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
+    /// dependencies, forbidden log texts. Use <see cref="TopologySpec.ReplaceInstances"/> in it. Default: unchanged.
+    /// </summary>
+    public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
+
     /// <inheritdoc/>
-    public TopologySpec ToTopologySpec() => MongoDbTopologyBuilder.Build(this);
+    public TopologySpec ToTopologySpec() =>
+        Adjust(MongoDbTopologyBuilder.Build(this).WithStartTimeout(StartTimeout)) with { Source = this };
 
     /// <summary>Whether both describe the same servers, so that fixtures can share them.</summary>
     public bool Equals(MongoDbSpec? other) => SpecEquality.AreEqual(this, other);

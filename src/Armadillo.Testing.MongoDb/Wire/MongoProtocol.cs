@@ -2,18 +2,20 @@ using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.MongoDb.Wire;
 
-/// <summary>Creates the readers of a server, and follows its transactions, whose commands may use different connections.</summary>
-internal sealed class MongoProtocol : IWireProtocol
+/// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
+/// <remarks>Creates the readers of a server, and follows its transactions, whose commands may use different connections.</remarks>
+public sealed class MongoProtocol : IWireProtocol
 {
     private const int MaxSessions = 10_000;
     private const int MaxNames = 6;
 
     private readonly Dictionary<string, MongoTransaction> _transactions = [];
 
+    /// <inheritdoc/>
     public ProtocolReader CreateReader() => new MongoReader(this);
 
     /// <summary>Returns the transaction of a session. It stays known after its commit, which a driver may repeat.</summary>
-    public MongoTransaction GetTransaction(string session, bool isNew)
+    internal MongoTransaction GetTransaction(string session, bool isNew)
     {
         if (isNew || !_transactions.TryGetValue(session, out var transaction))
         {

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Postgres.Data;
 using Armadillo.Testing.Postgres.Existing;
+using Armadillo.Testing.Postgres.Wire;
 
 namespace Armadillo.Testing.Postgres.Specs;
 
@@ -21,6 +22,7 @@ internal static partial class PostgresTopologyBuilder
             [
                 InstanceSpec.ForExternal(spec.Name, Role, endpoint) with
                 {
+                    CreateProtocol = static () => new PostgresProtocol(),
                     AcquireLease = async (_, token) => spec is { PgBouncer: false, Replicas: 0 }
                         ? await PostgresLease.AcquireAsync(administrator, request, token).ConfigureAwait(false)
                         : throw new TestSkippedException($"{spec.Name} is an existing server, which gets no PgBouncer or replica."),

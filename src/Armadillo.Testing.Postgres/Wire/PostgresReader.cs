@@ -5,9 +5,11 @@ using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Postgres.Wire;
 
-/// <summary>Creates the readers of a server.</summary>
-internal sealed class PostgresProtocol : IWireProtocol
+/// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
+/// <remarks>Creates the readers of a server.</remarks>
+public sealed class PostgresProtocol : IWireProtocol
 {
+    /// <inheritdoc/>
     public ProtocolReader CreateReader() => new PostgresReader();
 }
 

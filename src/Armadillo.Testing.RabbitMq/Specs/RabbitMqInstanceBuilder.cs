@@ -63,6 +63,7 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         };
         return InstanceSpec.ForExternal(spec.Name, Role, request.Administrator.Endpoint) with
         {
+            CreateProtocol = static () => new AmqpProtocol(),
             AcquireLease = (_, token) => RabbitMqLease.AcquireAsync(request, token),
         };
     }

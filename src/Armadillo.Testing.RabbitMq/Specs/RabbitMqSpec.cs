@@ -68,8 +68,21 @@ public sealed record RabbitMqSpec : ITopologySpec
     [ListSetting]
     public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
 
+    /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    public TimeSpan StartTimeout { get; init => field = Assign(value); } = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
+    /// dependencies, forbidden log texts. Use <see cref="TopologySpec.ReplaceInstances"/> in it. Default: unchanged.
+    /// </summary>
+    public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
+
     /// <inheritdoc/>
-    public TopologySpec ToTopologySpec() => new() { Name = Name, Source = this, Instances = [RabbitMqInstanceBuilder.Build(this)] };
+    public TopologySpec ToTopologySpec()
+    {
+        var topology = new TopologySpec { Name = Name, Instances = [RabbitMqInstanceBuilder.Build(this)] };
+        return Adjust(topology.WithStartTimeout(StartTimeout)) with { Source = this };
+    }
 
     /// <summary>Whether both describe the same server, so that fixtures can share it.</summary>
     public bool Equals(RabbitMqSpec? other) => SpecEquality.AreEqual(this, other);

@@ -4,9 +4,11 @@ using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.RabbitMq.Wire;
 
-/// <summary>Creates the readers of a broker.</summary>
-internal sealed class AmqpProtocol : IWireProtocol
+/// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
+/// <remarks>Creates the readers of a broker.</remarks>
+public sealed class AmqpProtocol : IWireProtocol
 {
+    /// <inheritdoc/>
     public ProtocolReader CreateReader() => new AmqpReader();
 }
 

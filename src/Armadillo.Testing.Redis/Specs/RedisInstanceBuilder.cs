@@ -45,6 +45,7 @@ internal static partial class RedisInstanceBuilder
         var address = ExistingAddress.Parse(spec.ExistingServer, settings.Password);
         return InstanceSpec.ForExternal(spec.Name, spec.Name, address.Endpoint) with
         {
+            CreateProtocol = static () => new RedisProtocol(),
             AcquireLease = (_, token) => RedisLease.AcquireAsync(address, token),
         };
     }

@@ -12,7 +12,8 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
 
     /// <summary>Whether a kit or a spec asks for a reset.</summary>
     public bool Resets(TopologySpec spec) =>
-        kits.Any() || spec.Instances.Any(instance => instance.ResetDataDirectory || instance.RestartAfterEachTest);
+        kits.Any() || spec.Instances.Any(instance =>
+            instance.ResetDataDirectory || instance.RestartAfterEachTest || instance.Reset is not null || instance.IsStartedByCallback);
 
     /// <summary>Returns the baseline of a topology, which may not be captured yet. The caller has the topology to itself.</summary>
     public TopologyBaseline Get(Topology topology)
@@ -21,6 +22,8 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
         {
             Dispose();
             var servers = kits.SelectMany(kit => kit.Create()).ToList();
+            var others = topology.Instances.Except(servers.Select(server => server.Instance)).ToList();
+            servers.AddRange(others.Where(CallbackBaseline.AppliesTo).Select(instance => new CallbackBaseline(topology, instance)));
             var directories = topology.Instances
                 .Where(instance => instance.Plan.Spec.ResetDataDirectory && !servers.Exists(server => server.Instance == instance))
                 .Select(instance => new DataDirectoryBaseline(topology, instance));

@@ -57,7 +57,7 @@ internal static class BundleSnapshot
         instance.ProcessId,
         instance.Parts.Health.Detail is { } detail ? $"{instance.Health}: {mask.Apply(detail)}" : null,
         mask.Apply(instance.Plan.CommandLine),
-        instance.Plan.Spec.External is null ? mask.Apply(StartCommand.Compose(instance.Plan)) : null,
+        instance.Plan.Spec.IsLaunched ? mask.Apply(StartCommand.Compose(instance.Plan)) : null,
         instance.LastExit?.ToString(),
         [.. instance.Parts.Health.Samples.Select(sample => new BundleSample(toOffset(sample.Time), Math.Round(sample.MemoryBytes / 1048576d, 1), Math.Round(sample.Processors, 3)))],
         [.. instance.Access.Select(access => DescribeAccess(access.Key, access.Value, mask))]);

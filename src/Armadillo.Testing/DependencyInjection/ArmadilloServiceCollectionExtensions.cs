@@ -1,4 +1,5 @@
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.CallbackServers;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Network;
@@ -48,6 +49,7 @@ public static class ArmadilloServiceCollectionExtensions
             new WorkspaceRoot(
                 GetOptions(provider).RootDirectory, GetOptions(provider).Retention, GetOptions(provider).MaxKeptDirectories, provider.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton(static provider => new ProgramAnswers(provider));
+        services.TryAddSingleton<CallbackServerRemovals>();
         services.TryAddSingleton<TopologyPlanner>();
         services.TryAddSingleton<InstanceServices>();
         services.TryAddSingleton<TopologyServices>();

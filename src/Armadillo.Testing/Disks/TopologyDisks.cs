@@ -100,6 +100,7 @@ internal sealed class TopologyDisks(bool isAllowed)
 
     private static string? FindObstacle(InstanceSpec instance) =>
         instance.External is not null ? "it is external"
+        : instance.IsStartedByCallback ? "a callback has started it"
         : instance.Container is not null ? "it runs in a container"
         : instance.Role == TrafficRecorder.Role ? "it records traffic, and would lose the right to do so in a namespace"
         : !HostPlatform.IsLinux ? "that needs the namespaces of Linux"

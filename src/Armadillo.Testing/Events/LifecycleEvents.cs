@@ -35,7 +35,7 @@ public sealed record InstanceStateChanged(string From, string To, string? Reason
 public sealed record InstanceLaunched(int Pid) : LifecycleEvent
 {
     /// <inheritdoc/>
-    public override string Describe() => string.Create(CultureInfo.InvariantCulture, $"launched, pid {Pid}");
+    public override string Describe() => Pid == 0 ? "launched" : string.Create(CultureInfo.InvariantCulture, $"launched, pid {Pid}");
 }
 
 /// <summary>The process of an instance ended.</summary>

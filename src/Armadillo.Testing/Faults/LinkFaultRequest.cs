@@ -46,7 +46,7 @@ internal sealed record LinkFaultRequest(
 
         var scope = new LinkScope(routes)
         {
-            Port = connections.PortName is { } name ? server.Plan.Allocation.GetPort(name) : null,
+            Port = connections.PortName is { } name && server.Plan.Upstream is null ? server.Plan.Allocation.GetPort(name) : null,
             Directions = !connections.IncludesResponses ? LinkDirections.Requests
                 : !connections.IncludesRequests ? LinkDirections.Responses
                 : LinkDirections.Both,

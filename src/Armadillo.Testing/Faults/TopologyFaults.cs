@@ -164,6 +164,33 @@ internal sealed class TopologyFaults : IFaults
 
     private static bool IsProcessFault(Fault fault, Instance instance) => fault.Applied is ProcessFault && fault.Instances[0] == instance;
 
+    /// <summary>Only the connections to a server that the library has not launched pass a link, not those that it opens.</summary>
+    private static void ThrowIfBypassed(Instance instance, LinkFaultRequest request)
+    {
+        if (instance.Plan.Upstream?.Obstacle is { } obstacle)
+        {
+            throw new InvalidOperationException($"The connections to {instance.Name} cannot be disturbed, because {obstacle}.");
+        }
+
+        var spec = instance.Plan.Spec;
+        var routes = request.Scope.Routes;
+        if (spec.IsLaunched || !routes.Any(route => route.From == new LinkCaller(instance.Name) && !HasLaunchedClient(route)))
+        {
+            return;
+        }
+
+        if (spec.External is not null)
+        {
+            throw new TestSkippedException($"{instance.Name} is external: the connections that it opens cannot be disturbed.");
+        }
+
+        throw new NotSupportedException($"A callback has started {instance.Name}, so the connections that it opens have no link.");
+
+        // The server has none of its clients' addresses, so a partition from one of them needs only the other direction.
+        bool HasLaunchedClient(LinkRoute route) => routes.Contains(new LinkRoute(new LinkCaller(route.To), instance.Name))
+            && request.Instances.First(other => other.Name == route.To).Plan.Spec.IsLaunched;
+    }
+
     private static Task ResumeAsync(Instance instance, CancellationToken cancellationToken) =>
         instance.State == InstanceState.Suspended ? instance.ResumeAsync(cancellationToken) : Task.CompletedTask;
 
@@ -182,9 +209,14 @@ internal sealed class TopologyFaults : IFaults
             _host.Check(instance, "connections");
         }
 
-        if (request.Instances.FirstOrDefault(instance => instance.Plan.Spec.External is not null) is { } external)
+        foreach (var instance in request.Instances)
         {
-            throw new TestSkippedException($"{external.Name} is external: it is reached directly, so its links cannot be disturbed.");
+            ThrowIfBypassed(instance, request);
+        }
+
+        if (_links is null && request.Instances.FirstOrDefault(instance => instance.Plan.Spec.External is not null) is { } external)
+        {
+            throw new TestSkippedException($"{external.Name} is external, and has no link without [AllowLinkFaults] on the fixture.");
         }
 
         if (!request.IsBetweenInstances && request.Instances[^1] is { Endpoint: null } server)

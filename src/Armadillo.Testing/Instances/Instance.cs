@@ -81,7 +81,7 @@ public sealed class Instance : IInstanceInfo
         && !(State == InstanceState.Starting && run.Process.Exited.IsCompleted) ? pid : null;
 
     /// <summary>Pid and start time of the last process; <see langword="null"/> before the first launch.</summary>
-    public ProcessIdentity? LastProcess => _parts.Run?.Process.Identity;
+    public ProcessIdentity? LastProcess => Plan.Spec.IsStartedByCallback ? null : _parts.Run?.Process.Identity;
 
     /// <summary>Exit of the last process; <see langword="null"/> while it runs and before the first launch.</summary>
     public ProcessExit? LastExit => _parts.LastExit;
@@ -104,6 +104,21 @@ public sealed class Instance : IInstanceInfo
     /// </summary>
     /// <param name="pattern">A regular expression, matched against single lines of standard output and standard error.</param>
     public Condition NewLogLine(string pattern) => new LogLineCondition(new Regex(pattern, RegexOptions.CultureInvariant), Log.Mark());
+
+    /// <summary>Returns the <see cref="StartedServer.Handle"/> of a server that a callback has started: its container or stub.</summary>
+    /// <typeparam name="T">The type of the handle.</typeparam>
+    /// <exception cref="InvalidOperationException">The server has no handle of this type.</exception>
+    public T GetHandle<T>()
+    {
+        var handle = Plan.CallbackServer?.Current.Handle;
+        if (handle is T typed)
+        {
+            return typed;
+        }
+
+        var actual = handle is null ? $"no {nameof(StartedServer.Handle)}" : $"a {handle.GetType().Name} as its handle";
+        throw new InvalidOperationException($"{Name} has {actual}, so it has no {typeof(T).Name}.");
+    }
 
     /// <summary>Says why the instance cannot answer, for the message of a request or wait that failed.</summary>
     /// <returns>A sentence with its name and state; <see langword="null"/> while its process runs.</returns>
@@ -195,13 +210,15 @@ public sealed class Instance : IInstanceInfo
     /// <exception cref="TimeoutException">It was not complete in time.</exception>
     public Task<string> WriteCoreDumpAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
-        _parts.ThrowIfExternal("writing a core");
+        _parts.ThrowIfNotLaunched("writing a core");
         var run = _parts.GetLiveRunOrThrow("writing a core");
         return _parts.Host.Hangs.WriteCoreDumpAsync(this, run.Process.Identity.Pid, timeout ?? _defaultCoreTimeout, cancellationToken);
     }
 
     /// <inheritdoc/>
     public override string ToString() => $"{Name} ({Role}, {State})";
+
+    int IInstanceInfo.GetPort(string name) => Plan.Allocation.GetPort(name);
 
     int? IInstanceInfo.ContainerPort => Plan.Container?.Ports is [var port, ..] ? port.ContainerPort : Endpoint?.Port;
 

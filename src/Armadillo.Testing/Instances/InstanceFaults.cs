@@ -5,6 +5,7 @@ internal sealed class InstanceFaults(InstanceParts parts)
 {
     public async Task<InstanceStopResult> StopAsync(CancellationToken cancellationToken)
     {
+        parts.Plan.CallbackServer?.Require("stopped", nameof(StartedServer.Stop));
         parts.Host.Use.ThrowIfShared($"Stopping {parts.Name}");
         using var operation = await parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
         return await parts.Stop.RunAsync(cancellationToken).ConfigureAwait(false);
@@ -37,7 +38,7 @@ internal sealed class InstanceFaults(InstanceParts parts)
             throw new ArgumentException($"The name, ports and directories of {parts.Name} cannot change.", nameof(change));
         }
 
-        parts.ThrowIfExternal("restart");
+        parts.ThrowIfNotLaunched("a restart with another plan");
         await StopAsync(cancellationToken).ConfigureAwait(false);
         var keepsNewPlan = false;
         var ranToCompletion = parts.Plan.Spec.RunsToCompletion;
@@ -61,6 +62,7 @@ internal sealed class InstanceFaults(InstanceParts parts)
     {
         using var operation = await parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
         parts.ThrowIfExternal("kill");
+        parts.Plan.CallbackServer?.Require("killed", nameof(StartedServer.Kill));
         parts.Host.Use.ThrowIfShared($"Killing {parts.Name}");
         var run = parts.GetLiveRunOrThrow("kill");
         run.IsKillRequested = true;
@@ -72,6 +74,7 @@ internal sealed class InstanceFaults(InstanceParts parts)
     {
         using var operation = await parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
         parts.ThrowIfExternal("suspend");
+        parts.Plan.CallbackServer?.Require("suspended", nameof(StartedServer.Suspend));
         parts.Host.Use.ThrowIfShared($"Suspending {parts.Name}");
         if (parts.State == InstanceState.Suspended)
         {
@@ -124,7 +127,7 @@ internal sealed class InstanceFaults(InstanceParts parts)
 
     public async Task SignalAsync(ProcessSignal signal, CancellationToken cancellationToken)
     {
-        parts.ThrowIfExternal($"sending {signal}");
+        parts.ThrowIfNotLaunched($"sending {signal}");
         parts.Host.Use.ThrowIfShared($"Sending {signal} to {parts.Name}");
         var run = parts.GetLiveRunOrThrow($"sending {signal}");
         Record(signal.Name);

@@ -149,6 +149,16 @@ internal sealed class InstanceParts
         }
     }
 
+    /// <summary>Refuses an operation that needs the server's process.</summary>
+    public void ThrowIfNotLaunched(string operation)
+    {
+        ThrowIfExternal(operation);
+        if (Plan.Spec.IsStartedByCallback)
+        {
+            throw new NotSupportedException($"A callback has started {Name}, so {operation} is not possible.");
+        }
+    }
+
     /// <summary>How <see cref="InstanceSpec.IsImportantLogLine"/> failed the first time; null when it never did.</summary>
     public string? ImportantLineProblem => _importantLineProblem;
 

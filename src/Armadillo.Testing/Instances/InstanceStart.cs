@@ -192,8 +192,9 @@ internal sealed class InstanceStart(InstanceParts parts)
         }
 
         var directories = plan.Allocation.Directories;
-        var hasDebugger = services.AttachesDebugger && plan.Container is null;
-        var isHeld = hasDebugger || (services.Options.PauseForDebugger == DebuggerPause.BeforeStart && plan.Container is null);
+        var isProcess = plan is { Container: null, CallbackServer: null };
+        var hasDebugger = services.AttachesDebugger && isProcess;
+        var isHeld = hasDebugger || (services.Options.PauseForDebugger == DebuggerPause.BeforeStart && isProcess);
         var failurePoints = parts.FailurePoints.Listen();
         IServerProcess process;
         try
@@ -212,9 +213,8 @@ internal sealed class InstanceStart(InstanceParts parts)
                 DropAdministratorRights = plan.Spec.DropAdministratorRights,
                 Container = plan.Container,
             };
-            var launcher = plan.Container is null ? services.Launcher : parts.Host.GetContainerLauncher();
-            launch = parts.Host.Disks.Wrap(isHeld ? DebuggerWait.Hold(launch, directories.Root) : launch);
-            process = await launcher.LaunchAsync(launch, cancellationToken).ConfigureAwait(false);
+            launch = isHeld ? DebuggerWait.Hold(launch, directories.Root) : launch;
+            process = await CreateProcessAsync(launch, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -235,7 +235,7 @@ internal sealed class InstanceStart(InstanceParts parts)
 
         parts.Run = run;
         parts.Host.Events.Append(new InstanceLaunched(process.Identity.Pid) { Instance = parts.Name });
-        if (!isHeld && (services.AttachesDebugger || services.Options.PauseForDebugger == DebuggerPause.BeforeStart))
+        if (plan.Container is not null && (services.AttachesDebugger || services.Options.PauseForDebugger == DebuggerPause.BeforeStart))
         {
             parts.Note("runs in a container: no debugger is attached, and it does not wait for one");
         }
@@ -248,6 +248,19 @@ internal sealed class InstanceStart(InstanceParts parts)
         }
 
         return run;
+    }
+
+    private Task<IServerProcess> CreateProcessAsync(ProcessLaunch launch, CancellationToken cancellationToken)
+    {
+        var plan = parts.Plan;
+        if (plan.CallbackServer is { } server)
+        {
+            var deadline = parts.Host.Deadlines.Within(plan.Spec.StartTimeout);
+            return server.LaunchAsync(plan.StandardOutputPath, plan.Upstream!, deadline, cancellationToken);
+        }
+
+        var launcher = plan.Container is null ? parts.Services.Launcher : parts.Host.GetContainerLauncher();
+        return launcher.LaunchAsync(parts.Host.Disks.Wrap(launch), cancellationToken);
     }
 
     private void BecomeRunning()

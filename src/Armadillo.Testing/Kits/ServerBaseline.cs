@@ -214,7 +214,7 @@ public abstract class ServerBaseline
         }
 
         // A link or a published port hides the real client.
-        return Instance.Plan is { Container: null, Spec.External: null } && !Topology.Plan.Spec.AllowLinkFaults
+        return Instance.Plan is { Container: null, Spec.IsLaunched: true } && !Topology.Plan.Spec.AllowLinkFaults
             && Instance.Endpoint is { } endpoint
             ? OwnConnections.Contains(endpoint, clientPort)
             : null;

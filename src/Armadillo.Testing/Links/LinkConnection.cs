@@ -249,7 +249,7 @@ internal sealed class LinkConnection : ITapOwner
         }
 
         _client.Socket.NoDelay = true;
-        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        var socket = new Socket(Target.Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         _server = _loop.Add(socket, () => Advance(_responses), OnServerWritable);
         socket.NoDelay = true;
         try

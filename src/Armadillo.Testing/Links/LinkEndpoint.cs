@@ -1,4 +1,5 @@
 using System.Net;
+using Armadillo.Testing.Network;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Links;
@@ -17,6 +18,12 @@ internal sealed record LinkEndpoint(
 /// <param name="Address">Where the instance listens.</param>
 internal sealed record LinkTarget(string Server, int Port, IPEndPoint Address)
 {
+    /// <summary>Where the instance listens now.</summary>
+    public IPEndPoint Address { get => Upstream?.Address ?? field; } = Address;
+
+    /// <summary>The server if the library has not chosen its address, which may then change.</summary>
+    public Upstream? Upstream { get; init; }
+
     /// <summary>Whether tests are given this port; otherwise other instances are.</summary>
     public bool IsForTests { get; init; }
 

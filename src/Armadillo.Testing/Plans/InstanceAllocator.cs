@@ -48,7 +48,10 @@ internal sealed class InstanceAllocator(PortLeases ports)
             var instancePorts = new List<KeyValuePair<string, int>>();
             var peerPorts = new List<KeyValuePair<string, int>>();
             var clientPorts = new List<KeyValuePair<string, int>>();
-            foreach (var port in instance.Ports.Where(port => port.Number is null || fixedPorts.ContainsKey((instance.Name, port.Name))))
+
+            // An existing server has no port to lease, but its links need theirs.
+            var portSpecs = instance.External is not null && spec.AllowLinkFaults ? [PortSpec.Main] : instance.Ports;
+            foreach (var port in portSpecs.Where(port => port.Number is null || fixedPorts.ContainsKey((instance.Name, port.Name))))
             {
                 try
                 {

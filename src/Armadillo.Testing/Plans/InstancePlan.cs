@@ -1,4 +1,6 @@
+using Armadillo.Testing.CallbackServers;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Network;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Specs;
@@ -27,24 +29,31 @@ public sealed record InstancePlan
     public IReadOnlyDictionary<string, string> Access { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The values of <see cref="Access"/> for the work of kits, which link faults must not disturb.</summary>
-    public IReadOnlyDictionary<string, string> DirectAccess { get => field ?? Access; init; }
+    public IReadOnlyDictionary<string, string> DirectAccess { get => Upstream?.Values ?? field ?? Access; init; }
 
     /// <summary>The result of <see cref="InstanceSpec.AcquireLease"/>; <see langword="null"/> without one.</summary>
     public IServerLease? Lease => HeldLease?.Lease;
 
     internal HeldLease? HeldLease { get; init; }
 
+    /// <summary>The server if a callback starts it; otherwise null.</summary>
+    internal CallbackServer? CallbackServer => Lease as CallbackServer;
+
+    /// <summary>The address behind the links of a server that the library does not launch; otherwise null.</summary>
+    internal Upstream? Upstream { get; init; }
+
     /// <summary>The container that it runs in; <see langword="null"/> for a process.</summary>
     internal ContainerLaunch? Container { get; init; }
 
     /// <summary>Where it will listen; <see langword="null"/> without ports.</summary>
-    public Uri? Endpoint => Spec.External?.Endpoint ?? CreateEndpoint(static allocation => allocation.Port);
+    public Uri? Endpoint => Upstream?.Endpoint ?? CreateEndpoint(static allocation => allocation.Port);
 
     /// <summary>Where other instances reach it; the same as <see cref="Endpoint"/> without link faults, <see langword="null"/> without ports.</summary>
-    public Uri? PeerEndpoint => Spec.External?.Endpoint ?? CreateEndpoint(static allocation => allocation.PeerPort);
+    public Uri? PeerEndpoint => Upstream?.GetEndpoint(Allocation.PeerPort) ?? CreateEndpoint(static allocation => allocation.PeerPort);
 
     /// <summary>Where tests reach it; the same as <see cref="Endpoint"/> without link faults, null without ports.</summary>
-    public Uri? ClientEndpoint => Spec.External?.Endpoint ?? CreateEndpoint(static allocation => allocation.ClientPort);
+    public Uri? ClientEndpoint => Upstream?.GetEndpoint(Allocation.ClientPort)
+        ?? CreateEndpoint(static allocation => allocation.ClientPort);
 
     /// <summary>Where the process runs.</summary>
     public string WorkingDirectory => Spec.WorkingDirectory ?? Allocation.Directories.Root;
@@ -60,7 +69,7 @@ public sealed record InstancePlan
 
     /// <summary>The command line, quoted so that it can be pasted into a POSIX shell, on Windows into PowerShell.</summary>
     public string CommandLine => Container is not null ? ContainerPlanner.BuildCommandLine(this, [])
-        : Spec.External is not null ? ""
+        : !Spec.IsLaunched ? ""
         : HostPlatform.IsWindows ? PowerShellText.Call(Program, Arguments)
         : string.Join(' ', Arguments.Prepend(Program).Select(Quote));
 
@@ -70,8 +79,16 @@ public sealed record InstancePlan
     /// <summary>Removes what was created on a server that others run. Does nothing the second time.</summary>
     internal Task ReleaseLeaseAsync() => HeldLease?.ReleaseAsync() ?? Task.CompletedTask;
 
-    private Uri? CreateEndpoint(Func<InstanceAllocation, int> getPort) =>
-        Allocation.Ports.Count == 0 ? null : new UriBuilder(Spec.Scheme ?? (Spec.Readiness.UsesHttp ? "http" : "tcp"), Allocation.Address, getPort(Allocation)).Uri;
+    private Uri? CreateEndpoint(Func<InstanceAllocation, int> getPort)
+    {
+        if (Spec.External is not null || Allocation.Ports.Count == 0)
+        {
+            return Spec.External?.Endpoint;
+        }
+
+        var scheme = Spec.Scheme ?? (Spec.Readiness.UsesHttp ? "http" : "tcp");
+        return new UriBuilder(scheme, Allocation.Address, getPort(Allocation)).Uri;
+    }
 
     internal static string Quote(string word) =>
         word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || "-_./:=,+@%".Contains(c, StringComparison.Ordinal))

@@ -1,18 +1,23 @@
 using System.Collections;
-using System.Globalization;
-using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.CallbackServers;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Processes;
-using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Specs;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing.Plans;
 
-/// <summary>Turns a spec into a plan. Leases ports, creates directories and asks programs for their options, but starts no server.</summary>
-internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces, IOptions<ArmadilloOptions> options, IServiceProvider services, ProgramAnswers programAnswers)
+/// <summary>Turns a spec into a plan.</summary>
+/// <remarks>It leases ports, creates directories and asks executables for their options. It starts only the servers of callbacks.</remarks>
+internal sealed class TopologyPlanner(
+    PortLeases ports,
+    WorkspaceRoot workspaces,
+    IOptions<ArmadilloOptions> options,
+    IServiceProvider services,
+    ProgramAnswers programAnswers,
+    CallbackServerRemovals removals)
 {
     private readonly InstanceAllocator _allocator = new(ports);
 
@@ -49,6 +54,7 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
                 allocations[index] = Complete(allocations[index], spec.Instances[index], allocations.Take(index), workspace);
             }
 
+            await StartCallbackServersAsync(spec, allocations, workspace, callbacks).ConfigureAwait(false);
             var plans = new InstancePlan[allocations.Count];
             foreach (var index in DependencyGraph.GetPlanningOrder(spec))
             {
@@ -161,12 +167,17 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
         {
             Spec = instance,
             Allocation = context.Self,
-            HeldLease = await callbacks.AcquireLeaseAsync(instance, context, services.GetRequiredService<TimeProvider>())
-                .ConfigureAwait(false),
-            Program = instance.External is not null ? "" : instance.Container is not null ? instance.Program : programs[instance.Program],
+            HeldLease = await AcquireLeaseAsync(instance, context, callbacks).ConfigureAwait(false),
+            Program = instance is { IsLaunched: true, Container: null } ? programs[instance.Program] : instance.Program,
             Arguments = await callbacks.RunAsync($"Arguments of '{instance.Name}'", () => instance.Arguments(context).ToList()).ConfigureAwait(false),
             Environment = await callbacks.RunAsync($"Environment of '{instance.Name}'", () => BuildEnvironment(instance, context)).ConfigureAwait(false),
         };
+        if (!instance.IsLaunched && context.Self.Ports.Count > 0)
+        {
+            return await callbacks.RunAsync($"Access of '{instance.Name}'", token => UpstreamPlanner.AddUpstreamAsync(plan, context, token))
+                .ConfigureAwait(false);
+        }
+
         plan = plan with { Access = await DescribeAccessAsync(plan.Endpoint, context.Self.Ports).ConfigureAwait(false) };
         var peerAccess = plan.Access;
         if (!ReferenceEquals(context.Self.PeerPorts, context.Self.Ports))
@@ -181,6 +192,46 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
 
         Task<IReadOnlyDictionary<string, string>> DescribeAccessAsync(Uri? endpoint, IReadOnlyList<KeyValuePair<string, int>> ports) =>
             callbacks.RunAsync($"Access of '{instance.Name}'", () => ServerAccess.Describe(plan, endpoint, ports, context));
+    }
+
+    /// <summary>Starts them in parallel, each after those that it depends on.</summary>
+    private async Task StartCallbackServersAsync(
+        TopologySpec spec, List<InstanceAllocation> allocations, Workspace workspace, SpecCallbacks callbacks)
+    {
+        var servers = spec.Instances.Where(instance => instance.IsStartedByCallback).ToList();
+        foreach (var server in servers)
+        {
+            var dependencies = DependencyGraph.GetDependencies(spec, server);
+            if (spec.Instances.Except(servers).FirstOrDefault(other => dependencies.Contains(other.Name)) is { } launched)
+            {
+                var problem = $"'{server.Name}' cannot depend on '{launched.Name}': the servers of callbacks start before all others.";
+                throw new SpecException($"Topology '{spec.Name}'", [problem]);
+            }
+        }
+
+        foreach (var level in servers.GroupBy(server => DependencyGraph.GetDependencies(spec, server).Count).OrderBy(level => level.Key))
+        {
+            await Task.WhenAll(level.Select(server => AcquireLeaseAsync(server, CreateContext(server), callbacks))).ConfigureAwait(false);
+        }
+
+        PlanContext CreateContext(InstanceSpec server) =>
+            new(allocations.First(allocation => allocation.Name == server.Name), [.. allocations], workspace.Directory);
+    }
+
+    private async Task<HeldLease?> AcquireLeaseAsync(InstanceSpec instance, PlanContext context, SpecCallbacks callbacks)
+    {
+        if (callbacks.FindLease(instance.Name) is { } acquired)
+        {
+            return acquired;
+        }
+
+        var held = await callbacks.AcquireLeaseAsync(instance, context, services.GetRequiredService<TimeProvider>()).ConfigureAwait(false);
+        if (held?.Lease is CallbackServer server)
+        {
+            await callbacks.RunAsync($"The reset of '{instance.Name}'", token => removals.AddAsync(server, token)).ConfigureAwait(false);
+        }
+
+        return held;
     }
 
     /// <summary>Connects to the engine only when the answer matters.</summary>
@@ -210,9 +261,10 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
     {
         var programs = new Dictionary<string, string>(StringComparer.Ordinal);
         var problems = new List<string>();
-        foreach (var program in spec.Instances.Where(i => i.External is null && i.Container is null).Select(i => i.Program).Distinct(StringComparer.Ordinal))
+        var processes = spec.Instances.Where(instance => instance is { IsLaunched: true, Container: null }).ToList();
+        foreach (var program in processes.Select(instance => instance.Program).Distinct(StringComparer.Ordinal))
         {
-            var instanceNames = string.Join(", ", spec.Instances.Where(i => i.Program == program && i.External is null && i.Container is null).Select(i => i.Name));
+            var instanceNames = string.Join(", ", processes.Where(i => i.Program == program).Select(i => i.Name));
             if (ProgramLocator.Find(program) is not { } path)
             {
                 problems.Add($"The program '{program}' of {instanceNames} was not found. Give the path of an existing file, or a name that is on PATH.");
@@ -260,90 +312,5 @@ internal sealed class TopologyPlanner(PortLeases ports, WorkspaceRoot workspaces
         }
 
         return variables;
-    }
-}
-
-/// <summary>Runs the callbacks of a spec. Exceptions name the callback that failed.</summary>
-internal sealed class SpecCallbacks(string topology, Deadline deadline, CancellationToken cancellationToken)
-{
-    /// <summary>The error number ENOSPC, which .NET puts into HResult unchanged.</summary>
-    private const int DiskFull = 28;
-
-    private readonly List<HeldLease> _leases = [];
-
-    /// <summary>Returns the lease of an instance; null when it needs none.</summary>
-    public async Task<HeldLease?> AcquireLeaseAsync(InstanceSpec instance, PlanContext context, TimeProvider time)
-    {
-        if (instance.AcquireLease is not { } acquire)
-        {
-            return null;
-        }
-
-        var name = $"The connection to '{instance.Name}' at {instance.External?.Endpoint.Authority ?? "its address"}";
-        _leases.Add(new HeldLease(instance.Name, await RunAsync(name, token => acquire(context, token)).ConfigureAwait(false), time));
-        return _leases[^1];
-    }
-
-    /// <summary>Releases the leases of a plan that has failed. Its failure matters more than theirs.</summary>
-    public Task ReleaseLeasesAsync() => Task.WhenAny(Task.WhenAll(_leases.Select(lease => lease.ReleaseAsync())));
-
-    public Task<T> RunAsync<T>(string name, Func<T> code) => RunAsync(name, _ => Task.FromResult(code()));
-
-    public Task RunAsync(string name, Func<CancellationToken, Task> code) => RunAsync(name, Callback.WithResult(code));
-
-    public async Task<T> RunAsync<T>(string name, Func<CancellationToken, Task<T>> code)
-    {
-        try
-        {
-            return await Callback.RunAsync(name, code, deadline, cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is not (SpecException or TestSkippedException) && !cancellationToken.IsCancellationRequested)
-        {
-            throw new SpecException($"Topology '{topology}'", [SecretText.Redact(Describe(name, e))], e);
-        }
-    }
-
-    private static string Describe(string callback, Exception failure) => failure switch
-    {
-        TimeoutException => failure.Message,
-        ProcessLaunchException => failure.Message,
-        IOException { HResult: DiskFull } => $"{callback} found the disk full. Free space, or set the option {nameof(ArmadilloOptions.RootDirectory)} to a directory on another disk.",
-        _ => $"{callback} threw {failure.GetType().Name}: {failure.Message}",
-    };
-}
-
-/// <summary>Finds out what a server offers to tests and to other servers: its address, and what the kit adds, such as a connection string.</summary>
-internal static class ServerAccess
-{
-    /// <param name="plan">The plan of the server.</param>
-    /// <param name="endpoint">Where the reader of the values reaches it.</param>
-    /// <param name="ports">Its ports from there.</param>
-    /// <param name="context">What the kit gets.</param>
-    public static IReadOnlyDictionary<string, string> Describe(InstancePlan plan, Uri? endpoint, IReadOnlyList<KeyValuePair<string, int>> ports, PlanContext context)
-    {
-        var values = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
-        if (endpoint is not null)
-        {
-            values["host"] = endpoint.Host;
-            values["port"] = endpoint.Port.ToString(CultureInfo.InvariantCulture);
-            values["address"] = endpoint.Authority;
-
-            // Nobody knows what the server speaks; of those that clients address by a URL, nearly all speak HTTP.
-            values["url"] = (endpoint.Scheme == "tcp" ? new UriBuilder(endpoint) { Scheme = "http" }.Uri : endpoint).ToString().TrimEnd('/');
-            if (plan.Spec.External is null && context.Self.AdvertisedAddress != context.Self.Address)
-            {
-                var advertised = new UriBuilder(values["url"]) { Host = context.Self.AdvertisedAddress }.Uri;
-                values["advertisedAddress"] = advertised.Authority;
-                values["advertisedUrl"] = advertised.ToString().TrimEnd('/');
-            }
-        }
-
-        var self = context.Self with { Ports = ports, PeerPorts = ports, ClientPorts = ports };
-        foreach (var (name, value) in plan.Spec.Access(context with { Self = self }).Concat(plan.Lease?.Access.AsEnumerable() ?? []))
-        {
-            values[name] = value;
-        }
-
-        return values;
     }
 }

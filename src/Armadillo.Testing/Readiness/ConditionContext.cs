@@ -69,6 +69,9 @@ public interface IInstanceInfo
     /// <summary>Its directories.</summary>
     InstanceDirectories Directories { get; }
 
+    /// <summary>Returns the number of one of its named ports.</summary>
+    internal int GetPort(string name) => throw new InvalidOperationException($"{Name} has no port named '{name}'.");
+
     /// <summary>The port where it listens in its container; that of <see cref="Endpoint"/> for a process.</summary>
     internal int? ContainerPort => Endpoint?.Port;
 

@@ -7,6 +7,9 @@ namespace Armadillo.Testing;
 /// <summary>Expected response to an HTTP request. Every property that is set must match.</summary>
 public sealed record HttpConditionOptions
 {
+    /// <summary>The name of the port that gets the request, as in <c>{port:NAME}</c>. Default: the first port of the instance.</summary>
+    public string? Port { get; init; }
+
     /// <summary>Expected status. Default: 200. <see langword="null"/> accepts any.</summary>
     public HttpStatusCode? Status { get; init; } = HttpStatusCode.OK;
 
@@ -47,11 +50,12 @@ internal sealed class HttpCondition(string path, HttpConditionOptions options) :
                 expectation += $" with \"{text}\" in the body";
             }
 
-            return $"HTTP GET {path} {expectation}{(options.Body is null ? "" : " with the expected body")}";
+            var port = options.Port is null ? "" : $" on port '{options.Port}'";
+            return $"HTTP GET {path}{port} {expectation}{(options.Body is null ? "" : " with the expected body")}";
         }
     }
 
-    internal override bool UsesHttp => true;
+    internal override bool UsesHttp => options.Port is null;
 
     internal override Condition HealthPart => this;
 
@@ -60,6 +64,11 @@ internal sealed class HttpCondition(string path, HttpConditionOptions options) :
     private async ValueTask<(bool IsMet, string Detail)> CheckAsync(ConditionContext context, CancellationToken cancellationToken)
     {
         var endpoint = context.Target.Endpoint ?? throw new InvalidOperationException($"{context.Target.Name} has no port to ask.");
+        if (options.Port is { } port)
+        {
+            endpoint = new UriBuilder(endpoint) { Port = context.Target.GetPort(port) }.Uri;
+        }
+
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri($"{(endpoint.Scheme == Uri.UriSchemeHttps ? "https" : "http")}://{endpoint.Authority}{path}"));
         request.Headers.Authorization = options.Authorization;
         using var response = await context.Http.SendAsync(request, cancellationToken).ConfigureAwait(false);

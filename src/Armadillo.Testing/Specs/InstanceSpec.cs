@@ -159,6 +159,12 @@ public sealed record InstanceSpec
     public bool ResetDataDirectory { get; init; }
 
     /// <summary>
+    /// Returns the server's data to its initial state after each test that has the topology to itself, for example with a request. It may
+    /// be called more than once in a row. Servers that a kit resets do not need it. Default: none.
+    /// </summary>
+    public Func<IInstanceInfo, CancellationToken, Task>? Reset { get; init; }
+
+    /// <summary>
     /// Whether its process runs without the rights of an administrator on Windows, for a server that refuses an elevated user. Processes
     /// on other systems and containers keep their user. Default: no.
     /// </summary>
@@ -175,6 +181,12 @@ public sealed record InstanceSpec
 
     /// <summary>A server that already runs, instead of a program to start. Default: none. See <see cref="ForExternal"/>.</summary>
     internal ExternalServer? External { get; init; }
+
+    /// <summary>Whether <see cref="AcquireLease"/> starts it through the user's code, instead of a launcher.</summary>
+    internal bool IsStartedByCallback { get; init; }
+
+    /// <summary>Whether the library launches it, as a process or in a container.</summary>
+    internal bool IsLaunched => External is null && !IsStartedByCallback;
 
     /// <summary>
     /// Creates or reserves what the topology uses on a server that already runs; see <see cref="ForExternal"/>. Called when the instance is

@@ -105,22 +105,50 @@ public sealed record ServerSpec : ITopologySpec
     /// <inheritdoc cref="InstanceSpec.ResetDataDirectory"/>
     public bool ResetDataDirectory { get; init; }
 
+    /// <inheritdoc cref="InstanceSpec.Reset"/>
+    public Func<IInstanceInfo, CancellationToken, Task>? Reset { get; init; }
+
+    /// <summary>The limit for the start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
+    /// dependencies, forbidden log texts. Use <see cref="TopologySpec.ReplaceInstances"/> in it. Default: unchanged.
+    /// </summary>
+    public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
+
     /// <inheritdoc/>
-    public TopologySpec ToTopologySpec() => new() { Name = Name, ListenAddress = ListenAddress, Instances = ToInstanceSpecs() };
+    public TopologySpec ToTopologySpec()
+    {
+        var topology = new TopologySpec { Name = Name, ListenAddress = ListenAddress, Instances = ToInstanceSpecs() };
+        return Adjust(topology.WithStartTimeout(StartTimeout));
+    }
 
     /// <summary>Returns this server as an instance, to combine it with others in a <see cref="TopologySpec"/>.</summary>
     /// <exception cref="SpecException">The program is missing, a placeholder is unknown, or <see cref="Count"/> is set.</exception>
     public InstanceSpec ToInstanceSpec()
     {
+        if (Count is null && ToTopologySpec().Instances is [var instance])
+        {
+            return instance;
+        }
+
+        var cause = Count is null ? nameof(Adjust) : nameof(Count);
+        throw new SpecException(
+            $"Server '{Name}'", [$"With {cause} it is not one instance. Use the instances of {nameof(ToTopologySpec)}()."]);
+    }
+
+    /// <summary>Whether both describe the same server, so that fixtures can share it.</summary>
+    public bool Equals(ServerSpec? other) => Fingerprint.AreEqual(this, other);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Name, Program, Arguments.Count);
+
+    private InstanceSpec CreateInstanceSpec()
+    {
         if (Program.Length == 0 && Container is null)
         {
             throw new SpecException(nameof(ServerSpec), [$"{nameof(Program)} is empty. Set it to a path, or to a name that is on PATH."]);
-        }
-
-        if (Count is not null)
-        {
-            throw new SpecException(
-                $"Server '{Name}'", [$"With {nameof(Count)} it is not one instance. Use the instances of {nameof(ToTopologySpec)}()."]);
         }
 
         IReadOnlyList<string> texts = [.. Arguments, .. Environment.Values, .. Files.Values];
@@ -147,16 +175,11 @@ public sealed record ServerSpec : ITopologySpec
             Stop = Stop,
             RestartAfterEachTest = RestartAfterEachTest,
             ResetDataDirectory = ResetDataDirectory,
+            Reset = Reset,
             Prepare = Files.Count == 0 ? null : WriteFilesAsync,
             Readiness = Readiness ?? (ports.Count == 0 ? Condition.Launched : Condition.Tcp()),
         };
     }
-
-    /// <summary>Whether both describe the same server, so that fixtures can share it.</summary>
-    public bool Equals(ServerSpec? other) => Fingerprint.AreEqual(this, other);
-
-    /// <inheritdoc/>
-    public override int GetHashCode() => HashCode.Combine(Name, Program, Arguments.Count);
 
     private string FindWorkingDirectory(string path)
     {
@@ -173,7 +196,7 @@ public sealed record ServerSpec : ITopologySpec
     {
         if (Count is not { } count)
         {
-            return [ToInstanceSpec()];
+            return [CreateInstanceSpec()];
         }
 
         if (count < 1)
@@ -181,7 +204,7 @@ public sealed record ServerSpec : ITopologySpec
             throw new SpecException($"Server '{Name}'", [$"{nameof(Count)} is {count}; it must be at least 1."]);
         }
 
-        var member = (this with { Count = null, Role = Role ?? Name }).ToInstanceSpec();
+        var member = (this with { Count = null, Role = Role ?? Name }).CreateInstanceSpec();
         var names = Enumerable.Range(1, count).Select(number => string.Create(CultureInfo.InvariantCulture, $"{Name}-{number}"));
         return [.. names.Select(name => member with { Name = name })];
     }

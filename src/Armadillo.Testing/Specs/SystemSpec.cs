@@ -29,12 +29,18 @@ public sealed record SystemSpec : ITopologySpec
     /// <summary>Whether connections to the servers can be disturbed; see <see cref="TopologySpec.AllowLinkFaults"/>. Default: no.</summary>
     public bool AllowLinkFaults { get; init; }
 
+    /// <summary>
+    /// Changes the combined topology, for example to let one server depend on another with <see cref="TopologySpec.ReplaceInstance"/>.
+    /// Default: unchanged.
+    /// </summary>
+    public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
+
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
         var parts = Servers.Select(server => server.ToTopologySpec() is var part && part.Source is null ? part with { Source = server } : part).ToList();
         var topology = SystemTopology.Combine(Name, parts);
-        return topology with { Source = this, AllowLinkFaults = AllowLinkFaults || topology.AllowLinkFaults };
+        return Adjust(topology with { AllowLinkFaults = AllowLinkFaults || topology.AllowLinkFaults }) with { Source = this };
     }
 
     /// <summary>Whether both describe the same servers, so that fixtures can share them.</summary>

@@ -70,6 +70,20 @@ public sealed record TopologySpec
     /// <summary>The spec from which this one was created, for example a <c>ClusterSpec</c>. Default: none.</summary>
     public ITopologySpec? Source { get; init; }
 
+    /// <summary>Returns a copy in which every instance is changed.</summary>
+    /// <param name="change">Returns the new spec of an instance, for example <c>instance => instance with { Health = ... }</c>.</param>
+    public TopologySpec ReplaceInstances(Func<InstanceSpec, InstanceSpec> change)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        return this with { Instances = [.. Instances.Select(change)] };
+    }
+
+    /// <summary>Returns a copy in which the whole start, and that of each instance, has this limit.</summary>
+    /// <param name="timeout">The limit; multiplied by the option TimeoutMultiplier.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public TopologySpec WithStartTimeout(TimeSpan timeout) =>
+        ReplaceInstances(instance => instance with { StartTimeout = timeout }) with { StartTimeout = timeout };
+
     /// <summary>A copy in which every instance of a role is changed.</summary>
     /// <exception cref="SpecException">No instance has the role; the message lists the roles.</exception>
     public TopologySpec ReplaceInstancesInRole(string role, Func<InstanceSpec, InstanceSpec> change) =>

@@ -149,6 +149,13 @@ internal static class TopologySpecValidator
             yield return $"Instance '{instance.Name}': port '{port.Name}' has PreferredNumber {port.PreferredNumber}; it must be 1 to 65535.";
         }
 
+        if (instance.IsStartedByCallback
+            && (instance.ResetDataDirectory || instance.RunsToCompletion || instance.Limits != ProcessLimits.None))
+        {
+            yield return $"Instance '{instance.Name}': a callback starts it, "
+                + "so ResetDataDirectory, RunsToCompletion and Limits have no effect.";
+        }
+
         if (instance.Container is { Image.Length: 0 })
         {
             yield return $"Instance '{instance.Name}': its container has no Image. Set it to a name such as nginx:1.";

@@ -86,7 +86,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
 
     /// <summary>Returns why the servers of a spec cannot outlive this process; null when they can.</summary>
     private string? FindObstacle(TopologySpec spec) =>
-        spec.Instances.Any(instance => instance.External is not null) ? "the servers are run by others"
+        spec.Instances.Any(instance => !instance.IsLaunched) ? "the servers are run by others"
         : spec.Instances.FirstOrDefault(instance => instance.HasFailurePoints) is { } application
             ? $"{application.Name} asks the test process at its failure points"
         : spec.AllowLinkFaults || services.Topologies.LifecycleOptions.AllowLinkFaults

@@ -11,8 +11,8 @@ internal static class Bypasses
     /// <summary>Returns a description of each.</summary>
     public static List<string> Find(Topology topology, TopologyLinks links, IEnumerable<Instance> applications)
     {
-        var bypasses = topology.Instances.Where(instance => instance.Plan.Spec.External is not null)
-            .Select(instance => $"the traffic to {instance.Name}, because an existing server has no link").ToList();
+        var bypasses = topology.Instances.Where(instance => instance.Plan.Upstream?.Obstacle is not null)
+            .Select(instance => $"the traffic to {instance.Name}, because {instance.Plan.Upstream!.Obstacle}").ToList();
         foreach (var application in applications)
         {
             if (application.Plan.Allocation is { IsInContainer: true, ListenAddress: "0.0.0.0" })

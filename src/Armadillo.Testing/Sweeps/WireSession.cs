@@ -1,3 +1,4 @@
+using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Idle;
 using Armadillo.Testing.Links;
 
@@ -36,6 +37,11 @@ internal sealed class WireSession : IAsyncDisposable
         }
 
         var session = new WireSession(host, links, new WireWatch(links, needsCaller) { AllowsOvertaking = allowsOvertaking });
+        foreach (var server in topology.Instances.Where(LacksReset))
+        {
+            session.AddGap($"the data of {server.Name}, which has no Reset callback, so each run finds what the runs before have left");
+        }
+
         await links.SetGateAsync(session.Wire).ConfigureAwait(false);
         return session;
     }
@@ -85,6 +91,8 @@ internal sealed class WireSession : IAsyncDisposable
     public List<string> ListGaps() => [.. _gaps];
 
     public async ValueTask DisposeAsync() => await _links.SetGateAsync(null).ConfigureAwait(false);
+
+    private static bool LacksReset(Instance server) => server.Plan.Spec.IsStartedByCallback && !CallbackBaseline.AppliesTo(server);
 
     private async Task<Exception?> CheckAsync()
     {

@@ -57,7 +57,7 @@ internal static class CrashAnalysis
             Meaning = await meaning.ConfigureAwait(false) ?? await DescribeBackgroundProcessAsync(instance, exit).ConfigureAwait(false) ?? CrashHints.Explain(exit, causes),
             Uptime = uptime,
             CommandLine = secrets.Apply(instance.Plan.CommandLine),
-            RestartCommand = spec.External is null ? secrets.Apply(StartCommand.Compose(instance.Plan)) : null,
+            RestartCommand = spec.IsLaunched ? secrets.Apply(StartCommand.Compose(instance.Plan)) : null,
             LastLines = [.. tail.TakeLast(LastLines)],
             ImportantLines = await important.ConfigureAwait(false) ?? [],
             Causes = causes,

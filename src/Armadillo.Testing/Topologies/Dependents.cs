@@ -39,5 +39,6 @@ internal static class Dependents
     }
 
     private static bool CanBeRestarted(Instance instance) =>
-        instance.Plan.Spec is { RunsToCompletion: false, External: null, Role: not Topology.TrafficRole } && !instance.Parts.HasCompleted;
+        instance.Plan.Spec is { RunsToCompletion: false, IsLaunched: true, Role: not Topology.TrafficRole }
+        && !instance.Parts.HasCompleted;
 }

@@ -113,8 +113,7 @@ internal sealed class TopologyActivity(Topology topology)
     }
 
     private bool Uses(ApplicationHost host) =>
-        host.Uses(Key, topology.Instances.Select(instance => instance.Plan).Where(plan => plan.Spec.External is null)
-            .SelectMany(plan => plan.Allocation.ClientPorts).Select(port => port.Value));
+        host.Uses(Key, topology.Instances.SelectMany(instance => instance.Plan.Allocation.ClientPorts).Select(port => port.Value));
 
     private string Describe(IEnumerable<string> moves) => topology.HideSecrets(string.Join("; ", moves));
 }

@@ -121,9 +121,10 @@ internal sealed class TopologyParts : IDisposable
 
         IEnumerable<LinkTarget> GetTargets(IEnumerable<KeyValuePair<string, int>> linkPorts, bool isForTests) =>
             from port in linkPorts.Except(allocation.Ports)
-            let address = new IPEndPoint(IPAddress.Loopback, allocation.GetPort(port.Key))
+            let address = instance.Plan.Upstream?.Address ?? new IPEndPoint(IPAddress.Loopback, allocation.GetPort(port.Key))
             select new LinkTarget(instance.Name, port.Value, address)
             {
+                Upstream = instance.Plan.Upstream,
                 IsForTests = isForTests,
                 IsObserved = Plan.Spec.ObservesConnections,
                 Protocol = port.Key == allocation.Ports[0].Key ? protocol : null,
@@ -166,7 +167,8 @@ internal sealed class TopologyParts : IDisposable
     }
 
     private static string Describe(InstancePlan instance) =>
-        instance.Spec.Container?.Image ?? (instance.Spec.External is null ? Path.GetFileName(instance.Program) : $"{instance.Spec.Name} at {instance.Endpoint}");
+        instance.Spec.Container?.Image
+        ?? (instance.Spec.IsLaunched ? Path.GetFileName(instance.Program) : $"{instance.Spec.Name} at {instance.Endpoint}");
 }
 
 /// <summary>What all topologies of a service container share.</summary>

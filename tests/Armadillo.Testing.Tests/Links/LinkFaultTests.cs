@@ -173,7 +173,7 @@ public sealed class LinkFaultTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Isolation_requires_another_instance_that_is_not_external()
+    public async Task Isolation_requires_another_instance_and_an_external_one_is_only_a_target()
     {
         using var running = new TcpListener(IPAddress.Loopback, 0);
         running.Start();
@@ -181,7 +181,10 @@ public sealed class LinkFaultTests : IAsyncLifetime
         await using var mixed = await _container.Starter.StartAsync(Spec(Shells.Shell("inside", "sleep 1000"), external));
         await using var single = await _container.Starter.StartAsync(Spec(Shells.Shell("alone", "sleep 1000")));
 
-        Assert.Contains("outside is external", (await Assert.ThrowsAsync<TestSkippedException>(() => mixed.Faults.IsolateAsync(mixed["inside"]))).Message, StringComparison.Ordinal);
+        var skip = await Assert.ThrowsAsync<TestSkippedException>(
+            () => mixed.Faults.BlockAsync(mixed["inside"].Connections.From(mixed["outside"])));
+        Assert.Contains("outside is external", skip.Message, StringComparison.Ordinal);
+        Assert.Equal([mixed["inside"], mixed["outside"]], (await mixed.Faults.IsolateAsync(mixed["inside"])).Instances);
         Assert.Contains("the only instance", (await Assert.ThrowsAsync<ArgumentException>(() => single.Faults.IsolateAsync(single["alone"]))).Message, StringComparison.Ordinal);
     }
 

@@ -1,0 +1,40 @@
+using Armadillo.Testing.Kits;
+
+namespace Armadillo.Testing.Baselines;
+
+/// <summary>The baseline of a server that the user's code resets. The slow path calls it again while the applications are stopped.</summary>
+internal sealed class CallbackBaseline(Topology topology, Instance instance) : ServerBaseline(topology, instance)
+{
+    public static bool AppliesTo(Instance instance) =>
+        instance.Plan.Spec.Reset is not null || instance.Plan.CallbackServer?.Current.Reset is not null;
+
+    public override Task CaptureAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
+    {
+        await RestoreAsync(cancellationToken).ConfigureAwait(false);
+        return null;
+    }
+
+    public override async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // A callback that ignores its token must not hold up the cleanup.
+            await Task.Run(() => ResetAsync(cancellationToken), cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new InvalidOperationException($"the Reset callback of {Instance.Name} threw {e.GetType().Name}: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Nothing is known about the server's data, so there is nothing to compare.</summary>
+    public override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
+
+    private Task ResetAsync(CancellationToken cancellationToken) =>
+        Instance.Plan.Spec.Reset?.Invoke(Instance, cancellationToken)
+        ?? Instance.Plan.CallbackServer?.Current.Reset?.Invoke(cancellationToken)
+        ?? Task.CompletedTask;
+}

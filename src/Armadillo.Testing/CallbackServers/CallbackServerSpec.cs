@@ -1,0 +1,77 @@
+using Armadillo.Testing.CallbackServers;
+using Armadillo.Testing.Identity;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Specs;
+
+namespace Armadillo.Testing;
+
+/// <summary>
+/// A server that your code starts, such as a Testcontainers module or a stub in the test process. It takes part in placeholders, faults,
+/// sweeps and failure bundles like any other server.
+/// </summary>
+/// <remarks>
+/// It starts before the servers that the library launches. Clients reach it through a link, which keeps its port when the server restarts
+/// on another one.
+/// </remarks>
+/// <example>
+/// <code>
+/// new CallbackServerSpec("payments", async token =>
+/// {
+///     var stub = WireMockServer.Start();
+///     return new StartedServer("127.0.0.1", stub.Port) { Handle = stub, Stop = async _ => stub.Stop() };
+/// })
+/// </code>
+/// </example>
+public sealed record CallbackServerSpec : ITopologySpec
+{
+    /// <summary>What a callback starts is unknown, so two specs never share a server or a cached result.</summary>
+    private readonly ByReference _start;
+
+    /// <summary>Creates the spec.</summary>
+    /// <param name="name">The name in placeholders, messages and reports.</param>
+    /// <param name="start">Starts the server and returns when it is ready. It is called again for each restart.</param>
+    public CallbackServerSpec(string name, Func<CancellationToken, Task<StartedServer>> start)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        ArgumentNullException.ThrowIfNull(start);
+        Name = name;
+        _start = new ByReference(start);
+    }
+
+    /// <summary>The name in placeholders, messages and reports.</summary>
+    public string Name { get; init; }
+
+    /// <summary>
+    /// The protocol that sweeps read on its connections, for example <c>new PostgresProtocol()</c> from a kit. Default: HTTP/1.1 is
+    /// tried, and with any other protocol every request is a point.
+    /// </summary>
+    public IWireProtocol? Protocol { get; init; }
+
+    /// <summary>
+    /// The limit for the start, which may include pulling an image. Default: 5 minutes; multiplied by the option TimeoutMultiplier.
+    /// </summary>
+    public TimeSpan StartTimeout { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <inheritdoc cref="ServerSpec.Adjust"/>
+    public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
+
+    /// <inheritdoc/>
+    public TopologySpec ToTopologySpec()
+    {
+        var start = (Func<CancellationToken, Task<StartedServer>>)_start.Target;
+        var instance = new InstanceSpec
+        {
+            Name = Name,
+            Role = Name,
+            Program = "",
+            IsStartedByCallback = true,
+            CreateProtocol = Protocol is null ? null : () => Protocol,
+            AcquireLease = async (context, token) => await CallbackServer.StartAsync(context.Self.Name, start, token).ConfigureAwait(false),
+        };
+        var topology = new TopologySpec { Name = Name, Instances = [instance], AllowLinkFaults = true };
+        return Adjust(topology.WithStartTimeout(StartTimeout)) with { Source = this };
+    }
+
+    /// <summary>Returns the name.</summary>
+    public override string ToString() => $"{nameof(CallbackServerSpec)} {{ {nameof(Name)} = {Name} }}";
+}

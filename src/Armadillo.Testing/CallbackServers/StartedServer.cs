@@ -1,0 +1,83 @@
+namespace Armadillo.Testing;
+
+/// <summary>
+/// A running server, as the callback of a <see cref="CallbackServerSpec"/> returns it: its address, its connection values, and what can be
+/// done to it. An operation without a callback is refused by name.
+/// </summary>
+public sealed record StartedServer
+{
+    /// <summary>Describes a server that has a URL.</summary>
+    /// <param name="endpoint">Where the test process reaches it, for example <c>http://localhost:51234</c>.</param>
+    public StartedServer(Uri endpoint)
+    {
+        ArgumentNullException.ThrowIfNull(endpoint);
+        if (!endpoint.IsAbsoluteUri || endpoint.Port <= 0)
+        {
+            throw new ArgumentException($"'{endpoint}' must be an absolute URL with a port.", nameof(endpoint));
+        }
+
+        Endpoint = endpoint;
+    }
+
+    /// <summary>Describes a server that listens on a TCP port.</summary>
+    /// <param name="host">The name or address at which the test process reaches it.</param>
+    /// <param name="port">The port, 1 to 65535.</param>
+    public StartedServer(string host, int port)
+        : this(new UriBuilder("tcp", host, port).Uri)
+    {
+    }
+
+    /// <summary>Where the server listens. Tests and other servers get the address of its link instead.</summary>
+    public Uri Endpoint { get; }
+
+    /// <summary>
+    /// What the server offers besides <c>host</c>, <c>port</c>, <c>address</c> and <c>url</c>, for example a <c>connectionString</c>.
+    /// The server's address in these values is replaced with that of its link. Default: nothing.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> Values { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The object that controls the server, for <see cref="Instance.GetHandle{T}"/>. Default: none.</summary>
+    public object? Handle { get; init; }
+
+    /// <summary>
+    /// Whether the server tells its clients to connect to its own address, as Kafka does. Such connections bypass the link, so a
+    /// connection fault fails with this reason. Default: no.
+    /// </summary>
+    public bool AdvertisesOwnAddress { get; init; }
+
+    /// <summary>Stops the server gracefully. It is also called when the topology ends. Default: the server keeps running.</summary>
+    public Func<CancellationToken, Task>? Stop { get; init; }
+
+    /// <summary>Ends the server at once, as a crash would.</summary>
+    public Func<CancellationToken, Task>? Kill { get; init; }
+
+    /// <summary>Freezes the server. It needs <see cref="Resume"/>.</summary>
+    public Func<CancellationToken, Task>? Suspend { get; init; }
+
+    /// <summary>Lets a suspended server continue.</summary>
+    public Func<CancellationToken, Task>? Resume { get; init; }
+
+    /// <summary>
+    /// Returns the server's data to its initial state, after each test and before each run of a sweep. It may be called more than once
+    /// in a row. Default: the data stays, and a sweep says so.
+    /// </summary>
+    public Func<CancellationToken, Task>? Reset { get; init; }
+
+    /// <summary>Copies the server's log to the writer until the server ends or the token is cancelled. Default: there is no log.</summary>
+    public Func<TextWriter, CancellationToken, Task>? FollowLog { get; init; }
+
+    /// <summary>
+    /// Waits until the server has ended, and returns its exit code. An exit that nobody has requested is a crash. Default: exits go
+    /// unnoticed.
+    /// </summary>
+    public Func<CancellationToken, Task<int>>? WaitForExit { get; init; }
+
+    /// <summary>
+    /// Deletes what remains of the stopped server, such as its container, when the fixture ends. Such a server keeps its data when its
+    /// topology is replaced, so <see cref="Reset"/> is then called after the start. Default: nothing remains.
+    /// </summary>
+    public Func<CancellationToken, Task>? Remove { get; init; }
+
+    /// <summary>Returns the address. The values may hold passwords.</summary>
+    public override string ToString() => $"{nameof(StartedServer)} {{ {nameof(Endpoint)} = {Endpoint.Authority} }}";
+}

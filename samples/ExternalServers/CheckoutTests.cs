@@ -11,7 +11,7 @@ public sealed class CheckoutTests(Shop shop, IFaults faults) : IClassFixture<Sho
     [ContainerFact]
     public async Task A_charge_whose_response_is_lost_is_repeated_with_the_same_key()
     {
-        await faults.DropResponsesAsync(shop["payments"].Connections.Next(1));
+        await faults.ResetConnectionsAsync(shop["payments"].Connections.Responses().Next(1));
 
         await new Checkout(_database, _payments).PlaceOrderAsync();
 

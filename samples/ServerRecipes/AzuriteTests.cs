@@ -2,7 +2,6 @@ using Azure.Storage.Blobs;
 
 namespace ServerRecipes;
 
-#region docs/servers.md
 public sealed class Azurite() : SystemFixture(
     new ServerSpec("azurite-blob", "--blobPort", "{port}", "--inMemoryPersistence", "--skipApiVersionCheck", "--disableTelemetry")
     {
@@ -13,7 +12,6 @@ public sealed class Azurite() : SystemFixture(
 {
     public string ConnectionString => $"AccountName=test;AccountKey=dGVzdA==;BlobEndpoint={this["blobs"].Access["url"]}/test";
 }
-#endregion
 
 public sealed class AzuriteTests(Azurite azurite) : IClassFixture<Azurite>
 {

@@ -5,7 +5,6 @@ using NATS.Net;
 
 namespace ServerRecipes;
 
-#region docs/servers.md
 public sealed class Nats() : SystemFixture(
     new ServerSpec("nats-server", "--addr", "127.0.0.1", "--port", "{port}", "--jetstream", "--store_dir", "{data}")
     {
@@ -13,7 +12,6 @@ public sealed class Nats() : SystemFixture(
         Readiness = Condition.LogLine("Server is ready"),
         ResetDataDirectory = true,
     });
-#endregion
 
 public sealed class NatsTests(Nats nats) : IClassFixture<Nats>
 {

@@ -2,7 +2,6 @@ using Amazon.S3;
 
 namespace ServerRecipes;
 
-#region docs/servers.md
 public sealed class S3() : SystemFixture(
     new ServerSpec(
         "weed", "mini", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-dir={data}", "-s3.port={port}", "-master.port={port:master}",
@@ -13,7 +12,6 @@ public sealed class S3() : SystemFixture(
         Readiness = Condition.Http("/healthz"),
         ResetDataDirectory = true,
     });
-#endregion
 
 public sealed class S3Tests(S3 s3) : IClassFixture<S3>
 {

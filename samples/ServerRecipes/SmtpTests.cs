@@ -6,7 +6,6 @@ using MimeKit;
 
 namespace ServerRecipes;
 
-#region docs/servers.md
 public sealed class Smtp() : SystemFixture(
     new ServerSpec(
         "smtp4dev", "--urls=http://127.0.0.1:{port}", "--smtpport={port:smtp}", "--allowremoteconnections-", "--imapport=",
@@ -23,7 +22,6 @@ public sealed class Smtp() : SystemFixture(
 {
     public int SmtpPort => this["mail"].Plan.Allocation.GetClientPort("smtp");
 }
-#endregion
 
 public sealed class SmtpTests(Smtp smtp) : IClassFixture<Smtp>
 {

@@ -9,6 +9,7 @@ public sealed class NewProjectTests(Installation installation)
 {
     private const string Chaos = "Armadillo.Testing.Chaos";
     private const string Containers = "Armadillo.Testing.Containers";
+    private const string Testcontainers = "Armadillo.Testing.Testcontainers";
 
     private static readonly string[] _templateServers = ["arangodb", "postgres", "redis", "program"];
     private static readonly string[] _kitsBeyondTemplate =
@@ -36,7 +37,7 @@ public sealed class NewProjectTests(Installation installation)
     {
         string[] used =
         [
-            Installation.ToolPackage, Installation.TemplatePackage, Chaos, Containers, FailurePointPackageTests.Package,
+            Installation.ToolPackage, Installation.TemplatePackage, Chaos, Containers, Testcontainers, FailurePointPackageTests.Package,
             .. _packagesOfTemplate, .. _kitsBeyondTemplate, .. _adapters.Values,
         ];
 
@@ -68,7 +69,7 @@ public sealed class NewProjectTests(Installation installation)
 
     [ContainerFact]
     public async Task Containers_work_when_their_package_is_added() =>
-        AssertPassed(1, await RunUserTestsAsync("ContainerTests", Containers));
+        AssertPassed(2, await RunUserTestsAsync("ContainerTests", Containers, Testcontainers));
 
     [Fact]
     public async Task The_oldest_versions_of_dependencies_work()
@@ -84,19 +85,21 @@ public sealed class NewProjectTests(Installation installation)
     }
 
     [Theory]
-    [InlineData("net10.0", "6.0.11", "ARMADILLO004: Armadillo.Testing.Postgres needs Npgsql 8.0 or later, and this project uses Npgsql 6")]
-    [InlineData("net8.0", "8.0.0", "supports: net10.0")]
-    public async Task A_project_that_is_too_old_gets_a_build_error_that_says_what_is_needed(string framework, string npgsql, string error)
+    [InlineData("net10.0", "Postgres", "Npgsql", "6.0.11", "ARMADILLO004: Armadillo.Testing.Postgres needs Npgsql 8.0 or later, and this")]
+    [InlineData("net10.0", "MongoDb", "MongoDB.Driver", "2.30.0", "ARMADILLO005: Armadillo.Testing.MongoDb needs MongoDB.Driver 3.0")]
+    [InlineData("net8.0", "Postgres", "Npgsql", "8.0.0", "supports: net10.0")]
+    public async Task A_project_that_is_too_old_gets_a_build_error_that_says_what_is_needed(
+        string framework, string kit, string driver, string version, string error)
     {
-        var project = installation.CreateShell($"TooOld_{framework}");
+        var project = installation.CreateShell($"TooOld_{kit}_{framework}");
         await File.WriteAllTextAsync(
             Path.Combine(project.Directory, "Old.csproj"),
             $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup><TargetFramework>{framework}</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
               <ItemGroup>
-                <PackageReference Include="Armadillo.Testing.Postgres" Version="{installation.Version}" />
-                <PackageReference Include="Npgsql" Version="{npgsql}" />
+                <PackageReference Include="Armadillo.Testing.{kit}" Version="{installation.Version}" />
+                <PackageReference Include="{driver}" Version="{version}" />
               </ItemGroup>
             </Project>
             """);

@@ -160,7 +160,7 @@ internal sealed class EffectRecorder(
     private async Task<Exception?> ActAsync(Recording run)
     {
         var failure = await host.TryCallAsync("The action", actionAsync).ConfigureAwait(false);
-        Wire.Invoke(run.OnResponded);
+        Wire.Invoke(run.OnActionEnded);
         return failure;
     }
 
@@ -206,7 +206,7 @@ internal sealed class EffectRecorder(
             var effect = byId[id].First();
             effect.Overlaps.UnionWith([.. byId[id].SelectMany(same => same.Overlaps)]);
             effect.Overlaps.RemoveWhere(other => byId[other].Count() == 1);
-            effects.Add(effect);
+            effects.Add(effect with { IsInBackground = byId[id].Any(same => same.IsInBackground) });
         }
 
         return effects;

@@ -15,10 +15,17 @@ internal abstract class EffectRun(WireSession session, string? application) : IW
 
     private readonly Dictionary<(string Server, string Name), int> _candidateCounts = [];
     private readonly Dictionary<(string Server, string Name), int> _effectCounts = [];
+
+    /// <summary>Like the counts above, but with the effects that came while the invariant was running.</summary>
+    private readonly Dictionary<(string Server, string Name), int> _totalCounts = [];
+
     private readonly List<(WireExchange? Exchange, SequenceRow? Remark)> _story = [];
 
     /// <summary>Grows whenever the application does something that lasts, or that its callers see.</summary>
     public int Progress { get; protected set; }
+
+    /// <summary>Whether the application has had any effect.</summary>
+    public bool HasBegun => _totalCounts.Count > 0;
 
     protected WireSession Session => session;
 
@@ -63,6 +70,9 @@ internal abstract class EffectRun(WireSession session, string? application) : IW
 
     /// <summary>Is called when the application has responded to a caller, and when the action has ended.</summary>
     public virtual void OnResponded() => Progress++;
+
+    /// <summary>Returns whether the application has had an effect, before or after the failure.</summary>
+    public bool HasHappened(EffectId id) => _totalCounts.GetValueOrDefault((id.Server, id.Name)) >= id.Number;
 
     public void AddRemark(string text, RowStyle style = RowStyle.Remark) => _story.Add((null, SequenceRow.Remark(Subject, text, style)));
 
@@ -160,7 +170,13 @@ internal abstract class EffectRun(WireSession session, string? application) : IW
 
         // Nothing tells the housekeeping on an unreadable connection from the rest.
         var isHousekeeping = exchange.Connection.UnreadableReason is null && session.Wire.Housekeeping.Contains(exchange);
-        if (!exchange.HasEffect || isHousekeeping || !IsSwept(exchange.Connection) || (session.IsChecking && !wasCandidate))
+        var isEffect = exchange.HasEffect && !isHousekeeping && IsSwept(exchange.Connection);
+        if (isEffect)
+        {
+            _totalCounts[key] = _totalCounts.GetValueOrDefault(key) + 1;
+        }
+
+        if (!isEffect || (session.IsChecking && !wasCandidate))
         {
             if (wasCandidate)
             {

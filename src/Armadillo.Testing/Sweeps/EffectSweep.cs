@@ -1,3 +1,4 @@
+using System.Globalization;
 using Armadillo.Testing.FailurePoints;
 
 namespace Armadillo.Testing.Sweeps;
@@ -13,6 +14,9 @@ internal sealed class EffectSweep
 
     /// <summary>The time that a server gets for a request to which it does not respond.</summary>
     private static readonly TimeSpan _settleTime = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>How long interrupted work may take to be resumed, even if the test gives a broken invariant no time.</summary>
+    private static readonly TimeSpan _minResumptionTimeout = TimeSpan.FromSeconds(10);
 
     private readonly SweepHost _host;
     private readonly WireSession _session;
@@ -86,7 +90,7 @@ internal sealed class EffectSweep
             Wire.Invoke(() => Wire.Run = run);
             try
             {
-                if (await TryOnceAsync(point, run).ConfigureAwait(false) is { } outcome)
+                if (await TryOnceAsync(point, run, effects).ConfigureAwait(false) is { } outcome)
                 {
                     return outcome;
                 }
@@ -104,7 +108,7 @@ internal sealed class EffectSweep
         return null;
     }
 
-    private async Task<PointOutcome?> TryOnceAsync(SweepPoint point, StrikeRun run)
+    private async Task<PointOutcome?> TryOnceAsync(SweepPoint point, StrikeRun run, List<RecordedEffect> effects)
     {
         var marked = point.After is { IsMarked: true } mark ? SetMarkedPoint(mark) : null;
         var action = _host.TryCallAsync("The action", _request.Action);
@@ -144,7 +148,44 @@ internal sealed class EffectSweep
         }
 
         var failure = await _session.JudgeAsync(_request.Options.RecoveryTimeout).ConfigureAwait(false);
+        if (failure is null && await WaitForInterruptedWorkAsync(point, run, effects).ConfigureAwait(false))
+        {
+            failure = await _session.JudgeAsync(_request.Options.RecoveryTimeout).ConfigureAwait(false);
+        }
+
         return new PointOutcome(failure, failure is null ? [] : Wire.Invoke(run.ListRows));
+    }
+
+    /// <summary>
+    /// Waits for the recorded effects that the failure has prevented. A job scheduler or an inbox resumes such work only when a lease has
+    /// expired, and the system looks idle until then, so the duplicate would come after the verdict.
+    /// </summary>
+    /// <returns>Whether anything has happened meanwhile.</returns>
+    private async Task<bool> WaitForInterruptedWorkAsync(SweepPoint point, StrikeRun run, List<RecordedEffect> effects)
+    {
+        // Nobody resumes the work of a request in an application that does nothing by itself.
+        var hasPollers = Wire.Invoke(() => Wire.Housekeeping.Patterns.Count > 0);
+        var resumable = effects.FindAll(effect => !effect.Id.IsMarked && !effect.IsUnreadable && (effect.IsInBackground || hasPollers));
+        if (Wire.Invoke(() => !run.HasBegun || IsFinished()))
+        {
+            return false;
+        }
+
+        var effectCount = Wire.Invoke(() => Wire.EffectCount);
+        var recoveryTimeout = _request.Options.RecoveryTimeout;
+        var timeout = _host.Deadlines.Scale(recoveryTimeout > _minResumptionTimeout ? recoveryTimeout : _minResumptionTimeout);
+        if (!await Wire.WaitUntilAsync(IsFinished, timeout, _host.CancellationToken).ConfigureAwait(false))
+        {
+            var missing = Wire.Invoke(() => resumable.Where(effect => !run.HasHappened(effect.Id)).Select(effect => effect.Id.Name).ToList());
+            _session.AddGap(string.Create(
+                CultureInfo.InvariantCulture,
+                $"work that is resumed more than {timeout.TotalSeconds:0.#} s after the point '{point.Id}', "
+                + $"where these effects did not follow: {string.Join("; ", missing.Distinct())}"));
+        }
+
+        return Wire.Invoke(() => Wire.EffectCount) != effectCount;
+
+        bool IsFinished() => resumable.TrueForAll(effect => run.HasHappened(effect.Id));
     }
 
     private ActiveFailurePoint SetMarkedPoint(EffectId mark) =>

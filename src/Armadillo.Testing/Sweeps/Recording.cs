@@ -22,6 +22,7 @@ internal sealed class Recording(WireSession session, string? application, IReadO
     private readonly HashSet<RequestPattern> _emptyPolls = [];
 
     private bool _hasResponded;
+    private bool _hasActionEnded;
 
     public bool IsHolding => _held.Count > 0;
 
@@ -33,6 +34,12 @@ internal sealed class Recording(WireSession session, string? application, IReadO
         base.OnResponded();
         _hasResponded |= !Session.IsChecking;
         _overtaken.UnionWith(_held);
+    }
+
+    public void OnActionEnded()
+    {
+        _hasActionEnded = true;
+        OnResponded();
     }
 
     public void AddMarkedPoint(string name)
@@ -96,6 +103,7 @@ internal sealed class Recording(WireSession session, string? application, IReadO
         {
             FollowsResponse = _hasResponded,
             IsOvertaken = _overtaken.Contains(exchange),
+            IsInBackground = _hasActionEnded || _overtaken.Contains(exchange),
             IsUnreadable = exchange.Connection.UnreadableReason is not null,
         };
         _hasResponded = false;

@@ -23,6 +23,9 @@ internal sealed record RecordedEffect(EffectId Id, RequestPattern Pattern)
     /// <summary>Whether the application has responded without waiting for it.</summary>
     public bool IsOvertaken { get; init; }
 
+    /// <summary>Whether it is the work of a consumer, a relay or a job, for which the action does not wait.</summary>
+    public bool IsInBackground { get; init; }
+
     public bool IsUnreadable { get; init; }
 }
 

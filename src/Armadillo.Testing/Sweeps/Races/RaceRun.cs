@@ -359,7 +359,7 @@ internal sealed class RaceRun
         }
     }
 
-    private TimeSpan GetStallTime(Racer racer) => _stallTime + (2 * racer.Action.Duration);
+    private static TimeSpan GetStallTime(Racer racer) => _stallTime + (2 * racer.Action.Duration);
 
     /// <returns>False when the action is still silent after the timeout.</returns>
     private async Task<bool> WaitForRequestAsync(Racer racer, TimeSpan timeout)

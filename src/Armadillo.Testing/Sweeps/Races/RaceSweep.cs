@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Links;
-using Armadillo.Testing.Topologies;
 
 namespace Armadillo.Testing.Sweeps.Races;
 

@@ -59,9 +59,11 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
         Assert.Equal(["ABA"], failure.BrokenPoints);
         Assert.Contains("AABAB", result.Orders);
 
-        Task IncrementAsync(CancellationToken token) => accounts.UpdateOneAsync("{}", "{ $inc: { balance: 10 } }", cancellationToken: token);
+        Task IncrementAsync(CancellationToken token) =>
+            accounts.UpdateOneAsync("{}", "{ $inc: { balance: 10 } }", cancellationToken: token);
 
-        async Task AssertBalanceAsync(CancellationToken token) => Assert.Equal(120, (await accounts.Find("{}").SingleAsync(token))["balance"]);
+        async Task AssertBalanceAsync(CancellationToken token) =>
+            Assert.Equal(120, (await accounts.Find("{}").SingleAsync(token))["balance"]);
 
         async Task DepositAsync(CancellationToken token)
         {

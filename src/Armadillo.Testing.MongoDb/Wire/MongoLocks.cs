@@ -6,7 +6,7 @@ namespace Armadillo.Testing.MongoDb.Wire;
 /// <summary>Tells a race sweep whether a connection is waiting for a transaction.</summary>
 internal static class MongoLocks
 {
-    /// <summary>A write outside of a transaction does not queue for a document. The server retries it until the transaction has ended.</summary>
+    /// <summary>A write outside a transaction does not queue for a document. The server retries it until the transaction ends.</summary>
     public static async Task<bool> IsWaitingAsync(Instance member, long connection, CancellationToken cancellationToken)
     {
         using var admin = await MongoConnection.OpenAsync(member, cancellationToken).ConfigureAwait(false);
@@ -20,7 +20,8 @@ internal static class MongoLocks
             return false;
         }
 
+        var hasConflicts = own.GetValue("writeConflicts", 0).ToInt64() > 0;
         return own.GetValue("waitingForLock", false).ToBoolean()
-            || (own.GetValue("writeConflicts", 0).ToInt64() > 0 && operations.Exists(other => other != own && other.Contains("transaction")));
+            || (hasConflicts && operations.Exists(other => other != own && other.Contains("transaction")));
     }
 }

@@ -83,7 +83,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
         throw new InvalidDataException(header[0] == 0x16 ? "it uses TLS" : "it does not speak the protocol of MongoDB");
     }
 
-    /// <summary>Returns the fields of the section with the command; none when other sections have pushed it out of the kept bytes.</summary>
+    /// <summary>Returns the fields of the command; none when other sections have pushed it out of the kept bytes.</summary>
     private static OrderedDictionary<string, object> ReadBody(ReadOnlySpan<byte> message)
     {
         var sections = message[(HeaderLength + sizeof(int))..];

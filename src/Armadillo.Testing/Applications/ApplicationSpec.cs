@@ -26,7 +26,7 @@ public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
     /// <inheritdoc cref="DotnetApplicationSpec.ObserveActivities"/>
     public bool ObserveActivities { get; init; }
 
-    /// <summary>Whether sweeps see the connections of the whole system, as with <see cref="ObserveConnectionsAttribute"/>. Default: no.</summary>
+    /// <summary>Whether sweeps see all connections, as with <see cref="ObserveConnectionsAttribute"/>. Default: no.</summary>
     public bool ObserveConnections { get; init; }
 
     /// <summary>Changes the resulting instance: limits, health, stop signal. Default: unchanged.</summary>

@@ -82,7 +82,7 @@ public sealed class KitBuilder<TServer>
             return [];
         });
 
-    /// <summary>Lets a race sweep ask whether a request is waiting for a lock. Without it, a second without a response counts as that.</summary>
+    /// <summary>Lets a race sweep ask whether a request waits for a lock. By default, it assumes so after one second.</summary>
     /// <param name="getInstances">Returns the instances that can be asked.</param>
     /// <param name="isWaitingAsync">Gets the server, the instance, and the <c>SessionId</c> that the kit's reader gave the request.</param>
     public KitBuilder<TServer> WithLockProbe(

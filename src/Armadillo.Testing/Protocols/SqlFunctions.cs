@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 
 namespace Armadillo.Testing.Protocols;
 
-/// <summary>Knows the words before a parenthesis that change no data. A function that is missing here only adds points to a sweep.</summary>
+/// <summary>Knows the words before a parenthesis that change no data. A missing function only adds points to a sweep.</summary>
 internal static class SqlFunctions
 {
     private const string Keywords = """

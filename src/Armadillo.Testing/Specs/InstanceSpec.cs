@@ -71,7 +71,7 @@ public sealed record InstanceSpec
     /// <summary>Scheme of <see cref="Instance.Endpoint"/>. Default: <c>http</c> when the readiness condition is an HTTP request, else <c>tcp</c>.</summary>
     public string? Scheme { get; init; }
 
-    /// <summary>Creates the protocol of its first port, which sweeps read. Called once for each instance. Default: HTTP/1.1 is tried.</summary>
+    /// <summary>Creates the protocol of its first port, which sweeps read. Called once per instance. Default: HTTP/1.1.</summary>
     public Func<IWireProtocol>? CreateProtocol { get; init; }
 
     /// <summary>Dependencies that must be ready before the launch. Default: none.</summary>

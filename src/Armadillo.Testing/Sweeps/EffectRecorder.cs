@@ -106,7 +106,7 @@ internal sealed class EffectRecorder(
         }
         catch (SweepException) when (toHold.Count > 0)
         {
-            // The holds may have run into a timeout of the application. Then nothing is known about overlaps, so each effect gets both points.
+            // The holds may have run into a timeout of the application. The overlaps are unknown then, so each effect gets both points.
             await session.WaitUntilIdleAsync().ConfigureAwait(false);
             await host.PrepareAsync().ConfigureAwait(false);
             var effects = await RecordOnceAsync([], isCrash).ConfigureAwait(false);

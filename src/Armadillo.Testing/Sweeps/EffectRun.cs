@@ -195,7 +195,8 @@ internal abstract class EffectRun(WireSession session, string? application) : IW
 
         // Parallel requests with the same name keep the numbers of their arrival, unless polls without an effect have shifted those.
         var count = _effectCounts[key] = _effectCounts.GetValueOrDefault(key) + 1;
-        var isShifted = id is null || session.Wire.Housekeeping.HasPattern(RequestPattern.Of(exchange)) || id.Number > _candidateCounts[key];
+        var isShifted = id is null || session.Wire.Housekeeping.HasPattern(RequestPattern.Of(exchange))
+            || id.Number > _candidateCounts[key];
         Progress++;
         OnEffect(exchange, isShifted ? new EffectId(key.Server, key.Name, count) : id!);
     }

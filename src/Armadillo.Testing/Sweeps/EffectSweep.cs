@@ -176,7 +176,7 @@ internal sealed class EffectSweep
         var timeout = _host.Deadlines.Scale(recoveryTimeout > _minResumptionTimeout ? recoveryTimeout : _minResumptionTimeout);
         if (!await Wire.WaitUntilAsync(IsFinished, timeout, _host.CancellationToken).ConfigureAwait(false))
         {
-            var missing = Wire.Invoke(() => resumable.Where(effect => !run.HasHappened(effect.Id)).Select(effect => effect.Id.Name).ToList());
+            var missing = Wire.Invoke(() => resumable.FindAll(effect => !run.HasHappened(effect.Id))).Select(effect => effect.Id.Name);
             _session.AddGap(string.Create(
                 CultureInfo.InvariantCulture,
                 $"work that is resumed more than {timeout.TotalSeconds:0.#} s after the point '{point.Id}', "

@@ -1,6 +1,3 @@
-using Armadillo.Testing.Adapters;
-using Armadillo.Testing.Sweeps;
-
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>Runs an action again and again, with a failure at each of its points.</summary>
@@ -35,21 +32,7 @@ public static class SweepExtensions
     {
         ArgumentNullException.ThrowIfNull(application);
         ArgumentNullException.ThrowIfNull(action);
-        options ??= new SweepOptions();
-        var host = CreateHost(fixture, invariant, options.Arrange, options.Output, cancellationToken);
-        var spec = application.Plan.Spec;
-        if (!host.Topology.Plan.Spec.ObservesConnections && !spec.HasFailurePoints)
-        {
-            throw new InvalidOperationException($"{application.Name} has no failure points, and its connections are not observed. "
-                + "Put [ObserveConnections] on the class of the fixture.");
-        }
-
-        if (!host.Topology.Plan.Spec.ObservesConnections || options.Throw || (spec.ObservesActivities && NamesActivity(options.Only)))
-        {
-            return new ActivitySweep(host, application, action, options).RunAsync();
-        }
-
-        return EffectSweep.RunAsync(host, new EffectSweepRequest(application, action, options, IsCrash: true));
+        return FixtureSweeps.CrashAsync(fixture, application, action, invariant, options ?? new SweepOptions(), cancellationToken);
     }
 
     /// <summary>
@@ -85,36 +68,6 @@ public static class SweepExtensions
             throw new ArgumentException($"{nameof(SweepOptions.Throw)} has no effect on a sweep of lost responses.", nameof(options));
         }
 
-        var host = CreateHost(fixture, invariant, options.Arrange, options.Output, cancellationToken);
-        return EffectSweep.RunAsync(host, new EffectSweepRequest(application, action, options, IsCrash: false));
+        return FixtureSweeps.LoseResponsesAsync(fixture, application, action, invariant, options, cancellationToken);
     }
-
-    internal static SweepHost CreateHost<TSpec>(
-        TopologyFixture<TSpec> fixture,
-        Func<CancellationToken, Task> invariant,
-        Func<CancellationToken, Task>? arrange,
-        Action<string>? output,
-        CancellationToken cancellationToken)
-        where TSpec : ITopologySpec, new()
-    {
-        ArgumentNullException.ThrowIfNull(fixture);
-        ArgumentNullException.ThrowIfNull(invariant);
-        var topology = fixture.Topology;
-        var write = output ?? ((ITopologyFixture)fixture).TestBed!.Reports.WriteToTests;
-        return new SweepHost(topology, fixture.ResetAsync, write, cancellationToken)
-        {
-            Invariant = invariant,
-            Arrange = arrange,
-            WriteProgress = output,
-        };
-    }
-
-    /// <summary>The name of an activity's point is a phase, a source and a number, such as <c>after Npgsql #1</c>.</summary>
-    private static bool NamesActivity(string? point) => point?.Split(' ') switch
-    {
-        ["before", ..] => true,
-        ["after", _, "#1"] => true,
-        ["after", var source, ['#', ..]] => source.Any(char.IsUpper) && source.Any(char.IsLower),
-        _ => false,
-    };
 }

@@ -11,7 +11,8 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
     [Fact]
     public async Task A_failure_tells_the_story_of_the_broken_point_and_how_to_replay_it()
     {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync("/two-inserts", Options with { StopAtFirstFailure = true }));
+        var failure = await Assert.ThrowsAsync<SweepException>(
+            () => SweepAsync("/two-inserts", Options with { StopAtFirstFailure = true }));
 
         Assert.Equal(["after INSERT orders"], failure.BrokenPoints);
         Assert.StartsWith(

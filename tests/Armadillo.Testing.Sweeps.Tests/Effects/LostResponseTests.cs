@@ -83,7 +83,9 @@ public sealed class SweepLimitTests(Stores stores, RedisServer cache) : IClassFi
         var reading = await Assert.ThrowsAsync<SweepException>(
             () => stores.SweepLostResponsesAsync(_ => cache.ExecuteAsync("GET", "key"), _ => Task.CompletedTask));
         var broken = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
-            _ => Task.CompletedTask, _ => throw new InvalidOperationException("never"), new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+            _ => Task.CompletedTask,
+            _ => throw new InvalidOperationException("never"),
+            new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
 
         Assert.StartsWith("The action had no lasting effect", reading.Message, StringComparison.Ordinal);
         Assert.Equal("The invariant is broken even without a failure: never", broken.Message);

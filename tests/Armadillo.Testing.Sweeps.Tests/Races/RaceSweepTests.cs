@@ -149,7 +149,8 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClas
     private Task<RaceSweepResult> SweepAsync(Func<CancellationToken, Task> action, RaceOptions? options = null) =>
         stores.SweepRacesAsync(action, action, AssertBalanceAsync, options);
 
-    private Task<int> ReadBalanceAsync(CancellationToken token) => database.ExecuteScalarAsync<int>(Store.ReadBalance, cancellationToken: token);
+    private Task<int> ReadBalanceAsync(CancellationToken token) =>
+        database.ExecuteScalarAsync<int>(Store.ReadBalance, cancellationToken: token);
 
     private async Task DepositAsync(CancellationToken token) =>
         await database.ExecuteAsync("UPDATE accounts SET balance = $1 WHERE id = 1", [await ReadBalanceAsync(token) + 10], token);

@@ -17,7 +17,8 @@ public sealed class StoreReaderTests(Stores stores) : IClassFixture<Stores>
         await RunAsync("SELECT add_line()");
         await RunAsync("WITH gone AS (DELETE FROM lines RETURNING id) SELECT count(*) FROM gone");
         await RunAsync($"UPDATE accounts SET balance = length('{new string('x', 100_000)}')");
-        await Assert.ThrowsAsync<PostgresException>(() => RunAsync("INSERT INTO orders DEFAULT VALUES; INSERT INTO accounts VALUES (1, 1)"));
+        await Assert.ThrowsAsync<PostgresException>(
+            () => RunAsync("INSERT INTO orders DEFAULT VALUES; INSERT INTO accounts VALUES (1, 1)"));
         await using (var prepared = new NpgsqlCommand("DELETE FROM orders", connection))
         {
             await prepared.PrepareAsync();

@@ -55,7 +55,8 @@ internal sealed class LockWaits(SweepHost host, WireWatch wire)
         {
             var session = exchange.Request.SessionId!.Value;
             var deadline = host.Deadlines.After(_timeoutWithProbe);
-            return await Callback.RunAsync("The lock probe", token => probe.IsWaitingAsync(session, token), deadline, host.CancellationToken)
+            return await Callback
+                .RunAsync("The lock probe", token => probe.IsWaitingAsync(session, token), deadline, host.CancellationToken)
                 .ConfigureAwait(false);
         }
         catch (Exception) when (!host.CancellationToken.IsCancellationRequested)

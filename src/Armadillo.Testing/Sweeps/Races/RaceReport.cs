@@ -61,8 +61,9 @@ internal sealed class RaceReport(SweepHost host, WireSession session, IReadOnlyL
     public SweepException CreateSerialFailure(char earlier, Exception failure)
     {
         var text = new StringBuilder();
-        text.Append(CultureInfo.InvariantCulture, $"This is no race: the invariant is broken when {(earlier == 'A' ? 'B' : 'A')} runs after ")
-            .Append(earlier).Append(" has ended. ").Append(host.Describe(failure));
+        var later = earlier == 'A' ? 'B' : 'A';
+        text.Append(CultureInfo.InvariantCulture, $"This is no race: the invariant is broken when {later} runs after {earlier} has ended. ")
+            .Append(host.Describe(failure));
         AppendFailuresOfActions(text);
         return new SweepException(host.Mask(text.ToString()), [], failure);
     }

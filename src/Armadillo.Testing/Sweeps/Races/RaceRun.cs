@@ -186,7 +186,8 @@ internal sealed class RaceRun
         var deadline = Deadline.After(Host.Deadlines.Scale(_progressTimeout), TimeProvider.System);
         while (!deadline.HasPassed)
         {
-            foreach (var exchange in Wire.Invoke(() => _racers.Select(racer => racer.Next).Where(next => next?.IsInServer == true).ToList()))
+            var inServer = Wire.Invoke(() => _racers.Select(racer => racer.Next).Where(next => next?.IsInServer == true).ToList());
+            foreach (var exchange in inServer)
             {
                 await _context.Locks.SettleAsync(exchange!).ConfigureAwait(false);
             }
@@ -336,7 +337,8 @@ internal sealed class RaceRun
         var start = Stopwatch.GetTimestamp();
         var isHurried = HurriedPauses.Contains(pause);
         var usual = racer.Action.SerialPauses.GetValueOrDefault(pause);
-        var hasStalled = !await WaitForRequestAsync(racer, isHurried ? usual + (_graceTime / 3) : GetStallTime(racer)).ConfigureAwait(false);
+        var patience = isHurried ? usual + (_graceTime / 3) : GetStallTime(racer);
+        var hasStalled = !await WaitForRequestAsync(racer, patience).ConfigureAwait(false);
         var elapsed = Stopwatch.GetElapsedTime(start);
         if (IsSerial)
         {

@@ -1,5 +1,3 @@
-using Armadillo.Testing.Sweeps.Races;
-
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>Runs two actions in each of their orders.</summary>
@@ -33,7 +31,6 @@ public static class RaceSweepExtensions
         ArgumentNullException.ThrowIfNull(second);
         options ??= new RaceOptions();
         options.Validate(nameof(options));
-        var host = SweepExtensions.CreateHost(fixture, invariant, options.Arrange, options.Output, cancellationToken);
-        return RaceSweep.RunAsync(host, [first, second], options);
+        return FixtureSweeps.RaceAsync(fixture, [first, second], invariant, options, cancellationToken);
     }
 }

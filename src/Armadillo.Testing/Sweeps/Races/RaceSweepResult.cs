@@ -12,7 +12,7 @@ public sealed class RaceSweepResult
     public IReadOnlyList<string> Orders { get; }
 
     /// <summary>
-    /// Whether these are all orders within <see cref="RaceOptions.MaxPreemptions"/>, except those that only swap reads. Otherwise the budget
+    /// Whether these are all within <see cref="RaceOptions.MaxPreemptions"/>, except those that only swap reads. Otherwise the budget
     /// has ended, or an order could not be followed.
     /// </summary>
     public bool IsComplete { get; }

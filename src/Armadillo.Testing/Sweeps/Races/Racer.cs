@@ -77,8 +77,8 @@ internal sealed class Racer(RaceAction action)
     public bool IsSilent => IsStarted && !HasReturned && Requests.Count == 0;
 
     /// <summary>Whether it can take a step: start, send a request, or get a response that was held.</summary>
-    public bool CanStep =>
-        !IsStarted || Next is { IsDelivered: false } || (Next is { IsInServer: false } answered && answered.Connection.IsFirstInLine(answered));
+    public bool CanStep => !IsStarted || Next is { IsDelivered: false }
+        || (Next is { IsInServer: false } answered && answered.Connection.IsFirstInLine(answered));
 
     /// <summary>Whether it is about to repeat a request although the other action has done nothing since, as at a spin lock.</summary>
     public bool IsSpinning => Next is { IsDelivered: false } next && RequestPattern.Of(next) is var pattern

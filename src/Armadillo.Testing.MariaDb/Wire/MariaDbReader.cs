@@ -5,14 +5,6 @@ using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.MariaDb.Wire;
 
-/// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
-/// <remarks>Creates the readers of a server.</remarks>
-public sealed class MariaDbProtocol : IWireProtocol
-{
-    /// <inheritdoc/>
-    public ProtocolReader CreateReader() => new MariaDbReader();
-}
-
 /// <summary>Reads one connection to MariaDB or MySQL. See https://mariadb.com/kb/en/clientserver-protocol/.</summary>
 internal sealed class MariaDbReader : ProtocolReader
 {

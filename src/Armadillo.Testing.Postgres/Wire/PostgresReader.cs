@@ -5,14 +5,6 @@ using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Postgres.Wire;
 
-/// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
-/// <remarks>Creates the readers of a server.</remarks>
-public sealed class PostgresProtocol : IWireProtocol
-{
-    /// <inheritdoc/>
-    public ProtocolReader CreateReader() => new PostgresReader();
-}
-
 /// <summary>
 /// Reads one connection. A request ends with Query or Sync, and its response with ReadyForQuery.
 /// See https://www.postgresql.org/docs/current/protocol-message-formats.html.

@@ -4,14 +4,6 @@ using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.RabbitMq.Wire;
 
-/// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
-/// <remarks>Creates the readers of a broker.</remarks>
-public sealed class AmqpProtocol : IWireProtocol
-{
-    /// <inheritdoc/>
-    public ProtocolReader CreateReader() => new AmqpReader();
-}
-
 /// <summary>
 /// Reads one connection in AMQP 0-9-1. The effects are publishes, acknowledgements, commits and the removal of messages. None of them has
 /// a response here, because confirmations are optional and come in batches. See https://www.rabbitmq.com/amqp-0-9-1-reference.

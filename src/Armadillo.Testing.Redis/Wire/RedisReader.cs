@@ -2,14 +2,6 @@ using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Redis.Wire;
 
-/// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
-/// <remarks>Creates the readers of a server.</remarks>
-public sealed class RedisProtocol : IWireProtocol
-{
-    /// <inheritdoc/>
-    public ProtocolReader CreateReader() => new RedisReader();
-}
-
 /// <summary>Reads one connection.</summary>
 internal sealed class RedisReader : ProtocolReader
 {

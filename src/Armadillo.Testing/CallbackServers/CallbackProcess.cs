@@ -23,6 +23,9 @@ internal sealed class CallbackProcess(string name, StartedServer server) : IServ
 
     public StartedServer Server => server;
 
+    /// <summary>Whether a test has asked for a kill.</summary>
+    public bool IsKillRequested { get; set; }
+
     public ProcessIdentity Identity => default;
 
     public Task<ProcessExit> Exited => _exit.Task;
@@ -57,7 +60,7 @@ internal sealed class CallbackProcess(string name, StartedServer server) : IServ
         return ValueTask.FromResult(true);
     }
 
-    /// <summary>Without a callback for it, the library's own cleanup falls back on the graceful stop.</summary>
+    /// <summary>The library's own cleanup kills only a server that it has tried to stop, because some must keep running.</summary>
     public async ValueTask KillTreeAsync(CancellationToken cancellationToken)
     {
         if (Exited.IsCompleted)
@@ -65,7 +68,7 @@ internal sealed class CallbackProcess(string name, StartedServer server) : IServ
             return;
         }
 
-        if (server.Kill is null)
+        if (server.Kill is null || (_stop is null && !IsKillRequested))
         {
             await (_stop ??= StopAsync()).WaitAsync(cancellationToken).ConfigureAwait(false);
             return;

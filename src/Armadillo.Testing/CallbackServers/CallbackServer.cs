@@ -67,6 +67,9 @@ internal sealed class CallbackServer : IServerLease
         }
     }
 
+    /// <summary>Lets the next kill use the callback instead of a graceful stop.</summary>
+    public void RequestKill() => _process.IsKillRequested = true;
+
     /// <summary>Stops a server whose topology has failed before it could.</summary>
     public async ValueTask DisposeAsync() => await _process.EndAsync().ConfigureAwait(false);
 

@@ -66,6 +66,7 @@ internal sealed class InstanceFaults(InstanceParts parts)
         parts.Host.Use.ThrowIfShared($"Killing {parts.Name}");
         var run = parts.GetLiveRunOrThrow("kill");
         run.IsKillRequested = true;
+        parts.Plan.CallbackServer?.RequestKill();
         Record("kill");
         await parts.Stop.KillAsync(run, cancellationToken).ConfigureAwait(false);
     }

@@ -43,6 +43,7 @@ internal static partial class AddressText
     /// <summary>Returns whether a client with this connection string compares the host's name with its certificate.</summary>
     public static bool VerifiesHostName(string text) => HostVerification().IsMatch(text);
 
-    [GeneratedRegex(@"^(https|amqps|rediss)://|verify[-_ ]?(full|identity)|\b(ssl|tls)\s*=\s*true|\bencrypt\s*=\s*strict", Options)]
+    /// <summary>The schemes with TLS end like <c>https</c> and <c>wss</c>.</summary>
+    [GeneratedRegex(@"^[a-z]+(ps|ss)://|verify[-_ ]?(full|identity)|\b(ssl|tls)\s*=\s*true|\bencrypt\s*=\s*strict", Options)]
     private static partial Regex HostVerification();
 }

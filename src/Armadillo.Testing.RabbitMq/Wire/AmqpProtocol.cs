@@ -1,0 +1,10 @@
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.RabbitMq.Wire;
+
+/// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
+public sealed class AmqpProtocol : IWireProtocol
+{
+    /// <inheritdoc/>
+    public ProtocolReader CreateReader() => new AmqpReader();
+}

@@ -1,0 +1,10 @@
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Redis.Wire;
+
+/// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
+public sealed class RedisProtocol : IWireProtocol
+{
+    /// <inheritdoc/>
+    public ProtocolReader CreateReader() => new RedisReader();
+}

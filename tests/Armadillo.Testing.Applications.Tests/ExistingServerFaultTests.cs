@@ -19,12 +19,14 @@ public sealed class ExistingServerFaultTests
     public async Task The_connections_to_an_existing_server_are_disturbed_and_its_reset_is_not(string kit)
     {
         await using var owner = new TestSystem(CreateSpec(kit, existingServer: null));
-        await using var guest = new LinkedSystem(CreateSpec(kit, owner.ConnectionString));
+        var management = owner.Topology.Instances[0].Access.GetValueOrDefault("managementUrl");
+        var address = management is null ? owner.ConnectionString : $"{owner.ConnectionString}?management={new Uri(management).Port}";
+        await using var guest = new LinkedSystem(CreateSpec(kit, address));
         await guest.CaptureBaselineAsync();
         var server = guest.Topology.Instances[0];
         await ConnectAsync(kit, server.Access["connectionString"]);
 
-        var fault = await guest.Topology.Faults.ResetConnectionsAsync(server.Connections);
+        var fault = await guest.Topology.Faults.RefuseConnectionsAsync(server.Connections);
         await Assert.ThrowsAnyAsync<Exception>(() => ConnectAsync(kit, server.Access["connectionString"]));
         await guest.ResetAsync();
         await fault.HealAsync();

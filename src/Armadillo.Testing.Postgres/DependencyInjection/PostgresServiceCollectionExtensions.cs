@@ -1,7 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Baselines;
 using Armadillo.Testing.Postgres.Idle;
-using Armadillo.Testing.Postgres.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Armadillo.Testing.Postgres.Wire;
+namespace Armadillo.Testing.Postgres.Idle;
 
 /// <summary>Tells a race sweep whether a connection is waiting for another.</summary>
 internal static class PostgresLocks

@@ -87,7 +87,7 @@ fi
 
 # Container tests have their own engine, which starts while everything is built. If it cannot start, they are skipped, and its error is the reason.
 engine=
-if grep -rqs --include='*.cs' --include='*.csproj' ContainerFact $projects; then
+if grep -rqs --include='*.cs' --include='*.csproj' container-engine $projects; then
   scripts/container-engine.sh start > "$results/engine" 2> "$results/engine.log" &
   engine=$!
 fi

@@ -1,7 +1,6 @@
 using Armadillo.Testing;
 using Armadillo.Testing.Chaos;
 using Armadillo.Testing.MongoDb;
-using Armadillo.Testing.MongoDb.Tests;
 using MongoDB.Bson;
 using MongoDB.Driver;
 
@@ -15,7 +14,7 @@ public sealed class ReplicaSet : MongoDbFixture
 
 public sealed class MongoDbTests(MongoDbServer mongo, Topology topology, ITestOutputHelper output) : IClassFixture<ReplicaSet>
 {
-    [MongoFact]
+    [Fact]
     public async Task Majority_writes_survive()
     {
         var report = await RunAsync(WriteConcern.WMajority);
@@ -23,7 +22,7 @@ public sealed class MongoDbTests(MongoDbServer mongo, Topology topology, ITestOu
         output.WriteLine(report.ToString());
     }
 
-    [MongoFact]
+    [Fact]
     public async Task Writes_that_only_the_primary_has_acknowledged_are_rolled_back()
     {
         var report = await ShortRun.FindViolationAsync(() => RunAsync(WriteConcern.W1), output);

@@ -8,7 +8,7 @@ public sealed class CheckoutTests(Shop shop, IFaults faults) : IClassFixture<Sho
     private readonly string _database = shop["db"].Access["connectionString"];
     private readonly Uri _payments = new(shop["payments"].Access["url"]);
 
-    [ContainerFact]
+    [Fact]
     public async Task A_charge_whose_response_is_lost_is_repeated_with_the_same_key()
     {
         await faults.ResetConnectionsAsync(shop["payments"].Connections.Responses().Next(1));
@@ -19,7 +19,7 @@ public sealed class CheckoutTests(Shop shop, IFaults faults) : IClassFixture<Sho
         await AssertOneOrderAsync(CancellationToken.None);
     }
 
-    [ContainerFact]
+    [Fact]
     public async Task The_connection_string_stays_valid_when_the_container_is_killed_and_restarted()
     {
         await new Checkout(_database, _payments).PlaceOrderAsync();
@@ -31,7 +31,7 @@ public sealed class CheckoutTests(Shop shop, IFaults faults) : IClassFixture<Sho
         await AssertOneOrderAsync(CancellationToken.None);
     }
 
-    [ContainerFact]
+    [Fact]
     public async Task No_lost_response_charges_or_stores_twice()
     {
         var points = await shop.SweepLostResponsesAsync(new Checkout(_database, _payments).PlaceOrderAsync, AssertOneOrderAsync);
@@ -39,7 +39,7 @@ public sealed class CheckoutTests(Shop shop, IFaults faults) : IClassFixture<Sho
         Assert.Equal(["after POST /charges", "after INSERT orders"], points);
     }
 
-    [ContainerFact]
+    [Fact]
     public async Task The_sweep_finds_a_retry_without_an_idempotency_key()
     {
         var checkout = new Checkout(_database, _payments) { ReusesKey = false };

@@ -7,7 +7,8 @@ namespace Armadillo.Testing.Containers.Tests;
 /// <summary>ArangoDB from an image that has the emulator in place of arangod, with the entry point and directories of the official one.</summary>
 public sealed class ArangoDbTests : ContainerTest
 {
-    [ArangodImageFact]
+    [Fact]
+    [Needs("container-engine", "native-emulator")]
     public async Task A_single_server_and_a_cluster_run_from_an_image_with_the_same_specs()
     {
         await ArangodImage.BuildAsync(Starter);
@@ -35,7 +36,8 @@ public sealed class ArangoDbTests : ContainerTest
         Assert.True(stop.IsClean, string.Join("; ", stop.Instances));
     }
 
-    [ArangodImageFact]
+    [Fact]
+    [Needs("container-engine", "native-emulator")]
     public async Task ARMADILLO_ARANGOD_can_name_an_image()
     {
         Environment.SetEnvironmentVariable("ARMADILLO_ARANGOD", $"docker:{ArangodImage.Name}");

@@ -42,16 +42,3 @@ internal static class ArangodImage
         }
     }
 }
-
-/// <summary>A test that needs this image; skipped where the native emulator has not been built since its last change.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-public sealed class ArangodImageFactAttribute : ContainerFactAttribute
-{
-    public ArangodImageFactAttribute()
-    {
-        if (!File.Exists(ArangodImage.Program))
-        {
-            Skip = "no native emulator: run dotnet msbuild emulator/src/Armadillo.ArangodEmulator -t:BuildNative, then build this project";
-        }
-    }
-}

@@ -4,7 +4,8 @@ public sealed class Redis() : ContainerFixture("armadillo-tests/redis:7", port: 
 
 public sealed class ContainerFixtureTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_one_line_fixture_runs_a_server_from_an_image()
     {
         await using var redis = new Redis();
@@ -13,7 +14,8 @@ public sealed class ContainerFixtureTests : ContainerTest
         Assert.Equal("redis", redis.Server.Name);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_server_with_a_port_placeholder_runs_on_the_host_network()
     {
         await using var redis = await Starter.StartAsync(new ServerSpec

@@ -7,6 +7,7 @@ namespace Armadillo.Testing.Containers.Tests;
 
 /// <summary>Runs the tests that all launchers share, here with containers that have the programs of this machine.</summary>
 [SupportedOSPlatform("linux")]
+[Needs("container-engine")]
 public sealed class ContainerLauncherTests() : ProcessLauncherTests(new HostProgramsLauncher())
 {
     /// <summary>Version 1 of control groups freezes processes; version 2 lets them sleep.</summary>

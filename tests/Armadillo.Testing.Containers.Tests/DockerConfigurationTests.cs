@@ -10,7 +10,8 @@ public sealed class DockerConfigurationTests : ContainerTest
 {
     private readonly string? _configuration = Environment.GetEnvironmentVariable("DOCKER_CONFIG");
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task An_image_is_pulled_by_tag_or_digest_with_the_credentials_of_docker_login()
     {
         await using var services = CreateServicesWithPull();
@@ -87,7 +88,8 @@ public sealed class DockerConfigurationTests : ContainerTest
     }
 
     /// <summary>The plugin is a stand-in for that of Docker: it removes the mount, and has the classic builder do the rest.</summary>
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_Dockerfile_that_needs_BuildKit_is_built_by_the_plugin_of_the_docker_command()
     {
         var plugin = Path.Combine(Directory.CreateDirectory(Path.Combine(Root, "cli-plugins")).FullName, "docker-buildx");

@@ -35,27 +35,33 @@ public sealed class ErrorTests : ContainerTest
     public void An_engine_that_hangs_is_explained_by_the_defect_of_its_version(string version, string explanation) =>
         Assert.StartsWith(explanation, EngineError.ExplainHang(version), StringComparison.Ordinal);
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task A_missing_image_is_reported() =>
         AssertFailsAsync(Shell("true") with { Container = new("armadillo-tests/nothing:1") }, "no image 'armadillo-tests/nothing:1'");
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task An_image_name_with_capitals_is_refused() =>
         AssertFailsAsync(Shell("true") with { Container = new("Redis:7") }, "does not accept the image name 'Redis:7'");
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task A_program_missing_from_the_image_is_reported() =>
         AssertFailsAsync(Shell("true") with { Program = "postgres" }, $"Is 'postgres' in the image '{RedisImage}'?");
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task An_image_without_entry_point_needs_a_program() =>
         AssertFailsAsync(new ServerSpec { Container = new("armadillo-tests/no-entry-point:1") }, "has no entry point: set Program or arguments");
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task A_memory_limit_that_is_too_small_is_reported() =>
         AssertFailsAsync(Shell("true") with { Container = new(RedisImage) { MemoryBytes = 1000 } }, "Raise ContainerSpec.MemoryBytes");
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task Published_ports_cannot_be_combined_with_the_host_network() =>
         AssertFailsAsync(new ServerSpec { Container = new(RedisImage, port: 6379) { Network = ContainerNetwork.Host } }, "which the network Host cannot map");
 

@@ -3,17 +3,20 @@ namespace Armadillo.Testing.Containers.Tests;
 /// <summary>How the exit of a server in a container is reported.</summary>
 public sealed class ExitTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Exit_code_137_is_not_mistaken_for_a_signal() => Assert.Equal(137, (await CrashAsync(Shell("exit 137"))).Exit.ExitCode);
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_signal_sent_inside_the_container_is_reported_as_a_signal()
     {
         Assert.Equal(ProcessSignal.Kill, (await CrashAsync(Shell("kill -KILL $$"))).Exit.Signal);
         Assert.Equal(ProcessSignal.SegmentationFault, (await CrashAsync(Shell("kill -SEGV $$"))).Exit.Signal);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Exceeding_the_memory_limit_is_reported_as_out_of_memory()
     {
         // tail keeps everything in memory until a line ends.
@@ -24,7 +27,8 @@ public sealed class ExitTests : ContainerTest
         Assert.Equal("the container reached its memory limit", crash.Meaning);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task KillAsync_is_not_reported_as_a_crash()
     {
         await using var topology = await Starter.StartAsync(Shell("sleep 1000"));
@@ -35,7 +39,8 @@ public sealed class ExitTests : ContainerTest
         Assert.Empty(topology.CrashReports.All);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task The_crash_report_contains_the_last_log_lines()
     {
         var crash = await CrashAsync(Shell("echo first; echo 'the last words' >&2; exit 3"));

@@ -21,13 +21,16 @@ public sealed class ForeignResourcesTests : ContainerTest, IDisposable
         _client.Dispose();
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task Guardians_and_later_runs_delete_only_what_the_killed_hosts_created() => RunAsync(seed: 1, "Automatic");
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task So_does_the_shell_that_replaces_a_guardian() => RunAsync(seed: 2, "Portable");
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Age_does_not_make_the_resources_of_another_machine_abandoned()
     {
         var name = $"armadillo-foreign-{_id}-01234567";
@@ -44,7 +47,8 @@ public sealed class ForeignResourcesTests : ContainerTest, IDisposable
         await DeleteForeignAsync();
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_config_does_not_replace_a_file_in_a_mounted_directory()
     {
         var file = Path.Combine(Directory.CreateDirectory(Path.Combine(Root, "conf")).FullName, "shop.conf");

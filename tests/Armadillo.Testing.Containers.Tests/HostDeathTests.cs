@@ -18,7 +18,8 @@ public sealed class HostDeathTests(ITestOutputHelper output) : ContainerTest
     private static readonly int _rounds = int.Parse(Environment.GetEnvironmentVariable("HOST_DEATH_ROUNDS") ?? "2", CultureInfo.InvariantCulture);
     private static readonly string? _log = Environment.GetEnvironmentVariable("HOST_DEATH_LOG");
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task No_container_outlives_a_host_that_is_killed()
     {
         for (var round = 0; round < _rounds; round++)
@@ -34,7 +35,8 @@ public sealed class HostDeathTests(ITestOutputHelper output) : ContainerTest
         }
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task No_container_outlives_a_host_whose_engine_is_on_the_network()
     {
         using var engine = EnginePort.Open();
@@ -44,10 +46,12 @@ public sealed class HostDeathTests(ITestOutputHelper output) : ContainerTest
         await KillAsync(host, name);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task The_guardian_deletes_what_the_engine_creates_after_the_death_of_the_host() => CreateAfterDeathAsync("Automatic");
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task Without_a_guardian_a_shell_deletes_it() => CreateAfterDeathAsync("Portable");
 
     /// <summary>Does what a busy engine does with requests that were under way: completes them when all else has been deleted.</summary>

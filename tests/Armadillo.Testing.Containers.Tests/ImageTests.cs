@@ -3,7 +3,8 @@ namespace Armadillo.Testing.Containers.Tests;
 /// <summary>Where images come from.</summary>
 public sealed class ImageTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task An_image_is_built_from_a_Dockerfile()
     {
         var context = Directory.CreateDirectory(Path.Combine(Root, "context")).FullName;
@@ -24,7 +25,8 @@ public sealed class ImageTests : ContainerTest
         Assert.Equal(["scales", "Dockerfile", "kept.log", "some.txt"], topology.Instances[0].Log.Tail(10).Select(line => line.Text));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_failed_build_is_reported_with_its_last_lines()
     {
         var context = Directory.CreateDirectory(Path.Combine(Root, "broken")).FullName;
@@ -37,7 +39,8 @@ public sealed class ImageTests : ContainerTest
         Assert.Contains("about to fail", failure.Message, StringComparison.Ordinal);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task An_image_is_loaded_from_a_file()
     {
         const string Name = "armadillo-tests/loaded:1";

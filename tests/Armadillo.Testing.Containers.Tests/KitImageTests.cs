@@ -42,7 +42,8 @@ public sealed class KitImageTests : ContainerTest
         touch root/usr/local/lib/redis/modules/empty.so
         """;
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task A_test_has_a_Redis_database_in_a_container() => UseAsync<TestRedis>(new RedisSpec { Image = RedisImage }, async database =>
     {
         await using var connection = await ConnectionMultiplexer.ConnectAsync(database.ConnectionString);
@@ -51,12 +52,14 @@ public sealed class KitImageTests : ContainerTest
         Assert.Equal("value", await database.ExecuteAsync("GET", "key"));
     });
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task Redis_in_a_container_reads_its_password_from_the_file() => UseAsync<TestRedis>(
         new RedisSpec { Image = RedisImage, Arguments = ["--requirepass", "secret"] },
         async database => Assert.Equal("PONG", await database.ExecuteAsync("PING")));
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Redis_loads_the_modules_of_its_image_but_none_twice()
     {
         const string Image = "armadillo-tests/redis-modules:7";
@@ -71,7 +74,8 @@ public sealed class KitImageTests : ContainerTest
         });
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task An_image_of_Redis_needs_no_shell()
     {
         const string Image = "armadillo-tests/redis-only:7";
@@ -80,7 +84,8 @@ public sealed class KitImageTests : ContainerTest
         await UseAsync<TestRedis>(new RedisSpec { Image = Image }, async redis => Assert.Equal("PONG", await redis.ExecuteAsync("PING")));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_Redis_replica_in_a_container_has_the_keys_of_its_primary()
     {
         await using var system = new ReplicatedCache();
@@ -92,7 +97,8 @@ public sealed class KitImageTests : ContainerTest
         Assert.Equal("value", await replica.ExecuteAsync("GET", "key"));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_test_has_a_virtual_host_of_RabbitMQ_in_a_container()
     {
         const string Image = "armadillo-tests/rabbitmq:3";
@@ -113,7 +119,8 @@ public sealed class KitImageTests : ContainerTest
         });
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_test_has_a_MariaDB_database_in_a_container()
     {
         const string Image = "armadillo-tests/mariadb:10";
@@ -131,11 +138,12 @@ public sealed class KitImageTests : ContainerTest
         });
     }
 
-    [MySqlImageFact]
+    [Fact]
+    [Needs("container-engine", "mysql")]
     public async Task A_test_has_a_MySQL_database_with_time_zones_in_a_container()
     {
         const string Image = "armadillo-tests/mysql:9";
-        var bin = MySqlImageFactAttribute.ServerDirectory!;
+        var bin = Path.GetDirectoryName(Prerequisites.MySqlServer)!;
         var programs = $"{bin}/mysqld {bin}/mysql {bin}/mysqldump {bin}/mysql_tzinfo_to_sql";
         await DebianImage.CreateAsync(Image, programs, $"{Path.GetDirectoryName(bin)}/share/mysql /usr/share/zoneinfo/Asia/Tokyo", bin);
         var migration = SqlMigration.FromSql("CREATE TABLE t AS SELECT hour(convert_tz('2020-01-01', '+00:00', 'Asia/Tokyo')) AS h");
@@ -150,11 +158,14 @@ public sealed class KitImageTests : ContainerTest
         });
     }
 
-    [MongoImageFact]
+    [Fact]
+    [Needs("container-engine", "mongod")]
     public async Task A_test_has_a_MongoDB_database_in_a_container()
     {
         const string Image = "armadillo-tests/mongo:8";
-        var executable = MongoImageFactAttribute.Executable!;
+        var executable = new FileInfo(Prerequisites.GetPath("mongod")) is { LinkTarget: not null } link
+            ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName
+            : Prerequisites.GetPath("mongod");
         await DebianImage.CreateAsync(Image, executable, "/usr/share/zoneinfo/Asia/Tokyo", Path.GetDirectoryName(executable)!);
 
         await UseAsync<TestMongoDb>(new MongoDbSpec { Image = Image }, async database =>

@@ -8,7 +8,8 @@ namespace Armadillo.Testing.Containers.Tests;
 
 public sealed class LeftoversTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_run_deletes_only_the_containers_and_networks_of_dead_test_hosts()
     {
         using var client = Engine.Connect();
@@ -43,7 +44,8 @@ public sealed class LeftoversTests : ContainerTest
         }
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task What_an_earlier_release_or_an_earlier_boot_of_this_machine_has_left_is_deleted()
     {
         using var client = Engine.Connect();

@@ -5,7 +5,8 @@ namespace Armadillo.Testing.Containers.Tests;
 /// <summary>Faults and changes that tests apply to running containers.</summary>
 public sealed class LifecycleTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_killed_server_restarts_with_the_same_port_and_files()
     {
         await using var topology = await Starter.StartAsync(new ServerSpec
@@ -23,7 +24,8 @@ public sealed class LifecycleTests : ContainerTest
         Assert.Equal("$9", await AskRedisAsync(redis.Address, "GET animal"));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_suspended_server_answers_again_when_it_is_resumed()
     {
         await using var topology = await Starter.StartAsync(new ServerSpec { Container = new(RedisImage, port: 6379) });
@@ -41,7 +43,8 @@ public sealed class LifecycleTests : ContainerTest
         Assert.Equal("+PONG", await answer);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_suspended_server_can_be_killed()
     {
         await using var topology = await Starter.StartAsync(Shell("sleep 1000"));
@@ -52,7 +55,8 @@ public sealed class LifecycleTests : ContainerTest
         Assert.Equal(ProcessSignal.Kill, topology.Instances[0].LastExit!.Signal);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_crashed_server_is_restarted_by_its_policy()
     {
         await using var topology = await Starter.StartAsync(new TopologySpec
@@ -70,7 +74,8 @@ public sealed class LifecycleTests : ContainerTest
         Assert.Equal("killed by SIGABRT", topology.Events.Events.OfType<InstanceExited>().Single().Exit);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_million_lines_arrive_complete_and_in_order()
     {
         const int Lines = 1_000_000;
@@ -89,7 +94,8 @@ public sealed class LifecycleTests : ContainerTest
         Assert.Equal(Lines + 1, expected);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Limits_apply_inside_the_container()
     {
         var spec = Shell("cat /sys/fs/cgroup/memory/memory.limit_in_bytes /sys/fs/cgroup/memory.max /sys/fs/cgroup/pids/pids.max /sys/fs/cgroup/pids.max 2>/dev/null; ulimit -n").ToInstanceSpec();
@@ -110,7 +116,8 @@ public sealed class LifecycleTests : ContainerTest
         Assert.Equal(["67108864", "33", "222"], topology.Instances[0].Log.Tail(10).Select(line => line.Text));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_container_can_be_added_at_runtime_and_replaced_by_one_of_the_same_name()
     {
         await using var topology = await Starter.StartAsync(new ServerSpec { Container = new(RedisImage, port: 6379) });
@@ -123,7 +130,8 @@ public sealed class LifecycleTests : ContainerTest
         await topology.WaitAsync(Condition.LogLine("second"), second, TimeSpan.FromMinutes(1));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Stopping_the_topology_removes_its_containers_and_networks()
     {
         await using (await Starter.StartAsync(new ServerSpec { Name = "leftovers", Container = new(RedisImage, port: 6379) }))

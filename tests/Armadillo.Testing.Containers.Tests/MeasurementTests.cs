@@ -6,7 +6,8 @@ namespace Armadillo.Testing.Containers.Tests;
 /// <summary>The resource usage of containers, as metrics and alerts.</summary>
 public sealed class MeasurementTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Reaching_resource_limits_raises_alerts_and_usage_is_measured()
     {
         await using var services = new ServiceCollection().AddArmadillo(options =>

@@ -9,7 +9,8 @@ namespace Armadillo.Testing.Containers.Tests;
 /// <summary>Which containers and processes can reach each other.</summary>
 public sealed class NetworkTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Containers_on_the_topologys_network_reach_each_other_by_name()
     {
         var redis = new ServerSpec { Name = "store", Container = new(RedisImage, port: 6379) }.ToInstanceSpec();
@@ -24,7 +25,8 @@ public sealed class NetworkTests : ContainerTest
         Assert.Equal("PONG", Assert.Single(topology["client"].Log.Tail(10)).Text);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_server_that_first_listens_for_its_own_container_is_not_ready_yet()
     {
         await using var topology = await Starter.StartAsync(new ServerSpec
@@ -37,7 +39,8 @@ public sealed class NetworkTests : ContainerTest
         Assert.Equal("+PONG", await AskRedisAsync(topology.Instances[0].Address, "PING"));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_process_and_a_container_on_the_hosts_network_reach_each_other()
     {
         var redis = new ServerSpec { Name = "store", Container = new(RedisImage), Arguments = ["--port", "{port}", "--bind", "127.0.0.1"] }.ToInstanceSpec();
@@ -57,7 +60,8 @@ public sealed class NetworkTests : ContainerTest
         Assert.Equal("+PONG", Assert.Single(topology["client"].Log.Tail(10)).Text.TrimEnd());
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_container_on_its_own_network_cannot_be_given_a_loopback_address()
     {
         var redis = new ServerSpec { Name = "store", Container = new(RedisImage), Arguments = ["--port", "{port}", "--bind", "127.0.0.1"] }.ToInstanceSpec();
@@ -73,7 +77,8 @@ public sealed class NetworkTests : ContainerTest
         Assert.Contains("ContainerNetwork.Host", failure.Message, StringComparison.Ordinal);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task The_link_between_two_containers_can_be_cut_and_healed()
     {
         var store = new ServerSpec { Name = "store", Container = new(RedisImage), Arguments = ["--port", "{port}", "--bind", "127.0.0.1"] }.ToInstanceSpec();
@@ -98,7 +103,8 @@ public sealed class NetworkTests : ContainerTest
             Condition.When("the replica has it", async (_, _) => (await AskRedisAsync(topology["replica"].Address, "GET animal") == "$9", "not yet")), TimeSpan.FromMinutes(2));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task The_connections_of_tests_to_a_published_port_can_be_disturbed()
     {
         var redis = new ServerSpec { Name = "store", Container = new(RedisImage, port: 6379) };
@@ -116,7 +122,8 @@ public sealed class NetworkTests : ContainerTest
         Assert.Contains("through the network of their containers", failure.Message, StringComparison.Ordinal);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_published_port_in_use_causes_a_PortException()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);

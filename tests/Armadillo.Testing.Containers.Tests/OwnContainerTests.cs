@@ -6,7 +6,8 @@ namespace Armadillo.Testing.Containers.Tests;
 /// <summary>Tests that run in a container themselves, as in many CI jobs, and use the engine that has started it.</summary>
 public sealed class OwnContainerTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Servers_are_reached_from_a_container_into_which_the_socket_of_the_engine_is_mounted()
     {
         var name = $"inner-{Guid.NewGuid():N}";
@@ -25,7 +26,8 @@ public sealed class OwnContainerTests : ContainerTest
         Assert.Empty(await Engine.GetContainerIdsAsync(name));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Files_that_the_engine_cannot_see_are_copied()
     {
         var name = $"hidden-{Guid.NewGuid():N}";

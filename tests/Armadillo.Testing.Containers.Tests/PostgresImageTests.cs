@@ -44,11 +44,13 @@ public sealed class PostgresImageTests : ContainerTest
 
     private static bool _exists;
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task Databases_snapshots_and_backups_work_as_with_an_installed_server() => TestServerAsync(static _ => { }, usesCache: true);
 
     /// <summary>As on Windows, the engine has other paths, and can access neither the files nor the loopback address of the tests.</summary>
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Databases_and_backups_work_with_a_remote_engine()
     {
         using var engine = EnginePort.Open();
@@ -58,7 +60,8 @@ public sealed class PostgresImageTests : ContainerTest
     }
 
     /// <summary>The data directory of a remote container is out of reach, so there the slow path is a fresh topology.</summary>
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_server_in_a_container_is_reset_with_any_engine()
     {
         await CreateImageAsync();
@@ -74,7 +77,8 @@ public sealed class PostgresImageTests : ContainerTest
         }
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_replica_in_a_container_follows_and_is_reset_with_any_engine()
     {
         await CreateImageAsync();

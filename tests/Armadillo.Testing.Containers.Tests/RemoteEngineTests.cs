@@ -8,7 +8,8 @@ namespace Armadillo.Testing.Containers.Tests;
 /// <summary>An engine on the network, which can access neither the files nor the loopback address of this machine.</summary>
 public sealed class RemoteEngineTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Files_are_copied_and_ports_are_forwarded()
     {
         using var engine = EnginePort.Open();
@@ -32,7 +33,8 @@ public sealed class RemoteEngineTests : ContainerTest
         Assert.Equal("$9", await AskRedisAsync(server.Address, "GET animal"));
     }
 
-    [ArangodImageFact]
+    [Fact]
+    [Needs("container-engine", "native-emulator")]
     public async Task A_cluster_runs_with_the_same_spec()
     {
         await ArangodImage.BuildAsync(Starter);
@@ -61,7 +63,8 @@ public sealed class RemoteEngineTests : ContainerTest
         Assert.Contains("cannot copy the data", skip.Message, StringComparison.Ordinal);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task With_separate_paths_a_container_gets_none_of_the_host_and_any_user_can_write_its_data()
     {
         using var engine = EnginePort.Open();
@@ -85,7 +88,8 @@ public sealed class RemoteEngineTests : ContainerTest
         Assert.Contains($"-w {directory} ", server.Plan.CommandLine, StringComparison.Ordinal);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_container_has_processes_of_its_own_and_still_reports_the_signal_that_ended_it()
     {
         using var engine = EnginePort.Open();
@@ -102,7 +106,8 @@ public sealed class RemoteEngineTests : ContainerTest
         Assert.Equal(ProcessSignal.SegmentationFault, Assert.Single(stop.Instances).Exit!.Signal);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Containers_on_a_shared_network_reach_each_other_over_loopback_even_after_a_kill()
     {
         var store = new ServerSpec { Name = "store", Container = new(RedisImage) { Network = ContainerNetwork.SharedNamespace }, Arguments = ["--port", "{port}"] }.ToInstanceSpec();

@@ -18,7 +18,8 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         await base.DisposeAsync();
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task The_next_run_gets_the_containers_with_their_network_and_volumes()
     {
         var spec = new ServerSpec
@@ -57,7 +58,8 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         Assert.DoesNotContain(volumes, volume => volume.Name.Contains("kept", StringComparison.Ordinal));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task The_crash_of_a_container_that_has_waited_is_reported()
     {
         var spec = Shell("trap 'echo last words; kill -SEGV $$' USR1; echo ready; while :; do sleep 0.05; done") with
@@ -80,7 +82,8 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         }));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Another_image_with_the_same_name_is_not_replaced_by_old_containers()
     {
         using var client = Engine.Connect();
@@ -109,7 +112,8 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
             client.Images.TagImageAsync(image, new ImageTagParameters { RepositoryName = "standby-image", Tag = "1" });
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task An_image_whose_files_change_during_a_run_is_built_for_the_next_one()
     {
         var context = Directory.CreateDirectory(Path.Combine(Root, "context")).FullName;
@@ -127,7 +131,8 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
             spec, (topology, server) => topology.WaitAsync(Condition.LogLine("second"), server, TimeSpan.FromSeconds(30))));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Two_containers_never_write_to_the_same_directory()
     {
         var data = Directory.CreateDirectory(Path.Combine(Root, "data")).FullName;
@@ -142,7 +147,8 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         Assert.Empty(Entries);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_container_that_somebody_has_deleted_is_replaced()
     {
         var spec = new ServerSpec { Name = "deleted", Container = new ContainerSpec(RedisImage, port: 6379) };
@@ -154,7 +160,8 @@ public sealed class StandbyContainersTests : ContainerTest, IAsyncLifetime
         Assert.False(await RunAsync(spec, async (_, server) => Assert.Equal("+PONG", await AskRedisAsync(server.Address, "PING"))));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task The_services_of_a_compose_file_wait_until_it_changes()
     {
         var file = Path.Combine(Root, "compose.yaml");

@@ -12,6 +12,7 @@ public sealed class Applications() : SystemFixture(
         Readiness = Condition.LogLine("Content root path"),
     });
 
+[Needs("postgres", "redis-server")]
 public sealed class ApplicationTests(Applications applications) : IClassFixture<Applications>
 {
     [Fact]

@@ -17,6 +17,7 @@ public sealed class Library() : SystemFixture(
     });
 
 /// <summary>Tests that ask for the cluster run one after another.</summary>
+[Needs("redis-server")]
 public sealed class ArangoSystemTests(Library library, ArangoCluster cluster, IFailurePoints failurePoints, IAgency agency, TestDatabase database) : IClassFixture<Library>
 {
     [Theory]
@@ -62,6 +63,7 @@ public sealed class ArangoSystemTests(Library library, ArangoCluster cluster, IF
 }
 
 /// <summary>Tests that ask only for a database run in parallel.</summary>
+[Needs("redis-server")]
 public sealed class ArangoSystemDatabaseTests(TestDatabase database) : IClassFixture<Library>
 {
     [Theory]

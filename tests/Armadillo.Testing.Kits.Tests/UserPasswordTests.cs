@@ -6,6 +6,7 @@ using StackExchange.Redis;
 namespace Armadillo.Testing.Kits.Tests;
 
 /// <summary>A password that the test author gives is on no command line, and in no directory that is kept.</summary>
+[Needs("rabbitmq-server", "redis-server")]
 public sealed class UserPasswordTests : IAsyncLifetime
 {
     private readonly string _root = Directory.CreateTempSubdirectory("armadillo-passwords-").FullName;

@@ -28,7 +28,8 @@ public sealed class ApplicationTests(WithApplication system) : IClassFixture<Wit
 {
     private readonly IMongoCollection<BsonDocument> _customers = system.Database.GetCollection<BsonDocument>("customers");
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task A_watcher_sees_only_the_documents_that_the_test_has_changed()
     {
         await _customers.UpdateOneAsync("{ _id: 1 }", "{ $set: { name: 'Ann' } }");
@@ -41,7 +42,8 @@ public sealed class ApplicationTests(WithApplication system) : IClassFixture<Wit
         Assert.Equal(["Replace 1"], seen.Select(change => $"{change.OperationType} {change.DocumentKey["_id"]}"));
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task What_is_created_at_first_use_is_emptied_and_what_is_excluded_is_left_alone()
     {
         var users = system.Database.GetCollection<BsonDocument>("users");
@@ -57,7 +59,8 @@ public sealed class ApplicationTests(WithApplication system) : IClassFixture<Wit
         Assert.Equal(1, await locks.CountDocumentsAsync("{}"));
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task A_transaction_that_has_swapped_unique_values_is_undone_on_the_fast_path()
     {
         var process = system["mongodb"].ProcessId;
@@ -76,7 +79,8 @@ public sealed class ApplicationTests(WithApplication system) : IClassFixture<Wit
         Assert.Equal(process, system["mongodb"].ProcessId);
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task A_heartbeat_does_not_prevent_the_wait_and_is_undone()
     {
         var process = system["mongodb"].ProcessId;
@@ -99,7 +103,8 @@ public sealed class ApplicationTests(WithApplication system) : IClassFixture<Wit
         Assert.Equal(process, system["mongodb"].ProcessId);
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task The_files_of_dropped_databases_are_closed()
     {
         var server = system.GetServer<MongoDbServer>();

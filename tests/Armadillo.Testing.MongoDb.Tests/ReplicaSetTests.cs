@@ -18,7 +18,8 @@ public sealed class ReplicaSetTests(MongoDbServer mongo, Topology topology, IFau
     private readonly IMongoCollection<BsonDocument> _orders =
         new MongoClient(mongo.ConnectionString).GetDatabase("test").GetCollection<BsonDocument>("orders");
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task The_driver_follows_a_primary_that_steps_down()
     {
         var old = await mongo.WaitForPrimaryAsync();
@@ -31,7 +32,8 @@ public sealed class ReplicaSetTests(MongoDbServer mongo, Topology topology, IFau
         Assert.Equal(2, await _orders.CountDocumentsAsync(new BsonDocument()));
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task An_isolated_primary_is_replaced_and_misses_the_writes_of_its_successor()
     {
         var old = await mongo.WaitForPrimaryAsync();
@@ -52,7 +54,8 @@ public sealed class ReplicaSetTests(MongoDbServer mongo, Topology topology, IFau
                 .GetDatabase("test").GetCollection<BsonDocument>("orders");
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task The_set_survives_the_kill_of_its_primary()
     {
         var old = await mongo.WaitForPrimaryAsync();

@@ -7,7 +7,8 @@ namespace Armadillo.Testing.MongoDb.Tests;
 
 public sealed class ResetTests(ITestOutputHelper output)
 {
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task Every_kind_of_change_is_undone()
     {
         var suite = new ResetConformance<MongoDbServer>
@@ -42,7 +43,8 @@ public sealed class ResetTests(ITestOutputHelper output)
         await suite.RunAsync<Seeded>();
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public Task Changes_are_undone_together_and_after_faults() => new ResetConformance<MongoDbServer>
     {
         Changes =

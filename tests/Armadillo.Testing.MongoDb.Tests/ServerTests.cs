@@ -14,7 +14,8 @@ public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : ICl
     private readonly IMongoCollection<BsonDocument> _orders =
         new MongoClient(database.ConnectionString).GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task A_single_server_has_transactions_and_keeps_them_through_a_kill()
     {
         using var session = await _orders.Database.Client.StartSessionAsync();
@@ -29,7 +30,8 @@ public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : ICl
         Assert.Equal(1, await _orders.CountDocumentsAsync(new BsonDocument()));
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task A_failure_point_has_modes_data_and_a_count_of_its_own()
     {
         await using (var point = await mongo.FailCommandAsync(CommandFailure.Error(11000, "insert").Times(2)))
@@ -49,7 +51,8 @@ public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : ICl
         await Assert.ThrowsAsync<InvalidOperationException>(() => mongo.FailCommandAsync(CommandFailure.CloseConnection("find")));
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task What_the_server_lacks_is_refused_by_name()
     {
         Assert.Contains("Fail.Crash", await RefuseAsync<NotSupportedException>("failCommand", Fail.Crash));
@@ -63,7 +66,8 @@ public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : ICl
             (await Assert.ThrowsAsync<TException>(() => mongo.Instance.FailurePoints.SetAsync(name, fail))).Message;
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task Dropping_the_database_of_a_test_aborts_only_its_own_open_transaction()
     {
         var other = mongo.CreateDatabase();
@@ -84,7 +88,8 @@ public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : ICl
         Assert.Equal(1, await _orders.CountDocumentsAsync(new BsonDocument()));
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task A_point_that_was_never_hit_fails_its_test_and_is_cleared_on_a_suspended_server()
     {
         await using var tests = new TestSeries<Quiet>(() => new Quiet());

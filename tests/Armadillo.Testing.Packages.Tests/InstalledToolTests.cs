@@ -1,5 +1,4 @@
 using Armadillo.Testing.Commands;
-using Armadillo.Testing.Containers.Tests;
 
 namespace Armadillo.Testing.Packages.Tests;
 
@@ -43,7 +42,8 @@ public sealed class InstalledToolTests(Installation installation) : IAsyncLifeti
         Assert.Matches($"{kit} +healthy", await _shell.CheckAsync(installation.ToolPath, "health"));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task It_starts_a_compose_file()
     {
         await File.WriteAllTextAsync(Path.Combine(_shell.Directory, "compose.yaml"), """

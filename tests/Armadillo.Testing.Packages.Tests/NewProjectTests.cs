@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Armadillo.Testing.Containers.Tests;
 
 namespace Armadillo.Testing.Packages.Tests;
 
@@ -67,7 +66,8 @@ public sealed class NewProjectTests(Installation installation)
     [Fact]
     public async Task Chaos_runs_work_when_their_package_is_added() => AssertPassed(1, await RunUserTestsAsync("ChaosTests", Chaos));
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Containers_work_when_their_package_is_added() =>
         AssertPassed(2, await RunUserTestsAsync("ContainerTests", Containers, Testcontainers));
 

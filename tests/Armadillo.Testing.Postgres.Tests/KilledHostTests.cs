@@ -75,7 +75,8 @@ public sealed class KilledHostTests : IDisposable
         await WaitUntilNothingRunsAsync();
     }
 
-    [RootFact]
+    [Fact]
+    [Needs("root")]
     public async Task A_user_id_without_a_name_can_run_a_server()
     {
         using var change = Process.Start("chown", ["54321", _root]);

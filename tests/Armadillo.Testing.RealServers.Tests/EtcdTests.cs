@@ -2,7 +2,8 @@ namespace Armadillo.Testing.RealServers.Tests;
 
 public sealed class EtcdTests : ServerTest
 {
-    [ServerFact("etcd")]
+    [Fact]
+    [Needs("etcd")]
     public async Task After_a_leader_is_killed_a_new_one_takes_over_and_the_old_one_can_rejoin()
     {
         using var http = LoopbackHttp.CreateClient();
@@ -28,7 +29,8 @@ public sealed class EtcdTests : ServerTest
         Assert.DoesNotContain(stop.Instances, instance => instance.WasForced);
     }
 
-    [ServerFact("etcd")]
+    [Fact]
+    [Needs("etcd")]
     public async Task Killed_members_that_are_healed_one_by_one_restart_together_when_they_need_a_quorum()
     {
         var spec = Etcd.Cluster().ReplaceInstancesInRole(

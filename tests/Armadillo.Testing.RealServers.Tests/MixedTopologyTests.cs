@@ -2,7 +2,8 @@ namespace Armadillo.Testing.RealServers.Tests;
 
 public sealed class MixedTopologyTests : ServerTest
 {
-    [ServerFact("redis-server", "nginx")]
+    [Fact]
+    [Needs("redis-server", "nginx")]
     public async Task Different_servers_start_in_dependency_order_and_stop_in_reverse()
     {
         await using var topology = await Starter.StartAsync(new TopologySpec

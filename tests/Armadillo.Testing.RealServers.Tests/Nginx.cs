@@ -6,7 +6,7 @@ internal static class Nginx
     {
         Name = "nginx",
         Role = "web",
-        Program = Installed.Find("nginx") ?? "nginx",
+        Program = Prerequisites.Find("nginx") ?? "nginx",
         Prepare = static (context, cancellationToken) => File.WriteAllTextAsync(GetConfigurationPath(context), CreateConfiguration(context), cancellationToken),
         Arguments = context => ["-p", context.Self.Directories.Root, "-c", GetConfigurationPath(context), "-e", "stderr"],
         Readiness = Condition.Http("/health"),

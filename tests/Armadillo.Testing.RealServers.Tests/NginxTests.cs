@@ -4,7 +4,8 @@ public sealed class NginxTests : ServerTest
 {
     private static TopologySpec Web(InstanceSpec nginx) => new() { Name = "web", Instances = [nginx] };
 
-    [ServerFact("nginx")]
+    [Fact]
+    [Needs("nginx")]
     public async Task It_runs_with_a_generated_configuration_and_stops_cleanly()
     {
         await using var topology = await Starter.StartAsync(Web(Nginx.Server()));
@@ -16,7 +17,8 @@ public sealed class NginxTests : ServerTest
         Assert.True(stop.IsClean, Describe(stop));
     }
 
-    [ServerFact("nginx")]
+    [Fact]
+    [Needs("nginx")]
     public async Task Killing_the_master_ends_its_workers_and_frees_the_port()
     {
         await using var topology = await Starter.StartAsync(Web(Nginx.Server()));
@@ -37,7 +39,8 @@ public sealed class NginxTests : ServerTest
         Assert.Empty(topology.CrashReports.All);
     }
 
-    [ServerFact("nginx")]
+    [Fact]
+    [Needs("nginx")]
     public async Task A_configuration_error_is_reported_with_the_servers_message()
     {
         var broken = Nginx.Server() with { Arguments = context => ["-p", context.Self.Directories.Root, "-g", "no_such_directive on;", "-e", "stderr"] };

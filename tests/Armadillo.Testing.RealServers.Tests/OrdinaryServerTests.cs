@@ -41,7 +41,8 @@ public sealed class OrdinaryServerTests : ServerTest
     };
 
     [SuppressMessage("Usage", "xUnit1045", Justification = "The name in front tells the cases apart.")]
-    [ServerTheory("node", "python3", "npm", "java", "bash")]
+    [Theory]
+    [Needs("node", "python3", "npm", "java", "bash")]
     [MemberData(nameof(Servers))]
     public async Task A_server_without_signal_handling_stops_cleanly(string program, ServerSpec spec)
     {
@@ -52,7 +53,8 @@ public sealed class OrdinaryServerTests : ServerTest
         Assert.True(stop.IsClean, $"{program}: {Describe(stop)}");
     }
 
-    [ServerFact("node")]
+    [Fact]
+    [Needs("node")]
     public async Task A_spec_can_ask_for_exit_code_0()
     {
         await using var topology = await Starter.StartAsync(new ServerSpec("node", "-e", NodeServer) { Environment = _port, Stop = new StopSpec { IsSignalExitClean = false } });
@@ -60,7 +62,8 @@ public sealed class OrdinaryServerTests : ServerTest
         Assert.Equal("node: killed by SIGTERM (not clean)", Describe(await topology.StopAsync()));
     }
 
-    [ServerFact("node")]
+    [Fact]
+    [Needs("node")]
     public async Task A_coloured_log_line_matches_what_a_person_reads()
     {
         const string Program = """
@@ -76,12 +79,14 @@ public sealed class OrdinaryServerTests : ServerTest
         Assert.Equal(["info: Server listening", "10%", "100%"], topology.Instances[0].Log.Tail(10).Take(3).Select(line => line.Text));
     }
 
-    [ServerFact("node")]
+    [Fact]
+    [Needs("node")]
     public Task A_server_on_another_address_is_found() => AssertStartFailsAsync(
         new ServerSpec("node", "-e", NodeServer.Replace("127.0.0.1", "::1", StringComparison.Ordinal)) { Environment = _port },
         @"node listens on \[::1\]:(\d+) only, not on 127\.0\.0\.1:\1\. Let it listen on 127\.0\.0\.1, or set ListenAddress to ::1\.");
 
-    [ServerFact("node")]
+    [Fact]
+    [Needs("node")]
     public async Task A_server_can_be_reached_on_the_address_of_its_spec()
     {
         await using var topology = await Starter.StartAsync(
@@ -91,7 +96,8 @@ public sealed class OrdinaryServerTests : ServerTest
         Assert.Equal("hello", await http.GetStringAsync(new Uri($"http://{topology.Instances[0].Address}/")));
     }
 
-    [ServerFact("npm")]
+    [Fact]
+    [Needs("npm")]
     public Task A_server_on_a_port_of_its_own_is_found() => AssertStartFailsAsync(
         new ServerSpec("npm", "start", "--", "{port}")
         {
@@ -103,7 +109,8 @@ public sealed class OrdinaryServerTests : ServerTest
         },
         @"npm listens on 127\.0\.0\.1:\d+, not on 127\.0\.0\.1:(\d+)\. Give it port \1, in an argument or variable that contains \{port\}\.");
 
-    [ServerFact("python3")]
+    [Fact]
+    [Needs("python3")]
     public Task Output_that_is_held_back_is_explained() => AssertStartFailsAsync(
         new ServerSpec("python3", "-c", "import time; print('Server listening'); time.sleep(1000)")
         {
@@ -112,7 +119,8 @@ public sealed class OrdinaryServerTests : ServerTest
         },
         "python3 has written nothing to standard output. Many programs hold their output back while it goes to a file: use python -u or PYTHONUNBUFFERED=1");
 
-    [ServerFact("redis-server")]
+    [Fact]
+    [Needs("redis-server")]
     public Task A_server_that_moves_to_the_background_is_named() => AssertStartFailsAsync(
         new ServerSpec("redis-server", "--port", "{port}", "--daemonize", "yes", "--dir", "{data}"),
         @"left redis-server \(pid \d+\) in the background; start it in the foreground");

@@ -14,7 +14,7 @@ internal static class Postgres
     };
 
     public static InstanceSpec Initialization() => AsUser("initdb", context =>
-        [Installed.GetPath("initdb"), "--no-sync", "--auth=trust", $"--username={User}", "-D", GetDataDirectory(context)]) with
+        [Prerequisites.GetPath("initdb"), "--no-sync", "--auth=trust", $"--username={User}", "-D", GetDataDirectory(context)]) with
     {
         Role = "preparation",
         Ports = [],
@@ -36,14 +36,14 @@ internal static class Postgres
     /// <summary>The server with root privileges, with which it refuses to start.</summary>
     public static InstanceSpec ServerAsRoot() => Server() with
     {
-        Program = Installed.GetPath("postgres"),
+        Program = Prerequisites.GetPath("postgres"),
         Arguments = context => Command(context)[1..],
         DependsOn = [],
     };
 
     public static async Task<(int Code, string Text)> RunClientAsync(Instance server, string program, params string[] arguments)
     {
-        var start = new ProcessStartInfo(Installed.GetPath(program)) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(Prerequisites.GetPath(program)) { RedirectStandardOutput = true, RedirectStandardError = true };
         foreach (var argument in (string[])["-h", "127.0.0.1", "-p", $"{server.Endpoint!.Port}", "-U", User, .. arguments])
         {
             start.ArgumentList.Add(argument);
@@ -57,7 +57,7 @@ internal static class Postgres
 
     private static string[] Command(PlanContext context) =>
     [
-        Installed.GetPath("postgres"), "-D", GetDataDirectory(context), "-p", $"{context.Self.Port}",
+        Prerequisites.GetPath("postgres"), "-D", GetDataDirectory(context), "-p", $"{context.Self.Port}",
         "-c", "listen_addresses=127.0.0.1", "-c", $"unix_socket_directories={context.Self.Directories.Temporary}", "-c", "fsync=off",
     ];
 

@@ -2,7 +2,8 @@ namespace Armadillo.Testing.RealServers.Tests;
 
 public sealed class PostgresTests : ServerTest
 {
-    [ServerFact("postgres", "initdb", "pg_isready", "psql", "setpriv")]
+    [Fact]
+    [Needs("postgres", "initdb", "pg_isready", "psql", "setpriv")]
     public async Task It_starts_after_initdb_has_completed()
     {
         await using var topology = await Starter.StartAsync(Postgres.Topology());
@@ -16,7 +17,8 @@ public sealed class PostgresTests : ServerTest
         Assert.Equal(["initdb InstanceLaunched", "initdb InstanceExited", "postgres InstanceLaunched"], order);
     }
 
-    [ServerFact("postgres", "initdb", "psql", "setpriv")]
+    [Fact]
+    [Needs("postgres", "initdb", "psql", "setpriv")]
     public async Task It_stops_immediately_despite_an_open_connection()
     {
         await using var topology = await Starter.StartAsync(Postgres.Topology());
@@ -34,7 +36,8 @@ public sealed class PostgresTests : ServerTest
         Assert.NotEqual(0, (await client).Code);
     }
 
-    [ServerFact("postgres", "initdb", "psql", "setpriv")]
+    [Fact]
+    [Needs("postgres", "initdb", "psql", "setpriv")]
     public async Task Killing_the_server_ends_its_children_and_its_data_survives()
     {
         await using var topology = await Starter.StartAsync(Postgres.Topology());
@@ -51,7 +54,8 @@ public sealed class PostgresTests : ServerTest
         Assert.Empty(topology.CrashReports.All);
     }
 
-    [ServerFact("postgres", "initdb", "setpriv", NeedsRoot = true)]
+    [Fact]
+    [Needs("postgres", "initdb", "setpriv", "root")]
     public async Task Its_refusal_to_run_as_root_is_in_the_exception()
     {
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() =>
@@ -62,7 +66,8 @@ public sealed class PostgresTests : ServerTest
         Assert.True(Directory.Exists(failure.Directory));
     }
 
-    [ServerFact("postgres", "initdb", "setpriv")]
+    [Fact]
+    [Needs("postgres", "initdb", "setpriv")]
     public async Task When_initdb_fails_the_server_is_never_launched()
     {
         var topology = Postgres.Topology();

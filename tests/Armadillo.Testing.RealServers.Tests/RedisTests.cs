@@ -4,7 +4,8 @@ namespace Armadillo.Testing.RealServers.Tests;
 
 public sealed class RedisTests : ServerTest
 {
-    [ServerFact("redis-server")]
+    [Fact]
+    [Needs("redis-server")]
     public async Task It_becomes_ready_by_its_log_line_and_stops_cleanly_on_SIGTERM()
     {
         await using var topology = await Starter.StartAsync(Redis.Topology(Redis.Server()));
@@ -17,7 +18,8 @@ public sealed class RedisTests : ServerTest
         Assert.Null(stop.KeptDirectory);
     }
 
-    [ServerFact("redis-server")]
+    [Fact]
+    [Needs("redis-server")]
     public async Task A_killed_server_restarts_with_the_same_port_and_data()
     {
         await using var topology = await Starter.StartAsync(Redis.Topology(Redis.Server(appendOnly: true)));
@@ -35,7 +37,8 @@ public sealed class RedisTests : ServerTest
         Assert.Empty(topology.CrashReports.All);
     }
 
-    [ServerFact("redis-server")]
+    [Fact]
+    [Needs("redis-server")]
     public async Task An_isolated_replica_misses_writes_until_the_partition_ends()
     {
         await using var topology = await Starter.StartAsync(Redis.Topology(Redis.Server(), Redis.Replica()) with { AllowLinkFaults = true });
@@ -64,7 +67,8 @@ public sealed class RedisTests : ServerTest
             Condition.When(what, async (_, _) => (await condition(), await Redis.GetAsync(replica, "word"))), TimeSpan.FromMinutes(1));
     }
 
-    [ServerFact("redis-server")]
+    [Fact]
+    [Needs("redis-server")]
     public async Task A_crash_is_reported_with_the_last_log_lines()
     {
         await using var topology = await Starter.StartAsync(Redis.Topology(Redis.Server()));
@@ -79,7 +83,8 @@ public sealed class RedisTests : ServerTest
         topology.CrashReports.Accept();
     }
 
-    [ServerFact("redis-server")]
+    [Fact]
+    [Needs("redis-server")]
     public async Task A_fixed_port_in_use_is_rejected_before_the_start()
     {
         using var taken = new TcpListener(System.Net.IPAddress.Loopback, 0);
@@ -92,7 +97,8 @@ public sealed class RedisTests : ServerTest
         Assert.Contains("'redis'", failure.Message, StringComparison.Ordinal);
     }
 
-    [ServerFact("redis-server")]
+    [Fact]
+    [Needs("redis-server")]
     public async Task A_port_conflict_is_reported_with_the_servers_message()
     {
         using var taken = new TcpListener(System.Net.IPAddress.Loopback, 0);

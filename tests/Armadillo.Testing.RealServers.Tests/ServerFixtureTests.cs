@@ -7,7 +7,8 @@ public sealed class RedisFixture() : ServerFixture("redis-server", "--port", "{p
 
 public sealed class ServerFixtureTests : ServerTest
 {
-    [ServerFact("redis-server")]
+    [Fact]
+    [Needs("redis-server")]
     public async Task A_one_line_fixture_runs_a_server_and_provides_its_address()
     {
         await using var redis = new RedisFixture();
@@ -16,7 +17,8 @@ public sealed class ServerFixtureTests : ServerTest
         Assert.Equal($"tcp://{redis.Address}/", redis.Server.Endpoint!.ToString());
     }
 
-    [ServerFact("redis-server")]
+    [Fact]
+    [Needs("redis-server")]
     public async Task A_server_can_be_started_without_a_fixture()
     {
         await using var redis = await Starter.StartAsync(new ServerSpec("redis-server", "--port", "{port}", "--save", "", "--dir", "{data}"));
@@ -24,10 +26,11 @@ public sealed class ServerFixtureTests : ServerTest
         Assert.Equal("+PONG", await AskRedisAsync(redis.Instances[0].Address));
     }
 
-    [ServerFact("nginx")]
+    [Fact]
+    [Needs("nginx")]
     public async Task Placeholders_in_files_are_replaced_by_port_and_directories()
     {
-        await using var nginx = await Starter.StartAsync(new ServerSpec(Installed.Find("nginx")!, "-p", "{directory}", "-c", "nginx.conf", "-e", "stderr")
+        await using var nginx = await Starter.StartAsync(new ServerSpec(Prerequisites.Find("nginx")!, "-p", "{directory}", "-c", "nginx.conf", "-e", "stderr")
         {
             Files = new Dictionary<string, string>
             {

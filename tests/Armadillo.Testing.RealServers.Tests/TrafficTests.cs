@@ -4,7 +4,8 @@ namespace Armadillo.Testing.RealServers.Tests;
 
 public sealed class TrafficTests : ServerTest
 {
-    [ServerFact("redis-server", "tcpdump", NeedsRoot = true)]
+    [Fact]
+    [Needs("redis-server", "tcpdump", "root")]
     public async Task Traffic_is_captured_until_the_capturing_instance_is_removed()
     {
         await using var topology = await Starter.StartAsync(Redis.Topology(Redis.Server()));

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Armadillo.Testing.Kits.Tests;
 using Armadillo.Testing.Sweeps.Tests.Readers;
 using MySqlConnector;
 
@@ -16,7 +15,8 @@ public sealed class MariaDbTests(Maria maria) : IClassFixture<Maria>
 
 public sealed class MySqlTests
 {
-    [MySqlFact]
+    [Fact]
+    [Needs("mysql")]
     public async Task The_reader_and_the_race_sweep_work_as_on_MariaDB()
     {
         await using var mySql = new MySql();

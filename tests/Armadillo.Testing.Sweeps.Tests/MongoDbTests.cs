@@ -1,4 +1,3 @@
-using Armadillo.Testing.MongoDb.Tests;
 using Armadillo.Testing.Sweeps.Tests.Readers;
 using MongoDB.Bson;
 using MongoDB.Driver;
@@ -7,7 +6,8 @@ namespace Armadillo.Testing.Sweeps.Tests;
 
 public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
 {
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task The_reader_finds_the_effects_in_any_slicing()
     {
         using var transcript = new Transcript(mongo["db"]);
@@ -45,7 +45,8 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
             transcript.Read());
     }
 
-    [MongoFact]
+    [Fact]
+    [Needs("mongod")]
     public async Task A_race_sweep_finds_a_lost_update_and_follows_a_write_that_waits_for_a_transaction()
     {
         using var client = new MongoClient(mongo["db"].Access["connectionString"]);

@@ -1,5 +1,4 @@
 using Armadillo.Testing;
-using Armadillo.Testing.Kits.Tests;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.MongoDb;
 using Armadillo.Testing.Postgres;
@@ -67,7 +66,7 @@ public sealed class Maria() : SystemFixture(new MariaDbSpec { Name = "db", Migra
 
 [ObserveConnections]
 public sealed class MySql() : SystemFixture(
-    new MariaDbSpec { Name = "db", Executable = MySqlFactAttribute.Executable, Migrations = [SqlMigration.FromSql(Schema.Accounts)] });
+    new MariaDbSpec { Name = "db", Executable = Prerequisites.MySqlServer, Migrations = [SqlMigration.FromSql(Schema.Accounts)] });
 
 [ObserveConnections]
 public sealed class Mongo() : SystemFixture(new MongoDbSpec { Name = "db" });

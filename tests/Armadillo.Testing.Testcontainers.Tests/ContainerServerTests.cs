@@ -21,7 +21,8 @@ public sealed class ContainerServerTests : IAsyncLifetime
         await (_network.IsValueCreated ? _network.Value.DisposeAsync() : ValueTask.CompletedTask);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_container_is_suspended_killed_and_restarted_behind_one_address_and_is_deleted_in_the_end()
     {
         var container = CreateBuilder().Build();
@@ -46,7 +47,8 @@ public sealed class ContainerServerTests : IAsyncLifetime
         Assert.Equal(TestcontainersStates.Undefined, container.State);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task An_exit_is_a_crash_with_the_log_and_the_next_topology_resets_the_container()
     {
         var resets = 0;
@@ -68,7 +70,8 @@ public sealed class ContainerServerTests : IAsyncLifetime
         Assert.Equal(1, resets);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_container_that_other_code_has_started_keeps_running_and_two_ports_need_a_choice()
     {
         await using var container = CreateBuilder().WithPortBinding(6380, assignRandomHostPort: true).Build();

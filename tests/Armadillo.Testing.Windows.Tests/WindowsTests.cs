@@ -8,7 +8,8 @@ public sealed class WindowsTests(Wine wine) : IClassFixture<Wine>
 {
     private const string Scenarios = "Armadillo.Testing.Windows.Scenarios";
 
-    [WineFact]
+    [Fact]
+    [Needs("wine")]
     public async Task The_tour_passes()
     {
         var output = Path.GetRelativePath(Path.Combine(AppContext.BaseDirectory, "../../.."), AppContext.BaseDirectory);
@@ -18,22 +19,28 @@ public sealed class WindowsTests(Wine wine) : IClassFixture<Wine>
         Assert.True(tour.ExitCode == 0, tour.Output);
     }
 
-    [WineFact]
+    [Fact]
+    [Needs("wine")]
     public Task Executables_and_batch_files_are_launched() => AssertPassesAsync("LaunchScenarios");
 
-    [WineFact]
+    [Fact]
+    [Needs("wine")]
     public Task Servers_stop_gracefully() => AssertPassesAsync("StopScenarios");
 
-    [WineFact]
+    [Fact]
+    [Needs("wine")]
     public Task Crashes_are_explained() => AssertPassesAsync("CrashScenarios");
 
-    [WineFact]
+    [Fact]
+    [Needs("wine")]
     public Task Faults_of_processes_and_links_take_effect() => AssertPassesAsync("FaultScenarios");
 
-    [WineFact]
+    [Fact]
+    [Needs("wine")]
     public Task Nothing_outlives_the_test_host() => AssertPassesAsync("HostDeathScenarios");
 
-    [WineContainerFact]
+    [Fact]
+    [Needs("wine", "container-engine")]
     public async Task A_kit_runs_from_an_image()
     {
         using var engine = new EngineRelay();
@@ -41,7 +48,8 @@ public sealed class WindowsTests(Wine wine) : IClassFixture<Wine>
         await AssertPassesAsync("ImageScenarios", ("DOCKER_HOST", engine.Address), ("ARMADILLO_CONTAINERS__PULL", "Never"));
     }
 
-    [WineFact]
+    [Fact]
+    [Needs("wine")]
     public async Task A_failure_bundle_has_the_logs_without_secrets()
     {
         var run = await wine.RunDotnetAsync(Checkout.GetTestAssembly(Scenarios), [.. Select("FailureScenarios"), "-explicit", "only"]);

@@ -6,14 +6,12 @@ namespace Armadillo.Testing.Windows.Tests;
 /// <summary>A new Wine prefix, in which assemblies run on .NET for Windows.</summary>
 public sealed class Wine : IAsyncLifetime
 {
-    private const string Loader = "/usr/lib/wine/wine64";
+    private const string Loader = Prerequisites.WineLoader;
     private const string Server = "/usr/lib/wine/wineserver64";
 
     private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-wine-").FullName;
 
-    internal static string? SkipReason => RuntimeInformation.OSArchitecture != Architecture.X64 ? "needs Wine on x86-64"
-        : File.Exists(Loader) ? null
-        : $"needs {Loader}: apt-get install wine64";
+    private static bool IsInstalled => Prerequisites.DescribeMissing(["wine"]) is null;
 
     /// <summary>Where failed tests leave their bundles.</summary>
     internal string FailureDirectory => Path.Combine(_directory, "failures");
@@ -24,7 +22,7 @@ public sealed class Wine : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        if (SkipReason is not null)
+        if (!IsInstalled)
         {
             return;
         }
@@ -40,7 +38,7 @@ public sealed class Wine : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        if (SkipReason is null)
+        if (IsInstalled)
         {
             await RunAsync([Server, "--kill"]);
             await RunAsync([Server, "--wait"]);

@@ -6,7 +6,7 @@ namespace Armadillo.Conformance;
 /// <summary>Marks a theory that reads <see cref="ConformanceData"/>. It is discovered only when the environment variable is set.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 [XunitTestCaseDiscoverer($"Armadillo.Conformance.{nameof(ConformanceTheoryDiscoverer)}", TestAssembly.Name)]
-internal sealed class ConformanceTheoryAttribute : TheoryAttribute
+internal sealed class ConformanceTheoryAttribute : global::Xunit.TheoryAttribute
 {
     /// <summary>A file that the folder need not have. Without it, the test is not discovered.</summary>
     public string? OptionalFile { get; set; }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Armadillo.Testing.Containers.Tests;
 using Armadillo.Testing.RealServers.Tests;
 
 namespace EchoInterop.Tests;
@@ -7,10 +6,12 @@ namespace EchoInterop.Tests;
 /// <summary>The sample as a user runs it.</summary>
 public sealed class EchoTests
 {
-    [ServerFact("redis-server", "node", "npm")]
+    [Fact]
+    [Needs("redis-server", "node", "npm")]
     public Task All_echoes_are_equal_between_processes() => RunAsync();
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task All_echoes_are_equal_between_containers() => RunAsync("--containers");
 
     private static async Task RunAsync(params string[] arguments)

@@ -12,7 +12,7 @@ public sealed class ReplicaSet : MongoDbFixture
 
 public sealed class RetriedWriteTests(MongoDbServer mongo) : IClassFixture<ReplicaSet>
 {
-    [MongoFact]
+    [Fact]
     public async Task A_write_whose_response_is_lost_is_retried_and_applied_once()
     {
         var stock = new MongoClient(mongo.ConnectionString).GetDatabase("shop").GetCollection<BsonDocument>("stock");
@@ -25,16 +25,5 @@ public sealed class RetriedWriteTests(MongoDbServer mongo) : IClassFixture<Repli
 
         Assert.Equal(1, await point.CountHitsAsync());
         Assert.Equal(9, (await stock.Find("{}").SingleAsync())["count"]);
-    }
-}
-
-/// <summary>Skips a test where MongoDB is not installed.</summary>
-public sealed class MongoFactAttribute : FactAttribute
-{
-    public MongoFactAttribute()
-    {
-        var directories = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
-        var executable = OperatingSystem.IsWindows() ? "mongod.exe" : "mongod";
-        Skip = directories.Any(directory => File.Exists(Path.Combine(directory, executable))) ? null : "needs mongod on PATH";
     }
 }

@@ -18,7 +18,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IDispos
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
-    [ChromiumFact]
+    [Fact]
+    [Needs("chromium")]
     public async Task The_bundle_draws_50000_operations_under_their_fault_with_the_violation_marked()
     {
         var bundle = await WriteBundleAsync(operationCount: 50_000);
@@ -52,7 +53,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IDispos
         Assert.Empty(browser.ScriptErrors);
     }
 
-    [ChromiumFact]
+    [Fact]
+    [Needs("chromium")]
     public async Task The_page_marks_every_lost_value_and_names_the_server_of_each_client()
     {
         var store = new Store();

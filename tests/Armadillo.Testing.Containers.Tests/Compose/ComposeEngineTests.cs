@@ -6,7 +6,8 @@ namespace Armadillo.Testing.Containers.Tests.Compose;
 /// <summary>What a service has to do with the engine beyond its own topology.</summary>
 public sealed class ComposeEngineTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_service_reaches_containers_that_do_not_belong_to_it()
     {
         await using var other = await StartAsync("other", "services: { store: { image: armadillo-tests/redis:7 } }");
@@ -28,7 +29,8 @@ public sealed class ComposeEngineTests : ContainerTest
         await topology.WaitAsync(Condition.LogLine("PONG"), topology["beside"], TimeSpan.FromSeconds(20));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_container_that_is_linked_must_exist()
     {
         var failure = await Assert.ThrowsAnyAsync<Exception>(
@@ -37,7 +39,8 @@ public sealed class ComposeEngineTests : ContainerTest
         Assert.Contains("No such container: nobody", failure.Message, StringComparison.Ordinal);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_volume_is_created_by_its_driver()
     {
         await using var topology = await StartAsync("shop", """
@@ -49,7 +52,8 @@ public sealed class ComposeEngineTests : ContainerTest
         await topology.WaitAsync(Condition.LogLine("^ramfs /fast ramfs"), topology["web"], TimeSpan.FromSeconds(20));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task The_pull_policy_of_a_service_counts()
     {
         // Nothing listens there, so only what the engine has can run.

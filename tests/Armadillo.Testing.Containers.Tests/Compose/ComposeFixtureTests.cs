@@ -4,7 +4,8 @@ public sealed class Shop() : ComposeFixture("compose.yaml");
 
 public sealed class ComposeFixtureTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_compose_file_can_be_used_as_a_fixture()
     {
         await using var shop = new Shop();

@@ -6,7 +6,8 @@ namespace Armadillo.Testing.Containers.Tests.Compose;
 /// <summary>Services run as they do with <c>docker compose up</c>.</summary>
 public sealed class ComposeRunTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Services_get_what_their_keys_say()
     {
         await using var topology = await StartAsync("""
@@ -63,7 +64,8 @@ public sealed class ComposeRunTests : ContainerTest
         Assert.True(File.Exists(Path.Combine(Root, "new", "directory", "file")));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_service_that_needs_another_one_is_restarted_until_it_is_there()
     {
         await using var topology = await StartAsync("""
@@ -84,7 +86,8 @@ public sealed class ComposeRunTests : ContainerTest
         await topology.WaitAsync(Condition.LogLine("^works$"), topology["worker"], TimeSpan.FromSeconds(30));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_port_can_be_published_twice_and_for_both_protocols()
     {
         int[] ports;
@@ -101,7 +104,8 @@ public sealed class ComposeRunTests : ContainerTest
         Assert.All(await Task.WhenAll(ports.Select(port => AskRedisAsync($"127.0.0.1:{port}", "PING"))), answer => Assert.Equal("+PONG", answer));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_container_is_stopped_by_the_signal_that_its_image_names()
     {
         Directory.CreateDirectory(Path.Combine(Root, "image"));
@@ -121,7 +125,8 @@ public sealed class ComposeRunTests : ContainerTest
         Assert.True(result is { IsClean: true, WasForced: false }, result.ToString());
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task Hooks_run_after_the_start_and_before_the_stop()
     {
         await using var topology = await StartAsync("""
@@ -146,7 +151,8 @@ public sealed class ComposeRunTests : ContainerTest
         Assert.Equal("bye\n", await File.ReadAllTextAsync(Path.Combine(Root, "notes", "stopped")));
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_start_fails_when_its_hook_fails()
     {
         var failure = await Assert.ThrowsAnyAsync<Exception>(() => StartAsync(
@@ -155,7 +161,8 @@ public sealed class ComposeRunTests : ContainerTest
         Assert.Contains("failed with exit code 3: no luck", failure.Message, StringComparison.Ordinal);
     }
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_service_may_end_after_others_have_found_it_healthy()
     {
         await using var topology = await StartAsync("""

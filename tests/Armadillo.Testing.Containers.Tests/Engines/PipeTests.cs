@@ -27,7 +27,8 @@ public sealed class PipeTests : ContainerTest
         Assert.Throws<ProcessLaunchException>(() => EngineLocator.Find("npipe://engine")).Message,
         StringComparison.Ordinal);
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task A_container_starts_and_restarts_through_a_pipe()
     {
         var name = $"engine-{Guid.NewGuid():N}";

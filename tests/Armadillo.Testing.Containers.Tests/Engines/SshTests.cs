@@ -9,10 +9,12 @@ namespace Armadillo.Testing.Containers.Tests.Engines;
 [Collection(nameof(ChangedEnvironment))]
 public sealed class SshTests : ContainerTest
 {
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task A_server_runs_on_an_engine_reached_over_SSH() => RunAsync(namesSocket: false);
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public Task An_address_of_SSH_can_name_the_socket() => RunAsync(namesSocket: true);
 
     private async Task RunAsync(bool namesSocket)

@@ -8,7 +8,8 @@ public sealed class TlsTests : IDisposable
 
     public void Dispose() => Directory.Delete(_certificates, recursive: true);
 
-    [ContainerFact]
+    [Fact]
+    [Needs("container-engine")]
     public async Task An_engine_with_TLS_accepts_the_certificates_of_the_docker_command()
     {
         using var engine = new TlsEngine(_certificates);

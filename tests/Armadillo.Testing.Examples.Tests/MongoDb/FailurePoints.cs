@@ -1,7 +1,6 @@
 using Armadillo.Testing.MongoDb;
 using MongoDB.Bson;
 using MongoDB.Driver;
-using FactAttribute = Armadillo.Testing.MongoDb.Tests.MongoFactAttribute;
 
 namespace Examples.MongoDb.FailurePoints;
 

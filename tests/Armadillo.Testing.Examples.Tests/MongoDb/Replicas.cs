@@ -1,6 +1,5 @@
 using Armadillo.Testing;
 using Armadillo.Testing.MongoDb;
-using FactAttribute = Armadillo.Testing.MongoDb.Tests.MongoFactAttribute;
 
 namespace Examples.MongoDb.Replicas;
 

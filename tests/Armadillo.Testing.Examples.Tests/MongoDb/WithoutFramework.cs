@@ -3,7 +3,6 @@ using Armadillo.Testing.MongoDb;
 using Microsoft.Extensions.DependencyInjection;
 using MongoDB.Bson;
 using MongoDB.Driver;
-using FactAttribute = Armadillo.Testing.MongoDb.Tests.MongoFactAttribute;
 
 namespace Examples.MongoDb.WithoutFramework;
 

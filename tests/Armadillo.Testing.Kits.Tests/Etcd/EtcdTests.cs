@@ -7,6 +7,7 @@ namespace Armadillo.Testing.Etcd;
 public sealed class Store : TopologyFixture<EtcdSpec>;
 
 /// <summary>The kit of docs/writing-a-kit.md.</summary>
+[Needs("etcd")]
 public sealed class EtcdTests(TestKeys keys) : IClassFixture<Store>
 {
     [Theory]

@@ -10,6 +10,7 @@ using StackExchange.Redis;
 namespace Armadillo.Testing.Kits.Tests.Faults;
 
 /// <summary>What real clients see of a full disk, and that the kits reset a server whose data is on such a disk.</summary>
+[Needs("postgres", "redis-server", "etcd")]
 public sealed class FullDiskTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using StackExchange.Redis;
 namespace Armadillo.Testing.Kits.Tests.Faults;
 
 /// <summary>What reaches the data of a server during a fault, and that nothing of it reaches the next test.</summary>
+[Needs("postgres", "redis-server")]
 public sealed class LostCommitTests
 {
     [Fact]

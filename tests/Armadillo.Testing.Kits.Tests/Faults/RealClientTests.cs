@@ -9,6 +9,7 @@ public sealed class LinkedServers() : SystemFixture(
     new PostgresSpec { Name = "db" }, new RedisSpec { Name = "cache" }, new ApplicationSpec<Settings>("web"));
 
 /// <summary>Npgsql, StackExchange.Redis and HttpClient see the error that belongs to each fault, and recover when it has ended.</summary>
+[Needs("postgres", "redis-server")]
 public sealed class RealClientTests(LinkedServers servers, IFaults faults) : IClassFixture<LinkedServers>
 {
     private static readonly string _text = string.Concat(Enumerable.Range(0, 200));

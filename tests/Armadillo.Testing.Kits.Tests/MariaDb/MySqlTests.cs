@@ -41,14 +41,15 @@ public sealed class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schem
         """;
 
     protected override MariaDbSpec Configure(MariaDbSpec spec) =>
-        spec with { Executable = MySqlFactAttribute.Executable, User = "admin", Password = MariaDbSpecTests.OddPassword, Superuser = true };
+        spec with { Executable = Prerequisites.MySqlServer, User = "admin", Password = MariaDbSpecTests.OddPassword, Superuser = true };
 }
 
 public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : IClassFixture<SharedMySql>
 {
     private FurnishedMySql MySql => shared.Tests.Fixture;
 
-    [MySqlFact]
+    [Fact]
+    [Needs("mysql")]
     public async Task A_test_database_is_a_copy_for_both_drivers()
     {
         const string Row =
@@ -62,19 +63,21 @@ public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : I
         Assert.Equal(await MariaDbQuery.RunAsync(MySql.ConnectionString, Row), await MariaDbQuery.RunAsync(copy.ConnectionString, Row));
     }
 
-    [MySqlFact]
+    [Fact]
+    [Needs("mysql")]
     public async Task It_serves_as_an_existing_server()
     {
-        var checks = new ExistingServerChecks(MySql.Server, $"{MySqlFactAttribute.Executable}ump", MySqlFactAttribute.Executable);
+        var checks = new ExistingServerChecks(MySql.Server, $"{Prerequisites.MySqlServer}ump", Prerequisites.MySqlServer);
 
         await checks.AssertResetsAndCopiesAsync(checks.Spec);
         await checks.AssertRemovesOnlyAbandonedAsync();
         await checks.AssertConfinesSuperuserAsync();
-        var developer = new DeveloperServer(MySql.Server, MySqlFactAttribute.Executable[..^1]);
+        var developer = new DeveloperServer(MySql.Server, Prerequisites.MySqlServer[..^1]);
         await checks.AssertLeavesNoTraceAsync(new SeededRuns(developer, checks.Spec, seed: 7).AssertForeignDataStaysAsync);
     }
 
-    [MySqlFact]
+    [Fact]
+    [Needs("mysql")]
     public async Task The_client_programs_of_MariaDB_are_refused()
     {
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
@@ -85,7 +88,8 @@ public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : I
         Assert.Contains("MySQL's client program 'mysql' is not installed", error.Message, StringComparison.Ordinal);
     }
 
-    [MySqlFact]
+    [Fact]
+    [Needs("mysql")]
     public Task Committed_rows_survive_a_kill() => shared.Tests.RunAsync(async () =>
     {
         await MariaDbQuery.RunAsync(MySql.ConnectionString, "INSERT INTO unused VALUES (42)");
@@ -95,7 +99,8 @@ public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : I
         Assert.Equal("42", await MariaDbQuery.RunWithBothDriversAsync(MySql.ConnectionString, "SELECT id FROM unused"));
     });
 
-    [MySqlFact]
+    [Fact]
+    [Needs("mysql")]
     public async Task Changes_are_reset()
     {
         await using var abandoned = new MySqlConnection();

@@ -16,7 +16,8 @@ public sealed class SystemUserTests
         Assert.Matches(user is null ? "Parent death signal:" : "Parent death signal: KILL", await process.StandardOutput.ReadToEndAsync());
     }
 
-    [RootTheory]
+    [Theory]
+    [Needs("root")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_program_runs_as_the_user_with_its_arguments_as_they_are(bool hasSetpriv)

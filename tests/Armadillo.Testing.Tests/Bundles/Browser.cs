@@ -13,8 +13,7 @@ public sealed class Browser : IAsyncLifetime
     internal ConcurrentQueue<string> ScriptErrors { get; } = [];
 
     /// <summary>Path of the installed Chromium; <see langword="null"/> when there is none.</summary>
-    internal static string? Program { get; } = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
-        .SelectMany(directory => new[] { "chromium", "chromium-browser", "google-chrome" }.Select(name => Path.Combine(directory, name))).FirstOrDefault(File.Exists);
+    internal static string? Program { get; } = Prerequisites.Chromium;
 
     public async Task InitializeAsync()
     {
@@ -40,14 +39,4 @@ public sealed class Browser : IAsyncLifetime
         await page.EmulateMediaFeaturesAsync([new MediaFeatureValue { MediaFeature = MediaFeature.PrefersColorScheme, Value = colorScheme }]);
         return page;
     }
-}
-
-public sealed class ChromiumFactAttribute : FactAttribute
-{
-    public ChromiumFactAttribute() => Skip = Browser.Program is null ? "not installed: chromium (test.sh names the packages)" : null;
-}
-
-public sealed class ChromiumTheoryAttribute : TheoryAttribute
-{
-    public ChromiumTheoryAttribute() => Skip = Browser.Program is null ? "not installed: chromium (test.sh names the packages)" : null;
 }

@@ -31,7 +31,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
 
     public static TheoryData<int, string> Screens => new() { { 1280, "light" }, { 1280, "dark" }, { 1920, "light" }, { 1920, "dark" } };
 
-    [ChromiumTheory]
+    [Theory]
+    [Needs("chromium")]
     [MemberData(nameof(Screens))]
     public async Task A_bundle_is_readable_without_a_network(int width, string colorScheme)
     {
@@ -48,7 +49,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         await AssertReadableAsync(page, string.Create(CultureInfo.InvariantCulture, $"bundle-{width}-{colorScheme}.png"));
     }
 
-    [ChromiumFact]
+    [Fact]
+    [Needs("chromium")]
     public async Task A_selected_time_range_filters_logs_and_events()
     {
         await _topology["quiet"].KillAsync();
@@ -69,7 +71,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         Assert.Equal(all, await CountAsync(page, "#events div"));
     }
 
-    [ChromiumFact]
+    [Fact]
+    [Needs("chromium")]
     public async Task Buttons_of_the_live_page_control_the_processes()
     {
         await using var live = TopologyPage.Serve(_topology);
@@ -88,7 +91,8 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
         await AssertReadableAsync(page, "live-1920-light.png");
     }
 
-    [ChromiumFact]
+    [Fact]
+    [Needs("chromium")]
     public async Task The_live_page_shows_how_to_connect_and_secrets_on_request()
     {
         const string Connect = "document.querySelector('#servers details[open]')";

@@ -23,7 +23,8 @@ public sealed class SecretFileTests : IDisposable
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(path));
     }
 
-    [RootFact]
+    [Fact]
+    [Needs("root")]
     public async Task A_server_that_runs_as_another_user_can_read_the_secrets_in_its_directory()
     {
         const int Nobody = 65534;

@@ -14,7 +14,8 @@ public sealed class LifecycleSettingsTests
         Assert.Equal(plan.Instances[1].Spec.StartTimeout * 10, plan.Instances[0].Spec.StartTimeout);
     }
 
-    [RootFact]
+    [Fact]
+    [Needs("root")]
     public async Task Traffic_is_recorded_from_the_first_packet_on()
     {
         await using var container = new TestServiceContainer(options => options.Lifecycle.CaptureTraffic = true);

@@ -4,9 +4,11 @@ using Armadillo.Testing.RealServers.Tests;
 
 namespace Armadillo.ArangodEmulator.Tests.Drivers;
 
+[Needs("node", "npm")]
 public sealed class ArangoJsTests
 {
-    [ServerFact("node", "npm")]
+    [Fact]
+    [Needs("node", "npm")]
     public async Task The_driver_does_its_work_against_a_single_server()
     {
         await using var server = await SingleServer.ReadyAsync("--database.password", "pass");
@@ -16,7 +18,8 @@ public sealed class ArangoJsTests
     }
 
     /// <summary>The same script; it asks for the role and leaves out what coordinators cannot do: renaming.</summary>
-    [ServerFact("node", "npm")]
+    [Fact]
+    [Needs("node", "npm")]
     public async Task The_driver_does_its_work_against_a_coordinator()
     {
         await using var cluster = new TestCluster();

@@ -50,7 +50,7 @@ tools=$!
 export PATH="$PWD/artifacts/tools:$PATH"
 
 # Most tests wait for servers, so several projects share the processors. The longest ones start first, so that none runs alone at the end.
-longest="emulator/tests/Armadillo.ArangodEmulator.Tests $(printf 'tests/Armadillo.Testing.%s.Tests ' Containers Packages Windows TUnit Postgres Xunit XunitV3)"
+longest="emulator/tests/Armadillo.ArangodEmulator.Tests $(printf 'tests/Armadillo.Testing.%s.Tests ' Containers Packages Windows TUnit Postgres Applications Sweeps MariaDb RabbitMq Xunit XunitV3)"
 projects="$longest $(printf '%s\n' tests/*.Tests $(grep -rl --include='*.csproj' Microsoft.NET.Test.Sdk samples | xargs -n 1 dirname | sort) | grep -vxF "$(tr ' ' '\n' <<<"$longest")")"
 case "${1:-}" in
   "") ;;
@@ -65,14 +65,14 @@ if [ -n "${1:-}" ]; then
   mkdir -p artifacts
   solution=artifacts/selection.slnf
   printf '{ "solution": { "path": "../Armadillo.Testing.sln", "projects": [%s] } }\n' \
-    "$(for project in $projects tests/TestRunner; do printf '"%s", ' "$(ls "$project"/*.csproj)"; done | sed 's/, $//')" > $solution
+    "$(for project in $projects tests/shared/TestRunner; do printf '"%s", ' "$(ls "$project"/*.csproj)"; done | sed 's/, $//')" > $solution
 fi
 
 results=$(mktemp -d)
 
 # Debian has no MySQL. It stays off PATH, where its programs would hide those of MariaDB.
 mysql=
-if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects == *.Kits.Tests* || $projects == *.Sweeps.Tests* || $projects == *.Containers.Tests* ]]; then
+if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects == *.MariaDb.Tests* || $projects == *.Sweeps.Tests* || $projects == *.Containers.Tests* ]]; then
   export MYSQL_SERVER_DIRECTORY=$PWD/artifacts/tools/mysql/bin
   scripts/install-conda-package.sh mysql mysql-server mysql-client &
   mysql=$!
@@ -135,5 +135,5 @@ export DOTNET_TC_CallCountingDelayMs=EA60
 
 assemblies=()
 for project in $projects; do assemblies+=("$project/bin/$configuration/net10.0/${project##*/}.dll"); done
-dotnet "tests/TestRunner/bin/$configuration/net10.0/TestRunner.dll" "${assemblies[@]}" "${options[@]}" \
+dotnet "tests/shared/TestRunner/bin/$configuration/net10.0/TestRunner.dll" "${assemblies[@]}" "${options[@]}" \
   --jobs "${JOBS:-3}" --flaky-file artifacts/flaky.txt

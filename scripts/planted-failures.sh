@@ -13,6 +13,6 @@ trap 'rm -rf "$crashers"' EXIT
 for sanitizer in plain address thread undefined; do
     option=-fsanitize=$sanitizer
     [ "$sanitizer" != plain ] || option=
-    g++ -std=c++17 -g -O0 -pthread $option tests/programs/crasher/crasher.cpp -o "$crashers/server-$sanitizer"
+    g++ -std=c++17 -g -O0 -pthread $option tests/apps/crasher/crasher.cpp -o "$crashers/server-$sanitizer"
 done
-dotnet run --project tests/Armadillo.Testing.PlantedFailures -- "$folder" "$crashers" "$@"
+dotnet run --project tests/apps/Armadillo.Testing.PlantedFailures -- "$folder" "$crashers" "$@"

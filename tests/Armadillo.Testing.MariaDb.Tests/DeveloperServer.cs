@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using Armadillo.Testing.MariaDb;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.MariaDb.Tests;
 
 /// <summary>What a developer does on a server that test runs use as an existing one.</summary>
 /// <param name="host">The server.</param>

@@ -1,10 +1,9 @@
 using System.Diagnostics;
-using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.MariaDb.Tests;
 
 /// <summary>Uses a server that a test has started as an existing one, and checks with its dump tool that nothing else changes.</summary>
 internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, string? executable = null)

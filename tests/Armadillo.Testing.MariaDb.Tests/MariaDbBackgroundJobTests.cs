@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
-using Armadillo.Testing.MariaDb;
 using MySqlConnector;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.MariaDb.Tests;
 
 /// <summary>A server with a job that runs transactions between tests, too.</summary>
 public sealed class MariaDbWithJob : TopologyFixture<MariaDbSpec>

@@ -1,10 +1,9 @@
 using Armadillo.Testing.Conformance;
-using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Tests.Baselines;
 using MySqlConnector;
 using Xunit.Abstractions;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.MariaDb.Tests;
 
 /// <summary>A server with every kind of object.</summary>
 public sealed class FurnishedMariaDb : TopologyFixture<MariaDbSpec>

@@ -1,8 +1,7 @@
-using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.MariaDb.Tests;
 
 public sealed class ForeignMariaDb() : MariaDbFixture(MariaDbMigration.FromSql(ExistingServerChecks.ForeignData));
 

@@ -1,8 +1,7 @@
 using System.Text;
-using Armadillo.Testing.MariaDb;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.MariaDb.Tests;
 
 public sealed class MariaDbMigrationTests : IAsyncLifetime
 {

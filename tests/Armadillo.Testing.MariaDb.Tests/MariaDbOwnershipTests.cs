@@ -1,8 +1,7 @@
-using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Tests.Baselines;
 using MySqlConnector;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.MariaDb.Tests;
 
 /// <summary>On an existing server, the kit changes only what it can prove it created.</summary>
 public sealed class MariaDbOwnershipTests(MariaDbServer host) : IClassFixture<ForeignMariaDb>

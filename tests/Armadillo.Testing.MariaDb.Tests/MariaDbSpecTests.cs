@@ -1,9 +1,8 @@
-using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.MariaDb.Tests;
 
 public sealed class MariaDbSpecTests
 {

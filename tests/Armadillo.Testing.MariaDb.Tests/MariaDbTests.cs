@@ -1,7 +1,6 @@
-using Armadillo.Testing.MariaDb;
 using MySqlConnector;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.MariaDb.Tests;
 
 public sealed class Orders : TopologyFixture<MariaDbSpec>
 {

@@ -1,11 +1,10 @@
 using Armadillo.Testing.Conformance;
-using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
 using Xunit.Abstractions;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.MariaDb.Tests;
 
 /// <summary>MySQL takes seconds to start, so the tests share a server. It starts with the first test that is not skipped.</summary>
 public sealed class SharedMySql : IAsyncLifetime

@@ -1,6 +1,4 @@
-using Armadillo.Testing.MariaDb;
-
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.MariaDb.Tests;
 
 /// <summary>Starts, ends and kills overlapping runs in a seeded order, while a developer creates objects that resemble theirs.</summary>
 internal sealed class SeededRuns(DeveloperServer developer, MariaDbSpec spec, int seed)

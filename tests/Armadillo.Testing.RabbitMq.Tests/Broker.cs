@@ -1,9 +1,8 @@
 using System.Net.Http.Headers;
 using System.Text;
-using Armadillo.Testing.RabbitMq;
 using RabbitMQ.Client;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>Uses a RabbitMQ server as applications and administrators do.</summary>
 internal static class Broker

@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
-using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Tests.Baselines;
 using RabbitMQ.Client;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>The kit changes only what it can prove it created.</summary>
 public sealed partial class ExistingRabbitMqTests

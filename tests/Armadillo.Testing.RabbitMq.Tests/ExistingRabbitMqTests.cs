@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
-using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using RabbitMQ.Client;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>All tests use one server, which has a queue, a message and a connection of others. Each must leave it as it was.</summary>
 public sealed partial class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignServer foreign)

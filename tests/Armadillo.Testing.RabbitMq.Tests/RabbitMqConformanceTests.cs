@@ -1,10 +1,9 @@
 using Armadillo.Testing.Conformance;
-using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Tests.Baselines;
 using RabbitMQ.Client;
 using Xunit.Abstractions;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>Compares the exported definitions and the queue depths after a change of each kind of object.</summary>
 public sealed class RabbitMqConformanceTests(ITestOutputHelper output)

@@ -1,10 +1,9 @@
 using System.Text;
-using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Tests.Baselines;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>What clients notice of a reset. Each test is a series on one server, because a start takes seconds.</summary>
 public sealed class RabbitMqResetTests

@@ -1,13 +1,12 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Text;
-using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using RabbitMQ.Client;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.RabbitMq.Tests;
 
 public sealed class RabbitMqSpecTests : IDisposable
 {

@@ -1,9 +1,8 @@
 using System.Text;
-using Armadillo.Testing.RabbitMq;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.RabbitMq.Tests;
 
 public sealed class Queues : TopologyFixture<RabbitMqSpec>
 {

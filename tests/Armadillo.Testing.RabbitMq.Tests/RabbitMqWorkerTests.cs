@@ -1,9 +1,8 @@
-using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Tests.Baselines;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>Resets beside a worker. The test is a series on one server, because a start takes seconds.</summary>
 public sealed class RabbitMqWorkerTests

@@ -1,9 +1,8 @@
-using Armadillo.Testing.Redis;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using StackExchange.Redis;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.Redis.Tests;
 
 /// <summary>The server has keys of others in the databases 0 and 4. Its user may do nothing that affects the whole server.</summary>
 public sealed class ExistingRedisTests : IAsyncLifetime

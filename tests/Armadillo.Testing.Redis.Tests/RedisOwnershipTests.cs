@@ -1,8 +1,7 @@
-using Armadillo.Testing.Redis;
 using Armadillo.Testing.Tests.Baselines;
 using StackExchange.Redis;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.Redis.Tests;
 
 /// <summary>A developer's applications use the same server as the tests, as its default user.</summary>
 public sealed class RedisOwnershipTests : IAsyncLifetime

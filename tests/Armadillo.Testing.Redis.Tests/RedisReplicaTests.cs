@@ -1,9 +1,8 @@
-using Armadillo.Testing.Redis;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using StackExchange.Redis;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.Redis.Tests;
 
 public sealed class RedisReplicaTests
 {

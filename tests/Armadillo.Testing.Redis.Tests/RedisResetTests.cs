@@ -1,10 +1,9 @@
 using Armadillo.Testing.Conformance;
-using Armadillo.Testing.Redis;
 using Armadillo.Testing.Tests.Baselines;
 using StackExchange.Redis;
 using Xunit.Abstractions;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.Redis.Tests;
 
 public sealed class RedisResetTests(ITestOutputHelper output)
 {

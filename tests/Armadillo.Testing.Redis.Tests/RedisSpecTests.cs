@@ -1,8 +1,7 @@
-using Armadillo.Testing.Redis;
 using Armadillo.Testing.Tests.Baselines;
 using StackExchange.Redis;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.Redis.Tests;
 
 public sealed class RedisSpecTests
 {

@@ -1,7 +1,6 @@
-using Armadillo.Testing.Redis;
 using StackExchange.Redis;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.Redis.Tests;
 
 public sealed class Cache : TopologyFixture<RedisSpec>;
 

@@ -3,7 +3,7 @@ using Armadillo.Testing.Sanitizers;
 
 namespace Armadillo.Testing.Tests.Sanitizers;
 
-/// <summary>Reports of real sanitizers, recorded from tests/programs/crasher, and one of valgrind.</summary>
+/// <summary>Reports of real sanitizers, recorded from tests/apps/crasher, and one of valgrind.</summary>
 public sealed class SanitizerOutputTests
 {
     internal static string ReadRecording(string name) => File.ReadAllText(Path.Combine(GetSourceDirectory(), "recorded", name));

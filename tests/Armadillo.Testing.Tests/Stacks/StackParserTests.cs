@@ -3,7 +3,7 @@ using Armadillo.Testing.Stacks;
 
 namespace Armadillo.Testing.Tests.Stacks;
 
-/// <summary>Output of real debuggers, recorded from tests/programs/crasher.</summary>
+/// <summary>Output of real debuggers, recorded from tests/apps/crasher.</summary>
 public sealed class StackParserTests
 {
     internal static string ReadRecording(string name) => File.ReadAllText(GetRecordingPath(name));

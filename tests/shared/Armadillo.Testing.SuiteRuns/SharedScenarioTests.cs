@@ -1,12 +1,12 @@
 namespace Armadillo.Testing.SuiteRuns;
 
-/// <summary>Checks the results of the scenarios in tests/Scenarios, in any test framework. Each adapter's suite derives from it.</summary>
+/// <summary>Checks the results of the scenarios in tests/scenarios/Common, in any test framework. Each adapter's suite derives from it.</summary>
 public abstract class SharedScenarioTests(SuiteRun run)
 {
     [Fact]
     public void GitHub_shows_a_crash_at_the_line_that_waited_and_the_slowest_starts()
     {
-        Assert.Matches(@"(?m)^::error file=[^,]*/Scenarios/Crashing\.cs,line=\d+,title=A server crashed::single-1 .*SIGKILL", run.Output);
+        Assert.Matches(@"(?m)^::error file=[^,]*/Common/Crashing\.cs,line=\d+,title=A server crashed::single-1 .*SIGKILL", run.Output);
         Assert.Matches(@"\| single \| the arangod emulator.* \| \d+\.\d\d s \|", File.ReadAllText(run.SummaryPath));
     }
 

@@ -29,7 +29,7 @@ public sealed class TestCommand : IDisposable
         var start = new ProcessStartInfo("setsid") { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = root };
         var segments = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory).Split(Path.DirectorySeparatorChar);
         var testsIndex = Array.LastIndexOf(segments, "tests");
-        segments[testsIndex + 1] = project;
+        segments[testsIndex + 1] = project.EndsWith("Scenarios", StringComparison.Ordinal) ? Path.Combine("scenarios", project) : project;
         var assembly = Path.Combine("/", Path.Combine(segments), $"{project}.dll");
         string[] command = [Dotnet, .. platform.Command, assembly, "--results-directory", root, .. arguments, .. platform.Settings];
         command.ToList().ForEach(start.ArgumentList.Add);

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.Kits;
 
 /// <summary>A running spec with services of its own, as another test process has them.</summary>
 internal sealed class KitTopology(ServiceProvider services, Topology topology) : IAsyncDisposable

@@ -1,6 +1,6 @@
 using Armadillo.Testing.SuiteRuns;
 
-namespace Armadillo.Testing.Kits.Tests;
+namespace Armadillo.Testing.Redis.Tests;
 
 public sealed class OtherSystemTests
 {

@@ -1,0 +1,2 @@
+[assembly: Armadillo.Testing.ArmadilloTestFramework]
+[assembly: Needs("mariadbd")]

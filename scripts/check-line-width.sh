@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fails if a C# file that was added since COMMIT has a line wider than 140 columns. Older files are not reformatted.
+# Fails if a line of C# that was added or changed since COMMIT is wider than 140 columns. Lines that were only moved do not count.
 # Usage: scripts/check-line-width.sh COMMIT     Checks the working tree of the repository in the current directory.
 set -euo pipefail
 [ $# = 1 ] || { echo "Usage: scripts/check-line-width.sh COMMIT" >&2; exit 64; }
@@ -8,11 +8,10 @@ if ! git cat-file -e "$1^{commit}" 2>/dev/null; then
   exit 0
 fi
 
-list_new_files() {
-  git diff -z --name-only --find-renames --diff-filter=A "$1" -- '*.cs'
-  git ls-files -z --others --exclude-standard -- '*.cs'
-}
-
 # Counts characters, not bytes. A byte order mark and a carriage return take no column.
-wide=$(list_new_files "$1" | LC_ALL=C.UTF-8 xargs -0r grep -HnaoP '^\x{FEFF}?+.{140}\K[^\r]' | cut -d: -f1,2 || true)
-[ -z "$wide" ] || { printf 'Lines wider than 140 columns in new files:\n%s\n' "$wide" >&2; exit 1; }
+export LC_ALL=C.UTF-8
+too_wide='^\x{FEFF}?+.{140}[^\r]'
+old=$(git grep -hP '^.{141}' "$1" -- '*.cs' | tr -d '\r' || true)
+wide=$(git ls-files -z --cached --others --exclude-standard -- '*.cs' | xargs -0r grep -sHnaP "$too_wide" | tr -d '\r' \
+  | awk 'NR == FNR { old[$0]; next } { line = $0; sub(/^[^:]*:[0-9]+:/, "", line) } !(line in old)' <(echo "$old") - | cut -d: -f1,2 || true)
+[ -z "$wide" ] || { printf 'New or changed lines that are wider than 140 columns:\n%s\n' "$wide" >&2; exit 1; }

@@ -77,6 +77,19 @@ public sealed partial class ArchitectureTests
     }
 
     [Fact]
+    public void A_layer_of_the_core_uses_no_layer_above_it()
+    {
+        var uses = FindUses(Path.Combine(_sources, "Armadillo.Testing"));
+
+        Assert.All(uses.Keys, folder => Assert.Matches(@"^\d-\w+/\w+$", folder));
+        Assert.Empty(
+            from user in uses
+            from used in user.Value
+            where used.Key[0] > user.Key[0]
+            select $"{user.Key} uses {used.Key}: {used.Value}");
+    }
+
+    [Fact]
     public void A_new_file_has_one_public_type()
     {
         // Files that were released with several.
@@ -140,7 +153,7 @@ public sealed partial class ArchitectureTests
     {
         var files = FindFiles(project).Select(path => (
             Name: Path.GetFileName(path),
-            Folder: Path.GetRelativePath(project, path).Split(Path.DirectorySeparatorChar) is [var folder, _, ..] ? folder : "",
+            Folder: GetFolder(Path.GetRelativePath(project, path).Split(Path.DirectorySeparatorChar)),
             Code: CommentsAndStrings().Replace(File.ReadAllText(path), " "))).ToList();
 
         // A name that types of several folders have says nothing.
@@ -162,6 +175,14 @@ public sealed partial class ArchitectureTests
 
         return uses;
     }
+
+    /// <summary>The core has its folders in numbered layers, so the layer is part of their names.</summary>
+    private static string GetFolder(string[] segments) => segments switch
+    {
+        [var layer, var folder, _, ..] when char.IsAsciiDigit(layer[0]) => $"{layer}/{folder}",
+        [var folder, _, ..] => folder,
+        _ => "",
+    };
 
     private static IEnumerable<string> FindFiles(string project) => Directory.EnumerateFiles(project, "*.cs", SearchOption.AllDirectories)
         .Where(path => Path.GetRelativePath(project, path).Split(Path.DirectorySeparatorChar)[0] is not ("bin" or "obj"));

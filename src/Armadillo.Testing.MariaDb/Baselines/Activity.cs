@@ -2,7 +2,7 @@ using System.Globalization;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>
 /// The server's counters of statements and of written rows at one moment. Unlike with the binary log, no session can turn them off.

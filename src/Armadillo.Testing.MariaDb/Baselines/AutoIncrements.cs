@@ -1,7 +1,7 @@
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>The <c>AUTO_INCREMENT</c> counters at the baseline.</summary>
 internal sealed class AutoIncrements(Dictionary<TableName, string> values)

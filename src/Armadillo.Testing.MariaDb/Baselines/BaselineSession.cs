@@ -2,7 +2,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>The connection of the reset. It stays open between tests, so a test that changes the password cannot lock it out.</summary>
 internal sealed class BaselineSession(ServerContext server) : IAsyncDisposable

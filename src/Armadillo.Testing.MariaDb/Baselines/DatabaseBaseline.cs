@@ -5,7 +5,7 @@ using Armadillo.Testing.MariaDb.Ownership;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>
 /// Resets the main database on a server that others run. The server's counters include their work, so all its definitions and tables are

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>
 /// The definitions of the databases that a session covers, and of their tables, sequences, views and triggers. Routines, events and

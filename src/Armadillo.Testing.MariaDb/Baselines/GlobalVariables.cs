@@ -1,7 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.MariaDb.Sql;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>The values of the global variables that a client can set.</summary>
 internal sealed class GlobalVariables

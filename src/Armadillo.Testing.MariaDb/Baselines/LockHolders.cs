@@ -3,7 +3,7 @@ using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 using MySqlConnector;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>Finds the connections on which a test has left an open transaction, <c>LOCK TABLES</c> or <c>GET_LOCK</c>.</summary>
 /// <param name="isTestConnection">Whether a client port belongs to the tests; <see langword="null"/> when that is unknown.</param>

@@ -1,6 +1,6 @@
 using MySqlConnector;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>
 /// Repeats what found a lock taken. The reset never waits in the server: a session that does not wait cannot be part of a deadlock, in

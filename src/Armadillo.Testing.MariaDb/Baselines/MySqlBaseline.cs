@@ -3,7 +3,7 @@ using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>
 /// Resets a MySQL server. It does not count the writes to each table reliably, so all definitions and tables are compared after each test.

@@ -2,7 +2,7 @@ using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>The databases that a session covers, as they are at the baseline.</summary>
 internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, Definitions Definitions)

@@ -3,7 +3,7 @@ using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 using MySqlConnector;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>The rows of all tables at the baseline. Puts them back so that other connections see all of that or nothing.</summary>
 internal sealed class SavedRows(

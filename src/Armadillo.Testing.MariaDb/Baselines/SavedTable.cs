@@ -3,7 +3,7 @@ using System.Text;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>The rows of one table or sequence at the baseline.</summary>
 internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, string? whyNotWritable)

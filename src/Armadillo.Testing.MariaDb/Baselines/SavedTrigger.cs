@@ -2,7 +2,7 @@ using System.Text;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>A trigger that the reset would fire. MariaDB cannot disable one, so it is dropped while its table is locked.</summary>
 /// <param name="Table">Its table.</param>

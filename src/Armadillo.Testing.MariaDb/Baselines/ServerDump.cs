@@ -4,7 +4,7 @@ using Armadillo.Testing.MariaDb.Clients;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Tables;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>The state of a server as its dump tool and client print it. Of an existing server, only the main database.</summary>
 internal static partial class ServerDump

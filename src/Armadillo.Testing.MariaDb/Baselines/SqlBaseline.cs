@@ -2,7 +2,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 
-namespace Armadillo.Testing.MariaDb.Reset;
+namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>What the resets of MariaDB, of MySQL and of a database on an existing server have in common.</summary>
 internal abstract class SqlBaseline(Topology topology, ServerContext server, TimeProvider time)

@@ -1,8 +1,8 @@
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Baselines;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Copies;
 using Armadillo.Testing.MariaDb.Idle;
-using Armadillo.Testing.MariaDb.Reset;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Wire;
 

@@ -1,13 +1,11 @@
-using System.Collections.Immutable;
-using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Baselines;
 using Armadillo.Testing.MariaDb.Clients;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Copies;
 using Armadillo.Testing.MariaDb.Existing;
 using Armadillo.Testing.MariaDb.Launch;
 using Armadillo.Testing.MariaDb.Ownership;
-using Armadillo.Testing.MariaDb.Reset;
 using Microsoft.Extensions.DependencyInjection;
 
 [assembly: UpCommand<Armadillo.Testing.MariaDb.MariaDbSpec>("mariadb")]
@@ -20,7 +18,7 @@ public sealed record MariaDbSpec : ITopologySpec
     private const string DefaultName = "app";
 
     [FingerprintIgnore]
-    private ImmutableHashSet<string> _assignedProperties = [];
+    private PropertyAssignments _assigned;
 
     /// <summary>Name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>mariadb</c>.</summary>
     public string Name { get; init; } = "mariadb";
@@ -29,61 +27,61 @@ public sealed record MariaDbSpec : ITopologySpec
     public IReadOnlyList<MariaDbMigration> Migrations { get; init; } = [];
 
     /// <summary>Name of the main database. Default: <c>app</c>; a unique name on an <see cref="ExistingServer"/>.</summary>
-    public string? Database { get; init => field = Assign(value); }
+    public string? Database { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// The user of tests and applications. Default: <c>root</c>, or <c>app</c> when <see cref="Superuser"/> is off; a unique name on an
     /// <see cref="ExistingServer"/>.
     /// </summary>
-    public string? User { get; init => field = Assign(value); }
+    public string? User { get; init => field = _assigned.Add(value); }
 
     /// <summary>The password of <see cref="User"/>. Default: a random one.</summary>
-    public string? Password { get; init => field = Assign(value); }
+    public string? Password { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Whether <see cref="User"/> has all global privileges, and not only those on the main database and the test databases. Default: only
     /// <c>root</c> has them. On an <see cref="ExistingServer"/>, it gets them after the migrations.
     /// </summary>
-    public bool? Superuser { get; init => field = Assign(value); }
+    public bool? Superuser { get; init => field = _assigned.Add(value); }
 
     /// <summary>Runs the server from an image, for example <c>mariadb:11</c> or <c>mysql:8.4</c>. Default: the installed program.</summary>
-    public string? Image { get; init => field = Assign(value); }
+    public string? Image { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Path or name of <c>mariadbd</c> or MySQL's <c>mysqld</c>; with <see cref="Image"/>, in the image. Client programs are looked for
     /// beside it first. Default: <c>mariadbd</c>; in an image that lacks it, <c>mysqld</c>.
     /// </summary>
-    public string? Executable { get; init => field = Assign(value); }
+    public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Uses a server that others run, instead of <see cref="Image"/> or <see cref="Executable"/>: an administrator's connection string,
     /// or <c>mysql://user:password@host:port</c>. The library creates databases and a user there, and removes them. Default: none.
     /// </summary>
-    public string? ExistingServer { get; init => field = Assign(value); }
+    public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Options of the server without dashes, for example <c>sql_mode</c>. They override those of this library. Default: none.
     /// </summary>
-    public IReadOnlyDictionary<string, string> Settings { get; init => field = Assign(value); } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> Settings { get; init => field = _assigned.Add(value); } = new Dictionary<string, string>();
 
     /// <summary>More options of the server, for example <c>--sql-mode=ANSI</c>. Default: none.</summary>
-    public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
+    public IReadOnlyList<string> Arguments { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
     /// Tables and sequences that the reset leaves alone, for example <c>qrtz_*</c>, or <c>jobs.*</c> for a whole database. An asterisk
     /// stands for any text. Waits for an idle system ignore them too. Default: none.
     /// </summary>
     [ListSetting]
-    public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
+    public IReadOnlyList<string> ExcludeFromReset { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
     /// Whether the reset empties new tables and keeps them, with new views, for an application that creates its schema at first use.
     /// Default: no; a change of the schema takes the slow path, which removes them.
     /// </summary>
-    public bool KeepNewObjects { get; init => field = Assign(value); }
+    public bool KeepNewObjects { get; init => field = _assigned.Add(value); }
 
     /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
-    public TimeSpan StartTimeout { get; init => field = Assign(value); } = TimeSpan.FromSeconds(60);
+    public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
 
     /// <summary>
     /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
@@ -140,7 +138,7 @@ public sealed record MariaDbSpec : ITopologySpec
 
     static bool ITopologySpec.SharesEqualServers => true;
 
-    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
+    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assigned.Names;
 
     IReadOnlyList<string> ITopologySpec.FindInputFiles() => [.. Migrations.SelectMany(migration => migration.FindInputFiles()).Distinct()];
 
@@ -196,10 +194,4 @@ public sealed record MariaDbSpec : ITopologySpec
         IsSuperuser = Superuser == true,
         Executable = Executable,
     };
-
-    private T Assign<T>(T value, [CallerMemberName] string property = "")
-    {
-        _assignedProperties = _assignedProperties.Add(property);
-        return value;
-    }
 }

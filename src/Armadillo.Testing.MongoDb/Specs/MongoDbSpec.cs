@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MongoDb.Baselines;
 using Armadillo.Testing.MongoDb.Idle;
@@ -16,38 +14,38 @@ namespace Armadillo.Testing.MongoDb;
 public sealed record MongoDbSpec : ITopologySpec
 {
     [FingerprintIgnore]
-    private ImmutableHashSet<string> _assignedProperties = [];
+    private PropertyAssignments _assigned;
 
     /// <summary>Name of the first member; the others get the suffixes <c>-2</c>, <c>-3</c> and so on. Default: <c>mongodb</c>.</summary>
     public string Name { get; init; } = "mongodb";
 
     /// <summary>Runs the servers from an image, for example <c>mongo:8</c>. Default: none.</summary>
-    public string? Image { get; init => field = Assign(value); }
+    public string? Image { get; init => field = _assigned.Add(value); }
 
     /// <summary>The executable: a path, or a name on PATH. Default: <c>mongod</c>.</summary>
-    public string? Executable { get; init => field = Assign(value); }
+    public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>Number of members, 1 to 7. A single server is a replica set, too, so that it has transactions. Default: 1.</summary>
-    public int Members { get; init => field = Assign(value); } = 1;
+    public int Members { get; init => field = _assigned.Add(value); } = 1;
 
     /// <summary>The database of the connection string. Default: <c>test</c>.</summary>
-    public string Database { get; init => field = Assign(value); } = "test";
+    public string Database { get; init => field = _assigned.Add(value); } = "test";
 
     /// <summary>Server parameters, as for <c>--setParameter</c>. They override those of this library. Default: none.</summary>
-    public IReadOnlyDictionary<string, string> Settings { get; init => field = Assign(value); } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> Settings { get; init => field = _assigned.Add(value); } = new Dictionary<string, string>();
 
     /// <summary>More arguments of each server. Default: none.</summary>
-    public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
+    public IReadOnlyList<string> Arguments { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
     /// Collections that the reset leaves alone, for example <c>locks</c>, or <c>hangfire.*</c> for a whole database.
     /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
     /// </summary>
     [ListSetting]
-    public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
+    public IReadOnlyList<string> ExcludeFromReset { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
-    public TimeSpan StartTimeout { get; init => field = Assign(value); } = TimeSpan.FromSeconds(60);
+    public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
 
     /// <summary>
     /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
@@ -67,7 +65,7 @@ public sealed record MongoDbSpec : ITopologySpec
 
     static bool ITopologySpec.SharesEqualServers => true;
 
-    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
+    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assigned.Names;
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<MongoDbSpec, MongoDbServer>(static (topology, spec) => new MongoDbServer(
@@ -85,10 +83,4 @@ public sealed record MongoDbSpec : ITopologySpec
         .WithBundleSection("MongoDB members", static server => server.Instance, static (server, token) => server.DescribeAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<MongoDbSpec>("MongoDb");
-
-    private T Assign<T>(T value, [CallerMemberName] string property = "")
-    {
-        _assignedProperties = _assignedProperties.Add(property);
-        return value;
-    }
 }

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Programs;
@@ -15,7 +13,7 @@ namespace Armadillo.Testing.Postgres;
 public sealed record PostgresSpec : ITopologySpec
 {
     [FingerprintIgnore]
-    private ImmutableHashSet<string> _assignedProperties = [];
+    private PropertyAssignments _assigned;
 
     /// <summary>Name of the server, in a <see cref="SystemSpec"/> also for the other servers. PgBouncer's is <c>NAME-pgbouncer</c>. Default: <c>postgres</c>, with PgBouncer as <c>pgbouncer</c>.</summary>
     public string Name { get; init; } = PostgresTopologyBuilder.Role;
@@ -27,48 +25,48 @@ public sealed record PostgresSpec : ITopologySpec
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
     /// <summary>Name of the main database, which applications use. Default: <c>test_1</c>; on an existing server, a unique name.</summary>
-    public string? Database { get; init => field = Assign(value); }
+    public string? Database { get; init => field = _assigned.Add(value); }
 
     /// <summary>Name of the user that owns all databases of tests. Default: <c>tester</c>; on an existing server, a unique name.</summary>
-    public string? User { get; init => field = Assign(value); }
+    public string? User { get; init => field = _assigned.Add(value); }
 
     /// <summary>Password of that user. Default: a random one.</summary>
-    public string? Password { get; init => field = Assign(value); }
+    public string? Password { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Whether that user is a superuser in tests, as Respawn and <c>CREATE ROLE</c> need. In migrations it always is, and so is a
     /// user named <c>postgres</c>. Default: no.
     /// </summary>
-    public bool Superuser { get; init => field = Assign(value); }
+    public bool Superuser { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Uses a server that already runs, such as a service container in CI, instead of <see cref="Image"/> or an installed one: the
     /// connection string or the URL of a superuser. The library creates a user and databases there, and removes them. Default: none.
     /// </summary>
-    public string? ExistingServer { get; init => field = Assign(value); }
+    public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// The server's executable: a path, or a name on PATH. Its directory is the <see cref="ProgramDirectory"/>. Default: none.
     /// </summary>
-    public string? Executable { get; init => field = Assign(value); }
+    public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>Major version, 15 or later. Default: the newest that is installed.</summary>
-    public int? Version { get; init => field = Assign(value); }
+    public int? Version { get; init => field = _assigned.Add(value); }
 
     /// <summary>Directory of the programs <c>postgres</c> and <c>initdb</c>. Default: found on PATH and where distributions install them.</summary>
-    public string? ProgramDirectory { get; init => field = Assign(value); }
+    public string? ProgramDirectory { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Runs the server from an image, for example <c>postgres:17</c>, so that nothing needs to be installed. Needs the package
     /// Armadillo.Testing.Containers and Docker or Podman. Default: none.
     /// </summary>
-    public string? Image { get; init => field = Assign(value); }
+    public string? Image { get; init => field = _assigned.Add(value); }
 
     /// <summary>Runs PgBouncer from an image, for example <c>edoburu/pgbouncer</c>. Default: the installed one.</summary>
-    public string? PgBouncerImage { get; init => field = Assign(value); }
+    public string? PgBouncerImage { get; init => field = _assigned.Add(value); }
 
     /// <summary>Whether PgBouncer runs in front of the server, in transaction mode. Default: no.</summary>
-    public bool PgBouncer { get; init => field = Assign(value); }
+    public bool PgBouncer { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Settings of PgBouncer, for example <c>pool_mode=session</c>, <c>default_pool_size=5</c> or, from version 1.21 on, <c>max_prepared_statements=100</c>. They
@@ -79,7 +77,7 @@ public sealed record PostgresSpec : ITopologySpec
     /// <summary>
     /// Number of streaming replicas, 0 to 5. They are named <c>NAME-replica-1</c> and so on, and have the same settings. Default: none.
     /// </summary>
-    public int Replicas { get; init => field = Assign(value); }
+    public int Replicas { get; init => field = _assigned.Add(value); }
 
     /// <summary>Server settings, for example <c>max_connections</c>. They override those that this library sets for speed, such as <c>fsync=off</c>.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
@@ -92,22 +90,22 @@ public sealed record PostgresSpec : ITopologySpec
     public string Locale
     {
         get => field ?? (Image is null || ExistingServer is not null ? "C" : "C.UTF-8");
-        init => field = Assign(value);
+        init => field = _assigned.Add(value);
     } = OperatingSystem.IsLinux() ? "C.UTF-8" : null;
 
     /// <summary>
     /// Where prepared data directories are kept for later runs, each about 50 MB; only the last ten remain. Default: <c>armadillo-testing/postgres</c>
     /// in the user's cache directory.
     /// </summary>
-    public string? CacheDirectory { get; init => field = Assign(value); }
+    public string? CacheDirectory { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Whether later runs may use the result of the migrations again. What depends on programs, variables or the time is never kept. Default: yes.
     /// </summary>
-    public bool CacheMigrations { get; init => field = Assign(value); } = true;
+    public bool CacheMigrations { get; init => field = _assigned.Add(value); } = true;
 
     /// <summary>Limit for the whole start, migrations included. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
-    public TimeSpan StartTimeout { get; init => field = Assign(value); } = TimeSpan.FromSeconds(60);
+    public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
 
     /// <summary>
     /// Configures <see cref="PostgresDatabase.DataSource"/> of each database, for example <c>builder => builder.MapEnum&lt;Mood&gt;()</c> or
@@ -123,13 +121,13 @@ public sealed record PostgresSpec : ITopologySpec
     /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
     /// </summary>
     [ListSetting]
-    public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
+    public IReadOnlyList<string> ExcludeFromReset { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
     /// Whether the reset empties new tables and keeps them, with their indexes and functions, for an application that creates its schema
     /// at first use. Default: no; a change of the schema takes the slow path, which removes them.
     /// </summary>
-    public bool KeepNewObjects { get; init => field = Assign(value); }
+    public bool KeepNewObjects { get; init => field = _assigned.Add(value); }
 
     internal bool IsSuperuser => Superuser || User == "postgres";
 
@@ -153,7 +151,7 @@ public sealed record PostgresSpec : ITopologySpec
 
     static bool ITopologySpec.SharesEqualServers => true;
 
-    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
+    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assigned.Names;
 
     IReadOnlyList<string> ITopologySpec.FindInputFiles() => SqlFiles.FindWithDependencies(Migrations.Select(migration => migration.FilePath).OfType<string>().Where(File.Exists));
 
@@ -175,12 +173,6 @@ public sealed record PostgresSpec : ITopologySpec
         return ExistingServer is not null ? PostgresInstallation.FindClients(directory)
             : Image is null ? PostgresInstallation.Find(Version, directory)
             : null;
-    }
-
-    private T Assign<T>(T value, [CallerMemberName] string property = "")
-    {
-        _assignedProperties = _assignedProperties.Add(property);
-        return value;
     }
 
     private IEnumerable<string> FindProblems()

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.RabbitMq.Leases;
+using Armadillo.Testing.RabbitMq.Existing;
 using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq.Baselines;

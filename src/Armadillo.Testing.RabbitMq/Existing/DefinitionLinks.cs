@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Armadillo.Testing.RabbitMq.Leases;
+namespace Armadillo.Testing.RabbitMq.Existing;
 
 /// <summary>Checks the shovels and federation upstreams in definitions. They take messages out of whatever their URIs name.</summary>
 internal static class DefinitionLinks

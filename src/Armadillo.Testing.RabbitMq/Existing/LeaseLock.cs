@@ -1,6 +1,6 @@
 using Armadillo.Testing.RabbitMq.Protocol;
 
-namespace Armadillo.Testing.RabbitMq.Leases;
+namespace Armadillo.Testing.RabbitMq.Existing;
 
 /// <summary>
 /// Tells a lease in use from one whose process has ended. The owner holds an exclusive queue, which the server deletes with its

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.RabbitMq.Protocol;
 
-namespace Armadillo.Testing.RabbitMq.Leases;
+namespace Armadillo.Testing.RabbitMq.Existing;
 
 /// <summary>
 /// The random name of a lease, which marks what it has created: in the description of its virtual hosts, and in a tag of its user. The

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing.RabbitMq.Protocol;
 using Armadillo.Testing.Specs;
 
-namespace Armadillo.Testing.RabbitMq.Leases;
+namespace Armadillo.Testing.RabbitMq.Existing;
 
 /// <summary>What a spec asks of an existing server. Names and the password are null unless the spec has chosen them.</summary>
 internal sealed class LeaseRequest

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.RabbitMq.Leases;
+using Armadillo.Testing.RabbitMq.Existing;
 using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.RabbitMq.Leases;
+using Armadillo.Testing.RabbitMq.Existing;
 using Armadillo.Testing.RabbitMq.Protocol;
 using Armadillo.Testing.RabbitMq.Wire;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Runtime.CompilerServices;
 using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.RabbitMq.Baselines;
@@ -15,61 +13,61 @@ namespace Armadillo.Testing.RabbitMq;
 public sealed record RabbitMqSpec : ITopologySpec
 {
     [FingerprintIgnore]
-    private ImmutableHashSet<string> _assignedProperties = [];
+    private PropertyAssignments _assigned;
 
     /// <summary>Name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>rabbitmq</c>.</summary>
     public string Name { get; init; } = "rabbitmq";
 
     /// <summary>Runs the server from an image, for example <c>rabbitmq:4-management</c>. Default: none.</summary>
-    public string? Image { get; init => field = Assign(value); }
+    public string? Image { get; init => field = _assigned.Add(value); }
 
     /// <summary>The executable: a path, or a name on PATH. Default: the first <c>rabbitmq-server</c> on PATH, else Debian's.</summary>
-    public string? Executable { get; init => field = Assign(value); }
+    public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Uses a server that others run: <c>amqp://user:password@host:port</c> of an administrator, with <c>?management=PORT_OR_URL</c> unless
     /// the management API is on port 15672. Tests get a new user and new virtual hosts there. It wins over <see cref="Image"/> and
     /// <see cref="Executable"/>. Default: none.
     /// </summary>
-    public string? ExistingServer { get; init => field = Assign(value); }
+    public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>The user of connection strings, without a colon. Default: <c>guest</c>; on an existing server a unique name.</summary>
-    public string? User { get; init => field = Assign(value); }
+    public string? User { get; init => field = _assigned.Add(value); }
 
     /// <summary>The password of <see cref="User"/>. Default: a random one.</summary>
-    public string? Password { get; init => field = Assign(value); }
+    public string? Password { get; init => field = _assigned.Add(value); }
 
     /// <summary>The virtual host of the server's connection string. Default: <c>/</c>; on an existing server a unique name.</summary>
-    public string? VirtualHost { get; init => field = Assign(value); }
+    public string? VirtualHost { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Plugins to enable besides <c>rabbitmq_management</c>, for example <c>rabbitmq_consistent_hash_exchange</c>. Those that listen get
     /// free ports. Default: none.
     /// </summary>
     [ListSetting]
-    public IReadOnlyList<string> Plugins { get; init => field = Assign(value); } = [];
+    public IReadOnlyList<string> Plugins { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
     /// A JSON file with exported definitions, or a directory of such files, which the server imports at its start. A relative path starts
     /// at the directory of the test assembly. Default: none.
     /// </summary>
-    public string? DefinitionsFile { get; init => field = Assign(value); }
+    public string? DefinitionsFile { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Lines of <c>rabbitmq.conf</c>, for example <c>consumer_timeout = 60000</c>. They override those of this library. Default: none.
     /// </summary>
     [ListSetting]
-    public IReadOnlyList<string> Settings { get; init => field = Assign(value); } = [];
+    public IReadOnlyList<string> Settings { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
     /// Queues and exchanges that the reset leaves alone, for example <c>scheduler*</c>.
     /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
     /// </summary>
     [ListSetting]
-    public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
+    public IReadOnlyList<string> ExcludeFromReset { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
-    public TimeSpan StartTimeout { get; init => field = Assign(value); } = TimeSpan.FromSeconds(60);
+    public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
 
     /// <summary>
     /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
@@ -92,7 +90,7 @@ public sealed record RabbitMqSpec : ITopologySpec
 
     static bool ITopologySpec.SharesEqualServers => true;
 
-    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
+    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assigned.Names;
 
     IReadOnlyList<string> ITopologySpec.FindInputFiles() => DefinitionFiles.Find(new RabbitMqSettings(this).DefinitionsPath);
 
@@ -115,11 +113,5 @@ public sealed record RabbitMqSpec : ITopologySpec
     {
         builder.Append("Name = ").Append(Name).Append(", Image = ").Append(Image).Append(", Executable = ").Append(Executable);
         return true;
-    }
-
-    private T Assign<T>(T value, [CallerMemberName] string property = "")
-    {
-        _assignedProperties = _assignedProperties.Add(property);
-        return value;
     }
 }

@@ -1,6 +1,6 @@
 using System.Text;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.Redis.Leases;
+using Armadillo.Testing.Redis.Existing;
 using Armadillo.Testing.Redis.Protocol;
 
 namespace Armadillo.Testing.Redis.Baselines;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using Armadillo.Testing.Redis.Protocol;
 
-namespace Armadillo.Testing.Redis.Leases;
+namespace Armadillo.Testing.Redis.Existing;
 
 /// <summary>
 /// A numbered database of an existing server that was empty, and that neither another test process nor an application uses. The claim is

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Armadillo.Testing.Redis.Protocol;
 
-namespace Armadillo.Testing.Redis.Leases;
+namespace Armadillo.Testing.Redis.Existing;
 
 /// <summary>
 /// Finds the clients of others on an existing server. Redis does not record who wrote a key, and an empty database may be the idle job

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Specs;
 
-namespace Armadillo.Testing.Redis.Leases;
+namespace Armadillo.Testing.Redis.Existing;
 
 /// <summary>
 /// The databases that one topology uses on an existing server. Database 0 is never among them, because every client that names none

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Armadillo.Testing.Redis.Protocol;
 
-namespace Armadillo.Testing.Redis.Leases;
+namespace Armadillo.Testing.Redis.Existing;
 
 /// <summary>
 /// The ACL users that test runs create on an existing server, so that their clients can be told from those of others. Each is a copy of

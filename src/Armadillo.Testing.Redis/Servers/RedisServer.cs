@@ -1,5 +1,5 @@
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.Redis.Leases;
+using Armadillo.Testing.Redis.Existing;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Redis.Replication;
 

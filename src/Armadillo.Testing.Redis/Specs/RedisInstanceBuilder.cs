@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.Redis.Leases;
+using Armadillo.Testing.Redis.Existing;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Redis.Replication;
 using Armadillo.Testing.Redis.Wire;

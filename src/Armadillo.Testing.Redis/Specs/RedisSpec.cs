@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Runtime.CompilerServices;
 using System.Text;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Baselines;
@@ -15,7 +13,7 @@ namespace Armadillo.Testing.Redis;
 public sealed record RedisSpec : ITopologySpec
 {
     [FingerprintIgnore]
-    private ImmutableHashSet<string> _assignedProperties = [];
+    private PropertyAssignments _assigned;
 
     /// <summary>Name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>redis</c>.</summary>
     public string Name { get; init; } = "redis";
@@ -24,47 +22,47 @@ public sealed record RedisSpec : ITopologySpec
     /// Runs the server from an image, for example <c>redis:8</c> or <c>valkey/valkey:8</c>, with the modules that the official images load.
     /// Default: none.
     /// </summary>
-    public string? Image { get; init => field = Assign(value); }
+    public string? Image { get; init => field = _assigned.Add(value); }
 
     /// <summary>The executable: a path, or a name on PATH, for example <c>valkey-server</c>. Default: <c>redis-server</c>.</summary>
-    public string? Executable { get; init => field = Assign(value); }
+    public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Uses a server that others run: <c>redis://[user:password@]host:port</c>, or a connection string of StackExchange.Redis. Only empty
     /// databases are used there. It wins over <see cref="Image"/> and <see cref="Executable"/>. Default: none.
     /// </summary>
-    public string? ExistingServer { get; init => field = Assign(value); }
+    public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>The password that clients need; connection strings have it. It cannot contain a comma. Default: none.</summary>
-    public string? Password { get; init => field = Assign(value); }
+    public string? Password { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Directives of <c>redis.conf</c> with their values as written there, for example <c>maxmemory-policy</c> and <c>allkeys-lru</c>. They
     /// override those of this library. Default: none.
     /// </summary>
-    public IReadOnlyDictionary<string, string> Settings { get; init => field = Assign(value); } = new Dictionary<string, string>();
+    public IReadOnlyDictionary<string, string> Settings { get; init => field = _assigned.Add(value); } = new Dictionary<string, string>();
 
     /// <summary>
     /// More arguments of the server, which override <see cref="Settings"/> and may contain placeholders. <c>--requirepass secret</c> as two
     /// is the same as <see cref="Password"/>. Default: none.
     /// </summary>
-    public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
+    public IReadOnlyList<string> Arguments { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
     /// Makes it a replica of the server with this name in the same <see cref="SystemSpec"/>, whose password it gets. It is ready when it
     /// has the data of that server. Default: none.
     /// </summary>
-    public string? ReplicaOf { get; init => field = Assign(value); }
+    public string? ReplicaOf { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Keys that the reset leaves alone, for example <c>hangfire:*</c>.
     /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
     /// </summary>
     [ListSetting]
-    public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
+    public IReadOnlyList<string> ExcludeFromReset { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
-    public TimeSpan StartTimeout { get; init => field = Assign(value); } = TimeSpan.FromSeconds(60);
+    public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
 
     /// <summary>
     /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
@@ -87,7 +85,7 @@ public sealed record RedisSpec : ITopologySpec
 
     static bool ITopologySpec.SharesEqualServers => true;
 
-    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assignedProperties;
+    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assigned.Names;
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<RedisSpec, RedisServer>(static (provider, topology, spec) => new RedisServer(
@@ -109,11 +107,5 @@ public sealed record RedisSpec : ITopologySpec
     {
         builder.Append("Name = ").Append(Name).Append(", Image = ").Append(Image).Append(", Executable = ").Append(Executable);
         return true;
-    }
-
-    private T Assign<T>(T value, [CallerMemberName] string property = "")
-    {
-        _assignedProperties = _assignedProperties.Add(property);
-        return value;
     }
 }

@@ -17,7 +17,7 @@ set -- "${selection[@]}"
 
 command -v dotnet >/dev/null || fail "dotnet was not found. Install the .NET SDK that global.json names and put it on PATH."
 
-# C# files that are older than this commit keep their wide lines.
+# Wide lines that are older than this commit may stay.
 scripts/check-line-width.sh 28be43793502e3576276863f03003c4d0f030e3b || fail "Wrap these lines."
 
 # program:package of every server and tool that tests start

@@ -39,7 +39,8 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
     }
 
     /// <inheritdoc/>
-    public async Task<bool> CanKeepContainersAsync() => (await ConnectAsync().ConfigureAwait(false)).HasNetworkOfThisMachine && _guard is not null;
+    public async Task<bool> CanKeepContainersAsync() =>
+        (await ConnectAsync().ConfigureAwait(false)).HasNetworkOfThisMachine && _guard is not null;
 
     /// <inheritdoc/>
     public async Task<IContainerLauncher> CreateLauncherAsync(string topology, StandbyContainers? running = null)
@@ -171,7 +172,8 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
             if (HostPlatform.IsLinux && _processLauncher is LinuxProcessLauncher launcher && await address.ResolveAsync().ConfigureAwait(false) is { } socket)
             {
                 var guard = new ContainerGuard(launcher, socket, apiVersion is null ? "" : $"/v{apiVersion}");
-                connection = new EngineConnection(client, address, version, information, hostAccess, HostLabels.Create(await guard.GetGuardianAsync().ConfigureAwait(false)));
+                connection = new EngineConnection(client, address, version, information, hostAccess, HostLabels.Create(
+                    await guard.GetGuardianAsync().ConfigureAwait(false)));
                 await guard.AddAsync(connection.ConnectionLabel).ConfigureAwait(false);
                 _guard = guard;
             }

@@ -29,7 +29,8 @@ public sealed class RabbitMqApplicationTests
 
         var message = await channel.BasicGetAsync("errors", autoAck: false);
         var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => system.WaitUntilIdleAsync(TimeSpan.FromSeconds(1)));
-        Assert.Contains("queue 'errors' in virtual host '/' has messages that are not acknowledged", error.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "queue 'errors' in virtual host '/' has messages that are not acknowledged", error.Message, StringComparison.Ordinal);
         await channel.BasicAckAsync(message!.DeliveryTag, multiple: false);
 
         // Without an application, nobody remembers the queue.

@@ -10,7 +10,10 @@ public sealed class PostgresImageTests : ContainerTest
 {
     private const string Image = "armadillo-tests/postgres:15";
 
-    /// <summary>The parts of the official entry point that matter: it fills an empty directory, and starts the server once without a port. After the immediate stop, the next start has much to do before it takes clients.</summary>
+    /// <summary>
+    /// The parts of the official entry point that matter: it fills an empty directory, and starts the server once without a port. After the
+    /// immediate stop, the next start has much to do before it takes clients.
+    /// </summary>
     private const string EntryPoint = """
         #!/bin/bash
         set -e
@@ -19,7 +22,8 @@ public sealed class PostgresImageTests : ContainerTest
         if [ "$1" = postgres ] && [ ! -s "$PGDATA/PG_VERSION" ]; then
           initdb --username=postgres --pwfile=<(echo "$POSTGRES_PASSWORD") -D "$PGDATA" $POSTGRES_INITDB_ARGS
           pg_ctl -D "$PGDATA" -o "$(printf '%q ' "${@:2}" -c listen_addresses='' -p 5432)" -w start
-          psql -v ON_ERROR_STOP=1 --username postgres --no-password --no-psqlrc -c 'CREATE TABLE numbers (n int)' -c 'INSERT INTO numbers SELECT generate_series(1, 2000000)' -c 'DROP TABLE numbers'
+          psql -v ON_ERROR_STOP=1 --username postgres --no-password --no-psqlrc -c 'CREATE TABLE numbers (n int)' \
+            -c 'INSERT INTO numbers SELECT generate_series(1, 2000000)' -c 'DROP TABLE numbers'
           pg_ctl -D "$PGDATA" -m immediate -w stop
         fi
         exec "$@"
@@ -29,7 +33,8 @@ public sealed class PostgresImageTests : ContainerTest
     private const string CopyPrograms = """
         copy() { for file; do directory=$(realpath "$(dirname "$file")"); mkdir -p "root$directory"; cp -L "$file" "root$directory/"; done; }
         server=$(ls -d /usr/lib/postgresql/*/bin | tail -1)
-        programs="$(ls $server/postgres $server/initdb $server/pg_ctl $server/psql $server/pg_dump* $server/pg_restore) $(command -v pgbouncer || echo /usr/sbin/pgbouncer) /bin/bash /bin/sh /bin/sleep"
+        programs="$(ls $server/postgres $server/initdb $server/pg_ctl $server/psql $server/pg_dump* $server/pg_restore)"
+        programs="$programs $(command -v pgbouncer || echo /usr/sbin/pgbouncer) /bin/bash /bin/sh /bin/sleep"
         programs="$programs $server/pg_basebackup /bin/chmod"
         modules=$(ls ${server%bin}lib/*.so | grep -v llvmjit)
         copy $programs $modules $(ldd $programs $modules | grep -o '/[^ :]*\.so[^ :]*' | sort -u)
@@ -48,7 +53,9 @@ public sealed class PostgresImageTests : ContainerTest
     [Needs("container-engine")]
     public Task Databases_snapshots_and_backups_work_as_with_an_installed_server() => TestServerAsync(static _ => { }, usesCache: true);
 
-    /// <summary>As on Windows, the engine has other paths, and can access neither the files nor the loopback address of the tests.</summary>
+    /// <summary>
+    /// As on Windows, the engine has other paths, and can access neither the files nor the loopback address of the tests.
+    /// </summary>
     [Fact]
     [Needs("container-engine")]
     public async Task Databases_and_backups_work_with_a_remote_engine()

@@ -7,7 +7,8 @@ namespace Armadillo.Testing.RabbitMq.Tests;
 public sealed class Queues : TopologyFixture<RabbitMqSpec>
 {
     /// <summary>Applications often expect a user of their own.</summary>
-    protected override RabbitMqSpec Configure(RabbitMqSpec spec) => spec with { Settings = ["default_user = shop", "default_pass=top/secret", "default_vhost = orders"] };
+    protected override RabbitMqSpec Configure(RabbitMqSpec spec) =>
+        spec with { Settings = ["default_user = shop", "default_pass=top/secret", "default_vhost = orders"] };
 }
 
 /// <summary>Tests that ask only for a virtual host of their own run in parallel.</summary>

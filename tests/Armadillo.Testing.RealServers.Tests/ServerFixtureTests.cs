@@ -30,7 +30,8 @@ public sealed class ServerFixtureTests : ServerTest
     [Needs("nginx")]
     public async Task Placeholders_in_files_are_replaced_by_port_and_directories()
     {
-        await using var nginx = await Starter.StartAsync(new ServerSpec(Prerequisites.Find("nginx")!, "-p", "{directory}", "-c", "nginx.conf", "-e", "stderr")
+        await using var nginx =
+            await Starter.StartAsync(new ServerSpec(Prerequisites.Find("nginx")!, "-p", "{directory}", "-c", "nginx.conf", "-e", "stderr")
         {
             Files = new Dictionary<string, string>
             {

@@ -3,6 +3,7 @@ using Armadillo.Testing.Commands;
 namespace TestRunner.Tests;
 
 /// <summary>Runs <c>scripts/check-line-width.sh</c> in a repository whose only commit has a file with a wide line.</summary>
+[Needs("git")]
 public sealed class LineWidthTests : IAsyncLifetime
 {
     private readonly Shell _shell = new(Directory.CreateTempSubdirectory("line-width-").FullName);
@@ -33,16 +34,17 @@ public sealed class LineWidthTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_wide_line_in_a_new_file_is_named_whether_or_not_the_file_is_tracked()
+    public async Task A_wide_line_that_is_new_or_changed_is_named_whether_or_not_the_file_is_tracked()
     {
         await WriteAsync("Added.cs", $"short\n{new string('a', 141)}\n");
         await _shell.CheckAsync("git", "add", ".");
+        await WriteAsync("Old.cs", new string('c', 200));
         await WriteAsync("Not tracked.cs", new string('u', 141));
 
         var result = await CheckWidthAsync();
 
         Assert.Equal(1, result.ExitCode);
-        Assert.Equal(["Lines wider than 140 columns in new files:", "Added.cs:2", "Not tracked.cs:1"], result.Lines);
+        Assert.Equal(["Added.cs:2", "Not tracked.cs:1", "Old.cs:1"], result.Lines.Skip(1).Order(StringComparer.Ordinal));
     }
 
     private Task WriteAsync(string name, string text) => File.WriteAllTextAsync(Path.Combine(_shell.Directory, name), text);

@@ -42,7 +42,9 @@ public sealed partial class ArangoServer
     /// <summary>Name of the user that every new database has.</summary>
     public string User { get; }
 
-    /// <summary>Password of <see cref="User"/>. Empty, as in a new installation, unless the option <c>database.password</c> sets it.</summary>
+    /// <summary>
+    /// Password of <see cref="User"/>. Empty, as in a new installation, unless the option <c>database.password</c> sets it.
+    /// </summary>
     public string Password { get; }
 
     /// <summary>

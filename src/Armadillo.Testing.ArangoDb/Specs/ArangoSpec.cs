@@ -137,7 +137,8 @@ public abstract record ArangoSpec : ITopologySpec
 
     /// <summary>The user that every new database has, with the password that the options or the environment give it.</summary>
     internal (string Name, string Password) Credentials => Arangod!.Address is not null ? Arangod.Credentials
-        : (Arangod.Credentials.Name, Options.With(GetRoleOptions(EntryPointRole))["database.password"] is [.., var password] ? password : Environment.GetValueOrDefault(PasswordVariable, ""));
+        : (Arangod.Credentials.Name, Options.With(GetRoleOptions(EntryPointRole))["database.password"] is [.., var password] ? password
+            : Environment.GetValueOrDefault(PasswordVariable, ""));
 
     internal TopologySecrets CreateSecrets() => new(Authentication, JwtSecretFile, RotatableJwtSecret)
     {

@@ -91,7 +91,8 @@ internal static class ArangoTopologyBuilder
     public static IEnumerable<KeyValuePair<string, string>> DescribeAccess(
         ArangoSpec spec, ArangoRole role, TopologySecrets secrets, string topologyDirectory) => role switch
         {
-            ArangoRole.SingleServer or ArangoRole.Coordinator when spec.Credentials is var (name, password) => [new("user", name), new("password", password)],
+            ArangoRole.SingleServer or ArangoRole.Coordinator when spec.Credentials is var (name, password) =>
+                [new("user", name), new("password", password)],
             _ when spec is { Authentication: true, JwtSecretFile: null, Arangod.Address: null } =>
                 [new("tokenFile", secrets.GetTokenPath(topologyDirectory))],
             _ => [],

@@ -74,10 +74,12 @@ public sealed partial class ArangoCluster
             var collections = await Agency.ReadAsync(AgencyPath.Plan / "Collections", limit.Token).ConfigureAwait(false);
             if (server.Id is { } id && collections?.ToJsonString().Contains(id, StringComparison.Ordinal) != true)
             {
-                await server.SendAsync(HttpMethod.Delete, "/_admin/shutdown?remove_from_cluster=1", null, limit.Token).ConfigureAwait(false);
+                await server.SendAsync(HttpMethod.Delete, "/_admin/shutdown?remove_from_cluster=1", null, limit.Token)
+                    .ConfigureAwait(false);
             }
         }
-        catch (Exception e) when (e is ArangoRequestException or WaitTimeoutException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (Exception e) when (e is ArangoRequestException or WaitTimeoutException
+            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
             // It is removed later.
         }

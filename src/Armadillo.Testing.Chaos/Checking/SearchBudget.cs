@@ -3,7 +3,9 @@ namespace Armadillo.Testing.Chaos.Checking;
 /// <summary>What one search may use.</summary>
 /// <param name="deadline">When the whole check ends.</param>
 /// <param name="maxBytes">Its memory.</param>
-/// <param name="maxSteps">Its calls of the model and comparisons of nodes. Unlike time, that gives the same result on every machine.</param>
+/// <param name="maxSteps">
+/// Its calls of the model and comparisons of nodes. Unlike time, that gives the same result on every machine.
+/// </param>
 /// <param name="cancellationToken">Cancels the check.</param>
 internal sealed class SearchBudget(Deadline deadline, long maxBytes, long maxSteps, CancellationToken cancellationToken)
 {

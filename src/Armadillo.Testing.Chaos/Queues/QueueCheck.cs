@@ -148,7 +148,8 @@ internal sealed class QueueCheck
         if (_reordered is [var (late, early), ..])
         {
             _problems.Add($"The queue has delivered {ValueText.Count(_reordered.Count, "message")} out of order. For example, "
-                + $"{ValueText.Format(late)} was acknowledged before {ValueText.Format(early)} was published, but they are at the positions "
+                + $"{ValueText.Format(late)} was acknowledged before {ValueText.Format(early)} was published, "
+                + "but they are at the positions "
                 + $"{FindPositions(late)} and {FindPositions(early)} of all deliveries.");
             _evidence.AddRange([_publishes[late], _publishes[early], _firstDeliveries[early].Operation, _firstDeliveries[late].Operation]);
             _affected.AddRange(_reordered.Select(pair => _publishes[pair.Late]));

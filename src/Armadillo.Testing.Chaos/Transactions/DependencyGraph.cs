@@ -110,9 +110,12 @@ internal sealed class DependencyGraph
         // Lists only grow, so a committed append that the longest read lacks comes after all that it has.
         var unseen = list.Appends.Values
             .Where(append => append is { Position: < 0, Previous: null or { Position: >= 0 } } && isCommitted[append.Transaction]).ToList();
-        foreach (var append in order.Length > 0 ? unseen : [])
+        if (order.Length > 0)
         {
-            yield return Follow(order[^1], append);
+            foreach (var append in unseen)
+            {
+                yield return Follow(order[^1], append);
+            }
         }
 
         foreach (var read in list.Reads.Where(read => read.IsExternal))

@@ -246,7 +246,8 @@ internal sealed class SetRun(
         }
 
         reader.FirstUpToDate ??= History[index].Start;
-        reader.UpToDate = new(index, _markers[marker], [.. _acknowledged.Concat(_observed).Where(added => !values.Contains(GetValue(added)))]);
+        reader.UpToDate =
+            new(index, _markers[marker], [.. _acknowledged.Concat(_observed).Where(added => !values.Contains(GetValue(added)))]);
         reader.HasLostValues = reader.UpToDate.Lost.Count > 0 && History[index].Start - reader.FirstUpToDate >= Context.SettleTimeout;
         return reader.UpToDate;
 

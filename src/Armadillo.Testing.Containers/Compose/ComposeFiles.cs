@@ -11,9 +11,12 @@ internal sealed class ComposeFiles
         _reader = reader;
         foreach (var kind in new[] { "secrets", "configs" })
         {
-            foreach (var (name, node, definition) in root.Find(kind) is { } files ? reader.ReadNamedEntries(files, kind) : [])
+            if (root.Find(kind) is { } files)
             {
-                _definitions[$"{kind}/{name}"] = Define(kind, name, node, definition);
+                foreach (var (name, node, definition) in reader.ReadNamedEntries(files, kind))
+                {
+                    _definitions[$"{kind}/{name}"] = Define(kind, name, node, definition);
+                }
             }
         }
     }
@@ -25,12 +28,15 @@ internal sealed class ComposeFiles
         {
             var name = node.Kind == ComposeKind.Mapping ? node.Find("source")?.Text ?? "" : _reader.ReadString(node, $"an item of {kind}");
             var target = node.Find("target")?.Text ?? name;
-            foreach (var (key, keyNode, _) in node.Kind == ComposeKind.Mapping ? _reader.ReadEntries(node, kind) : [])
+            if (node.Kind == ComposeKind.Mapping)
             {
-                // The file keeps its owner and mode, as with Compose, which mounts it too.
-                if (key is not ("source" or "target" or "uid" or "gid" or "mode"))
+                foreach (var (key, keyNode, _) in _reader.ReadEntries(node, kind))
                 {
-                    _reader.AddUnsupportedKey(keyNode, $"{kind} of service '{service}'");
+                    // The file keeps its owner and mode, as with Compose, which mounts it too.
+                    if (key is not ("source" or "target" or "uid" or "gid" or "mode"))
+                    {
+                        _reader.AddUnsupportedKey(keyNode, $"{kind} of service '{service}'");
+                    }
                 }
             }
 

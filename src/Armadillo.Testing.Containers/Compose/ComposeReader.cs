@@ -149,11 +149,14 @@ internal sealed class ComposeReader(ComposeProblems problems, IReadOnlyCollectio
             _ = ReadStrings(node, description);
         }
 
-        foreach (var (name, _, value) in node.IsScalar ? [] : ReadNamedEntries(ComposeMerge.ToMapping(node), description))
+        if (!node.IsScalar)
         {
-            if ((value.IsNull ? getMissingValue(name) : ReadText(value, $"'{name}' of {description}")) is { } text)
+            foreach (var (name, _, value) in ReadNamedEntries(ComposeMerge.ToMapping(node), description))
             {
-                pairs[name] = text;
+                if ((value.IsNull ? getMissingValue(name) : ReadText(value, $"'{name}' of {description}")) is { } text)
+                {
+                    pairs[name] = text;
+                }
             }
         }
 

@@ -280,9 +280,12 @@ internal sealed class ComposeService
 
     private void ReadResources(ComposeNode value)
     {
-        foreach (var (name, node, amount) in value.Find("limits") is { } limits ? _reader.ReadEntries(limits, "limits") : [])
+        if (value.Find("limits") is { } limits)
         {
-            Read(name switch { "memory" => "mem_limit", "cpus" => "cpus", "pids" => "pids_limit", _ => name }, node, amount);
+            foreach (var (name, node, amount) in _reader.ReadEntries(limits, "limits"))
+            {
+                Read(name switch { "memory" => "mem_limit", "cpus" => "cpus", "pids" => "pids_limit", _ => name }, node, amount);
+            }
         }
 
         if (value.Find("reservations")?.Find("devices") is { } devices)

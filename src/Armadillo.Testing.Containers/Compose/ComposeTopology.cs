@@ -66,30 +66,34 @@ internal static class ComposeTopology
     private static Dictionary<string, string> ReadVolumes(ComposeReader reader, ComposeNode root, Dictionary<string, Driver> drivers)
     {
         var volumes = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var (name, _, definition) in root.Find("volumes") is { } content ? reader.ReadNamedEntries(content, "volumes") : [])
+        if (root.Find("volumes") is { } content)
         {
-            volumes[name] = "";
-            var driver = new Driver { Name = "local" };
-            foreach (var (key, keyNode, value) in reader.ReadEntries(definition, $"volume '{name}'"))
+            foreach (var (name, _, definition) in reader.ReadNamedEntries(content, "volumes"))
             {
-                switch (key)
+                volumes[name] = "";
+                var driver = new Driver { Name = "local" };
+                foreach (var (key, keyNode, value) in reader.ReadEntries(definition, $"volume '{name}'"))
                 {
-                    case "name" or "labels" or "external": break;
-                    case "driver" when value.Text is "local" or "default" or "": break;
-                    case "driver" or "driver_opts" when reader.IsIgnored(key) || reader.IsIgnored(value.Text): break;
-                    case "driver": driver.Name = reader.ReadString(value, key); break;
-                    case "driver_opts" when value.Find("device") is { } device && value.Find("o")?.Text.Contains("bind", StringComparison.Ordinal) == true: volumes[name] = reader.ReadPath(device); break;
+                    switch (key)
+                    {
+                        case "name" or "labels" or "external": break;
+                        case "driver" when value.Text is "local" or "default" or "": break;
+                        case "driver" or "driver_opts" when reader.IsIgnored(key) || reader.IsIgnored(value.Text): break;
+                        case "driver": driver.Name = reader.ReadString(value, key); break;
+                        case "driver_opts" when value.Find("device") is { } device && value.Find("o")?.Text.Contains(
+                            "bind", StringComparison.Ordinal) == true: volumes[name] = reader.ReadPath(device); break;
 
-                    // A new volume of the engine is as good as one in memory.
-                    case "driver_opts" when value.IsNull || value.Entries.Count == 0 || value.Find("type")?.Text == "tmpfs": break;
-                    case "driver_opts": driver.Options = reader.ReadLabels(value, key); break;
-                    default: reader.AddUnsupportedKey(keyNode, $"volume '{name}'"); break;
+                        // A new volume of the engine is as good as one in memory.
+                        case "driver_opts" when value.IsNull || value.Entries.Count == 0 || value.Find("type")?.Text == "tmpfs": break;
+                        case "driver_opts": driver.Options = reader.ReadLabels(value, key); break;
+                        default: reader.AddUnsupportedKey(keyNode, $"volume '{name}'"); break;
+                    }
                 }
-            }
 
-            if (driver is not { Name: "local", Options: null })
-            {
-                drivers[name] = driver;
+                if (driver is not { Name: "local", Options: null })
+                {
+                    drivers[name] = driver;
+                }
             }
         }
 

@@ -13,7 +13,8 @@ namespace Armadillo.Testing.Containers.Engines;
 /// <param name="hostAccess">Set when the engine has also started the container in which these tests run.</param>
 /// <param name="labels">The labels of everything that this test host creates, so that it can be found again.</param>
 internal sealed class EngineConnection(
-    DockerClient client, EngineAddress address, VersionResponse version, SystemInfoResponse information, HostAccess? hostAccess, IDictionary<string, string> labels)
+    DockerClient client, EngineAddress address, VersionResponse version, SystemInfoResponse information, HostAccess? hostAccess,
+        IDictionary<string, string> labels)
 {
     private ImmutableList<string> _hiddenPaths = [];
 

@@ -112,7 +112,8 @@ internal static class EngineLocator
             [':', ..] => "tcp://localhost" + text,
             _ => "tcp://" + text,
         };
-        return Uri.TryCreate(address, UriKind.Absolute, out var endpoint) && endpoint.Scheme is "unix" or "tcp" or "http" or "https" or "ssh"
+        return Uri.TryCreate(address, UriKind.Absolute, out var endpoint)
+            && endpoint.Scheme is "unix" or "tcp" or "http" or "https" or "ssh"
             ? new EngineAddress(endpoint, source)
             : throw new ProcessLaunchException(
                 $"The {source} is '{text}', which is not the address of an engine. "

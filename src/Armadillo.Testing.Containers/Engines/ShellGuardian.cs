@@ -14,7 +14,8 @@ internal sealed class ShellGuardian(Process shell) : IDisposable
     private const string ReleaseWord = "release";
 
     /// <summary>
-    /// Looks again for half a minute: a busy engine completes requests seconds after their sender has died. Arguments: the command, the label.
+    /// Looks again for half a minute: a busy engine completes requests seconds after their sender has died. Arguments: the command, the
+    /// label.
     /// Deletes by <see cref="HostLabels.Name"/>, so a resource that has only inherited our labels stays.
     /// </summary>
     private const string PosixScript = """

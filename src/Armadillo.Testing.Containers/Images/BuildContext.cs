@@ -6,7 +6,10 @@ using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Containers.Images;
 
-/// <summary>Packs the directory that an image is built from, without what <c>.dockerignore</c> excludes. A Dockerfile may have rules of its own, in <c>Dockerfile.dockerignore</c> beside it.</summary>
+/// <summary>
+/// Packs the directory that an image is built from, without what <c>.dockerignore</c> excludes. A Dockerfile may have rules of its own, in
+/// <c>Dockerfile.dockerignore</c> beside it.
+/// </summary>
 internal static class BuildContext
 {
     private const string IgnoreFile = ".dockerignore";

@@ -13,7 +13,8 @@ namespace Armadillo.Testing.Containers.Launch;
 /// <param name="topology">Name of the topology.</param>
 /// <param name="time">Clock for exit times and waits.</param>
 /// <param name="running">Containers that run already. The first launches of their instances hand them out. Default: none.</param>
-internal sealed class ContainerLauncher(EngineConnection connection, string topology, TimeProvider time, StandbyContainers? running = null) : IContainerLauncher
+internal sealed class ContainerLauncher(EngineConnection connection, string topology, TimeProvider time, StandbyContainers? running = null)
+    : IContainerLauncher
 {
     /// <summary>Limit for engine requests that the start cannot cancel. Otherwise an engine that hangs would block the test run forever.</summary>
     internal static readonly TimeSpan EngineTimeout = TimeSpan.FromMinutes(5);
@@ -105,7 +106,8 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
     }
 
     /// <summary>Continues with a container that another test host has started. What it printed since that host ended is lost.</summary>
-    private async Task<IServerProcess> TakeOverAsync(ProcessLaunch launch, ContainerNetwork network, string id, CancellationToken cancellationToken)
+    private async Task<IServerProcess> TakeOverAsync(
+        ProcessLaunch launch, ContainerNetwork network, string id, CancellationToken cancellationToken)
     {
         try
         {
@@ -116,7 +118,8 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
                 return new EndedProcess(LinuxSignals.DecodeExit((int)state.ExitCode, time.GetUtcNow()));
             }
 
-            var exitWatcher = ContainerExitWatcher.TryOpen((int)state.Pid, id) ?? throw LaunchErrors.Create(launch, "its process is not visible.");
+            var exitWatcher = ContainerExitWatcher.TryOpen((int)state.Pid, id)
+                ?? throw LaunchErrors.Create(launch, "its process is not visible.");
             var output = await ContainerOutput.AttachAsync(connection.Client, id, launch, cancellationToken).ConfigureAwait(false);
             var attachments = new ContainerAttachments(output, network != ContainerNetwork.Host) { ExitWatcher = exitWatcher };
             var process = new ContainerProcess(connection, id, launch, time, attachments);

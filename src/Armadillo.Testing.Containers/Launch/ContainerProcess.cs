@@ -78,15 +78,18 @@ internal sealed class ContainerProcess : IServerProcess
     {
         try
         {
-            foreach (var command in _launch.Container!.Spec.Settings is EngineSettings settings ? getCommands(settings) : [])
+            if (_launch.Container!.Spec.Settings is EngineSettings settings)
             {
-                var result = await ContainerCommand.RunAsync(_connection, _id, command, cancellationToken).ConfigureAwait(false);
-                if (result.ExitCode != 0)
+                foreach (var command in getCommands(settings))
                 {
-                    var line = string.Join(' ', command.Cmd!);
-                    throw new InvalidOperationException(string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"the command '{line}' in its container failed with exit code {result.ExitCode}: {result.Output.Trim()}"));
+                    var result = await ContainerCommand.RunAsync(_connection, _id, command, cancellationToken).ConfigureAwait(false);
+                    if (result.ExitCode != 0)
+                    {
+                        var line = string.Join(' ', command.Cmd!);
+                        throw new InvalidOperationException(string.Create(
+                            CultureInfo.InvariantCulture,
+                            $"the command '{line}' in its container failed with exit code {result.ExitCode}: {result.Output.Trim()}"));
+                    }
                 }
             }
         }

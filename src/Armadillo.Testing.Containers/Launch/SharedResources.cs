@@ -15,7 +15,8 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
 {
     private readonly string _name = running?.ResourceName ?? ContainerParameters.CreateName(topology);
     private readonly ConcurrentDictionary<string, Lazy<Task>> _volumes =
-        new((running?.Volumes ?? []).Select(source => KeyValuePair.Create(source, new Lazy<Task>(Task.CompletedTask))), StringComparer.Ordinal);
+        new((running?.Volumes ?? [])
+            .Select(source => KeyValuePair.Create(source, new Lazy<Task>(Task.CompletedTask))), StringComparer.Ordinal);
 
     private readonly Lock _lock = new();
     private Task<string>? _network = running is { HasNetwork: true } ? Task.FromResult(running.ResourceName) : null;
@@ -53,7 +54,9 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
     internal static Task DeleteContainerAsync(EngineConnection connection, string id) =>
         DeleteAsync(() => connection.Client.Containers.RemoveContainerAsync(id, new ContainerRemoveParameters { Force = true, RemoveVolumes = true }, CancellationToken.None));
 
-    /// <summary>Creates the volumes among the mounts, unless another container has them already. Podman would create them without labels.</summary>
+    /// <summary>
+    /// Creates the volumes among the mounts, unless another container has them already. Podman would create them without labels.
+    /// </summary>
     internal async Task CreateVolumesAsync(IEnumerable<ContainerMount> mounts, EngineSettings? settings)
     {
         foreach (var source in mounts.Where(IsVolume).Select(mount => mount.Source).Distinct())
@@ -67,7 +70,8 @@ internal sealed class SharedResources(EngineConnection connection, string topolo
                 Driver = driver?.Name!,
                 DriverOpts = driver?.Options!,
             };
-            await _volumes.GetOrAdd(source, _ => new Lazy<Task>(() => connection.Client.Volumes.CreateAsync(parameters))).Value.ConfigureAwait(false);
+            await _volumes.GetOrAdd(source, _ => new Lazy<Task>(() => connection.Client.Volumes.CreateAsync(parameters))).Value
+                .ConfigureAwait(false);
         }
     }
 

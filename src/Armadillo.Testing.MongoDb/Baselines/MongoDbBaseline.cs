@@ -36,7 +36,8 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         await SettleTransactionsAsync(primary, cancellationToken).ConfigureAwait(false);
         try
         {
-            await primary.RunAsync(MongoConnection.Admin, new() { { "fsync", 1 }, { "lock", true } }, cancellationToken).ConfigureAwait(false);
+            await primary.RunAsync(MongoConnection.Admin, new() { { "fsync", 1 }, { "lock", true } }, cancellationToken)
+                .ConfigureAwait(false);
             _data = await StoredData.ReadAsync(server, primary, cancellationToken).ConfigureAwait(false);
             if (server.Members.Count == 1)
             {

@@ -25,7 +25,8 @@ internal sealed class StoredData
     }
 
     /// <summary>The names by which the collections of the baseline can be excluded.</summary>
-    public List<string> Names => [.. _catalog.Collections.Keys.Concat(_catalog.Excluded).SelectMany(name => new[] { name.Name, $"{name}" })];
+    public List<string> Names =>
+        [.. _catalog.Collections.Keys.Concat(_catalog.Excluded).SelectMany(name => new[] { name.Name, $"{name}" })];
 
     /// <summary>The new collections and indexes that are being kept for an application.</summary>
     public List<string> Kept { get; } = [];
@@ -84,7 +85,8 @@ internal sealed class StoredData
                     return $"the test changed the documents of {group.Key}";
                 }
 
-                hasWritten |= await stored.RestoreAsync(primary, group.Select(change => change.Id!), cancellationToken).ConfigureAwait(false);
+                hasWritten |= await stored.RestoreAsync(primary, group.Select(change => change.Id!), cancellationToken)
+                    .ConfigureAwait(false);
             }
 
             _position = position;

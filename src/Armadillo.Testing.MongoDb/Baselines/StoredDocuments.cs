@@ -30,7 +30,8 @@ internal sealed class StoredDocuments(CollectionName name)
         try
         {
             var stored = new StoredDocuments(name);
-            foreach (var document in await primary.ReadAsync(name.Database, new("find", name.Name), cancellationToken).ConfigureAwait(false))
+            foreach (var document in await primary.ReadAsync(name.Database, new("find", name.Name), cancellationToken)
+                .ConfigureAwait(false))
             {
                 stored._documents[GetKey(document["_id"])] = MongoConnection.Serialize(document);
             }

@@ -173,7 +173,8 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
             _schema = extended;
             var added = changed.ExceptBy(_capturedRelations.Select(relation => relation.Id), relation => relation.Id);
             var kept = added.Select(relation => relation.PlainName).Except(_keptObjects).ToList();
-            _keptObjects.AddRange(kept.DefaultIfEmpty($"objects in {changedCatalogs} (change {_keptObjects.Count + 1} of database {name})"));
+            _keptObjects.AddRange(
+                kept.DefaultIfEmpty($"objects in {changedCatalogs} (change {_keptObjects.Count + 1} of database {name})"));
         }
 
         return await _unwritable.FindChangedAsync(connection, changed, cancellationToken).ConfigureAwait(false) switch

@@ -57,7 +57,8 @@ internal static partial class PostgresDump
     }
 
     private static async Task<List<string>> ReadFileAsync(
-        string file, string database, PostgresAccess access, bool isReplica, ResetExclusions exclusions, CancellationToken cancellationToken)
+        string file, string database, PostgresAccess access, bool isReplica, ResetExclusions exclusions,
+            CancellationToken cancellationToken)
     {
         var entries = Parse(await File.ReadAllLinesAsync(file, cancellationToken).ConfigureAwait(false), database).ToList();
         File.Delete(file);

@@ -54,7 +54,9 @@ internal sealed class SystemCatalogs
                 .ToDictionary()
             : [];
 
-    /// <summary>Returns a hash of each row of the catalogs of the connection's database, which shows whether rows were only added.</summary>
+    /// <summary>
+    /// Returns a hash of each row of the catalogs of the connection's database, which shows whether rows were only added.
+    /// </summary>
     public async Task<HashSet<long>> HashRowsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         var parts = _catalogs.Where(catalog => !catalog.IsShared).Select(catalog =>

@@ -64,7 +64,8 @@ internal sealed class ClientPrograms(PostgresInstallation? installation, Instanc
     }
 
     /// <summary>The same, with an exception that names the owner of the database when the program fails.</summary>
-    public async Task RunAsync(string owner, string program, Func<string, string, string[]> getArguments, PostgresDatabase database, string file, bool writesFile, CancellationToken cancellationToken)
+    public async Task RunAsync(string owner, string program, Func<string, string, string[]> getArguments, PostgresDatabase database,
+        string file, bool writesFile, CancellationToken cancellationToken)
     {
         var (exitCode, output) = await RunAsync(program, getArguments, database, file, writesFile, cancellationToken).ConfigureAwait(false);
         if (exitCode != 0)

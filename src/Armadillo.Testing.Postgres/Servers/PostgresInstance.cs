@@ -63,7 +63,14 @@ public sealed class PostgresInstance : PostgresDatabase
     public Task BackUpAsync(string path, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
-        return _server.Programs.RunAsync(InstanceName, "pg_dump", static (file, database) => ["--format=custom", "--no-owner", "--no-privileges", $"--file={file}", $"--dbname={database}"], this, Path.GetFullPath(path), writesFile: true, cancellationToken);
+        return _server.Programs.RunAsync(
+            InstanceName,
+            "pg_dump",
+            static (file, database) => ["--format=custom", "--no-owner", "--no-privileges", $"--file={file}", $"--dbname={database}"],
+            this,
+            Path.GetFullPath(path),
+            writesFile: true,
+            cancellationToken);
     }
 
     /// <summary>Replaces the content of the database with that of a file from <see cref="BackUpAsync"/>.</summary>
@@ -102,7 +109,14 @@ public sealed class PostgresInstance : PostgresDatabase
         try
         {
             var access = new PostgresDatabase(database.Name, role, password, Port, pooledPort: null);
-            await _server.Programs.RunAsync(InstanceName, "pg_restore", static (file, target) => ["--no-owner", "--no-privileges", "--exit-on-error", $"--dbname={target}", file], access, Path.GetFullPath(path), writesFile: false, cancellationToken).ConfigureAwait(false);
+            await _server.Programs.RunAsync(
+                InstanceName,
+                "pg_restore",
+                static (file, target) => ["--no-owner", "--no-privileges", "--exit-on-error", $"--dbname={target}", file],
+                access,
+                Path.GetFullPath(path),
+                writesFile: false,
+                cancellationToken).ConfigureAwait(false);
             await TakeOwnershipAsync(database.Name, role, cancellationToken).ConfigureAwait(false);
             isRestored = true;
         }

@@ -47,7 +47,10 @@ internal static partial class PostgresTopologyBuilder
         ["log_line_prefix"] = "%m [%p] %d ",
     };
 
-    /// <summary>The entry point of an image first starts a temporary server without a port, which logs that it is ready. The next one accepts connections before it serves them.</summary>
+    /// <summary>
+    /// The entry point of an image first starts a temporary server without a port, which logs that it is ready. The next one accepts
+    /// connections before it serves them.
+    /// </summary>
     private static readonly Condition _takesClients = Condition.When("the server takes clients", static async (context, token) =>
     {
         // This database exists before and after the renames of the start.
@@ -152,7 +155,8 @@ internal static partial class PostgresTopologyBuilder
                 await WriteFilesAsync(spec, plan, configuration, password, token).ConfigureAwait(false);
             },
 
-            Readiness = Condition.LogLine("database system is ready to accept connections").Then(spec.Image is null ? Condition.Tcp() : _takesClients),
+            Readiness = Condition.LogLine("database system is ready to accept connections")
+                .Then(spec.Image is null ? Condition.Tcp() : _takesClients),
             StartTimeout = spec.StartTimeout,
             IsImportantLogLine = line => (line.Contains(" FATAL: ", StringComparison.Ordinal) || line.Contains(" PANIC: ", StringComparison.Ordinal)) && !_harmlessLogTexts.Any(text => line.Contains(text, StringComparison.Ordinal)),
             HarmlessLogTexts = _harmlessLogTexts,

@@ -139,9 +139,12 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
     {
         try
         {
-            foreach (var stream in _run == Instance.GetLastRun() ? Streams : [])
+            if (_run == Instance.GetLastRun())
             {
-                await api.DeleteAsync(["queues", stream.VirtualHost, stream.Name], cancellationToken).ConfigureAwait(false);
+                foreach (var stream in Streams)
+                {
+                    await api.DeleteAsync(["queues", stream.VirtualHost, stream.Name], cancellationToken).ConfigureAwait(false);
+                }
             }
 
             return await TryRestoreContentAsync(cancellationToken).ConfigureAwait(false) is null;

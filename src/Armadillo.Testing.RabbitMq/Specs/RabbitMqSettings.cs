@@ -77,10 +77,13 @@ internal sealed class RabbitMqSettings(RabbitMqSpec spec)
             yield return problem;
         }
 
-        foreach (var line in spec.ExistingServer is null ? [] : OtherLines)
+        if (spec.ExistingServer is not null)
         {
-            yield return $"Setting '{GetKey(line).Split(' ')[0]}' cannot apply to ExistingServer, whose configuration the kit never "
-                + "changes; leave one of them out.";
+            foreach (var line in OtherLines)
+            {
+                yield return $"Setting '{GetKey(line).Split(' ')[0]}' cannot apply to ExistingServer, whose configuration the kit never "
+                    + "changes; leave one of them out.";
+            }
         }
     }
 

@@ -62,9 +62,12 @@ internal sealed class RedisSettings(RedisSpec spec)
             }
         }
 
-        foreach (var name in spec.ExistingServer is null ? [] : FindServerChanges())
+        if (spec.ExistingServer is not null)
         {
-            yield return $"{name} cannot apply to ExistingServer, whose configuration the kit never changes; leave one of them out.";
+            foreach (var name in FindServerChanges())
+            {
+                yield return $"{name} cannot apply to ExistingServer, whose configuration the kit never changes; leave one of them out.";
+            }
         }
     }
 

@@ -15,9 +15,12 @@ internal static class StandbyTopologies
         {
             Console.WriteLine($"{entry.Name}: {entry.ServerDescription}, waits until {entry.Until.ToLocalTime():HH:mm:ss} for the next run of the tests in {entry.Project}, pid {entry.Guardian.Pid}");
             var servers = entry.Servers.Select(server => (server.Name, $"pid {server.Process.Pid}"));
-            foreach (var (name, identity) in servers.Concat(entry.Containers?.Ids.Select(container => (container.Key, $"container {container.Value[..12]}")) ?? []))
+            foreach (var (name, identity) in servers.Concat(
+                entry.Containers?.Ids.Select(container => (container.Key, $"container {container.Value[..12]}")) ?? []))
             {
-                Console.WriteLine($"  {name,-16} {(entry.CompletedServers.Contains(name) ? "Ended" : "Waiting"),-10} {entry.Ports[name].Select(port => $"127.0.0.1:{port.Value}").FirstOrDefault(""),-16} {identity}");
+                var state = entry.CompletedServers.Contains(name) ? "Ended" : "Waiting";
+                var address = entry.Ports[name].Select(port => $"127.0.0.1:{port.Value}").FirstOrDefault("");
+                Console.WriteLine($"  {name,-16} {state,-10} {address,-16} {identity}");
             }
         }
 

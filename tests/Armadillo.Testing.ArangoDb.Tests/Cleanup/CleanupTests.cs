@@ -46,8 +46,10 @@ public sealed class CleanupTests : IAsyncLifetime
 
         Assert.Empty(await scope.EndAsync(TestOutcome.Passed, null));
 
-        Assert.DoesNotContain(await _fixture.Cluster.GetRegistrationsAsync(), registration => registration.Id == added.Id && registration.IsPlanned);
-        Assert.DoesNotContain(_fixture.Topology.Events.Events.OfType<ConditionMet>(), wait => wait.Condition.Contains($"{added.Name} is FAILED", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            await _fixture.Cluster.GetRegistrationsAsync(), registration => registration.Id == added.Id && registration.IsPlanned);
+        Assert.DoesNotContain(_fixture.Topology.Events.Events.OfType<ConditionMet>(), wait =>
+            wait.Condition.Contains($"{added.Name} is FAILED", StringComparison.Ordinal));
     }
 
     [Fact]

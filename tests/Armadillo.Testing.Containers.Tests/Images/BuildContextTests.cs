@@ -59,14 +59,16 @@ public sealed class BuildContextTests
             await File.WriteAllTextAsync(Path.Combine(root.FullName, file), text);
         }
 
-        await using var archive = new TarReader(await BuildContext.PackAsync(new ImageBuild(root.FullName) { Dockerfile = dockerfile }, CancellationToken.None));
+        await using var archive =
+            new TarReader(await BuildContext.PackAsync(new ImageBuild(root.FullName) { Dockerfile = dockerfile }, CancellationToken.None));
         var names = new List<string>();
         while (await archive.GetNextEntryAsync() is { } entry)
         {
             names.Add(entry.Name);
         }
 
-        Assert.Equal(files, string.Join(' ', names.Where(name => Path.HasExtension(name) || name.EndsWith("Dockerfile", StringComparison.Ordinal)).Order(StringComparer.Ordinal)));
+        Assert.Equal(files, string.Join(' ', names.Where(
+            name => Path.HasExtension(name) || name.EndsWith("Dockerfile", StringComparison.Ordinal)).Order(StringComparer.Ordinal)));
         root.Delete(recursive: true);
     }
 

@@ -144,7 +144,8 @@ public sealed class TopologyFixtureTests : IDisposable
 
         AssemblyAttributeCheck.ThrowIfAttributeRequired([], options);
 
-        Assert.StartsWith("Tests:KeepWarm has no effect", AssemblyAttributeCheck.DescribeIneffectiveOption(options), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Tests:KeepWarm has no effect", AssemblyAttributeCheck.DescribeIneffectiveOption(options), StringComparison.Ordinal);
         Assert.Null(AssemblyAttributeCheck.DescribeIneffectiveOption(new TestOptions()));
     }
 

@@ -104,7 +104,8 @@ public sealed class StandbyTopologyTests : IAsyncLifetime
         InstanceSpec[] instances =
         [
             Shell("migration", $"path={path}; echo run >> $path.txt") with { RunsToCompletion = true },
-            Shell("server", "echo up; exec sleep 1000") with { Readiness = Condition.LogLine("^up$"), DependsOn = [Dependency.OnInstance("migration")] },
+            Shell("server", "echo up; exec sleep 1000") with { Readiness = Condition.LogLine("^up$"), DependsOn =
+                [Dependency.OnInstance("migration")] },
         ];
 
         await RunAsync(TimeSpan.FromMinutes(5), instances);

@@ -44,7 +44,8 @@ public sealed class TopologyTests : IAsyncLifetime
         await using var topology = await _container.Starter.StartAsync(Topology(Shell("server", "exec sleep 1000")));
         var server = topology["server"];
         await server.SignalAsync(ProcessSignal.Stop);
-        await topology.WaitAsync(Condition.When("suspended", (_, _) => ValueTask.FromResult((server.DescribeUnavailability() is not null, ""))), TimeSpan.FromSeconds(30));
+        await topology.WaitAsync(Condition.When(
+            "suspended", (_, _) => ValueTask.FromResult((server.DescribeUnavailability() is not null, ""))), TimeSpan.FromSeconds(30));
 
         var reading = topology.ReadStacksAsync();
 

@@ -63,7 +63,8 @@ internal sealed partial record ExampleCopy(string Location, string Page, string 
     {
         var baseNames = type.BaseList?.Types.Select(baseType => baseType.Type.ToString()).ToList() ?? [];
         return type.ChildNodes().OfType<MethodDeclarationSyntax>().Any(IsTest) || type.SyntaxTree.GetRoot().DescendantNodes()
-            .OfType<BaseTypeDeclarationSyntax>().Any(other => other != type && baseNames.Contains(other.Identifier.Text) && HasTests(other));
+            .OfType<BaseTypeDeclarationSyntax>()
+                .Any(other => other != type && baseNames.Contains(other.Identifier.Text) && HasTests(other));
     }
 
     private static bool IsTest(MethodDeclarationSyntax method) => method.AttributeLists.SelectMany(list => list.Attributes)

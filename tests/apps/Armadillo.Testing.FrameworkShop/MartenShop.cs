@@ -22,7 +22,8 @@ public sealed class MartenShop : IShop
     }
 
     public Task<IReadOnlyList<string>> ListAsync(IServiceProvider services) =>
-        Marten.QueryableExtensions.ToListAsync(services.GetRequiredService<IQuerySession>().Query<OrderView>().Select(order => order.Product));
+        Marten.QueryableExtensions.ToListAsync(
+            services.GetRequiredService<IQuerySession>().Query<OrderView>().Select(order => order.Product));
 }
 
 public sealed record Receipt(Guid Id);

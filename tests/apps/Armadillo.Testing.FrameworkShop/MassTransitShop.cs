@@ -2,7 +2,9 @@ using MassTransit;
 
 namespace Armadillo.Testing.FrameworkShop;
 
-/// <summary>Connects in the background. Its consumer publishes one event that nobody consumes, and declares its exchange at first use.</summary>
+/// <summary>
+/// Connects in the background. Its consumer publishes one event that nobody consumes, and declares its exchange at first use.
+/// </summary>
 public sealed class MassTransitShop : IShop
 {
     public void Configure(WebApplicationBuilder builder, string database, string? bus) => builder.Services.AddMassTransit(options =>
@@ -16,7 +18,8 @@ public sealed class MassTransitShop : IShop
         });
     });
 
-    public Task PlaceAsync(string product, IServiceProvider services) => services.GetRequiredService<IBus>().Publish(new PlaceOrder(product));
+    public Task PlaceAsync(string product, IServiceProvider services) =>
+        services.GetRequiredService<IBus>().Publish(new PlaceOrder(product));
 }
 
 public sealed class PlaceOrderBusConsumer(OrderTable orders) : IConsumer<PlaceOrder>

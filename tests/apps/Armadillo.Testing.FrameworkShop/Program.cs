@@ -1,7 +1,8 @@
 using Armadillo.Testing.FrameworkShop;
 
 var builder = WebApplication.CreateBuilder(args);
-var servers = builder.Configuration.GetSection("ConnectionStrings").GetChildren().ToDictionary(server => server.Key, server => server.Value!);
+var servers = builder.Configuration.GetSection("ConnectionStrings").GetChildren()
+    .ToDictionary(server => server.Key, server => server.Value!);
 var framework = servers.Keys.Single(name => name != "bus");
 IShop shop = framework switch
 {

@@ -9,7 +9,9 @@ public sealed class ServerWithArguments(IMessageSink sink) : WithoutBaseline
     public IMessageSink Sink => sink;
 }
 
-/// <summary>Two instances of a fixture exist, as when two classes declare it and run in parallel. Only xUnit can call its constructor.</summary>
+/// <summary>
+/// Two instances of a fixture exist, as when two classes declare it and run in parallel. Only xUnit can call its constructor.
+/// </summary>
 public sealed class WithArguments(Topology topology) : IClassFixture<ServerWithArguments>, IClassFixture<WithArguments.OtherClass>
 {
     [Fact]

@@ -1,6 +1,8 @@
 namespace Armadillo.Testing.SuiteRuns;
 
-/// <summary>Checks the results of the scenarios in tests/scenarios/Common, in any test framework. Each adapter's suite derives from it.</summary>
+/// <summary>
+/// Checks the results of the scenarios in tests/scenarios/Common, in any test framework. Each adapter's suite derives from it.
+/// </summary>
 public abstract class SharedScenarioTests(SuiteRun run)
 {
     [Fact]

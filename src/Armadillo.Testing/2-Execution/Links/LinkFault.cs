@@ -55,7 +55,21 @@ internal sealed class LinkFault(string description, LinkScope scope, Func<LinkEf
     public bool Draw() => scope.Share is not { } share || _random.NextDouble() < share;
 
     /// <summary>Takes one of the connections that it may affect.</summary>
-    public bool TryClaim() => scope.Count is not { } count || (_claimedCount < count && ++_claimedCount > 0);
+    public bool TryClaim()
+    {
+        if (scope.Count is not { } count)
+        {
+            return true;
+        }
+
+        if (_claimedCount >= count)
+        {
+            return false;
+        }
+
+        _claimedCount++;
+        return true;
+    }
 
     public void AddAffectedConnection(LinkTarget target, LinkCaller? caller)
     {

@@ -118,7 +118,8 @@ public abstract class Condition
         await client.ConnectAsync(endpoint.Host, endpoint.Port, cancellationToken).ConfigureAwait(false);
         return await context.Target.HasAcceptedAsync(client.Client, cancellationToken).ConfigureAwait(false)
             ? (true, string.Create(CultureInfo.InvariantCulture, $"connected to {endpoint.Host}:{endpoint.Port}"))
-            : (false, "the port is published, but no server in the container takes clients there yet; one that listens on 127.0.0.1 never does");
+            : (false,
+                "the port is published, but no server in the container takes clients there yet; one that listens on 127.0.0.1 never does");
     }
 }
 

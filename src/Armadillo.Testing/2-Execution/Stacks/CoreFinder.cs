@@ -85,7 +85,8 @@ internal static class CoreFinder
     /// <summary>Files that cannot be read are reported as not found, with the directory.</summary>
     private static Result? FindFile(int pid, DateTimeOffset launchTime, string directory, string pattern) => FileErrors.ReadOr(null, () =>
     {
-        foreach (var path in Directory.EnumerateFiles(directory, pattern).Where(path => File.GetLastWriteTimeUtc(path) >= launchTime.UtcDateTime))
+        foreach (var path in Directory.EnumerateFiles(directory, pattern)
+            .Where(path => File.GetLastWriteTimeUtc(path) >= launchTime.UtcDateTime))
         {
             if (CompressedCore.IsCompressed(path))
             {

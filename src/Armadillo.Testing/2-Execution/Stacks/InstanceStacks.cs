@@ -13,9 +13,22 @@ public sealed record InstanceStacks(string Instance, ProcessStacks Stacks)
     /// <summary>Where it hangs: the first thread that does not just wait for work, or else an async method that waits, or else the main thread.</summary>
     public StackFrame? CurrentFrame =>
         (Stacks.Threads.FirstOrDefault(thread => !thread.IsIdle && thread.UserCodeFrame?.Line is not null)
-        ?? Stacks.Threads.FirstOrDefault(thread => thread is { IsAsync: true, IsIdle: false } && !thread.Frames.Any(frame => frame.Function.Contains("Main>", StringComparison.Ordinal) || frame.Function.EndsWith(".Main", StringComparison.Ordinal)))
+        ?? Stacks.Threads.FirstOrDefault(thread => thread is { IsAsync: true, IsIdle: false } && !thread.Frames.Any(IsMainMethod))
         ?? Stacks.Threads.Where(thread => !thread.IsAsync).MinBy(thread => thread.ThreadId))?.UserCodeFrame;
 
     /// <inheritdoc/>
-    public override string ToString() => CurrentFrame is { } currentFrame ? $"{Instance} is in {string.Join(" and ", CurrentFrames.DefaultIfEmpty(currentFrame).Select(frame => frame with { Arguments = null }).Distinct().Take(MaxFrames))}" : $"{Instance}: {(Stacks.Problems.Count > 0 ? Stacks.Problems[0] : "no function of its own is running")}";
+    public override string ToString()
+    {
+        if (CurrentFrame is not { } currentFrame)
+        {
+            var reason = Stacks.Problems.Count > 0 ? Stacks.Problems[0] : "no function of its own is running";
+            return $"{Instance}: {reason}";
+        }
+
+        var frames = CurrentFrames.DefaultIfEmpty(currentFrame).Select(frame => frame with { Arguments = null }).Distinct().Take(MaxFrames);
+        return $"{Instance} is in {string.Join(" and ", frames)}";
+    }
+
+    private static bool IsMainMethod(StackFrame frame) =>
+        frame.Function.Contains("Main>", StringComparison.Ordinal) || frame.Function.EndsWith(".Main", StringComparison.Ordinal);
 }

@@ -63,7 +63,8 @@ internal sealed class CallbackServer : IServerLease
         };
         if (!isSet)
         {
-            throw new NotSupportedException($"{Name} cannot be {operation}, because its {nameof(StartedServer)} has no {callback} callback.");
+            throw new NotSupportedException(
+                $"{Name} cannot be {operation}, because its {nameof(StartedServer)} has no {callback} callback.");
         }
     }
 

@@ -99,7 +99,8 @@ public sealed class LifecycleOptions
             _ => null,
         };
         var isChosen = WrappedServers is null || WrappedServers.Split(',', StringSplitOptions.TrimEntries).Any(name => name == instance.Name || name == instance.Role);
-        return wrapper is null || !isChosen || instance is not { Container: null, IsLaunched: true } || instance.Program == wrapper.Program || instance.Role == TrafficRecorder.Role
+        return wrapper is null || !isChosen || instance is not { Container: null, IsLaunched: true } || instance.Program == wrapper.Program
+            || instance.Role == TrafficRecorder.Role
             ? instance
             : instance.WithWrapper(wrapper);
     }

@@ -26,29 +26,32 @@ internal sealed record TopologyPageEntry(string Name, string ServerDescription, 
     public static IReadOnlyList<TopologyPageEntry> List()
     {
         var entries = new List<TopologyPageEntry>();
-        foreach (var file in System.IO.Directory.Exists(UserDirectory.Path) ? System.IO.Directory.GetFiles(UserDirectory.Path, "*.json") : [])
+        if (System.IO.Directory.Exists(UserDirectory.Path))
         {
-            try
+            foreach (var file in System.IO.Directory.GetFiles(UserDirectory.Path, "*.json"))
             {
-                var entry = JsonSerializer.Deserialize(File.ReadAllText(file), TopologyPageEntryJson.Default.TopologyPageEntry);
-                if (entry is not { Address.IsAbsoluteUri: true, Token: not null, Directory: not null } || entry.FilePath != file)
+                try
                 {
-                    // Somebody else's file.
-                    continue;
-                }
+                    var entry = JsonSerializer.Deserialize(File.ReadAllText(file), TopologyPageEntryJson.Default.TopologyPageEntry);
+                    if (entry is not { Address.IsAbsoluteUri: true, Token: not null, Directory: not null } || entry.FilePath != file)
+                    {
+                        // Somebody else's file.
+                        continue;
+                    }
 
-                if (entry.IsRunning())
-                {
-                    entries.Add(entry);
+                    if (entry.IsRunning())
+                    {
+                        entries.Add(entry);
+                    }
+                    else
+                    {
+                        File.Delete(file);
+                    }
                 }
-                else
+                catch (Exception e) when (e is IOException or JsonException)
                 {
-                    File.Delete(file);
+                    // It is being written or removed.
                 }
-            }
-            catch (Exception e) when (e is IOException or JsonException)
-            {
-                // It is being written or removed.
             }
         }
 

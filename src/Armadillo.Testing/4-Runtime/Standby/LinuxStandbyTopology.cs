@@ -101,8 +101,11 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             ? $"port {port.Number} cannot be used by two topologies at once"
         : null;
 
-    /// <summary>Whether it is a directory of this machine that the container may change; not a single file, which is usually a configuration.</summary>
-    private static bool IsSharedDirectory(ContainerMount mount) => Path.IsPathRooted(mount.Source) && !mount.IsReadOnly && !File.Exists(mount.Source);
+    /// <summary>
+    /// Whether it is a directory of this machine that the container may change; not a single file, which is usually a configuration.
+    /// </summary>
+    private static bool IsSharedDirectory(ContainerMount mount) =>
+        Path.IsPathRooted(mount.Source) && !mount.IsReadOnly && !File.Exists(mount.Source);
 
     private async Task HandOverAsync(Started started)
     {
@@ -125,8 +128,10 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             Guardian = await launcher.GetGuardianAsync().ConfigureAwait(false),
             Until = services.Time.GetUtcNow() + duration,
             CompletedServers = [.. completed.Select(instance => instance.Name)],
-            Servers = [.. topology.Instances.Except(completed).Select(instance => (instance.Name, Process: instance.Parts.Run?.Process as LinuxServerProcess))
-                .Where(server => server.Process is not null).Select(server => new StandbyServer(server.Name, server.Process!.Id, server.Process.Identity, server.Process.Marker))],
+            Servers = [.. topology.Instances.Except(completed)
+                .Select(instance => (instance.Name, Process: instance.Parts.Run?.Process as LinuxServerProcess))
+                .Where(server => server.Process is not null)
+                    .Select(server => new StandbyServer(server.Name, server.Process!.Id, server.Process.Identity, server.Process.Marker))],
             Ports = topology.Instances.ToDictionary(instance => instance.Name, instance => instance.Plan.Allocation.Ports),
             Spec = started.Spec,
             Plan = started.Plan,
@@ -167,7 +172,8 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
                 throw new NotSupportedException(obstacle);
             }
 
-            if (spec.Instances.Any(instance => instance.Container is not null) && !await Engine.CanKeepContainersAsync().ConfigureAwait(false))
+            if (spec.Instances.Any(instance => instance.Container is not null) && !await Engine.CanKeepContainersAsync()
+                .ConfigureAwait(false))
             {
                 throw new NotSupportedException("the container engine does not run on this machine, or has a network of its own");
             }
@@ -192,7 +198,8 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
         TopologyPlan? plan = null;
         try
         {
-            servers = await StandbyLauncher.TakeOverAsync(entry.Path + ".sock", entry.Servers, entry.CompletedServers, launcher, services.Time).ConfigureAwait(false);
+            servers = await StandbyLauncher.TakeOverAsync(
+                entry.Path + ".sock", entry.Servers, entry.CompletedServers, launcher, services.Time).ConfigureAwait(false);
             if (entry.Containers is { } running)
             {
                 // Builds or pulls as a start would do, so that the ids of the images show a change.
@@ -208,7 +215,8 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
                 throw new NotSupportedException($"{difference} has changed");
             }
 
-            var topology = await services.Starter.ContinueAsync(plan, servers, containers, onCreated, cancellationToken).ConfigureAwait(false);
+            var topology = await services.Starter.ContinueAsync(plan, servers, containers, onCreated, cancellationToken)
+                .ConfigureAwait(false);
             if (entry.Containers is not null)
             {
                 // Not earlier: only the old guardian knows the engine for certain.

@@ -58,25 +58,29 @@ internal sealed record StandbyEntry
     {
         var entries = new List<StandbyEntry>();
         var directory = System.IO.Path.Combine(UserDirectory.Path, Folder);
-        foreach (var file in System.IO.Directory.Exists(directory) ? System.IO.Directory.GetFiles(directory, "*.json") : [])
+        if (System.IO.Directory.Exists(directory))
         {
-            try
+            foreach (var file in System.IO.Directory.GetFiles(directory, "*.json"))
             {
-                var entry = JsonSerializer.Deserialize(File.ReadAllText(file), StandbyJson.Default.StandbyEntry)! with { Path = file[..^".json".Length] };
-                if (ProcessTable.IsRunning(entry.Guardian.Pid, entry.Guardian.StartTicks))
+                try
                 {
-                    entries.Add(entry);
+                    var entry = JsonSerializer.Deserialize(
+                        File.ReadAllText(file), StandbyJson.Default.StandbyEntry)! with { Path = file[..^".json".Length] };
+                    if (ProcessTable.IsRunning(entry.Guardian.Pid, entry.Guardian.StartTicks))
+                    {
+                        entries.Add(entry);
+                    }
+                    else
+                    {
+                        // The guardian was killed.
+                        File.Delete(file);
+                        File.Delete(entry.Path + ".sock");
+                    }
                 }
-                else
+                catch (Exception e) when (e is IOException or JsonException)
                 {
-                    // The guardian was killed.
-                    File.Delete(file);
-                    File.Delete(entry.Path + ".sock");
+                    // It is being written or taken.
                 }
-            }
-            catch (Exception e) when (e is IOException or JsonException)
-            {
-                // It is being written or taken.
             }
         }
 

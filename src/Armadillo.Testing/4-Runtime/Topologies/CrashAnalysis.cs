@@ -126,7 +126,7 @@ internal static class CrashAnalysis
         }
 
         var workingDirectory = instance.Plan.WorkingDirectory;
-        if ((exit.CoreDumped ? instance.LastProcess?.Pid : CoreFinder.FindCrashedChild(workingDirectory, launchTime, [.. parts.Instances.Select(other => other.LastProcess?.Pid), .. parts.Crashes.All.Select(report => (int?)report.Process.Pid)])) is not { } pid)
+        if (FindCrashedProcess(parts, instance, exit, launchTime) is not { } pid)
         {
             return (null, null);
         }
@@ -153,6 +153,19 @@ internal static class CrashAnalysis
         return found;
 
         void DeleteOldCores(string? newest) => CoreDumpRetention.Apply(Path.GetDirectoryName(Path.GetDirectoryName(directories.Root)), newest, parts.Services.CrashOptions.MaxTotalCoreBytes);
+    }
+
+    /// <summary>Returns the process that has left a core file: the server itself, or one of its children.</summary>
+    private static int? FindCrashedProcess(TopologyParts parts, Instance instance, ProcessExit exit, DateTimeOffset launchTime)
+    {
+        if (exit.CoreDumped)
+        {
+            return instance.LastProcess?.Pid;
+        }
+
+        var servers = parts.Instances.Select(other => other.LastProcess?.Pid);
+        var reported = parts.Crashes.All.Select(report => (int?)report.Process.Pid);
+        return CoreFinder.FindCrashedChild(instance.Plan.WorkingDirectory, launchTime, [.. servers, .. reported]);
     }
 
     /// <summary>A server that forks and leaves is the most frequent reason for an exit without an error.</summary>

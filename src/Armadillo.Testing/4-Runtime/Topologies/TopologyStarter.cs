@@ -76,10 +76,12 @@ internal sealed partial class TopologyStarter(TopologyServices services) : ITopo
     /// <param name="onCreated">Gets the topology before it is ready.</param>
     /// <param name="cancellationToken">Cancels the wait until it is ready.</param>
     public Task<Topology> ContinueAsync(
-        TopologyPlan plan, IProcessLauncher servers, IContainerLauncher? containers, Action<Topology> onCreated, CancellationToken cancellationToken)
+        TopologyPlan plan, IProcessLauncher servers, IContainerLauncher? containers, Action<Topology> onCreated,
+            CancellationToken cancellationToken)
     {
         var instanceServices = services.InstanceServices with { Launcher = servers };
-        var topology = new Topology(plan, services with { InstanceServices = instanceServices, TakenOverContainers = containers }, async ended =>
+        var topology =
+            new Topology(plan, services with { InstanceServices = instanceServices, TakenOverContainers = containers }, async ended =>
         {
             await Forget(ended).ConfigureAwait(false);
             await servers.DisposeAsync().ConfigureAwait(false);

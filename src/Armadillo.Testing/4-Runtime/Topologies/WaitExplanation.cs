@@ -61,7 +61,14 @@ internal static class WaitExplanation
             var processStatus = instance.ProcessId is { } pid
                 ? string.Create(CultureInfo.InvariantCulture, $"pid {pid}{(instance.IsSuspendedFromOutside ? ", suspended from outside" : "")}")
                 : instance.LastExit is { } exit ? Describe(instance, exit) : "no process";
-            text.AppendLine(CultureInfo.InvariantCulture, $"    {instance.Name.PadRight(width)}  {instance.State,-9}  {instance.Endpoint?.Authority ?? "-",-15}  {processStatus}{(instance.Parts.Health.Detail is { } detail && (instance.Plan.Spec.Health is not null || instance.Health == InstanceHealth.Unhealthy) ? $", {instance.Health.ToString().ToLowerInvariant()}: {detail}" : "")}");
+            var showsHealth = instance.Plan.Spec.Health is not null || instance.Health == InstanceHealth.Unhealthy;
+            if (showsHealth && instance.Parts.Health.Detail is { } detail)
+            {
+                processStatus += $", {instance.Health.ToString().ToLowerInvariant()}: {detail}";
+            }
+
+            var (name, address) = (instance.Name.PadRight(width), instance.Endpoint?.Authority ?? "-");
+            text.AppendLine(CultureInfo.InvariantCulture, $"    {name}  {instance.State,-9}  {address,-15}  {processStatus}");
         }
     }
 

@@ -67,5 +67,6 @@ public static class HostedServiceRestarts
     }
 
     private static Type GetServiceType(ServiceDescriptor descriptor) =>
-        descriptor.ImplementationType ?? descriptor.ImplementationInstance?.GetType() ?? descriptor.ImplementationFactory!.Method.ReturnType;
+        descriptor.ImplementationType ?? descriptor.ImplementationInstance?.GetType()
+            ?? descriptor.ImplementationFactory!.Method.ReturnType;
 }

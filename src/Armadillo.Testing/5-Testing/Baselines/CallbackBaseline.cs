@@ -2,7 +2,9 @@ using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Baselines;
 
-/// <summary>The baseline of a server that the user's code resets. The slow path calls it again while the applications are stopped.</summary>
+/// <summary>
+/// The baseline of a server that the user's code resets. The slow path calls it again while the applications are stopped.
+/// </summary>
 internal sealed class CallbackBaseline(Topology topology, Instance instance) : ServerBaseline(topology, instance)
 {
     public static bool AppliesTo(Instance instance) =>

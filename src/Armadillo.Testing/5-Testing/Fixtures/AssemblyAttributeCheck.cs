@@ -9,7 +9,9 @@ namespace Armadillo.Testing.Fixtures;
 internal static class AssemblyAttributeCheck
 {
     private const string NoEffect =
-        "has no effect, because the test framework does not tell this library about its tests. Add one line to the test project: [assembly: ArmadilloTestFramework] for xUnit (package Armadillo.Testing.Xunit or .XunitV3), [assembly: ArmadilloTests] for NUnit and TUnit (package Armadillo.Testing.NUnit or .TUnit). "
+        "has no effect, because the test framework does not tell this library about its tests. "
+        + "Add the assembly attribute to the test project: [assembly: ArmadilloTestFramework] for xUnit (package Armadillo.Testing.Xunit "
+        + "or .XunitV3), [assembly: ArmadilloTests] for NUnit and TUnit (package Armadillo.Testing.NUnit or .TUnit). "
         + "For MSTest, use [TopologyTests] instead of [TestClass] (package Armadillo.Testing.MSTest).";
 
     /// <summary>Returns the assemblies that use this library; a fixture of a kit does not say which of them has the tests.</summary>
@@ -19,7 +21,9 @@ internal static class AssemblyAttributeCheck
         return AppDomain.CurrentDomain.GetAssemblies().Where(assembly => !assembly.IsDynamic && assembly.GetReferencedAssemblies().Any(name => name.Name == library));
     }
 
-    /// <summary>Returns whether an assembly uses the adapter of MSTest or TUnit, whose run begins after the assembly's own set-up.</summary>
+    /// <summary>
+    /// Returns whether an assembly uses the adapter of MSTest or TUnit, whose run begins after the assembly's own set-up.
+    /// </summary>
     public static bool HasLateRun(Assembly assembly) => Array.Exists(
         assembly.GetReferencedAssemblies(), name => name.Name is "Armadillo.Testing.MSTest" or "Armadillo.Testing.TUnit");
 
@@ -38,7 +42,10 @@ internal static class AssemblyAttributeCheck
         }
     }
 
-    /// <summary>Describes an option without effect that may be meant for other projects, because developers set it in their shell; null when there is none.</summary>
+    /// <summary>
+    /// Describes an option without effect that may be meant for other projects, because developers set it in their shell; null when there
+    /// is none.
+    /// </summary>
     public static string? DescribeIneffectiveOption(TestOptions options) =>
         options is { KeepWarm.Ticks: > 0, IsCi: false } ? $"Tests:{nameof(TestOptions.KeepWarm)} {NoEffect}" : null;
 
@@ -57,7 +64,8 @@ internal static class AssemblyAttributeCheck
             return null;
         }
 
-        var name = member.GetCustomAttributesData().First(a => a.AttributeType.IsAssignableTo(typeof(RequirementAttribute))).AttributeType.Name;
+        var name = member.GetCustomAttributesData().First(a => a.AttributeType.IsAssignableTo(typeof(RequirementAttribute)))
+            .AttributeType.Name;
         var shortName = name.EndsWith("Attribute", StringComparison.Ordinal) ? name[..^"Attribute".Length] : name;
         return $"[{shortName}] on {(member is MethodInfo ? $"{member.DeclaringType!.Name}." : "")}{member.Name}";
     }

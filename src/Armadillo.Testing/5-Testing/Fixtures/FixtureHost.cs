@@ -47,7 +47,9 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     /// <summary>Whether the calling code belongs to the start, as <c>Configure</c> and <c>OnStartedAsync</c> do.</summary>
     public bool IsCallerStarting => _isCallerStarting.Value;
 
-    /// <summary>Makes the fixture known to the current run. Static fields and test data may create fixtures before the run begins.</summary>
+    /// <summary>
+    /// Makes the fixture known to the current run. Static fields and test data may create fixtures before the run begins.
+    /// </summary>
     public void Register()
     {
         lock (_lock)
@@ -70,7 +72,9 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     }
 
     /// <summary>Begins the start unless it has begun, and returns its task.</summary>
-    /// <param name="needsOwnServers">Whether code outside of tests relies on the servers, so that equal fixtures must not share them.</param>
+    /// <param name="needsOwnServers">
+    /// Whether code outside of tests relies on the servers, so that equal fixtures must not share them.
+    /// </param>
     public Task StartAsync(bool needsOwnServers)
     {
         lock (_lock)

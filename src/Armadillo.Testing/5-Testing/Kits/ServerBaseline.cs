@@ -16,7 +16,9 @@ public abstract class ServerBaseline
     private readonly List<string> _warnings = [];
     private readonly HashSet<string> _keptObjects = [];
 
-    /// <summary>The applications in the test process that were running at the capture. One that a test starts ends with that test.</summary>
+    /// <summary>
+    /// The applications in the test process that were running at the capture. One that a test starts ends with that test.
+    /// </summary>
     private List<ApplicationHost> _hosts = [];
     private bool _hasGrown;
 
@@ -49,7 +51,9 @@ public abstract class ServerBaseline
         "If it creates them late, wait for that where the application is started, so that they are part of the baseline.";
 
     /// <summary>Whether an application that uses the server is running, as an instance or in the test process.</summary>
-    /// <remarks>It remembers the objects that it has created at first use, so the fast path must empty them instead of deleting them.</remarks>
+    /// <remarks>
+    /// It remembers the objects that it has created at first use, so the fast path must empty them instead of deleting them.
+    /// </remarks>
     protected bool HasApplication => HasApplicationInTestProcess || Dependents.Find(Topology, [Instance])
         .Any(instance => instance.State == InstanceState.Running && IsApplication(instance));
 
@@ -190,7 +194,9 @@ public abstract class ServerBaseline
         Note($"new on {Instance.Name}, emptied and kept for the application: {string.Join(", ", added.Take(MaxNames))}{rest}");
     }
 
-    /// <summary>Adds a risk that <see cref="CaptureAsync"/> has found to the output of the first test, with the line that avoids it.</summary>
+    /// <summary>
+    /// Adds a risk that <see cref="CaptureAsync"/> has found to the output of the first test, with the line that avoids it.
+    /// </summary>
     /// <param name="text">The warning; <see langword="null"/> for none.</param>
     protected void Warn(string? text)
     {
@@ -221,5 +227,6 @@ public abstract class ServerBaseline
     }
 
     /// <summary>The replicas of a kit have the address of its server too.</summary>
-    private bool IsApplication(Instance instance) => Dependents.IsApplication(Topology, instance) && !Topology.Activity.IsKitServer(instance);
+    private bool IsApplication(Instance instance) =>
+        Dependents.IsApplication(Topology, instance) && !Topology.Activity.IsKitServer(instance);
 }

@@ -41,15 +41,18 @@ internal sealed class ProgressWriter(Action<string> write) : IDisposable
     {
         lock (_lock)
         {
-            foreach (var instance in IsDisposed ? [] : topology.Instances.Where(_watchedInstances.Add))
+            if (!IsDisposed)
             {
-                _subscriptions.Add(instance.Log.Subscribe(line =>
+                foreach (var instance in topology.Instances.Where(_watchedInstances.Add))
                 {
-                    if (instance.Parts.IsImportant(line))
+                    _subscriptions.Add(instance.Log.Subscribe(line =>
                     {
-                        write($"[{topology.Name}] {instance.Name} | {topology.Parts.Secrets.ApplyWithNewFiles(line.Text)}");
-                    }
-                }));
+                        if (instance.Parts.IsImportant(line))
+                        {
+                            write($"[{topology.Name}] {instance.Name} | {topology.Parts.Secrets.ApplyWithNewFiles(line.Text)}");
+                        }
+                    }));
+                }
             }
         }
     }

@@ -40,7 +40,8 @@ internal interface IContainerLauncher : IProcessLauncher
 /// <param name="ResourceName">How the names of their network and volumes begin.</param>
 /// <param name="HasNetwork">Whether they have a network of their own.</param>
 /// <param name="Volumes">The names of their volumes in the spec.</param>
-internal sealed record StandbyContainers(string Label, IReadOnlyDictionary<string, string> Ids, string ResourceName, bool HasNetwork, IReadOnlyCollection<string> Volumes);
+internal sealed record StandbyContainers(
+    string Label, IReadOnlyDictionary<string, string> Ids, string ResourceName, bool HasNetwork, IReadOnlyCollection<string> Volumes);
 
 /// <summary>Finds the package that runs containers, so that a spec with an image is all that a test project needs.</summary>
 internal static class ContainerEngines

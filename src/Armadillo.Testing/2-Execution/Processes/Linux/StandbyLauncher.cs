@@ -54,7 +54,8 @@ internal sealed class StandbyLauncher : IProcessLauncher
             throw new ProcessLaunchException("one of the reused servers has ended", e);
         }
 
-        var launcher = new StandbyLauncher(connection, processes, servers.Count > 0 ? InstanceMarker.GetLauncherPrefix(servers[0].Marker) : null, next);
+        var launcher = new StandbyLauncher(
+            connection, processes, servers.Count > 0 ? InstanceMarker.GetLauncherPrefix(servers[0].Marker) : null, next);
         try
         {
             await connection.Ready.WaitAsync(_connectionTimeout, TimeProvider.System).ConfigureAwait(false);

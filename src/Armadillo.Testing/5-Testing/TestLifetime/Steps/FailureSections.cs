@@ -15,7 +15,8 @@ internal static class FailureSections
     {
         var results = await Task.WhenAll(
         [
-            .. lease.TestBed.Services.GetServices<IBundleSection>().Select(section => DescribeAsync(section.Title, token => section.DescribeAsync(lease.Run.Test, token))),
+            .. lease.TestBed.Services.GetServices<IBundleSection>()
+                .Select(section => DescribeAsync(section.Title, token => section.DescribeAsync(lease.Run.Test, token))),
             .. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running).SelectMany(Diagnose),
         ]).ConfigureAwait(false);
         var sections = results.OfType<BundleSection>().ToList();
@@ -57,7 +58,8 @@ internal static class FailureSections
         }
 
         var test = lease.Run.Test;
-        return test.MethodName is not null && await lease.Topology.Parts.Hangs.ReadTestStacksAsync($"{test.ClassName}.{test.MethodName}").ConfigureAwait(false) is { } stacks
+        return test.MethodName is not null && await lease.Topology.Parts.Hangs.ReadTestStacksAsync($"{test.ClassName}.{test.MethodName}")
+            .ConfigureAwait(false) is { } stacks
             ? [stacks, .. servers]
             : servers;
     }

@@ -49,7 +49,8 @@ internal sealed class FaultResults(TopologyLease lease) : TestStep
         if (!lease.TestBed.NeedsReplacement && _faultsOfFixture.FirstOrDefault(fault => fault.IsHealed) is { } ended)
         {
             lease.TestBed.RequestReplacement($"a fault of the fixture has ended ({ended})");
-            lease.Run.WriteOutput($"[{lease.Topology.Name}] a fault of the fixture has ended ({ended}); the next test gets a fresh topology");
+            lease.Run.WriteOutput(
+                $"[{lease.Topology.Name}] a fault of the fixture has ended ({ended}); the next test gets a fresh topology");
         }
 
         return Task.CompletedTask;

@@ -13,7 +13,8 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         var hasExternalInstances = lease.Topology.Instances.Any(instance => instance.Plan.Spec.External is not null);
         if (!lease.IsShared && !hasExternalInstances && lease.TestBed.Options.Leftovers != LeftoverMode.Ignore)
         {
-            _itemsBefore = await ListAsync(lease.TestBed.Services.GetServices<ILeftoverCheck>(), lease.Run.CancellationToken).ConfigureAwait(false);
+            _itemsBefore = await ListAsync(lease.TestBed.Services.GetServices<ILeftoverCheck>(), lease.Run.CancellationToken)
+                .ConfigureAwait(false);
         }
     }
 
@@ -64,7 +65,8 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         var notRemoved = await RemoveAsync(leftovers, cancellationToken).ConfigureAwait(false);
         if (notRemoved.Count > 0 && !lease.TestBed.NeedsReplacement)
         {
-            lease.TestBed.MarkUnusable($"{lease.Run.Test.DisplayName} left items that could not be removed: {string.Join("; ", notRemoved)}");
+            lease.TestBed.MarkUnusable(
+                $"{lease.Run.Test.DisplayName} left items that could not be removed: {string.Join("; ", notRemoved)}");
         }
 
         var problem = new TestLeftoversException(lease.Topology.Name, [.. leftovers.Select(leftover => leftover.ToString())], notRemoved);

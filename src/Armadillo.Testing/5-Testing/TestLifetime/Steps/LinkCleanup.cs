@@ -14,7 +14,8 @@ internal static class LinkCleanup
     /// <param name="faultsToKeep">The faults that the test has found.</param>
     /// <param name="cancellationToken">Cancels it.</param>
     /// <returns>What was done, for the output of the test.</returns>
-    public static async Task<List<string>> RunAsync(TopologyLease lease, IReadOnlyCollection<Fault> faultsToKeep, CancellationToken cancellationToken)
+    public static async Task<List<string>> RunAsync(
+        TopologyLease lease, IReadOnlyCollection<Fault> faultsToKeep, CancellationToken cancellationToken)
     {
         var parts = lease.Topology.Parts;
         var faults = parts.Faults.OfTest.Select(fault => fault.Applied).OfType<AppliedLinkFault>().ToList();
@@ -37,9 +38,12 @@ internal static class LinkCleanup
         var timeout = parts.Deadlines.Scale(_settleTimeout);
         await links.FlushRequestsOfTestsAsync(timeout, cancellationToken).ConfigureAwait(false);
         await links.WaitUntilSettledAsync(timeout, includesInstances: faults.Count > 0, cancellationToken).ConfigureAwait(false);
-        foreach (var server in disturbed.Count > 0 ? lease.Baseline!.Servers : [])
+        if (disturbed.Count > 0)
         {
-            server.ClosePooledConnections();
+            foreach (var server in lease.Baseline!.Servers)
+            {
+                server.ClosePooledConnections();
+            }
         }
 
         return [.. actions, .. stops];

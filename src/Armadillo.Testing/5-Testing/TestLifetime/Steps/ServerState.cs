@@ -58,7 +58,8 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
         foreach (var instance in Topology.Instances.Except(_instances).ToList())
         {
             instance.Parts.Run?.MayLeave = true;
-            await Task.WhenAll(Cleanups.Select(cleanup => cleanup.PrepareInstanceRemovalAsync(instance, cancellationToken))).ConfigureAwait(false);
+            await Task.WhenAll(Cleanups.Select(cleanup => cleanup.PrepareInstanceRemovalAsync(instance, cancellationToken)))
+                .ConfigureAwait(false);
             var stop = await Topology.RemoveInstanceAsync(instance, cancellationToken).ConfigureAwait(false);
             actions.Add($"{instance.Name} removed");
             if (!stop.IsClean && Topology.Parts.Crashes.Unexpected.All(crash => crash.Instance != instance.Name))

@@ -59,6 +59,7 @@ if [ ! -s $PGDATA/PG_VERSION ]; then
   echo "$POSTGRES_PASSWORD" > /tmp/password
   initdb --no-sync --username="$POSTGRES_USER" --pwfile=/tmp/password
   echo 'host all all all scram-sha-256' >> $PGDATA/pg_hba.conf
+  [ "$POSTGRES_DB" = postgres ] || echo "CREATE DATABASE \"$POSTGRES_DB\"" | postgres --single postgres
 fi
 exec postgres -c 'listen_addresses=*' "$@"
 END

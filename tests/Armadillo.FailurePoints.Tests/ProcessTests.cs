@@ -149,7 +149,7 @@ public sealed class ProcessTests(Web web) : IClassFixture<Web>
             async () =>
             {
                 await application.FailurePoints.SetAsync("order-comitted", Fail.Crash);
-                await application.FailurePoints.SetAsync("optional", Fail.Crash.MayNotBeHit().AcrossRestarts());
+                await application.FailurePoints.SetAsync("optional", Fail.Crash.AllowNoEffect().AcrossRestarts());
                 var pause = await application.FailurePoints.SetAsync("order-committed", Fail.Pause.AcrossRestarts());
                 held = tests.Fixture.HitAsync("order-committed");
                 await pause.WaitForHitAsync();
@@ -158,7 +158,7 @@ public sealed class ProcessTests(Web web) : IClassFixture<Web>
 
         Assert.Equal(
             "The failure point 'order-comitted' of web (crash) was never hit. The nearest name that was passed is 'order-committed'. "
-            + "If that may happen, add MayNotBeHit().",
+            + "If that may happen, add AllowNoEffect().",
             Assert.IsType<FailurePointNotHitException>(Assert.Single(problems)).Message);
         Assert.Contains("still held a caller", output, StringComparison.Ordinal);
         await Task.WhenAny(held!);

@@ -104,7 +104,7 @@ public sealed class ServerTests(MongoDbServer mongo, TestMongoDb database) : ICl
             [tests.Fixture]);
 
         Assert.Equal(
-            "The failure point 'failCommand' of mongodb (enable) was never hit. If that may happen, add MayNotBeHit().",
+            "The failure point 'failCommand' of mongodb (enable) was never hit. If that may happen, add AllowNoEffect().",
             Assert.IsType<FailurePointNotHitException>(Assert.Single(problems)).Message);
         await new MongoClient(tests.Fixture.ConnectionString).GetDatabase("test").GetCollection<BsonDocument>("any").InsertOneAsync([]);
     }

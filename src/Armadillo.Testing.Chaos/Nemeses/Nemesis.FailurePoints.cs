@@ -23,7 +23,7 @@ public sealed partial class Nemesis
                 };
 
                 Task<ActiveFailurePoint> SetAsync(CancellationToken token) =>
-                    server.FailurePoints.SetAsync(name, fail.MayNotBeHit(), token);
+                    server.FailurePoints.SetAsync(name, fail.AllowNoEffect(), token);
             }));
 
     /// <summary>Sets a failure point of code that runs in the test process, and clears it when the fault ends.</summary>
@@ -36,7 +36,7 @@ public sealed partial class Nemesis
         var description = DescribePoint(name, fail);
         return new(description, static _ => { }, (disruption, token) => disruption.ApplyAsync(description, [points], async set =>
         {
-            var point = await set.SetAsync(name, fail.MayNotBeHit(), token).ConfigureAwait(false);
+            var point = await set.SetAsync(name, fail.AllowNoEffect(), token).ConfigureAwait(false);
             return () => ClearAsync(point);
         }));
     }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Armadillo.Testing.Chaos.Nemeses;
 
 namespace Armadillo.Testing.Chaos;
@@ -127,12 +128,16 @@ public sealed partial class Nemesis
     }
 
     /// <summary>Returns a nemesis that may never take effect, such as a rare failure point, as long as another one does.</summary>
-    public Nemesis MayHaveNoEffect() => new(_description, _validate, async (disruption, token) =>
+    public Nemesis AllowNoEffect() => new(_description, _validate, async (disruption, token) =>
     {
         (var before, disruption.NeedsEffect) = (disruption.NeedsEffect, false);
         await ApplyAsync(disruption, token).ConfigureAwait(false);
         disruption.NeedsEffect = before;
     });
+
+    /// <inheritdoc cref="AllowNoEffect"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Nemesis MayHaveNoEffect() => AllowNoEffect();
 
     /// <inheritdoc/>
     public override string ToString() => _description;

@@ -154,7 +154,7 @@ internal static class RunJudge
         records.Exists(record => record.Outcome != OperationOutcome.Succeeded && record.Start <= fault.End && record.End >= fault.Start);
 
     private static string DescribeIdleNemesis(StageEffect stage) => $"The {stage.Nemesis} never took effect. {stage.Effect.Explanation} "
-        + $"If that may happen, call {nameof(Nemesis.MayHaveNoEffect)} on the nemesis.";
+        + $"If that may happen, call {nameof(Nemesis.AllowNoEffect)} on the nemesis.";
 
     /// <summary>Operations before the first fault show nothing about the faults.</summary>
     private static string? FindLackOfSuccess(List<OperationRecord> records, TimeSpan? firstFault, TimeSpan end, ChaosOptions options)

@@ -45,7 +45,7 @@ public sealed class ApplicationTests(Web web, FailurePointSet points) : IClassFi
         var (typo, other) = (Nemesis.FailurePoint(Target.One, "addding", Fail.Throw()), Nemesis.Suspend(Target.One));
 
         var failure = await Assert.ThrowsAsync<ChaosException>(() => RunAsync(Nemesis.Together(typo, other)));
-        var allowed = await RunAsync(Nemesis.Together(typo.MayHaveNoEffect(), other));
+        var allowed = await RunAsync(Nemesis.Together(typo.AllowNoEffect(), other));
 
         Assert.Equal((ChaosVerdict.Inconclusive, ChaosVerdict.Passed), (failure.Report.Verdict, allowed.Verdict));
         Assert.Matches(

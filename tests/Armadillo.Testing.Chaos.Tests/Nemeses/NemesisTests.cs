@@ -92,7 +92,7 @@ public sealed class NemesisTests(Nodes nodes) : IClassFixture<Nodes>
     private async Task<List<string>> ObserveAsync(Nemesis nemesis, Func<IEnumerable<string>> observe)
     {
         List<string> seen = [];
-        var observed = Nemesis.Together(nemesis.MayHaveNoEffect(), Do("looking", () => seen.AddRange(observe())));
+        var observed = Nemesis.Together(nemesis.AllowNoEffect(), Do("looking", () => seen.AddRange(observe())));
         await Chaos.On(nodes.Topology).With(observed).Run(new Store().Set).CheckAsync(Once, Quick);
         return seen;
     }

@@ -99,7 +99,7 @@ public sealed class ConnectionFaultTests : IAsyncLifetime
 
         async Task<List<bool>> ConnectOftenAsync(int seed)
         {
-            await using var fault = await Faults.RefuseConnectionsAsync(Echo.Connections.Share(0.25, seed));
+            await using var fault = await Faults.RefuseConnectionsAsync(Echo.Connections.WithProbability(0.25, seed));
             var results = new List<bool>();
             while (results.Count < 60)
             {
@@ -201,7 +201,8 @@ public sealed class ConnectionFaultTests : IAsyncLifetime
         await AssertRejectedAsync<InvalidOperationException>("It has: main", () => Faults.DropAsync(Echo.Connections.OnPort("admin")));
         await AssertRejectedAsync<InvalidOperationException>("one direction", () => Faults.DropRequestsAsync(Echo.Connections.Responses()));
         await AssertRejectedAsync<ArgumentException>("before it carries", () => Faults.RefuseConnectionsAsync(Echo.Connections.Requests()));
-        await AssertRejectedAsync<ArgumentOutOfRangeException>("probability", () => Faults.DropAsync(Echo.Connections.Share(double.NaN)));
+        await AssertRejectedAsync<ArgumentOutOfRangeException>(
+            "probability", () => Faults.DropAsync(Echo.Connections.WithProbability(double.NaN)));
         await AssertRejectedAsync<ArgumentOutOfRangeException>("bytesPerSecond", () => Faults.LimitBandwidthAsync(Echo, 0));
         await AssertRejectedAsync<ArgumentOutOfRangeException>("sizeVariation", () => Faults.SliceAsync(Echo, 3, sizeVariation: 3));
         await AssertRejectedAsync<ArgumentOutOfRangeException>(

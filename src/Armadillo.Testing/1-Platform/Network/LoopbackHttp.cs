@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 
 namespace Armadillo.Testing;
 
 /// <summary>HTTP clients for servers on this machine.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LoopbackHttp
 {
     /// <summary>

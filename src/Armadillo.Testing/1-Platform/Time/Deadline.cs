@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Armadillo.Testing;
 
 /// <summary>
 /// A monotonic point in time that every wait inside an operation is clamped to. Changing the wall clock does not move it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct Deadline : IEquatable<Deadline>
 {
     /// <summary>No timer can be set for longer.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing;
@@ -6,6 +7,7 @@ namespace Armadillo.Testing;
 /// Something that an application under test needs to run, for example a migration of its database. Kits implement it; <see cref="ApplicationFixture{TProgram}"/>
 /// takes any number of one kind.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IApplicationDependency
 {
     /// <summary>Returns the servers that provide all of these.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Armadillo.Testing.Configuration;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -7,6 +8,7 @@ using Microsoft.Extensions.Options;
 namespace Armadillo.Testing;
 
 /// <summary>Makes options and specs configurable.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigurationServiceCollectionExtensions
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Armadillo.Testing.FailurePoints;
@@ -82,7 +83,11 @@ public sealed record Fail
     public Fail AcrossRestarts() => this with { SurvivesRestarts = true };
 
     /// <summary>Does not fail the test when it never acts.</summary>
-    public Fail MayNotBeHit() => this with { IsOptional = true };
+    public Fail AllowNoEffect() => this with { IsOptional = true };
+
+    /// <inheritdoc cref="AllowNoEffect"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Fail MayNotBeHit() => AllowNoEffect();
 
     /// <summary>Describes it, for example <c>throw, 2 times</c>.</summary>
     public override string ToString()

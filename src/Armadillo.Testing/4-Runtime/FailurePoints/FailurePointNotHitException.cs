@@ -4,7 +4,7 @@ namespace Armadillo.Testing.FailurePoints;
 public sealed class FailurePointNotHitException : Exception
 {
     internal FailurePointNotHitException(ActiveFailurePoint point)
-        : base($"The {point} was never hit. {point.ExplainMiss()}".TrimEnd() + $" If that may happen, add {nameof(Fail.MayNotBeHit)}().")
+        : base($"The {point} was never hit. {point.ExplainMiss()}".TrimEnd() + $" If that may happen, add {nameof(Fail.AllowNoEffect)}().")
     {
     }
 }

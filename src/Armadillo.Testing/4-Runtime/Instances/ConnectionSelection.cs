@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
@@ -85,9 +86,13 @@ public sealed record ConnectionSelection
     /// <summary>Selects each connection with a probability. The same seed selects the same ones, in the order of their opening.</summary>
     /// <param name="probability">More than 0, at most 1.</param>
     /// <param name="seed">Default: a random one, which the description of the fault shows.</param>
-    public ConnectionSelection Share(double probability, int? seed = null) => probability is > 0 and <= 1
+    public ConnectionSelection WithProbability(double probability, int? seed = null) => probability is > 0 and <= 1
         ? this with { Probability = probability, Seed = seed ?? Random.Shared.Next() }
         : throw new ArgumentOutOfRangeException(nameof(probability), probability, "The probability must be more than 0 and at most 1.");
+
+    /// <inheritdoc cref="WithProbability"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public ConnectionSelection Share(double probability, int? seed = null) => WithProbability(probability, seed);
 
     /// <summary>
     /// Lets the fault begin on each connection with the first request that contains a text, for example <c>COMMIT</c>. The request must

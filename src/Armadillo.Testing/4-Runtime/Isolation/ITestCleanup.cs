@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Armadillo.Testing;
 
 /// <summary>
 /// What a kit does to its servers after a test. Before that, this library heals links and resumes suspended instances; it starts
 /// stopped instances between the calls of the two methods. Register it in the container; there may be several.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITestCleanup
 {
     /// <summary>Remembers the state that each test finds. Called once for each topology, before the first test that has it to itself. Default: nothing.</summary>

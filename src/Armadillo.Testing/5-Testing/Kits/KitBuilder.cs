@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Armadillo.Testing.Idle;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -65,6 +66,7 @@ public sealed class KitBuilder<TServer>
     /// <param name="getInstance">Returns the instance that must run for that.</param>
     /// <param name="rememberAsync">Remembers the data. Called once for each topology.</param>
     /// <param name="restoreAsync">Restores the data. Returns what the output of the test should say about it; usually nothing.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public KitBuilder<TServer> WithState(Func<TServer, Instance> getInstance, Func<TServer, CancellationToken, Task> rememberAsync, Func<TServer, CancellationToken, Task<IReadOnlyList<string>>> restoreAsync)
     {
         _services.AddSingleton<ITestCleanup>(provider => new KitState<TServer>(provider.GetRequiredService<KitServers<TServer>>(), getInstance, rememberAsync, restoreAsync));
@@ -75,6 +77,7 @@ public sealed class KitBuilder<TServer>
     }
 
     /// <inheritdoc cref="WithState(Func{TServer, Instance}, Func{TServer, CancellationToken, Task}, Func{TServer, CancellationToken, Task{IReadOnlyList{string}}})"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public KitBuilder<TServer> WithState(Func<TServer, Instance> getInstance, Func<TServer, CancellationToken, Task> rememberAsync, Func<TServer, CancellationToken, Task> restoreAsync) =>
         WithState(getInstance, rememberAsync, async (server, token) =>
         {

@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Armadillo.Testing;
 
 /// <summary>The topology of the fixture that a service container belongs to. Kits build their services on it.</summary>
 [ExclusiveAccess]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITopologyAccessor
 {
     /// <summary>The running topology.</summary>

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Armadillo.Testing.RealServers.Tests;
 
 namespace EchoInterop.Tests;
 

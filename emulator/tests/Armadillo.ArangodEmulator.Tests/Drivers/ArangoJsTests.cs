@@ -1,6 +1,5 @@
 using Armadillo.ArangodEmulator.Tests.Cluster;
 using Armadillo.ArangodEmulator.Tests.Processes;
-using Armadillo.Testing.RealServers.Tests;
 
 namespace Armadillo.ArangodEmulator.Tests.Drivers;
 

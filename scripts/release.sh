@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Prepares a release: packs all packages with the version and the commit they were built from, checks them against the last release, records
-# what is new as released, and gives the changelog's section Unreleased the version. Review the changes, commit and tag them; publishing the
-# packages stays with you.
+# what is new as released, and gives the changelog's section Unreleased the version. Review the changes, commit and tag them. Pushing the tag
+# makes the workflow publish the packages.
 # Usage: scripts/release.sh VERSION [FOLDER]     FOLDER gets the packages; default: artifacts/release.
 set -euo pipefail
 [ $# = 1 ] || [ $# = 2 ] || { echo "Usage: scripts/release.sh VERSION [FOLDER]" >&2; exit 64; }

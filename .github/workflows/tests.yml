@@ -3,6 +3,7 @@ name: Tests
 on:
   push:
     branches: [main]
+    tags: ["v*"]
   pull_request:
 
 permissions:
@@ -62,3 +63,82 @@ jobs:
       - run: dotnet test FailoverTests
       - run: dotnet new armadillo-tests -o PageTests --server program
       - run: dotnet test PageTests
+
+  arangod:
+    name: ArangoDB kit on ${{ matrix.image }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - image: arangodb:3.11
+            options: --community
+          - image: arangodb:3.12
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
+      - run: docker pull ${{ matrix.image }}
+      - run: scripts/test-arangod.sh ${{ matrix.options }}
+        env:
+          ARMADILLO_ARANGOD: docker:${{ matrix.image }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: arangod-${{ strategy.job-index }}
+          path: artifacts/arangod
+
+  conformance:
+    name: Reset conformance on ${{ matrix.image }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { image: "postgres:17", kit: POSTGRES, project: Postgres, tests: PostgresConformanceTests.Every_kind_of_change }
+          - { image: "mariadb:11", kit: MARIADB, project: Kits, tests: MariaDbConformanceTests.Every_kind_of_change }
+          - { image: "mongo:8", kit: MONGODB, project: MongoDb, tests: ResetTests.Every_kind_of_change }
+          - { image: "redis:7", kit: REDIS, project: Kits, tests: RedisResetTests.Every_kind_of_change }
+          - { image: "rabbitmq:4-management", kit: RABBITMQ, project: Kits, tests: RabbitMqConformanceTests.Every_kind_of_change }
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    env:
+      PROJECT: tests/Armadillo.Testing.${{ matrix.project }}.Tests
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
+      - run: docker pull ${{ matrix.image }}
+      # These projects otherwise test installed servers, and do not need the package.
+      - run: dotnet add "$PROJECT" reference src/Armadillo.Testing.Containers
+      - run: echo "ARMADILLO_${{ matrix.kit }}__IMAGE=${{ matrix.image }}" >> "$GITHUB_ENV"
+      - run: dotnet test "$PROJECT" --filter "FullyQualifiedName~${{ matrix.tests }}" --logger "trx;LogFileName=$PWD/conformance.trx"
+      - name: Fail if the suite was skipped or not found
+        run: grep -q '<UnitTestResult .* outcome="Passed"' conformance.trx
+
+  publish:
+    name: Publish the packages
+    if: startsWith(github.ref, 'refs/tags/v')
+    needs: [linux, first-test]
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    # The native executables need the C library of the system that builds them, so that must not be too new.
+    container:
+      image: debian:12
+    steps:
+      - name: Install what the checkout, .NET and the native compiler need
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72 g++ zlib1g-dev
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.x
+      - name: Check that scripts/release.sh has prepared this version
+        run: grep -F "<Version>${GITHUB_REF_NAME#v}</Version>" build.props
+      - run: scripts/pack.sh artifacts/release "${GITHUB_REF_NAME#v}"
+      - run: dotnet nuget push "artifacts/release/*.nupkg" --source "$NUGET_SOURCE" --api-key "$NUGET_API_KEY" --skip-duplicate
+        env:
+          NUGET_SOURCE: ${{ vars.NUGET_SOURCE }}
+          NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}

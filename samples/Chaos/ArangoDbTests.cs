@@ -9,14 +9,15 @@ namespace ChaosRuns;
 [AllowLinkFaults]
 public sealed class Agents : AgencyFixture
 {
-    protected override AgencySpec Configure(AgencySpec spec) => spec with { Arangod = spec.Arangod ?? Arangod.Emulator() };
+    protected override AgencySpec Configure(AgencySpec spec) =>
+        spec with { Arangod = spec.Arangod ?? Arangod.Emulator(), ResetData = true };
 }
 
 [AllowLinkFaults]
 public sealed class Cluster : ClusterFixture
 {
     protected override ClusterSpec Configure(ClusterSpec spec) =>
-        spec with { Arangod = spec.Arangod ?? Arangod.Emulator(), FastFailover = true };
+        spec with { Arangod = spec.Arangod ?? Arangod.Emulator(), FastFailover = true, ResetData = true };
 }
 
 public sealed class AgencyTests(Agents agents, IAgency agency, ITestOutputHelper output) : IClassFixture<Agents>
@@ -35,7 +36,6 @@ public sealed class AgencyTests(Agents agents, IAgency agency, ITestOutputHelper
             .CheckAsync(ShortRun.Duration, ShortRun.Options);
 
         output.WriteLine(report.ToString());
-        await agency.DeleteAsync(sets);
     }
 }
 
@@ -54,7 +54,6 @@ public sealed class ClusterTests(Cluster cluster, ITestOutputHelper output) : IC
             .CheckAsync(ShortRun.Duration, ShortRun.Options);
 
         output.WriteLine(report.ToString());
-        await cluster.Coordinators[0].SendAsync(HttpMethod.Delete, "/_api/collection/registers");
     }
 
     private async Task<string?> ReadAsync(ChaosClient client, string key, CancellationToken token)

@@ -83,7 +83,6 @@ public sealed class Notebook(OperatedCluster fixture, ArangoCluster cluster, ITe
         Assert.Equal([.. cluster.DbServers.Where(server => server != leader)], state.Participants.Keys);
         output.WriteLine($"{state.Leader!.Name} leads in term {state.Term} instead of {leader.Name}");
         await log.DeleteAsync();
-        await cluster.Coordinators[0].SendAsync(HttpMethod.Delete, "/_api/database/ledger");
     }
 
     /// <summary>The emulator in its own version, or what the variable NEWER_ARANGOD names.</summary>

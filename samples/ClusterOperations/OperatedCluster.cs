@@ -18,5 +18,6 @@ public sealed class OperatedCluster : ClusterFixture
         DbServers = 4,
         Coordinators = 2,
         FastFailover = true,
+        ResetData = true,
     };
 }

@@ -11,5 +11,6 @@ public sealed class EmulatedCluster : ClusterFixture
         DbServers = 3,
         Coordinators = 2,
         FastFailover = true,
+        ResetData = true,
     };
 }

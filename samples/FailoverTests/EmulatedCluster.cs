@@ -14,5 +14,6 @@ public sealed class EmulatedCluster : ClusterFixture
         DbServers = 3,
         Coordinators = 2,
         FastFailover = true,
+        ResetData = true,
     };
 }

@@ -1,6 +1,8 @@
 namespace Armadillo.Testing.ArangoDb;
 
-/// <summary>The agency refused a request or did not answer in time. The message contains its answer or the state of every agent.</summary>
+/// <summary>
+/// The agency refused a request or did not respond in time. The message contains its response or the state of every agent.
+/// </summary>
 public sealed class AgencyException : ArangoRequestException
 {
     /// <summary>Creates the exception with its message.</summary>
@@ -16,7 +18,7 @@ public sealed class AgencyException : ArangoRequestException
     }
 
     /// <summary>
-    /// Id of a write whose result is unknown, because no agent answered before the deadline; <see cref="IAgency.InquireAsync"/> finds out
+    /// Id of a write whose result is unknown, because no agent responded before the deadline; <see cref="IAgency.InquireAsync"/> finds out
     /// later. <see langword="null"/> when nothing was written.
     /// </summary>
     public string? UnconfirmedWriteId { get; init; }

@@ -5,7 +5,7 @@ namespace Armadillo.Testing.ArangoDb;
 /// <summary>Configuration and state of an agent (GET /_api/agency/config).</summary>
 /// <param name="Id">Its own id.</param>
 /// <param name="LeaderId">Id of the leader; empty when it knows none.</param>
-/// <param name="Term">Raft term.</param>
+/// <param name="Term">The Raft term that the agent is in.</param>
 /// <param name="CommitIndex">Index of the last committed log entry.</param>
 /// <param name="IsLeading">Whether it leads.</param>
 /// <param name="Pool">Endpoint of every agent by id, as used between agents.</param>
@@ -38,5 +38,5 @@ public sealed record AgentConfig(string Id, string LeaderId, long Term, long Com
 
 /// <summary>Replication progress of an agent.</summary>
 /// <param name="Index">Index of the last log entry that it has.</param>
-/// <param name="TimeSinceLastAck">Time since its last answer.</param>
+/// <param name="TimeSinceLastAck">Time since its last response.</param>
 public sealed record AgentProgress(long Index, TimeSpan TimeSinceLastAck);

@@ -5,7 +5,7 @@ namespace Armadillo.Testing.ArangoDb;
 
 /// <summary>
 /// Reads and writes a JSON tree. Requests go to the leading agent and are retried for up to 30 s while there is none. All calls throw
-/// <see cref="AgencyException"/> when the agency refuses or does not answer in time, and <see cref="InstanceCrashedException"/> when an
+/// <see cref="AgencyException"/> when the agency refuses or does not respond in time, and <see cref="InstanceCrashedException"/> when an
 /// instance of the topology crashed.
 /// </summary>
 public interface IAgencyStore
@@ -42,8 +42,8 @@ public interface IAgencyStore
 public interface IAgency : IAgencyStore
 {
     /// <summary>
-    /// The leader's volatile store: heartbeats and the latest health. It is lost when the leader changes. A write whose answer is lost is not
-    /// repeated.
+    /// The leader's volatile store: heartbeats and the latest health. It is lost when the leader changes. A write whose response is lost is
+    /// not repeated.
     /// </summary>
     IAgencyStore Transient { get; }
 
@@ -66,9 +66,9 @@ public interface IAgency : IAgencyStore
         throw new NotSupportedException($"{GetType()} cannot send several transactions in one request.");
 
     /// <summary>Changes a value by compare-and-swap: reads it and writes the new one. Starts again when another client was faster.</summary>
-    /// <param name="path">The value.</param>
+    /// <param name="path">The path of the value.</param>
     /// <param name="change">Gets the value, <see langword="null"/> when there is none, and returns the new one, <see langword="null"/> to remove it. Called for each attempt.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>The new value.</returns>
     /// <exception cref="AgencyException">Other clients were faster for 30 s.</exception>
     Task<JsonNode?> UpdateAsync(AgencyPath path, Func<JsonNode?, JsonNode?> change, CancellationToken cancellationToken = default);
@@ -85,7 +85,7 @@ public interface IAgency : IAgencyStore
     IAsyncEnumerable<AgencyChange> WatchAsync(AgencyPath path, CancellationToken cancellationToken = default);
 
     /// <summary>Waits until the value at a path meets a condition. Sees every change, however brief.</summary>
-    /// <param name="path">The value.</param>
+    /// <param name="path">The path of the value.</param>
     /// <param name="predicate">Gets the value, <see langword="null"/> when there is none.</param>
     /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -97,7 +97,7 @@ public interface IAgency : IAgencyStore
         AgencyPath path, Func<JsonNode?, bool> predicate, TimeSpan? timeout = null, CancellationToken cancellationToken = default, [CallerArgumentExpression(nameof(predicate))] string condition = "");
 
     /// <summary>Waits until a callback finds no problem with the value at a path. Sees every change, however brief.</summary>
-    /// <param name="path">The value.</param>
+    /// <param name="path">The path of the value.</param>
     /// <param name="findProblem">Returns what is wrong with the value, <see langword="null"/> for nothing. The last reason is part of the exception.</param>
     /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -105,7 +105,7 @@ public interface IAgency : IAgencyStore
     Task<JsonNode?> WaitForAsync(AgencyPath path, Func<JsonNode?, string?> findProblem, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>Returns the configuration and state of an agent.</summary>
-    /// <exception cref="ArangoRequestException">There was no valid answer.</exception>
+    /// <exception cref="ArangoRequestException">There was no valid response.</exception>
     Task<AgentConfig> GetConfigAsync(ArangoServer agent, CancellationToken cancellationToken = default);
 
     /// <summary>Returns the whole store with its log. Compare two dumps, for example to see what a test has changed.</summary>

@@ -19,14 +19,17 @@ public sealed class TemporaryChange : IAsyncDisposable
     /// <summary>The change in words.</summary>
     public string Description { get; }
 
-    /// <summary>Whether it was undone.</summary>
+    /// <summary>Whether the change was undone.</summary>
     public bool IsUndone => _undo.IsUndone;
 
     /// <summary>Undoes the change and waits until the servers have done it.</summary>
-    /// <exception cref="ArangoRequestException">A server refused or did not answer.</exception>
+    /// <exception cref="ArangoRequestException">A server refused or did not respond.</exception>
     public Task UndoAsync(CancellationToken cancellationToken = default) => _undo.UndoAsync(cancellationToken);
 
-    /// <summary>Undoes it. Does not throw, so that the exception of a failed test is not lost: with a fixture, the cleanup after the test tries again and reports a failure.</summary>
+    /// <summary>
+    /// Undoes the change. Does not throw, so that the exception of a failed test is not lost: with a fixture, the cleanup after the test
+    /// tries again and reports a failure.
+    /// </summary>
     public ValueTask DisposeAsync() => _undo.DisposeAsync();
 
     /// <inheritdoc/>

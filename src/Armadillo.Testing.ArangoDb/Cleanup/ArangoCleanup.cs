@@ -46,6 +46,11 @@ internal sealed class ArangoCleanup(KitServers<ArangoTopology> topologies) : ITe
             case ArangoCluster { Agents.Count: > 0 } cluster:
                 await cluster.Agency.WaitForLeaderAsync(null, cancellationToken).ConfigureAwait(false);
                 await cluster.WaitUntilHealthyAsync(null, cancellationToken).ConfigureAwait(false);
+                if (!cluster.IsDeployment)
+                {
+                    await cluster.WaitForRunningReplicasAsync(cancellationToken).ConfigureAwait(false);
+                }
+
                 break;
             case ArangoAgency agency:
                 await agency.Agency.WaitForLeaderAsync(null, cancellationToken).ConfigureAwait(false);

@@ -16,7 +16,7 @@ internal sealed class DatabaseItemCheck(
     public static IReadOnlyList<DatabaseItemCheck> All { get; } =
     [
         new("transaction", "/_api/transaction", ParseTransactions) { IsListedEverywhere = true },
-        new("task", "/_api/tasks", ParseTasks),
+        new("task", "/_api/tasks", ParseTasks) { IsCoveredByReset = false },
         new("graph", "/_api/gharial", ParseGraphs),
         new("view", "/_api/view", static (answer, _) => ParseNames(answer)),
         new("collection", "/_api/collection", static (answer, _) => ParseNames(answer), listQueryString: "?excludeSystem=true"),
@@ -24,6 +24,9 @@ internal sealed class DatabaseItemCheck(
     ];
 
     public string Kind => kind;
+
+    /// <summary>Whether the reset handles this kind, if it is turned on.</summary>
+    public bool IsCoveredByReset { get; private init; } = true;
 
     /// <summary>Whether the superuser gets the items of all databases in each one, without a word about where they belong.</summary>
     private bool IsListedEverywhere { get; init; }

@@ -1,7 +1,10 @@
+using Armadillo.Testing.ArangoDb.Baselines;
 using Armadillo.Testing.ArangoDb.Bundles;
 using Armadillo.Testing.ArangoDb.Cleanup;
 using Armadillo.Testing.ArangoDb.Databases;
+using Armadillo.Testing.ArangoDb.Idle;
 using Armadillo.Testing.ArangoDb.Topologies;
+using Armadillo.Testing.Idle;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -31,7 +34,9 @@ public static class ArangoDbServiceCollectionExtensions
             .WithType(static topology => topology as ArangoSingleServer)
             .WithType(static topology => (topology as ArangoSingleServer)?.Server)
             .WithType(static topology => (topology as ArangoCluster)?.Agency ?? (topology as ArangoAgency)?.Agency)
-            .WithTestResource(TestDatabaseFactory.CreateAsync, TestDatabaseFactory.DeleteAsync);
+            .WithTestResource(TestDatabaseFactory.CreateAsync, TestDatabaseFactory.DeleteAsync)
+            .WithBaselines(CreateBaselines, static spec => spec.Parts.Any(part => part.Source is ArangoSpec { ResetData: true }))
+            .WithActivityProbe(static topology => GetEntryPoint(topology).Instance, CreateProbe);
         services.AddTransient(static provider => GetTopologies(provider).Only.FailurePoints);
         services.AddTransient(static provider => provider.GetRequiredService<KitServers<IAgency>>().Only);
         services.AddSingleton<ITestCleanup, ArangoCleanup>();
@@ -47,20 +52,43 @@ public static class ArangoDbServiceCollectionExtensions
             .WithLeftoverCheck("maintenance mode", MaintenanceCheck.ListAsync, MaintenanceCheck.RemoveAsync)
             .WithLeftoverCheck(
                 "database",
-                static async (topology, token) => await topology.DatabaseNames.GetAsync(token).ConfigureAwait(false),
+                UnlessReset(static async (topology, token) => await topology.DatabaseNames.GetAsync(token).ConfigureAwait(false)),
                 (topology, name, token) => DataRequests.DeleteAsync(topology, $"/_api/database/{Uri.EscapeDataString(name)}", token));
         foreach (var check in DatabaseItemCheck.All)
         {
-            kit.WithLeftoverCheck(check.Kind, check.ListAsync, check.RemoveAsync);
+            kit.WithLeftoverCheck(check.Kind, check.IsCoveredByReset ? UnlessReset(check.ListAsync) : check.ListAsync, check.RemoveAsync);
         }
 
         kit.WithLeftoverCheck(
             "user",
-            static async (topology, token) =>
-                [.. (await DataRequests.ListAsync(topology, "/_api/user", token).ConfigureAwait(false)).Select(u => $"{u["user"]}")],
+            UnlessReset(static async (topology, token) =>
+                [.. (await DataRequests.ListAsync(topology, "/_api/user", token).ConfigureAwait(false)).Select(u => $"{u["user"]}")]),
             static (topology, name, token) => DataRequests.DeleteAsync(topology, $"/_api/user/{Uri.EscapeDataString(name)}", token));
         return services;
     }
+
+    /// <summary>What the reset removes, or keeps for an application, is no leftover.</summary>
+    private static Func<ArangoTopology, CancellationToken, Task<IReadOnlyCollection<string>>> UnlessReset(
+        Func<ArangoTopology, CancellationToken, Task<IReadOnlyCollection<string>>> listAsync) =>
+        (topology, token) => topology.Spec.ResetData ? Task.FromResult<IReadOnlyCollection<string>>([]) : listAsync(topology, token);
+
+    private static IEnumerable<ServerBaseline> CreateBaselines(ArangoTopology topology) => topology switch
+    {
+        { Spec.ResetData: false } => [],
+        { IsDeployment: true } => [new DeploymentBaseline(topology, GetEntryPoint(topology))],
+        ArangoAgency agency => [new AgencyBaseline(agency, GetEntryPoint(agency))],
+        ArangoCluster => [new DataBaseline(topology, GetEntryPoint(topology))],
+        _ => topology.Servers.Select(server => new DataBaseline(topology, server)),
+    };
+
+    private static ActivityProbe CreateProbe(ArangoTopology topology) =>
+        topology is ArangoAgency agency ? new AgencyProbe(agency) : new DataProbe(topology);
+
+    /// <summary>Returns the server to which clients connect. A fixture may have stopped some.</summary>
+    private static ArangoServer GetEntryPoint(ArangoTopology topology) => topology.Servers
+        .OrderBy(server => server.Role != topology.Spec.EntryPointRole)
+        .ThenBy(server => server.State != InstanceState.Running)
+        .First();
 
     private static KitServers<ArangoTopology> GetTopologies(IServiceProvider services) => services.GetRequiredService<KitServers<ArangoTopology>>();
 

@@ -67,7 +67,7 @@ public sealed class AgencyDump
 }
 
 /// <summary>An entry of the agency's log.</summary>
-/// <param name="Index">Its index.</param>
+/// <param name="Index">The position of the entry in the log.</param>
 /// <param name="Term">Term of the leader that wrote it.</param>
 /// <param name="Time">Time of the entry, to the second.</param>
 /// <param name="Operations">Its operations by path, as they were sent.</param>

@@ -31,7 +31,7 @@ public sealed class FailurePoint : IAsyncDisposable
 
     /// <summary>Clears the failure point on all its servers. Servers that do not run are skipped, because failure points end with their process.</summary>
     /// <exception cref="FailurePointException">A server refused.</exception>
-    /// <exception cref="ArangoRequestException">A running server did not answer.</exception>
+    /// <exception cref="ArangoRequestException">A running server did not respond.</exception>
     public Task ClearAsync(CancellationToken cancellationToken = default) => _undo.UndoAsync(cancellationToken);
 
     /// <summary>Clears it. Does not throw, so that the exception of a failed test is not lost: with a fixture, the cleanup after the test tries again and reports a failure.</summary>

@@ -11,17 +11,17 @@ namespace Armadillo.Testing.ArangoDb;
 public interface IFailurePoints
 {
     /// <summary>Whether the servers were built with failure points.</summary>
-    /// <exception cref="ArangoRequestException">No server answers.</exception>
+    /// <exception cref="ArangoRequestException">No server responds.</exception>
     Task<bool> AreAvailableAsync(CancellationToken cancellationToken = default);
 
     /// <summary>Sets a failure point on the selected servers. If that fails on one of them, it is cleared on the others.</summary>
     /// <param name="servers">Servers: one, a role, a list such as <c>cluster.DbServers</c>, or any <see cref="ServerSelection"/>.</param>
-    /// <param name="name">The name in the server's code, for example <c>HeartbeatThread::sendServerState</c>.</param>
+    /// <param name="name">The name in the server's code, for example <c>RocksDBCollection::insertFail1Always</c>.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>
     /// <returns>The handle that clears it.</returns>
     /// <exception cref="ArgumentException">The name is empty, or no server is selected; the message lists the candidates.</exception>
     /// <exception cref="FailurePointException">The build has no failure points, or a server refused.</exception>
-    /// <exception cref="ArangoRequestException">A server did not answer.</exception>
+    /// <exception cref="ArangoRequestException">A server did not respond.</exception>
     Task<FailurePoint> SetAsync(ServerSelection servers, string name, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SetAsync(ServerSelection, string, CancellationToken)"/>
@@ -29,7 +29,7 @@ public interface IFailurePoints
 
     /// <summary>Returns the sorted names of all failure points that are set on a server.</summary>
     /// <exception cref="FailurePointException">The build has no failure points, or the server refused.</exception>
-    /// <exception cref="ArangoRequestException">The server did not answer.</exception>
+    /// <exception cref="ArangoRequestException">The server did not respond.</exception>
     Task<IReadOnlyList<string>> ListAsync(ArangoServer server, CancellationToken cancellationToken = default);
 
     /// <summary>
@@ -39,14 +39,14 @@ public interface IFailurePoints
     /// <param name="servers">Servers. Default: all.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>
     /// <exception cref="FailurePointException">The build has no failure points, or a server refused.</exception>
-    /// <exception cref="ArangoRequestException">A server did not answer.</exception>
+    /// <exception cref="ArangoRequestException">A server did not respond.</exception>
     Task ClearAsync(ServerSelection? servers = null, CancellationToken cancellationToken = default);
 
     /// <summary>Resets the server's race controller, which makes threads wait for each other at named places. Maintainer builds only.</summary>
     /// <param name="servers">Servers. Default: all.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>
     /// <exception cref="FailurePointException">Not a maintainer build, or a server refused.</exception>
-    /// <exception cref="ArangoRequestException">A server did not answer.</exception>
+    /// <exception cref="ArangoRequestException">A server did not respond.</exception>
     Task ResetRaceControlAsync(ServerSelection? servers = null, CancellationToken cancellationToken = default);
 
     /// <summary>

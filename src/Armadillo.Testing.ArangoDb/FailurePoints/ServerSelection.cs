@@ -30,14 +30,14 @@ public sealed class ServerSelection
     /// <param name="predicate">Selects a server.</param>
     public static ServerSelection Where(string description, Func<ArangoServer, bool> predicate) => new(description, all => all.Where(predicate));
 
-    /// <summary>These servers.</summary>
+    /// <summary>Selects the given servers.</summary>
     public static ServerSelection Of(params IReadOnlyList<ArangoServer> servers) =>
         new(servers.Count == 0 ? "an empty list" : string.Join(", ", servers.Select(s => s.Name)), _ => servers);
 
-    /// <summary>One server.</summary>
+    /// <summary>Converts a server to a selection of that server.</summary>
     public static implicit operator ServerSelection(ArangoServer server) => Of(server);
 
-    /// <summary>All servers with a role.</summary>
+    /// <summary>Converts a role to a selection of all servers with that role.</summary>
     public static implicit operator ServerSelection(ArangoRole role) => WithRole(role);
 
     /// <inheritdoc/>

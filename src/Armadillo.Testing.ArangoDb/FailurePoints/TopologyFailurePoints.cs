@@ -68,6 +68,11 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
             topology.Events.Append(new FaultChanged($"failure point {name} set") { Instance = server.Name });
         }
 
+        if (point.Servers.Any(server => server.Arangod.IsEmulator) && EmulatedFailurePoints.DescribeDifference(name) is { } difference)
+        {
+            topology.Events.Append(new Note(difference) { IsWarning = true });
+        }
+
         return point;
     }
 

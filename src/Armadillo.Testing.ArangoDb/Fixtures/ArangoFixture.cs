@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.ArangoDb;
 
 /// <summary>Base class of the ArangoDB fixtures. Use <see cref="SingleServerFixture"/>, <see cref="AgencyFixture"/> or <see cref="ClusterFixture"/>.</summary>
-/// <typeparam name="TSpec">The spec.</typeparam>
+/// <typeparam name="TSpec">The type of the spec that describes the servers.</typeparam>
 /// <typeparam name="TTopology">The running topology.</typeparam>
 public abstract class ArangoFixture<TSpec, TTopology> : TopologyFixture<TSpec>
     where TSpec : ArangoSpec, new()
@@ -13,7 +13,7 @@ public abstract class ArangoFixture<TSpec, TTopology> : TopologyFixture<TSpec>
     {
     }
 
-    /// <summary>All servers.</summary>
+    /// <summary>All servers of the topology, whatever their role and state.</summary>
     public IReadOnlyList<ArangoServer> Servers => Arango.Servers;
 
     /// <summary>A token (JWT) with superuser rights on every server; <see langword="null"/> without authentication.</summary>
@@ -34,14 +34,14 @@ public abstract class ArangoFixture<TSpec, TTopology> : TopologyFixture<TSpec>
 /// <summary>A running single server. Use it as <c>IClassFixture&lt;SingleServerFixture&gt;</c>, or ask for it in a constructor; derive from it to change the spec.</summary>
 public class SingleServerFixture : ArangoFixture<SingleServerSpec, ArangoSingleServer>
 {
-    /// <summary>The server.</summary>
+    /// <summary>The single server, or the first one if the spec asks for several.</summary>
     public ArangoServer Server => Arango.Server;
 }
 
 /// <summary>A running agency of three agents. Use it as <c>IClassFixture&lt;AgencyFixture&gt;</c>, or ask for it in a constructor; derive from it to change the spec.</summary>
 public class AgencyFixture : ArangoFixture<AgencySpec, ArangoAgency>
 {
-    /// <summary>The agents.</summary>
+    /// <summary>The agents, in the order of their numbers.</summary>
     public IReadOnlyList<ArangoServer> Agents => Arango.Agents;
 
     /// <summary>Reads and writes the agency's store.</summary>
@@ -57,7 +57,7 @@ public class ClusterFixture : ArangoFixture<ClusterSpec, ArangoCluster>
     /// <summary>The running cluster.</summary>
     public ArangoCluster Cluster => Arango;
 
-    /// <summary>The agents.</summary>
+    /// <summary>The agents, in the order of their numbers.</summary>
     public IReadOnlyList<ArangoServer> Agents => Arango.Agents;
 
     /// <summary>The database servers.</summary>

@@ -15,6 +15,6 @@ public class ArangoRequestException : Exception
     {
     }
 
-    /// <summary>The unusable answer; <see langword="null"/> when there was none.</summary>
+    /// <summary>The unusable response; <see langword="null"/> when there was none.</summary>
     public ArangoResponse? Response { get; init; }
 }

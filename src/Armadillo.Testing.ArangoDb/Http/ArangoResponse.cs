@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Armadillo.Testing.ArangoDb;
 
-/// <summary>A server's answer, whatever its status.</summary>
+/// <summary>A server's response, whatever its status.</summary>
 /// <param name="Status">HTTP status code.</param>
 /// <param name="Body">Body as text; empty when there is none.</param>
 /// <param name="Location">Location header of a redirect.</param>
@@ -32,7 +32,7 @@ public sealed record ArangoResponse(int Status, string Body, Uri? Location)
         }
     }
 
-    /// <summary>arangod's own error number; <see langword="null"/> when the answer contains none.</summary>
+    /// <summary>arangod's own error number; <see langword="null"/> when the response contains none.</summary>
     public int? ErrorNumber => Json is JsonObject body && body["errorNum"] is JsonValue number && number.TryGetValue<int>(out var value) ? value : null;
 
     /// <summary>Returns the status and the server's message in one line.</summary>

@@ -3,9 +3,9 @@ using System.Text.Json.Nodes;
 namespace Armadillo.Testing.ArangoDb;
 
 /// <summary>A job of the supervision.</summary>
-/// <param name="Id">Its id.</param>
+/// <param name="Id">The ID of the job in the agency.</param>
 /// <param name="Type">For example <c>moveShard</c> or <c>failedServer</c>.</param>
-/// <param name="State">Its state.</param>
+/// <param name="State">How far the supervision has got with the job.</param>
 /// <param name="Reason">Why it failed; <see langword="null"/> when it did not.</param>
 /// <param name="Details">Its complete record in the agency.</param>
 public sealed record ClusterJob(string Id, string Type, ClusterJobState State, string? Reason, JsonObject Details)
@@ -43,6 +43,6 @@ public sealed class ClusterJobException : Exception
     internal ClusterJobException(ClusterJob job, IEnumerable<ClusterJob> subjobs)
         : base($"The job {string.Join("; ", subjobs.Prepend(job))}.") => Job = job;
 
-    /// <summary>The job.</summary>
+    /// <summary>The job that has failed.</summary>
     public ClusterJob Job { get; }
 }

@@ -15,7 +15,7 @@ public sealed record Arangod
         IsEmulator = isEmulator;
     }
 
-    /// <summary>The container image that contains the program; <see langword="null"/> for a program on this machine.</summary>
+    /// <summary>The container image that contains the executable; <see langword="null"/> for an executable on this machine.</summary>
     public string? Image { get; private init; }
 
     /// <summary>Address of a deployment that is already running; <see langword="null"/> for servers that are started.</summary>
@@ -26,7 +26,7 @@ public sealed record Arangod
         ? (Uri.UnescapeDataString(name), Uri.UnescapeDataString(password.FirstOrDefault() ?? ""))
         : ("root", "");
 
-    /// <summary>The program to start; empty for a deployment that is already running.</summary>
+    /// <summary>The executable to start; empty for a deployment that is already running.</summary>
     public string Program { get; }
 
     /// <summary>For reports, for example <c>the arangod emulator (native)</c>.</summary>
@@ -39,7 +39,7 @@ public sealed record Arangod
     internal IReadOnlyList<string> LeadingArguments { get; private init; } = [];
 
     /// <summary>A real arangod at a path.</summary>
-    /// <param name="path">Path of the program; checked when the topology is planned.</param>
+    /// <param name="path">Path of the executable; checked when the topology is planned.</param>
     public static Arangod FromPath(string path)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
@@ -97,7 +97,7 @@ public sealed record Arangod
     internal static Arangod CreateEmulator(string program, string description, IReadOnlyList<string> leadingArguments) =>
         new(program, description, isEmulator: true) { LeadingArguments = leadingArguments };
 
-    /// <summary>The same program with the same arguments.</summary>
+    /// <summary>The same executable with the same arguments.</summary>
     public bool Equals(Arangod? other) => other is not null
         && Program == other.Program
         && Description == other.Description

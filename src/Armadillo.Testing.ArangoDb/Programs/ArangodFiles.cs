@@ -14,12 +14,16 @@ internal sealed record ArangodFiles(string? JavaScriptDirectory, string? ModuleD
 
     private const string ModulesDirectory = "javascript.module-directory";
     private const string IcuFile = "icudtl.dat";
+    private const string LegacyIcuFile = "icudtl_legacy.dat";
 
     /// <summary>Where packages and images have the JavaScript.</summary>
     private const string PackageDirectory = "/usr/share/arangodb3/js";
 
     /// <summary><c>SOURCE/build/bin/arangod</c>, or with a directory for each preset in between.</summary>
     private const int MaxBuildTreeDepth = 4;
+
+    /// <summary>The directory of <c>icudtl_legacy.dat</c>, which 3.12 needs too, when arangod does not find it; null otherwise.</summary>
+    public string? LegacyIcuDirectory { get; init; }
 
     /// <summary>Finds the files of an arangod. Those of an image are where its package has put them.</summary>
     public static ArangodFiles Find(Arangod arangod)
@@ -40,7 +44,10 @@ internal sealed record ArangodFiles(string? JavaScriptDirectory, string? ModuleD
         return new ArangodFiles(
             javaScript,
             modules is not null && Directory.Exists(modules) ? modules : null,
-            source is null || File.Exists(Path.Combine(directory, IcuFile)) ? null : FindIcuDirectory(source));
+            source is null || File.Exists(Path.Combine(directory, IcuFile)) ? null : FindIcuDirectory(source))
+        {
+            LegacyIcuDirectory = FindLegacyIcuDirectory(source, directory),
+        };
     }
 
     /// <summary>Returns the options with these files in place of those of another arangod.</summary>
@@ -68,6 +75,17 @@ internal sealed record ArangodFiles(string? JavaScriptDirectory, string? ModuleD
         {
             yield return parent;
         }
+    }
+
+    private static string? FindLegacyIcuDirectory(string? source, string executableDirectory)
+    {
+        if (source is null || File.Exists(Path.Combine(executableDirectory, LegacyIcuFile)))
+        {
+            return null;
+        }
+
+        var directory = Path.Combine(source, "3rdParty", "icu-legacy");
+        return File.Exists(Path.Combine(directory, LegacyIcuFile)) ? directory : null;
     }
 
     private static string? FindIcuDirectory(string source)

@@ -16,7 +16,7 @@ public sealed class StartupOptions : IEquatable<StartupOptions>
 
     private StartupOptions(ImmutableSortedDictionary<string, ImmutableArray<string>> values) => _values = values;
 
-    /// <summary>No options.</summary>
+    /// <summary>An empty set of options.</summary>
     public static StartupOptions None { get; } = new(ImmutableSortedDictionary.Create<string, ImmutableArray<string>>(StringComparer.Ordinal));
 
     /// <summary>The names, sorted.</summary>

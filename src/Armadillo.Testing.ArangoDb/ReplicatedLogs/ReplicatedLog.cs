@@ -24,10 +24,10 @@ public sealed class ReplicatedLog
         _servers = servers;
     }
 
-    /// <summary>Its database.</summary>
+    /// <summary>The name of the database to which the log belongs.</summary>
     public string Database { get; }
 
-    /// <summary>Its id.</summary>
+    /// <summary>The ID of the log within its database.</summary>
     public string Id { get; }
 
     private AgencyPath PlanPath => AgencyPath.Plan / "ReplicatedLogs" / Database / Id;

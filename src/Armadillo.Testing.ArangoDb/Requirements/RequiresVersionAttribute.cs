@@ -6,7 +6,7 @@ namespace Armadillo.Testing.ArangoDb;
 /// <param name="atLeast">Lowest version, for example <c>3.12.4</c>.</param>
 public sealed class RequiresVersionAttribute(string atLeast) : RequirementAttribute
 {
-    /// <summary>Lowest version.</summary>
+    /// <summary>The lowest version on which the test runs.</summary>
     public string AtLeast { get; } = atLeast;
 
     /// <summary>First version for which the test is skipped. Default: none.</summary>

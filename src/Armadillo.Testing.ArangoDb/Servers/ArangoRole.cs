@@ -3,7 +3,7 @@ namespace Armadillo.Testing.ArangoDb;
 /// <summary>The role of a server.</summary>
 public enum ArangoRole
 {
-    /// <summary>Single server.</summary>
+    /// <summary>A server that runs without a cluster.</summary>
     SingleServer,
 
     /// <summary>An instance of the agency.</summary>
@@ -27,7 +27,7 @@ internal static class ArangoRoles
         _ => "coordinator",
     };
 
-    /// <summary>The name in the answer of GET /_admin/server/role (arangod 3.12).</summary>
+    /// <summary>The name in the response of GET /_admin/server/role (arangod 3.12).</summary>
     public static string ToArangodName(this ArangoRole role) => role switch
     {
         ArangoRole.SingleServer => "SINGLE",

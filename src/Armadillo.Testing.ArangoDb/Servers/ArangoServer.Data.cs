@@ -7,7 +7,7 @@ public sealed partial class ArangoServer
     private const string SystemDatabase = "_system";
 
     /// <summary>Creates a collection, with superuser rights.</summary>
-    /// <param name="name">Name.</param>
+    /// <param name="name">The name of the collection.</param>
     /// <param name="properties">Properties of the request, for example <c>numberOfShards</c> and <c>replicationFactor</c>. Default: the server's defaults.</param>
     /// <param name="database">Name of the database. Default: <c>_system</c>.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
@@ -25,7 +25,7 @@ public sealed partial class ArangoServer
     /// <param name="documents">A document or an array of documents.</param>
     /// <param name="database">Name of the database. Default: <c>_system</c>.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
-    /// <returns>The answer: <c>_id</c>, <c>_key</c> and <c>_rev</c> of each document.</returns>
+    /// <returns>The response: <c>_id</c>, <c>_key</c> and <c>_rev</c> of each document.</returns>
     /// <exception cref="ArangoRequestException">The server refused the request or one of the documents.</exception>
     public async Task<JsonNode> InsertAsync(string collection, JsonNode documents, string database = SystemDatabase, CancellationToken cancellationToken = default)
     {
@@ -41,7 +41,7 @@ public sealed partial class ArangoServer
     }
 
     /// <summary>Runs an AQL query with superuser rights and returns its whole result.</summary>
-    /// <param name="query">The query.</param>
+    /// <param name="query">The text of the AQL query.</param>
     /// <param name="parameters">Values of its bind parameters. Default: none.</param>
     /// <param name="database">Name of the database. Default: <c>_system</c>.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>

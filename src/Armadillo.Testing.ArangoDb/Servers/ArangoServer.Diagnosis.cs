@@ -8,7 +8,7 @@ public sealed partial class ArangoServer
     internal const string MetricsPath = "/_admin/metrics/v2";
 
     /// <summary>Reads the server's own metrics. Keys are names with labels, as the server writes them.</summary>
-    /// <exception cref="ArangoRequestException">The server does not answer, or has switched its metrics off.</exception>
+    /// <exception cref="ArangoRequestException">The server does not respond, or has switched its metrics off.</exception>
     /// <exception cref="InstanceCrashedException">An instance of the topology crashed.</exception>
     public async Task<IReadOnlyDictionary<string, double>> GetMetricsAsync(CancellationToken cancellationToken = default) =>
         ParseMetrics((await SendOrThrowAsync(HttpMethod.Get, MetricsPath, null, cancellationToken).ConfigureAwait(false)).Body);
@@ -38,7 +38,7 @@ public sealed partial class ArangoServer
     /// environment.
     /// </summary>
     /// <returns>Path of the file, in the server's directory.</returns>
-    /// <exception cref="ArangoRequestException">The server does not answer, or cannot write profiles.</exception>
+    /// <exception cref="ArangoRequestException">The server does not respond, or cannot write profiles.</exception>
     /// <exception cref="InstanceCrashedException">An instance of the topology crashed.</exception>
     public async Task<string> WriteHeapProfileAsync(CancellationToken cancellationToken = default)
     {

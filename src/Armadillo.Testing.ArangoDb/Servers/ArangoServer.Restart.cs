@@ -4,7 +4,7 @@ namespace Armadillo.Testing.ArangoDb;
 
 public sealed partial class ArangoServer
 {
-    /// <summary>The arangod that it runs. The servers of a topology differ while it is upgraded.</summary>
+    /// <summary>The arangod that the server runs. The servers of a topology differ while it is upgraded.</summary>
     public Arangod Arangod { get; internal set; }
 
     private IEnumerable<string> OptionArguments => Instance.Plan.Arguments.Skip(Arangod.LeadingArguments.Count);
@@ -14,7 +14,7 @@ public sealed partial class ArangoServer
     /// changed again; if a test does not restore them, the next test gets a fresh topology.
     /// </summary>
     /// <param name="options">Each replaces all previous values of the option.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="SpecException">This version does not know one of the options; the server continues to run.</exception>
     public async Task RestartAsync(StartupOptions options, CancellationToken cancellationToken = default)
     {
@@ -38,7 +38,7 @@ public sealed partial class ArangoServer
     /// <summary>Replaces arangod. The new version first upgrades the data in a separate run.</summary>
     /// <param name="arangod">The later version.</param>
     /// <param name="userOptions">The options that must not be left out.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     internal async Task UpgradeAsync(Arangod arangod, StartupOptions userOptions, CancellationToken cancellationToken)
     {
         if (arangod.IsEmulator != Arangod.IsEmulator || arangod.Image is null != Arangod.Image is null || arangod.Address is not null)

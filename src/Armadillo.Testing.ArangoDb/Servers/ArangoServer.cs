@@ -27,13 +27,13 @@ public sealed partial class ArangoServer
     /// <summary>Whether it belongs to a running deployment, which others may change at any time.</summary>
     internal bool IsExternal => Arangod.Address is not null;
 
-    /// <summary>Name, for example <c>dbserver-1</c>.</summary>
+    /// <summary>The name of the server, for example <c>dbserver-1</c>.</summary>
     public string Name => Instance.Name;
 
-    /// <summary>Role.</summary>
+    /// <summary>The role of the server in its topology.</summary>
     public ArangoRole Role { get; }
 
-    /// <summary>Where it listens, for example <c>http://127.0.0.1:8529/</c>.</summary>
+    /// <summary>The address at which the server listens, for example <c>http://127.0.0.1:8529/</c>.</summary>
     public Uri Endpoint => Instance.Endpoint!;
 
     /// <summary>Where the code under test reaches it: the same as <see cref="Endpoint"/> without link faults, else its link.</summary>
@@ -51,7 +51,7 @@ public sealed partial class ArangoServer
     /// </summary>
     public HttpClient HttpClient => field ??= _connection.CreateClient(Instance);
 
-    /// <summary>State of its process.</summary>
+    /// <summary>The state of the server's process.</summary>
     public InstanceState State => Instance.State;
 
     /// <summary>
@@ -74,12 +74,14 @@ public sealed partial class ArangoServer
         return server.Instance.Connections;
     }
 
-    /// <summary>Sends a request once and returns the answer, whatever its status. Redirects are not followed. Times out after 30 s.</summary>
-    /// <param name="method">HTTP method.</param>
+    /// <summary>
+    /// Sends a request once and returns the response, whatever its status. Redirects are not followed. Times out after 30 s.
+    /// </summary>
+    /// <param name="method">The HTTP method of the request.</param>
     /// <param name="path">Path and query, beginning with a slash.</param>
     /// <param name="body">JSON body. Default: none.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
-    /// <exception cref="ArangoRequestException">There was no answer; the message names the server and its state.</exception>
+    /// <exception cref="ArangoRequestException">There was no response; the message names the server and its state.</exception>
     /// <exception cref="InstanceCrashedException">An instance of the topology crashed.</exception>
     public Task<ArangoResponse> SendAsync(HttpMethod method, string path, JsonNode? body = null, CancellationToken cancellationToken = default) =>
         SendAsync(method, path, body, RequestTimeout, cancellationToken);
@@ -88,7 +90,7 @@ public sealed partial class ArangoServer
     internal Task<ArangoResponse> SendAsync(HttpMethod method, string path, JsonNode? body, TimeSpan timeout, CancellationToken cancellationToken) =>
         _connection.SendAsync(this, method, path, body, _noHeaders, timeout, cancellationToken);
 
-    /// <summary>Sends a request once and returns the answer, which must be a success. Times out after 30 s by default.</summary>
+    /// <summary>Sends a request once and returns the response, which must be a success. Times out after 30 s by default.</summary>
     internal async Task<ArangoResponse> SendOrThrowAsync(
         HttpMethod method, string path, JsonNode? body, CancellationToken cancellationToken, TimeSpan? timeout = null)
     {
@@ -97,10 +99,10 @@ public sealed partial class ArangoServer
     }
 
     /// <summary>Sends a request with headers of its own, for example <c>x-arango-trx-id</c>.</summary>
-    /// <param name="method">HTTP method.</param>
+    /// <param name="method">The HTTP method of the request.</param>
     /// <param name="path">Path and query, beginning with a slash.</param>
     /// <param name="body">JSON body, or <see langword="null"/>.</param>
-    /// <param name="headers">The headers.</param>
+    /// <param name="headers">The additional request headers by name.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <inheritdoc cref="SendAsync(HttpMethod, string, JsonNode?, CancellationToken)"/>
     public Task<ArangoResponse> SendAsync(
@@ -110,8 +112,11 @@ public sealed partial class ArangoServer
         return _connection.SendAsync(this, method, path, body, headers, RequestTimeout, cancellationToken);
     }
 
-    /// <summary>Sends a GET request and returns the JSON of the answer. Repeats it for up to 15 s while the server is starting or the connection breaks.</summary>
-    /// <exception cref="ArangoRequestException">The server is stopped, there was no answer, or its status is not 200 to 299.</exception>
+    /// <summary>
+    /// Sends a GET request and returns the JSON of the response. Repeats it for up to 15 s while the server is starting or the connection
+    /// breaks.
+    /// </summary>
+    /// <exception cref="ArangoRequestException">The server is stopped, there was no response, or its status is not 200 to 299.</exception>
     /// <exception cref="InstanceCrashedException">An instance of the topology crashed.</exception>
     public async Task<JsonNode> GetAsync(string path, CancellationToken cancellationToken = default)
     {
@@ -145,7 +150,7 @@ public sealed partial class ArangoServer
     /// <summary>Kills the process with SIGKILL and waits until it has ended. This is not a crash.</summary>
     public Task KillAsync(CancellationToken cancellationToken = default) => Instance.KillAsync(cancellationToken);
 
-    /// <summary>Suspends the process with SIGSTOP: it keeps its port and connections, but does not answer.</summary>
+    /// <summary>Suspends the process with SIGSTOP: it keeps its port and connections, but does not respond.</summary>
     public Task SuspendAsync(CancellationToken cancellationToken = default) => Instance.SuspendAsync(cancellationToken);
 
     /// <summary>Resumes a suspended process.</summary>

@@ -1,8 +1,8 @@
 namespace Armadillo.Testing.ArangoDb;
 
 /// <summary>
-/// Timing of elections and of the supervision. The default election timeouts are shorter than those of arangod (1 s and 5 s), so
-/// that tests do not wait for a leader.
+/// Timing of elections and of the supervision. The short default election timeouts apply to the emulator and with
+/// <see cref="ClusterSpec.FastFailover"/>. Otherwise a real arangod gets its own defaults, 1 s and 5 s, unless you set one of the two.
 /// </summary>
 public sealed record AgencyTiming
 {
@@ -12,11 +12,14 @@ public sealed record AgencyTiming
     /// <summary>Time between two heartbeats of a real server; not an option of arangod.</summary>
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 
+    private readonly TimeSpan? _electionTimeoutMin;
+    private readonly TimeSpan? _electionTimeoutMax;
+
     /// <summary>Minimum time without a message from the leader before an agent starts an election. Default: 0.25 s; at least 0.15 s.</summary>
-    public TimeSpan ElectionTimeoutMin { get; init; } = TimeSpan.FromSeconds(0.25);
+    public TimeSpan ElectionTimeoutMin { get => _electionTimeoutMin ?? TimeSpan.FromSeconds(0.25); init => _electionTimeoutMin = value; }
 
     /// <summary>Maximum of the time before an agent starts an election. Default: 1 s; more than twice <see cref="ElectionTimeoutMin"/>.</summary>
-    public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan ElectionTimeoutMax { get => _electionTimeoutMax ?? TimeSpan.FromSeconds(1); init => _electionTimeoutMax = value; }
 
     /// <summary>Time between two rounds of the supervision. Default: 1 s.</summary>
     public TimeSpan SupervisionFrequency { get; init; } = TimeSpan.FromSeconds(1);
@@ -44,6 +47,17 @@ public sealed record AgencyTiming
             SupervisionOkThreshold = heartbeat * 3,
             SupervisionGracePeriod = heartbeat * (isEmulator ? 6 : 5),
         };
+    }
+
+    /// <summary>With short timeouts, real agents on a busy machine hold needless elections, and each delays FAILED by up to 55 s.</summary>
+    internal AgencyTiming ForRealAgents()
+    {
+        if (_electionTimeoutMin is not null || _electionTimeoutMax is not null)
+        {
+            return this;
+        }
+
+        return this with { ElectionTimeoutMin = TimeSpan.FromSeconds(1), ElectionTimeoutMax = TimeSpan.FromSeconds(5) };
     }
 
     /// <summary>Returns whether times were set that <see cref="ClusterSpec.FastFailover"/> would override.</summary>

@@ -68,8 +68,8 @@ public abstract record ArangoSpec : ITopologySpec
     public TimeSpan AgencyTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Directory with arangod's own JavaScript, which versions before 4.0 need. In an image: its path there. Default: found beside the program, in an
-    /// installed package, an unpacked archive and a build tree.
+    /// Directory with arangod's own JavaScript, which versions before 4.0 need. In an image: its path there. Default: found beside the
+    /// executable, in an installed package, an unpacked archive and a build tree.
     /// </summary>
     public string? JavaScriptDirectory { get; init; }
 
@@ -78,6 +78,20 @@ public abstract record ArangoSpec : ITopologySpec
     /// </summary>
     [FileSetting]
     public string? Template { get; init; }
+
+    /// <summary>
+    /// Whether the data returns to the baseline after each test with exclusive access: documents, collections, indexes, users and
+    /// permissions, or the keys of a standalone agency. An existing deployment is never reset. Default: no, so documents stay for the next
+    /// test, and a new database, collection or user fails the test as a leftover.
+    /// </summary>
+    public bool ResetData { get; init; }
+
+    /// <summary>
+    /// Collections that the reset leaves alone, for example <c>locks</c> or <c>shop.*</c>; for a standalone agency, paths such as
+    /// <c>service/locks</c>. An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// </summary>
+    [ListSetting]
+    public IReadOnlyList<string> ExcludeFromReset { get; init; } = [];
 
     /// <summary>Startup options for every server. They override those that this library sets.</summary>
     public StartupOptions Options { get; init; } = StartupOptions.None;

@@ -125,8 +125,18 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
 
     private StartupOptions GetUserOptions(ArangoRole role) => spec.Options.With(spec.GetRoleOptions(role));
 
-    private IEnumerable<KeyValuePair<string, string>> GetIcuVariables() =>
-        _files.Value.IcuDirectory is { } directory ? [new("ICU_DATA", directory + Path.DirectorySeparatorChar)] : [];
+    private IEnumerable<KeyValuePair<string, string>> GetIcuVariables()
+    {
+        if (_files.Value.IcuDirectory is { } directory)
+        {
+            yield return new("ICU_DATA", directory + Path.DirectorySeparatorChar);
+        }
+
+        if (_files.Value.LegacyIcuDirectory is { } legacyDirectory)
+        {
+            yield return new("ICU_DATA_LEGACY", legacyDirectory + Path.DirectorySeparatorChar);
+        }
+    }
 
     private StartupOptions GetRoleDefaults(ArangoRole role, PlanContext context) => role switch
     {
@@ -141,7 +151,15 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
     private StartupOptions GetAgentOptions(PlanContext context)
     {
         var timing = agencyTiming ?? new AgencyTiming();
-        timing = HasFastFailover ? timing.ForFastFailover(arangod.IsEmulator) : timing;
+        if (HasFastFailover)
+        {
+            timing = timing.ForFastFailover(arangod.IsEmulator);
+        }
+        else if (!arangod.IsEmulator)
+        {
+            timing = timing.ForRealAgents();
+        }
+
         return StartupOptions.None
             .With("agency.activate", "true")
             .With("agency.size", counts.First(c => c.Role == ArangoRole.Agent).Count.ToString(CultureInfo.InvariantCulture))

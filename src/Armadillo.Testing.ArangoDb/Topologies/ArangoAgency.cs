@@ -20,7 +20,7 @@ public sealed class ArangoAgency : ArangoTopology
         TestMarkWriter.Start(topology, Agency);
     }
 
-    /// <summary>The agents.</summary>
+    /// <summary>The agents, in the order of their numbers.</summary>
     public IReadOnlyList<ArangoServer> Agents { get; }
 
     /// <summary>Reads, writes and watches the agency.</summary>

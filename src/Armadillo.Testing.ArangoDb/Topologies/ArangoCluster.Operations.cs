@@ -24,7 +24,7 @@ public sealed partial class ArangoCluster
 
     /// <summary>Tells the supervision that a database server will be down for a while, so that it is not replaced.</summary>
     /// <param name="server">A database server that is GOOD.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Ends the maintenance when disposed, at the latest after the test. It ends by itself after an hour.</returns>
     /// <exception cref="ArangoRequestException">The server is not GOOD.</exception>
     public Task<TemporaryChange> StartMaintenanceAsync(ArangoServer server, CancellationToken cancellationToken = default)
@@ -44,9 +44,9 @@ public sealed partial class ArangoCluster
     }
 
     /// <summary>Restarts a server with changed startup options.</summary>
-    /// <param name="server">The server.</param>
+    /// <param name="server">The server to restart.</param>
     /// <param name="options">Each replaces all previous values of the option.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Restarts it with its previous options when disposed, at the latest after the test.</returns>
     /// <exception cref="SpecException">This version does not know one of the options; the server continues to run.</exception>
     public Task<TemporaryChange> RestartWithAsync(ArangoServer server, StartupOptions options, CancellationToken cancellationToken = default)
@@ -66,7 +66,7 @@ public sealed partial class ArangoCluster
     /// the leadership of its shards to others and later gets it back; each step waits until the cluster has recovered.
     /// </summary>
     /// <param name="servers">Default: all running servers.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public Task RestartOneByOneAsync(ServerSelection? servers = null, CancellationToken cancellationToken = default) =>
         new RollingRestart(this, static (server, token) => server.RestartAsync(token))
             .RunAsync((servers ?? ServerSelection.Running).SelectFrom(Servers), cancellationToken);
@@ -77,7 +77,7 @@ public sealed partial class ArangoCluster
     /// </summary>
     /// <param name="arangod">The later version.</param>
     /// <param name="servers">For example <c>ArangoRole.Agent</c> or one server. Default: all running servers.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="InstanceCrashedException">A server could not upgrade its data, or did not start.</exception>
     public Task UpgradeAsync(Arangod arangod, ServerSelection? servers = null, CancellationToken cancellationToken = default)
     {

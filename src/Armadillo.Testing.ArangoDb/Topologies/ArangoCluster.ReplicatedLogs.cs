@@ -9,7 +9,7 @@ public sealed partial class ArangoCluster
     /// <param name="database">A database with replication version 2.</param>
     /// <param name="participants">Default: three database servers, or as many as there are.</param>
     /// <param name="writeConcern">Number of participants that must have an entry before it is committed. Default: 2.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task<ReplicatedLog> CreateReplicatedLogAsync(
         string database, IReadOnlyList<ArangoServer>? participants = null, int writeConcern = 2, CancellationToken cancellationToken = default)
     {

@@ -7,7 +7,7 @@ namespace Armadillo.Testing.ArangoDb;
 
 public sealed partial class ArangoCluster
 {
-    /// <summary>A coordinator tries for a minute to remove a server before it answers.</summary>
+    /// <summary>A coordinator tries for a minute to remove a server before it responds.</summary>
     private static readonly TimeSpan RemovalTimeout = TimeSpan.FromSeconds(90);
 
     /// <summary>As long as the other way takes: until the supervision calls a server FAILED.</summary>
@@ -33,7 +33,7 @@ public sealed partial class ArangoCluster
     }
 
     /// <summary>Starts one more database server and waits until it is GOOD. It is removed after the test.</summary>
-    /// <param name="arangod">The arangod that it runs. Default: that of the spec.</param>
+    /// <param name="arangod">The arangod that the server runs. Default: that of the spec.</param>
     /// <param name="cancellationToken">Cancels the start; what remains of it is removed after the test.</param>
     public Task<ArangoServer> AddDbServerAsync(Arangod? arangod = null, CancellationToken cancellationToken = default) => AddServerAsync(ArangoRole.DbServer, arangod, cancellationToken);
 
@@ -48,7 +48,7 @@ public sealed partial class ArangoCluster
     /// <param name="server">A database server or coordinator.</param>
     /// <param name="cancellationToken">Cancels the removal.</param>
     /// <exception cref="ArangoRequestException">The coordinator refused, for example because too few servers would remain for the copies of a shard.</exception>
-    /// <exception cref="WaitTimeoutException">It was not FAILED in time.</exception>
+    /// <exception cref="WaitTimeoutException">The server was not reported as FAILED in time.</exception>
     public async Task RemoveServerAsync(ArangoServer server, CancellationToken cancellationToken = default)
     {
         ValidateServer(server, ArangoRole.DbServer, ArangoRole.Coordinator);

@@ -22,7 +22,7 @@ public sealed partial class ArangoCluster
     /// <param name="database">Default: all databases.</param>
     /// <param name="timeout">Default: 2 minutes; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="WaitTimeoutException">They were not in sync in time; the message lists the shards that are not.</exception>
+    /// <exception cref="WaitTimeoutException">The shards were not in sync in time; the message lists the shards that are not.</exception>
     /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
     public Task WaitUntilInSyncAsync(string? collection = null, string? database = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         _agency.WaitForAsync(
@@ -38,10 +38,27 @@ public sealed partial class ArangoCluster
             timeout ?? SyncTimeout,
             cancellationToken);
 
+    /// <summary>
+    /// Waits until the replicas on running servers are in sync. A server is GOOD before that, and a fixture may leave others stopped.
+    /// </summary>
+    internal Task WaitForRunningReplicasAsync(CancellationToken cancellationToken) => _agency.WaitForAsync(
+        [AgencyPath.Plan / "Collections", AgencyPath.Current / "Collections"],
+        "the replicas on all running database servers are in sync",
+        values =>
+        {
+            var laggingShards = ShardParser.Parse(values![0], values[1], Servers, database: null, collection: null)
+                .Where(shard => shard.Leader?.State == InstanceState.Running)
+                .Where(shard => !(shard with { Followers = [.. shard.Followers.Where(f => f.State == InstanceState.Running)] }).IsInSync)
+                .ToList();
+            return laggingShards.Count == 0 ? null : string.Join("; ", laggingShards);
+        },
+        SyncTimeout,
+        cancellationToken);
+
     /// <summary>Waits until the cluster has nothing left to do of its own: no job of the supervision is open, and all shards are in sync.</summary>
     /// <param name="timeout">Default: 2 minutes; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="WaitTimeoutException">It was still busy; the message lists the jobs and shards.</exception>
+    /// <exception cref="WaitTimeoutException">The cluster was still busy; the message lists the jobs and shards.</exception>
     /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
     public Task WaitUntilQuietAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) => _agency.WaitForAsync(
         [AgencyPath.Target, AgencyPath.Plan / "Collections", AgencyPath.Current / "Collections"],
@@ -98,7 +115,7 @@ public sealed partial class ArangoCluster
     }
 
     /// <summary>Cancels a job that moves a shard or cleans out a server and has not ended.</summary>
-    /// <param name="id">Its id.</param>
+    /// <param name="id">The ID of the job.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="ArangoRequestException">There is no such job, or it has ended.</exception>
     public Task CancelJobAsync(string id, CancellationToken cancellationToken = default) =>
@@ -155,11 +172,11 @@ public sealed partial class ArangoCluster
     public Task<IReadOnlyList<ClusterJob>> GetJobsAsync(CancellationToken cancellationToken = default) => _jobs.ListAsync(cancellationToken);
 
     /// <summary>Waits until a job is finished.</summary>
-    /// <param name="id">Its id.</param>
+    /// <param name="id">The ID of the job.</param>
     /// <param name="timeout">Default: 2 minutes; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait, not the job.</param>
-    /// <exception cref="ClusterJobException">It failed.</exception>
-    /// <exception cref="WaitTimeoutException">It was not finished in time.</exception>
+    /// <exception cref="ClusterJobException">The job failed.</exception>
+    /// <exception cref="WaitTimeoutException">The job did not finish in time.</exception>
     public Task<ClusterJob> WaitForJobAsync(string id, TimeSpan? timeout = null, CancellationToken cancellationToken = default) => _jobs.WaitAsync(id, timeout, cancellationToken);
 
     private async Task<ClusterJob> RunJobAsync(string command, JsonObject body, TimeSpan? timeout, CancellationToken cancellationToken) =>

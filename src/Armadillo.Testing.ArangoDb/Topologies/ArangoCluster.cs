@@ -37,27 +37,27 @@ public sealed partial class ArangoCluster : ArangoTopology
         }
     }
 
-    /// <summary>The agents.</summary>
+    /// <summary>The agents, in the order of their numbers.</summary>
     public IReadOnlyList<ArangoServer> Agents { get; }
 
     /// <summary>The database servers.</summary>
     public IReadOnlyList<ArangoServer> DbServers { get; }
 
-    /// <summary>The coordinators.</summary>
+    /// <summary>The coordinators, to which clients connect.</summary>
     public IReadOnlyList<ArangoServer> Coordinators { get; }
 
     /// <summary>Reads, writes and watches the agency.</summary>
     public IAgency Agency => _agency;
 
     /// <summary>Returns the health of every server as reported by the supervision.</summary>
-    /// <exception cref="ArangoRequestException">No running coordinator answered.</exception>
+    /// <exception cref="ArangoRequestException">No running coordinator responded.</exception>
     public async Task<IReadOnlyList<ServerHealthRecord>> GetHealthAsync(CancellationToken cancellationToken = default)
     {
         return ServerHealthRecord.ParseAll(await SendToCoordinatorAsync(HttpMethod.Get, "/_admin/cluster/health", null, null, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Yields the health of every server, then each change of it, as reported by the supervision.</summary>
-    /// <exception cref="AgencyException">No agent answered for 30 s.</exception>
+    /// <exception cref="AgencyException">No agent responded for 30 s.</exception>
     public async IAsyncEnumerable<ServerHealthChange> WatchHealthAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         await foreach (var change in Agency.WatchAsync(AgencyPath.Supervision / "Health", cancellationToken).ConfigureAwait(false))
@@ -71,7 +71,7 @@ public sealed partial class ArangoCluster : ArangoTopology
 
     /// <summary>Waits until the supervision reports this health of a server.</summary>
     /// <param name="server">A database server or coordinator of this cluster.</param>
-    /// <param name="health">Expected health.</param>
+    /// <param name="health">The health to wait for.</param>
     /// <param name="timeout">
     /// Default: 2 minutes; multiplied by the option TimeoutMultiplier. With default timing a killed server is FAILED 10 to 12 s after
     /// its last heartbeat, but if the agency changes its leader in the meantime, 55 s later.

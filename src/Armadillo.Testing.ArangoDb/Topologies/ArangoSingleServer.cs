@@ -14,6 +14,6 @@ public sealed class ArangoSingleServer : ArangoTopology
     {
     }
 
-    /// <summary>The server.</summary>
+    /// <summary>The single server, or the first one if the spec asks for several.</summary>
     public ArangoServer Server => Servers[0];
 }

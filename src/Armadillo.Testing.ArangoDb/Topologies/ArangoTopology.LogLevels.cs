@@ -62,10 +62,10 @@ public enum ArangoLogLevel
     /// <summary>Errors that end the server.</summary>
     Fatal,
 
-    /// <summary>Errors.</summary>
+    /// <summary>Errors after which the server continues.</summary>
     Error,
 
-    /// <summary>Warnings.</summary>
+    /// <summary>Conditions that may lead to errors.</summary>
     Warning,
 
     /// <summary>What administrators want to know.</summary>
@@ -74,6 +74,6 @@ public enum ArangoLogLevel
     /// <summary>What developers want to know.</summary>
     Debug,
 
-    /// <summary>Everything.</summary>
+    /// <summary>The most detailed messages.</summary>
     Trace,
 }

@@ -8,10 +8,10 @@ public abstract partial class ArangoTopology
     /// Changes the JWT secret of all servers while they run. Afterwards they sign with the new one and accept tokens of both;
     /// <see cref="Token"/> is a new one.
     /// </summary>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Makes the servers refuse tokens of the old secret when it is disposed, at the latest after the test.</returns>
     /// <exception cref="InvalidOperationException">The spec does not set <see cref="ArangoSpec.RotatableJwtSecret"/>.</exception>
-    /// <exception cref="ArangoRequestException">A server does not support this, or does not answer.</exception>
+    /// <exception cref="ArangoRequestException">A server does not support this, or does not respond.</exception>
     public async Task<TemporaryChange> RotateJwtSecretAsync(CancellationToken cancellationToken = default)
     {
         if (Spec.Arangod!.Address is not null)

@@ -10,7 +10,7 @@ public abstract partial class ArangoTopology
     /// this data, also at the same time, each on its own ports. The servers of this topology stay stopped.
     /// </summary>
     /// <param name="directory">Created; must be empty.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="IOException">The directory is not empty, or cannot be written.</exception>
     public async Task SaveAsTemplateAsync(string directory, CancellationToken cancellationToken = default)
     {

@@ -5,6 +5,7 @@ using Armadillo.Testing.ArangoDb.FailurePoints;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Servers;
 using Armadillo.Testing.ArangoDb.Topologies;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb;
 
@@ -94,11 +95,14 @@ public abstract partial class ArangoTopology : IAsyncDisposable
     /// <summary>Whether others run the servers, and may change them at any time.</summary>
     internal bool IsDeployment => Spec.Arangod?.Address is not null;
 
+    /// <summary>What the reset and waits for an idle system ignore.</summary>
+    internal ResetExclusions Exclusions => field ??= new ResetExclusions(Spec.ExcludeFromReset);
+
     /// <summary>The databases; for the checks after each test.</summary>
     internal DatabaseNames DatabaseNames => field ??= new DatabaseNames(this);
 
     /// <summary>The spec from which it was started; its Arangod is never null.</summary>
-    private protected ArangoSpec Spec { get; }
+    internal ArangoSpec Spec { get; }
 
     private protected IReadOnlyList<ArangoServer> GetServersByRole(ArangoRole role) => _servers.FilterByRole(role);
 

@@ -4,7 +4,7 @@ namespace Armadillo.Testing.ArangoDb;
 public interface IArangoStarter
 {
     /// <summary>Starts a single server.</summary>
-    /// <param name="spec">The spec.</param>
+    /// <param name="spec">The description of the servers to start.</param>
     /// <param name="onCreated">Gets the topology before its first process starts. Default: nothing.</param>
     /// <param name="cancellationToken">Cancels the start; everything is stopped again.</param>
     /// <exception cref="SpecException">The spec cannot be carried out.</exception>

@@ -12,7 +12,8 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
 
     /// <summary>Whether a kit or a spec asks for a reset.</summary>
     public bool Resets(TopologySpec spec) =>
-        kits.Any() || spec.Instances.Any(instance => instance.ResetDataDirectory || instance.RestartAfterEachTest);
+        kits.Any(kit => kit.AppliesTo(spec))
+        || spec.Instances.Any(instance => instance.ResetDataDirectory || instance.RestartAfterEachTest);
 
     /// <summary>Returns the baseline of a topology, which may not be captured yet. The caller has the topology to itself.</summary>
     public TopologyBaseline Get(Topology topology)

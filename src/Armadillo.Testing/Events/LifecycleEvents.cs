@@ -119,6 +119,9 @@ public sealed record LinkHealed(string Fault, TimeSpan Duration) : LifecycleEven
 /// <param name="Text">The remark.</param>
 public sealed record Note(string Text) : LifecycleEvent
 {
+    /// <summary>Whether the text is also written to the output of the running test. Default: no.</summary>
+    public bool IsWarning { get; init; }
+
     /// <inheritdoc/>
     public override string Describe() => Text;
 }

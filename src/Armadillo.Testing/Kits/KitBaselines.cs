@@ -2,4 +2,8 @@ namespace Armadillo.Testing.Kits;
 
 /// <summary>Gives the core the baselines of the servers of one kit.</summary>
 /// <param name="Create">Returns one for each such server of the current topology.</param>
-internal sealed record KitBaselines(Func<IEnumerable<ServerBaseline>> Create);
+internal sealed record KitBaselines(Func<IEnumerable<ServerBaseline>> Create)
+{
+    /// <summary>Returns whether the kit resets a server of this topology.</summary>
+    public Func<TopologySpec, bool> AppliesTo { get; init; } = static _ => true;
+}

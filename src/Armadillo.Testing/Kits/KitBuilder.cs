@@ -35,11 +35,19 @@ public sealed class KitBuilder<TServer>
 
     /// <summary>Resets further instances of each server, for example its replicas, like <see cref="WithBaseline"/>.</summary>
     /// <param name="create">Creates a baseline for each of these instances, without using them yet.</param>
-    public KitBuilder<TServer> WithBaselines(Func<TServer, IEnumerable<ServerBaseline>> create)
+    public KitBuilder<TServer> WithBaselines(Func<TServer, IEnumerable<ServerBaseline>> create) => WithBaselines(create, static _ => true);
+
+    /// <summary>Resets the servers of a kit whose specs can turn the reset off, like <see cref="WithBaseline"/>.</summary>
+    /// <param name="create">Creates the baselines of a server, without using them yet; none if its spec turns the reset off.</param>
+    /// <param name="appliesTo">
+    /// Returns whether a topology has a server that is reset. Without one, fixtures that create different data can share the topology.
+    /// </param>
+    public KitBuilder<TServer> WithBaselines(Func<TServer, IEnumerable<ServerBaseline>> create, Func<TopologySpec, bool> appliesTo)
     {
         ArgumentNullException.ThrowIfNull(create);
+        ArgumentNullException.ThrowIfNull(appliesTo);
         _services.AddSingleton(provider =>
-            new KitBaselines(() => provider.GetRequiredService<KitServers<TServer>>().All.SelectMany(create)));
+            new KitBaselines(() => provider.GetRequiredService<KitServers<TServer>>().All.SelectMany(create)) { AppliesTo = appliesTo });
         return this;
     }
 

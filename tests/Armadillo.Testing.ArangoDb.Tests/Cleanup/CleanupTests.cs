@@ -178,6 +178,7 @@ public sealed class CleanupTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
     public async Task Without_failure_points_the_error_says_how_to_enable_them()
     {
         var scope = await BeginAsync("asks");

@@ -5,6 +5,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 namespace Armadillo.Testing.ArangoDb.Tests.Deployments;
 
 /// <summary>An operator and test runs use one deployment. The runs undo only what they have done themselves.</summary>
+[Trait(Needs.Trait, Needs.Emulator)]
 public sealed class ForeignStateTests(ForeignStateTests.Deployment shared) : IClassFixture<ForeignStateTests.Deployment>, IAsyncLifetime
 {
     private const string Later = "2100-01-01T00:00:00Z";

@@ -3,6 +3,7 @@ using Armadillo.Testing.FailurePoints;
 
 namespace Armadillo.Testing.ArangoDb.Tests.FailurePoints;
 
+[Trait(Needs.Trait, Needs.Emulator)]
 public sealed class FailurePointsTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();

@@ -3,6 +3,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Operations;
 
+[Trait(Needs.Trait, Needs.Emulator)]
 public sealed class RollingChangeTests : IAsyncLifetime
 {
     private static readonly Arangod Newer = Arangod.Emulator();

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Armadillo.Testing.ArangoDb.Programs;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Processes;
@@ -15,11 +16,15 @@ public sealed class Lab : IAsyncDisposable
         _services = new ServiceCollection().AddArmadillo(options => (options.RootDirectory, options.TimeoutMultiplier) = (Root, timeoutMultiplier)).AddArangoDb().BuildServiceProvider();
     }
 
-    public static SingleServerSpec SingleServer { get; } = new() { Arangod = Arangod.Emulator() };
+    /// <summary>The emulator, unless scripts/test-arangod.sh names another arangod. Some tests change ARMADILLO_ARANGOD.</summary>
+    public static Arangod TestedArangod { get; } =
+        ArangodLocator.Find(Environment.GetEnvironmentVariable("TESTED_ARANGOD") ?? "emulator", searchPath: null);
 
-    public static AgencySpec Agency { get; } = new() { Arangod = Arangod.Emulator() };
+    public static SingleServerSpec SingleServer { get; } = new() { Arangod = TestedArangod };
 
-    public static ClusterSpec Cluster { get; } = new() { Arangod = Arangod.Emulator(), FastFailover = true };
+    public static AgencySpec Agency { get; } = new() { Arangod = TestedArangod };
+
+    public static ClusterSpec Cluster { get; } = new() { Arangod = TestedArangod, FastFailover = true };
 
     public string Root { get; }
 

@@ -3,6 +3,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.ReplicatedLogs;
 
+[Trait(Needs.Trait, Needs.Emulator)]
 public sealed class ReplicatedLogTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();

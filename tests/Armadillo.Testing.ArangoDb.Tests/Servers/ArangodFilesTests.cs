@@ -45,6 +45,24 @@ public sealed class ArangodFilesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_build_tree_without_the_legacy_ICU_data_gets_that_of_the_source()
+    {
+        var executable = InstalledArangod.Create(Path.Combine(_root, "build"), "3.12.5");
+        foreach (var path in new[] { "js/server", "js/common", "3rdParty/icu-legacy" })
+        {
+            Directory.CreateDirectory(Path.Combine(_root, path));
+        }
+
+        File.WriteAllText(Path.Combine(_root, "3rdParty/icu-legacy/icudtl_legacy.dat"), "");
+        await using var lab = new Lab();
+        using var plan = await lab.PlanAsync(new SingleServerSpec { Arangod = executable });
+
+        Assert.Equal(Path.Combine(_root, "3rdParty/icu-legacy/"), plan.Instances[0].Environment["ICU_DATA_LEGACY"]);
+        File.WriteAllText(Path.Combine(_root, "build/usr/sbin/icudtl_legacy.dat"), "");
+        Assert.Null(ArangodFiles.Find(executable).LegacyIcuDirectory);
+    }
+
+    [Fact]
     public void An_image_has_its_files_where_packages_put_them() =>
         Assert.Equal("/usr/share/arangodb3/js", ArangodFiles.Find(Arangod.FromImage("arangodb:3.12")).JavaScriptDirectory);
 }

@@ -28,6 +28,7 @@ public sealed class ConnectionTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Process)]
     public async Task A_cluster_listens_on_another_address()
     {
         await using var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Agents = 1, ListenAddress = "127.0.0.2" });
@@ -38,6 +39,7 @@ public sealed class ConnectionTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Process)]
     public async Task Servers_can_be_reached_over_Unix_sockets()
     {
         await using var arango = await _lab.Starter.StartAsync(Lab.Agency with { Agents = 3, UnixSockets = true });
@@ -55,6 +57,7 @@ public sealed class ConnectionTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Enterprise)]
     public async Task Encrypted_data_can_only_be_read_with_its_key()
     {
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer with { EncryptionKeyFile = _lab.Write("key", new string('a', 32)) });

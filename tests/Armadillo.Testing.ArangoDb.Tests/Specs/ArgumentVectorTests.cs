@@ -7,6 +7,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 namespace Armadillo.Testing.ArangoDb.Tests.Specs;
 
 /// <summary>The command line of each role, with placeholders for directories and ports.</summary>
+[Trait(Needs.Trait, Needs.Emulator)]
 public sealed class ArgumentVectorTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();
@@ -128,6 +129,25 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
             --temp.intermediate-results-path=<dir>/coordinator-1/temp-rocksdb-dir
             --temp.path=<dir>/coordinator-1/tmp
             """);
+    }
+
+    [Fact]
+    public async Task Real_agents_get_short_election_timeouts_only_on_request()
+    {
+        var real = _real with { FastFailover = false };
+        var chosen = new AgencyTiming { ElectionTimeoutMax = TimeSpan.FromSeconds(1) };
+
+        Assert.Equal("1 5", await GetTimeoutsAsync(real));
+        Assert.Equal("1 5", await GetTimeoutsAsync(new AgencySpec { Arangod = real.Arangod }));
+        Assert.Equal("0.25 1", await GetTimeoutsAsync(real with { Timing = chosen }));
+        Assert.Equal("0.25 1", await GetTimeoutsAsync(real with { Arangod = Arangod.Emulator() }));
+
+        async Task<string> GetTimeoutsAsync(ArangoSpec spec)
+        {
+            using var plan = await _lab.PlanAsync(spec);
+            var options = plan.Instances[0].Arguments.Where(argument => argument.Contains("election-timeout", StringComparison.Ordinal));
+            return string.Join(' ', options.OrderDescending(StringComparer.Ordinal).Select(option => option.Split('=')[1]));
+        }
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 namespace Armadillo.Testing.ArangoDb.Tests.Templates;
 
 /// <summary>Templates that the first release has written. They open in every later version.</summary>
+[Trait(Needs.Trait, Needs.Emulator)]
 public sealed class ReleasedTemplateTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();

@@ -22,6 +22,7 @@ public sealed class ClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
     public async Task Installed_servers_start_as_a_cluster_and_are_upgraded_from_the_oldest_to_the_newest_version()
     {
         var older = InstalledArangod.Create(Path.Combine(_lab.Root, "older"), "3.11.14");

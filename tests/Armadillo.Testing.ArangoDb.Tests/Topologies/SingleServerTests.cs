@@ -55,6 +55,7 @@ public sealed class SingleServerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Process)]
     public async Task Its_secret_appears_neither_in_the_process_table_nor_in_any_log()
     {
         var directory = "";

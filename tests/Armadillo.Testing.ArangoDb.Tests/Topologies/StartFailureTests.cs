@@ -43,6 +43,7 @@ public sealed class StartFailureTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Process)]
     public async Task A_port_taken_after_planning_is_explained_by_the_exit_code()
     {
         using var holder = new Holder();
@@ -59,6 +60,7 @@ public sealed class StartFailureTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
     public async Task A_server_that_exits_during_the_start_fails_the_topology_with_its_crash_report()
     {
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() => _lab.Starter.StartAsync(
@@ -74,6 +76,7 @@ public sealed class StartFailureTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
     public async Task A_start_timeout_reports_the_condition_the_last_check_and_the_log()
     {
         var spec = Lab.SingleServer with { Options = StartupOptions.None.With("emulator.ready-never", "true") };
@@ -96,6 +99,7 @@ public sealed class StartFailureTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
     public async Task A_cancelled_start_leaves_nothing_running()
     {
         using var cancellation = new CancellationTokenSource();

@@ -5,7 +5,8 @@ public sealed class RunningExampleTests
 {
     private static readonly List<ExampleCopy> _copies = [.. ExampleCopy.ReadAll()];
 
-    public static TheoryData<string> Pages => ["README.md", .. Page.KitNames, "docs/cluster.md", "docs/agency.md", "docs/applications.md"];
+    public static TheoryData<string> Pages =>
+        ["README.md", .. Page.KitNames, "docs/arangodb.md", "docs/cluster.md", "docs/agency.md", "docs/applications.md"];
 
     [Theory]
     [MemberData(nameof(Pages))]

@@ -153,9 +153,9 @@ internal sealed class ClusterMember
         {
             return await answer;
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new HttpRequestException($"gave up waiting for {endpoint}");
+            throw new HttpRequestException($"gave up waiting for {endpoint}", e);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Collections;
+using Armadillo.ArangodEmulator.Debugging;
 using Armadillo.ArangodEmulator.Documents;
 using Armadillo.ArangodEmulator.Indexes;
 using Armadillo.ArangodEmulator.Transactions;
@@ -15,8 +16,9 @@ internal sealed class DataStore : IDocumentWriter, IDisposable
     private readonly Dictionary<long, Collection> _collections = [];
     private readonly Journal _journal;
 
-    public DataStore(string dataDirectory, TimeProvider time)
+    public DataStore(string dataDirectory, TimeProvider time, FailurePoints failurePoints)
     {
+        FailurePoints = failurePoints;
         Ticks = new Ticks(time);
         Locks = new WriteLocks(time);
         _journal = Journal.Open(Path.Combine(dataDirectory, JournalName), Apply);
@@ -25,6 +27,11 @@ internal sealed class DataStore : IDocumentWriter, IDisposable
     public Lock Gate { get; } = new();
 
     public Ticks Ticks { get; }
+
+    public FailurePoints FailurePoints { get; }
+
+    /// <summary>The number of changes since the start, including those that were read from the journal.</summary>
+    public long ChangeCount { get; private set; }
 
     /// <summary>What transactions hold.</summary>
     public WriteLocks Locks { get; }
@@ -171,6 +178,7 @@ internal sealed class DataStore : IDocumentWriter, IDisposable
     /// <summary>The only place that changes anything, at run time and when the journal is read.</summary>
     private void Apply(JsonObject entry)
     {
+        ChangeCount++;
         switch ((string?)entry["op"])
         {
             case "database":

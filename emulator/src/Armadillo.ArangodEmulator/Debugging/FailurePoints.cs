@@ -27,6 +27,15 @@ internal sealed class FailurePoints
     /// <summary>The server dies by SIGSEGV after a write is kept and before it is answered.</summary>
     public const string SegfaultAfterAllCommits = "SegfaultAfterAllCommits";
 
+    /// <summary>The insert of a document fails.</summary>
+    public const string InsertFails = "RocksDBCollection::insertFail1Always";
+
+    /// <summary>The update or replacement of a document fails.</summary>
+    public const string ModifyFails = "RocksDBCollection::modifyFail1Always";
+
+    /// <summary>The removal of a document fails.</summary>
+    public const string RemoveFails = "RocksDBCollection::removeFail1Always";
+
     private readonly Lock _lock = new();
 
     // Replaced as a whole: it is read with every request and written by tests only.

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Collections;
 using Armadillo.ArangodEmulator.Databases;
+using Armadillo.ArangodEmulator.Debugging;
 
 namespace Armadillo.ArangodEmulator.Documents;
 
@@ -59,6 +60,7 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
     public DocumentChange Remove(string key, string? revision)
     {
         var old = Get(key, options.IfMatch ?? revision);
+        ThrowIfSet(FailurePoints.RemoveFails);
         data.Remove(collection, key, options.WaitForSync);
         return new DocumentChange(CollectionName, old, null);
     }
@@ -90,9 +92,18 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
             throw new DataError(400, 1469, "must not change the value of a shard key attribute");
         }
 
+        ThrowIfSet(old is null ? FailurePoints.InsertFails : FailurePoints.ModifyFails);
         collection.CheckUnique(document);
         data.Put(collection, document, options.WaitForSync);
         return new DocumentChange(CollectionName, old, document);
+    }
+
+    private void ThrowIfSet(string failurePoint)
+    {
+        if (data.FailurePoints.IsSet(failurePoint))
+        {
+            throw new DataError(500, 22, "intentional debug error");
+        }
     }
 
     private static string End(JsonObject content, string name) =>

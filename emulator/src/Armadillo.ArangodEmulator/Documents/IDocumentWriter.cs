@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Collections;
 using Armadillo.ArangodEmulator.Databases;
+using Armadillo.ArangodEmulator.Debugging;
 
 namespace Armadillo.ArangodEmulator.Documents;
 
@@ -8,6 +9,8 @@ namespace Armadillo.ArangodEmulator.Documents;
 internal interface IDocumentWriter
 {
     Ticks Ticks { get; }
+
+    FailurePoints FailurePoints { get; }
 
     /// <exception cref="DataError">A transaction has the document.</exception>
     void Put(Collection collection, JsonObject document, bool sync);

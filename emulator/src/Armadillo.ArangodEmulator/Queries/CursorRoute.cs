@@ -4,6 +4,7 @@ using Armadillo.ArangodEmulator.Documents;
 using Armadillo.ArangodEmulator.Http;
 using Armadillo.ArangodEmulator.Recording;
 using Armadillo.ArangodEmulator.Server;
+using Armadillo.ArangodEmulator.Users;
 
 namespace Armadillo.ArangodEmulator.Queries;
 
@@ -44,8 +45,18 @@ internal sealed class CursorRoute(ServerContext server) : DataRoute(server)
         return Batch(await execution.RunAsync(request.Database, request.Identity.User, request.Aborted), 201);
     }
 
-    private static async Task<IDocuments> OpenAsync(ServerRequest request, ICollections collections, string name, bool writes)
+    private async Task<IDocuments> OpenAsync(ServerRequest request, ICollections collections, string name, bool writes)
     {
+        if (Server.State.Role == ServerRole.Single && request.Database == Database.System && name == UserDocument.Collection)
+        {
+            if (!request.Identity.IsAdmin)
+            {
+                throw new DataError(403, 11, "forbidden");
+            }
+
+            return new UserDocuments(Server.Users);
+        }
+
         IDocuments documents;
         try
         {

@@ -67,6 +67,7 @@ internal static class RouteList
             new DatabaseRoute(server), new CollectionRoute(server), new DocumentRoute(server), new EdgeRoute(server),
             new IndexRoute(server, new LocalIndexes(server)), new TransactionRoute(server), new ImportRoute(server), new GraphRoute(server),
             new ViewRoute(server), new AnalyzerRoute(server), new CursorRoute(server), new QueryRoute(server), new UserRoute(server),
+            new LastTickRoute(server),
         ],
         ServerRole.Agent =>
             [new DatabaseRoute(server), new NoDataRoute(["/_api/document", .. _data])],
@@ -81,7 +82,7 @@ internal static class RouteList
         ],
         _ =>
         [
-            new DatabaseRoute(server), new DocumentRoute(server), new ShardRoute(server),
+            new DatabaseRoute(server), new DocumentRoute(server), new ShardRoute(server), new LastTickRoute(server),
             new NoDataRoute(_data),
         ],
     };

@@ -177,5 +177,5 @@ internal sealed class ServerContext : IDisposable
         ? Ticks.Next().ToString(CultureInfo.InvariantCulture)
         : await NextIdAsync(cancellationToken);
 
-    private DataStore OpenData() => new(DataDirectory, Time);
+    private DataStore OpenData() => new(DataDirectory, Time, FailurePoints);
 }

@@ -12,7 +12,7 @@ namespace Armadillo.ArangodEmulator.Sharding;
 
 /// <summary>
 /// A coordinator's requests to the leader of a shard, whoever that is by now. While nobody leads it is asked again, within a limit;
-/// a write whose answer was lost is not: it may have been done.
+/// a write whose answer was lost is not, because it may have been done, unless a failover has replaced the leader.
 /// </summary>
 internal sealed class ShardClient(ClusterMember cluster, PlannedCollection collection, string? transaction = null)
 {
@@ -131,6 +131,12 @@ internal sealed class ShardClient(ClusterMember cluster, PlannedCollection colle
         {
             return (null, DataError.NoBackend());
         }
+        catch (HttpRequestException e) when (e.InnerException is OperationCanceledException && HasFailedOver(planned))
+        {
+            // arangod cancels its connections to a failed server and sends their requests again, at the risk of a second effect:
+            // RequestsState::handleResponse in arangod/Network/Methods.cpp.
+            return (null, DataError.NoBackend());
+        }
         catch (HttpRequestException e)
         {
             throw new DataError(503, 1465, $"cluster internal HTTP connection broken: {e.Message}");
@@ -147,6 +153,9 @@ internal sealed class ShardClient(ClusterMember cluster, PlannedCollection colle
         // Nothing was done: it does not lead, does not have the shard yet or any more, or is just starting or stopping.
         return number is 1496 or 1491 or 1495 or 1203 or 1228 or 503 or 30 ? (null, Unavailable(error)) : throw error;
     }
+
+    private bool HasFailedOver(PlannedShard planned) =>
+        !LeadsStill(planned) && !DbServers.Available(cluster.Cache.Now.Tree).Contains(planned.Leader);
 
     private bool LeadsStill(PlannedShard planned) =>
         cluster.Plan.Shard(collection.Database, collection.Id, planned.Name) is var (_, shard) && shard.Leader == planned.Leader;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Collections;
 using Armadillo.ArangodEmulator.Databases;
+using Armadillo.ArangodEmulator.Debugging;
 using Armadillo.ArangodEmulator.Documents;
 using Armadillo.ArangodEmulator.Options;
 
@@ -21,6 +22,8 @@ internal sealed class LocalTransaction(DataStore data, long maxSize = long.MaxVa
     private long _size;
 
     public Ticks Ticks => data.Ticks;
+
+    public FailurePoints FailurePoints => data.FailurePoints;
 
     /// <summary>What a transaction over several requests asks for, and not more than this server gives it.</summary>
     public static long Limit(OptionValues options, long wanted) => Math.Min(wanted, options.Number("transaction.streaming-max-transaction-size"));

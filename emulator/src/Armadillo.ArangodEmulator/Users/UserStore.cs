@@ -17,6 +17,11 @@ internal class UserStore(string dataDirectory, RootUser root, TimeProvider time)
     // Replaced as a whole with each change.
     private volatile Dictionary<string, User>? _users;
 
+    private long _changeCount;
+
+    /// <summary>The number of changes to the file since the start.</summary>
+    public long ChangeCount => Interlocked.Read(ref _changeCount);
+
     public IReadOnlyCollection<User> All => Users.Values;
 
     private Dictionary<string, User> Users => _users ??= Load();
@@ -96,6 +101,7 @@ internal class UserStore(string dataDirectory, RootUser root, TimeProvider time)
 
             File.Move(_file + ".new", _file, overwrite: true);
             _users = users;
+            Interlocked.Increment(ref _changeCount);
         }
     }
 

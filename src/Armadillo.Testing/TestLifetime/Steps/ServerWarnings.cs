@@ -34,6 +34,12 @@ internal sealed class ServerWarnings(TopologyLease lease) : TestStep
 
     public override Task EndAsync(TestEnd end)
     {
+        var warnings = Topology.Events.Events.Skip(_eventCount).OfType<Note>().Where(note => note.IsWarning);
+        foreach (var text in warnings.Select(note => note.Text).Distinct())
+        {
+            lease.Run.WriteOutput(Topology.HideSecrets($"[{Topology.Name}] {text}"));
+        }
+
         foreach (var finding in FindForbiddenLines().Concat(FindAlerts()).Concat(FindSanitizerReports()).ToList())
         {
             end.Problems.Add(finding);

@@ -1,0 +1,43 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using Armadillo.Testing.Kits;
+
+namespace Armadillo.Testing.ArangoDb.Baselines;
+
+/// <summary>One comparison of a server with its baseline, during which the differences are undone.</summary>
+/// <param name="exclusions">What is left alone.</param>
+/// <param name="keepsNewObjects">Whether new objects are emptied instead of deleted, because an application remembers them.</param>
+internal sealed class ResetPass(ResetExclusions exclusions, bool keepsNewObjects)
+{
+    private const int MaxParallelRequests = 8;
+
+    public ResetExclusions Exclusions => exclusions;
+
+    public bool KeepsNewObjects => keepsNewObjects;
+
+    /// <summary>The objects whose definition differed, for example <c>collection shop.orders</c>.</summary>
+    public ConcurrentQueue<string> ChangedObjects { get; } = [];
+
+    /// <summary>The collections whose documents differed.</summary>
+    public ConcurrentQueue<string> ChangedCollections { get; } = [];
+
+    /// <summary>The objects that are not in the baseline and have stayed.</summary>
+    public ConcurrentQueue<string> KeptObjects { get; } = [];
+
+    public static string DescribeDatabase(string database) => $"database {database}";
+
+    public static string DescribeCollection(string database, string collection) => $"collection {database}.{collection}";
+
+    /// <summary>Returns a copy of an object without some attributes.</summary>
+    public static JsonObject Omit(JsonNode node, params string[] names) =>
+        new(node.AsObject().Where(member => !names.Contains(member.Key)).Select(m => KeyValuePair.Create(m.Key, m.Value?.DeepClone())));
+
+    public static Task ForEachAsync<T>(IEnumerable<T> items, Func<T, CancellationToken, Task> actAsync, CancellationToken cancellationToken)
+    {
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallelRequests, CancellationToken = cancellationToken };
+        return Parallel.ForEachAsync(items, options, (item, token) => new ValueTask(actAsync(item, token)));
+    }
+}
+
+/// <summary>Ends the fast path at a change that it cannot undo. The message is the reason for the slow path.</summary>
+internal sealed class IrreversibleChangeException(string reason) : Exception(reason);

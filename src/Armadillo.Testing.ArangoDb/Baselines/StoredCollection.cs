@@ -1,0 +1,127 @@
+using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Data;
+
+namespace Armadillo.Testing.ArangoDb.Baselines;
+
+/// <summary>One collection at the baseline: its properties, indexes and documents.</summary>
+internal sealed class StoredCollection(DatabaseClient database, string name)
+{
+    private static readonly string[] _changeableProperties =
+        ["waitForSync", "cacheEnabled", "schema", "computedValues", "replicationFactor", "writeConcern"];
+
+    private static readonly string[] _fixedProperties =
+        ["name", "type", "isSystem", "keyOptions", "numberOfShards", "shardKeys", "shardingStrategy", "distributeShardsLike"];
+
+    private readonly StoredDocuments _documents = new(database, name);
+    private JsonObject _properties = [];
+    private List<JsonObject> _indexes = [];
+
+    public string Name => name;
+
+    /// <summary>Whether its shards follow those of another collection, which must exist first.</summary>
+    public bool HasPrototype => IsDistributedLikeAnother(_properties);
+
+    private string Description => ResetPass.DescribeCollection(database.Name, name);
+
+    private string PropertiesPath => $"{DatabaseClient.GetPath("collection", name)}/properties";
+
+    private string IndexesPath => $"index?collection={Uri.EscapeDataString(name)}";
+
+    public static bool IsDistributedLikeAnother(JsonNode properties) => $"{properties["distributeShardsLike"]}".Length > 0;
+
+    public async Task CaptureAsync(CancellationToken cancellationToken)
+    {
+        _properties = await ReadPropertiesAsync(cancellationToken).ConfigureAwait(false);
+        _indexes = [.. (await ReadIndexesAsync(cancellationToken).ConfigureAwait(false)).Values];
+        await _documents.CaptureAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Creates the collection again, without indexes and documents.</summary>
+    public Task CreateAsync(ResetPass pass, CancellationToken cancellationToken)
+    {
+        pass.ChangedObjects.Enqueue(Description);
+        var body = new JsonObject();
+        foreach (var property in _fixedProperties.Concat(_changeableProperties).Where(property => _properties[property] is not null))
+        {
+            body[property] = _properties[property]!.DeepClone();
+        }
+
+        return database.SendAsync(HttpMethod.Post, "collection", body, cancellationToken);
+    }
+
+    public async Task RestoreAsync(ResetPass pass, CancellationToken cancellationToken)
+    {
+        // A new schema or index may reject the documents of the baseline, and an index of the baseline those of the test.
+        await RestorePropertiesAsync(pass, cancellationToken).ConfigureAwait(false);
+        var indexes = await ReadIndexesAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var (id, index) in indexes.Where(entry => !_indexes.Exists(stored => JsonNode.DeepEquals(stored, entry.Value))))
+        {
+            var description = $"index {index["name"]} of {Description}";
+            if (pass.KeepsNewObjects && !_indexes.Exists(stored => JsonNode.DeepEquals(stored["name"], index["name"])))
+            {
+                pass.KeptObjects.Enqueue(description);
+                continue;
+            }
+
+            pass.ChangedObjects.Enqueue(description);
+            await database.DeleteAsync(DatabaseClient.GetPath("index", name, id), cancellationToken).ConfigureAwait(false);
+        }
+
+        await _documents.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
+        foreach (var index in _indexes.Where(stored => !indexes.Values.Any(current => JsonNode.DeepEquals(stored, current))))
+        {
+            pass.ChangedObjects.Enqueue($"index {index["name"]} of {Description}");
+            await database.SendAsync(HttpMethod.Post, IndexesPath, index, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task RestorePropertiesAsync(ResetPass pass, CancellationToken cancellationToken)
+    {
+        var current = await ReadPropertiesAsync(cancellationToken).ConfigureAwait(false);
+        var differing = _properties.Concat(current).Select(property => property.Key).Distinct()
+            .Where(property => !JsonNode.DeepEquals(_properties[property], current[property]))
+            .ToList();
+        if (differing.Count == 0)
+        {
+            return;
+        }
+
+        // The second is an older name of writeConcern.
+        if (differing.Except([.. _changeableProperties, "minReplicationFactor"]).FirstOrDefault() is { } fixedProperty)
+        {
+            throw new IrreversibleChangeException($"the test changed {fixedProperty} of {Description}");
+        }
+
+        pass.ChangedObjects.Enqueue(Description);
+        var body = new JsonObject();
+        foreach (var property in differing.Intersect(_changeableProperties))
+        {
+            body[property] = _properties[property]?.DeepClone();
+        }
+
+        await database.SendAsync(HttpMethod.Put, PropertiesPath, body, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<JsonObject> ReadPropertiesAsync(CancellationToken cancellationToken)
+    {
+        var response = await database.GetAsync(PropertiesPath, cancellationToken).ConfigureAwait(false);
+        var properties = ResetPass.Omit(response, "id", "globallyUniqueId", "objectId");
+
+        // Other generators derive keys from a clock or a counter of the whole server, so tests cannot rely on them.
+        if (properties["keyOptions"] is JsonObject keyOptions && $"{keyOptions["type"]}" != "autoincrement")
+        {
+            keyOptions.Remove("lastValue");
+        }
+
+        return properties;
+    }
+
+    /// <returns>The definition of each index by its ID within the collection.</returns>
+    private async Task<Dictionary<string, JsonObject>> ReadIndexesAsync(CancellationToken cancellationToken)
+    {
+        var response = await database.GetAsync(IndexesPath, cancellationToken).ConfigureAwait(false);
+        return response["indexes"]!.AsArray()
+            .Where(index => $"{index!["type"]}" is not ("primary" or "edge"))
+            .ToDictionary(index => $"{index!["id"]}".Split('/')[^1], index => ResetPass.Omit(index!, "id", "selectivityEstimate"));
+    }
+}

@@ -1,0 +1,74 @@
+using System.Text.Json.Nodes;
+using Armadillo.Testing.Kits;
+
+namespace Armadillo.Testing.ArangoDb.Data;
+
+/// <summary>Sends requests to one database of a single server or coordinator. Any status but success is an exception.</summary>
+internal sealed class DatabaseClient(ArangoServer server, string name)
+{
+    public const string SystemDatabase = "_system";
+
+    /// <summary>The server writes these by itself, or they are changed only through other routes.</summary>
+    private static readonly HashSet<string> _serverCollections =
+    [
+        "_analyzers", "_appbundles", "_apps", "_aqlfunctions", "_fishbowl", "_frontend", "_graphs", "_jobs", "_pregel_queries", "_queries",
+        "_queues", "_statistics", "_statistics15", "_statisticsRaw", "_users",
+    ];
+
+    public string Name => name;
+
+    public static async Task<List<DatabaseClient>> ListAsync(ArangoServer server, CancellationToken cancellationToken)
+    {
+        var response = await new DatabaseClient(server, SystemDatabase).GetAsync("database", cancellationToken).ConfigureAwait(false);
+        return [.. response["result"]!.AsArray().Select(database => new DatabaseClient(server, $"{database}"))];
+    }
+
+    /// <summary>Returns a path below <c>/_api</c> in which the names stay text.</summary>
+    public static string GetPath(string route, params IEnumerable<string> names) =>
+        string.Join('/', names.Select(Uri.EscapeDataString).Prepend(route));
+
+    /// <summary>Returns whether a collection holds the data of clients, and is not excluded.</summary>
+    public bool IsTracked(string collection, ResetExclusions exclusions) =>
+        !_serverCollections.Contains(collection) && !exclusions.Contains(collection, Qualify(collection));
+
+    public string Qualify(string item) => $"{name}.{item}";
+
+    public Task<JsonNode> GetAsync(string path, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Get, path, null, cancellationToken);
+
+    public Task DeleteAsync(string path, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Delete, path, null, cancellationToken);
+
+    public async Task<JsonNode> SendAsync(HttpMethod method, string path, JsonNode? body, CancellationToken cancellationToken)
+    {
+        var response = await server.SendOrThrowAsync(method, $"/_db/{Uri.EscapeDataString(name)}/_api/{path}", body, cancellationToken)
+            .ConfigureAwait(false);
+        return response.Json ?? new JsonObject();
+    }
+
+    public async Task<List<string>> ListCollectionsAsync(CancellationToken cancellationToken)
+    {
+        var response = await GetAsync("collection", cancellationToken).ConfigureAwait(false);
+        return [.. response["result"]!.AsArray().Select(collection => $"{collection!["name"]}")];
+    }
+
+    /// <summary>Returns a value that changes with every write to a document of the collection.</summary>
+    public async Task<string> GetChecksumAsync(string collection, CancellationToken cancellationToken)
+    {
+        var path = $"{GetPath("collection", collection)}/checksum?withRevisions=true";
+        return (await GetAsync(path, cancellationToken).ConfigureAwait(false))["checksum"]!.ToString();
+    }
+
+    public async Task<List<JsonObject>> ReadDocumentsAsync(string collection, CancellationToken cancellationToken) =>
+        [.. (await QueryAsync("FOR d IN @@c RETURN d", collection, cancellationToken).ConfigureAwait(false)).OfType<JsonObject>()];
+
+    /// <summary>Returns the revision of each document by its key.</summary>
+    public async Task<Dictionary<string, string>> ReadRevisionsAsync(string collection, CancellationToken cancellationToken)
+    {
+        var rows = await QueryAsync("FOR d IN @@c RETURN [d._key, d._rev]", collection, cancellationToken).ConfigureAwait(false);
+        return rows.ToDictionary(row => $"{row![0]}", row => $"{row![1]}");
+    }
+
+    private Task<JsonArray> QueryAsync(string query, string collection, CancellationToken cancellationToken) =>
+        server.QueryAsync(query, new JsonObject { ["@c"] = collection }, name, cancellationToken);
+}

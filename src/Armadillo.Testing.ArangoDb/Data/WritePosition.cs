@@ -1,0 +1,31 @@
+using System.Text.Json.Nodes;
+
+namespace Armadillo.Testing.ArangoDb.Data;
+
+/// <summary>Finds out with one request for each server with data whether anything was written.</summary>
+internal static class WritePosition
+{
+    /// <summary>
+    /// Returns the positions in the write-ahead logs, and the version of a cluster's plan. Equal results prove that nothing was stored in
+    /// between. Different ones prove nothing, because a real server also stores its statistics.
+    /// </summary>
+    /// <returns>Null when a server does not report its position.</returns>
+    public static async Task<string?> ReadAsync(ArangoTopology topology, ArangoServer entryPoint, CancellationToken cancellationToken)
+    {
+        if (topology is not ArangoCluster cluster)
+        {
+            return await ReadTickAsync(entryPoint, cancellationToken).ConfigureAwait(false);
+        }
+
+        var version = await cluster.Agency.ReadAsync(AgencyPath.Plan / "Version", cancellationToken).ConfigureAwait(false);
+        var servers = cluster.DbServers.Where(server => server.State == InstanceState.Running);
+        var ticks = await Task.WhenAll(servers.Select(server => ReadTickAsync(server, cancellationToken))).ConfigureAwait(false);
+        return ticks.Contains(null) ? null : $"plan {version}, {string.Join(", ", ticks)}";
+    }
+
+    private static async Task<string?> ReadTickAsync(ArangoServer server, CancellationToken cancellationToken)
+    {
+        var response = await server.SendAsync(HttpMethod.Get, "/_api/wal/lastTick", null, cancellationToken).ConfigureAwait(false);
+        return response is { IsSuccess: true, Json: JsonObject body } && body["tick"] is { } tick ? $"{server.Name} {tick}" : null;
+    }
+}

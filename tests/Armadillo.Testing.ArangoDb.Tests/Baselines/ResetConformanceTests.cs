@@ -1,0 +1,83 @@
+using System.Text.Json.Nodes;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Conformance;
+using Armadillo.Testing.Tests.Baselines;
+using Xunit.Abstractions;
+
+namespace Armadillo.Testing.ArangoDb.Tests.Baselines;
+
+public sealed class ResetConformanceTests(ITestOutputHelper output)
+{
+    [Fact]
+    public async Task Every_kind_of_change_to_a_single_server_is_undone()
+    {
+        var result = await RunAsync<Shop.OnSingleServer>([.. Shop.FastChanges, .. Shop.SlowChanges], rounds: 10);
+
+        Assert.Equal(0, result.FreshTopologies);
+        Assert.InRange(result.SlowResets, Shop.SlowChanges.Count, int.MaxValue);
+    }
+
+    [Fact]
+    public async Task Every_kind_of_change_to_a_cluster_is_undone_in_place()
+    {
+        var result = await RunAsync<Shop.OnCluster>(Shop.FastChanges, rounds: 4);
+
+        Assert.Equal(0, result.FreshTopologies);
+    }
+
+    [Fact]
+    public async Task Every_kind_of_change_to_an_agency_is_undone_in_place()
+    {
+        StateChange<ArangoTopology>[] changes =
+        [
+            Write("set a new key", new AgencyPath("other/a b/c").Set(1)),
+            Write("set a key next to the marks of the tests", new AgencyPath("arango/Testing").Set(new JsonObject())),
+            Write("set a hidden key", new AgencyPath("service/.hidden").Set(true)),
+            Write("change an array", new AgencyPath("service/members").Push("c")),
+            Write("replace an object", new AgencyPath("service/settings").Set("text")),
+            Write("set null", new AgencyPath("service/settings/size").Set(null)),
+            Write("delete a tree", new AgencyPath("service").Delete()),
+            Write("change the plan", (AgencyPath.Plan / "Name").Set("new")),
+            Write("take a lock", new AgencyPath("service/lock").WriteLock("test")),
+            new("set a transient key", static (arango, _, token) => ((ArangoAgency)arango).Agency.Transient.SetAsync("beat", 1, token))
+            {
+                IsFast = true,
+            },
+        ];
+
+        var result = await RunAsync<SeededAgency>(changes, rounds: 6);
+
+        Assert.Equal(0, result.FreshTopologies);
+
+        static StateChange<ArangoTopology> Write(string name, AgencyOperation operation) =>
+            new(name, (arango, _, token) => ((ArangoAgency)arango).Agency.WriteAsync([operation], null, token)) { IsFast = true };
+    }
+
+    private async Task<ResetConformanceResult> RunAsync<TFixture>(IReadOnlyList<StateChange<ArangoTopology>> changes, int rounds)
+        where TFixture : ITopologyFixture, new()
+    {
+        var suite = new ResetConformance<ArangoTopology>
+        {
+            Changes = changes,
+            Rounds = ResetRounds.Or(rounds),
+            FaultShare = 0.4,
+            Log = output.WriteLine,
+        };
+        var result = await suite.RunAsync<TFixture>();
+        output.WriteLine(result.ToString());
+        return result;
+    }
+
+    private sealed class SeededAgency : AgencyFixture
+    {
+        protected override AgencySpec Configure(AgencySpec spec) => Lab.Agency with { ResetData = true };
+
+        protected override async Task OnStartedAsync(CancellationToken cancellationToken)
+        {
+            var service = JsonNode.Parse("""{"members":["a","b"],"settings":{"size":3,"empty":{}}}""");
+            await Agency.SetAsync("service", service, cancellationToken);
+            await Agency.SetAsync(AgencyPath.Plan / "Name", "old", cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,249 @@
+using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.ArangoDb.Tests.Baselines;
+
+public sealed class ResetTests
+{
+    private const string Orders = "/_db/shop/_api/document/orders";
+
+    [Fact]
+    public async Task Edited_documents_and_a_killed_single_server_leave_nothing_for_the_next_test()
+    {
+        await using var tests = new TestSeries<Shop.OnSingleServer>(() => new());
+        var fixture = tests.Fixture;
+
+        var output = await tests.RunAsync(async () =>
+        {
+            await EditOrdersAsync(fixture.Running);
+            await fixture.Server.KillAsync();
+        });
+
+        Assert.DoesNotContain("slow reset", output, StringComparison.Ordinal);
+        await tests.RunAsync(() => AssertSeededOrdersAsync(fixture.Server));
+    }
+
+    [Fact]
+    public async Task Edited_documents_and_a_killed_database_server_leave_nothing_for_the_next_test()
+    {
+        await using var tests = new TestSeries<Shop.OnCluster>(() => new());
+        var fixture = tests.Fixture;
+        Topology? first = null;
+
+        await tests.RunAsync(async () =>
+        {
+            first = fixture.Topology;
+            await EditOrdersAsync(fixture.Cluster);
+            await fixture.DbServers[0].KillAsync();
+        });
+
+        await tests.RunAsync(async () =>
+        {
+            Assert.Same(first, fixture.Topology);
+            Assert.All(await fixture.Cluster.GetShardsAsync(), shard => Assert.True(shard.IsInSync, shard.ToString()));
+            await AssertSeededOrdersAsync(fixture.Coordinators[0]);
+            await Shop.SendAsync(fixture.Cluster, """PATCH /_api/user/clerk {"passwd":"other"}""");
+        });
+
+        await tests.RunAsync(async () =>
+        {
+            Assert.NotSame(first, fixture.Topology);
+            Assert.NotEmpty(await fixture.Coordinators[0].LogInAsync("clerk", "secret"));
+        });
+    }
+
+    [Fact]
+    public async Task Without_the_reset_a_follower_that_missed_a_write_is_in_sync_before_the_next_test()
+    {
+        await using var tests = new TestSeries<ClusterWithoutReset>(() => new());
+        var fixture = tests.Fixture;
+
+        await tests.RunAsync(async () =>
+        {
+            await fixture.Cluster.WaitUntilInSyncAsync("locks");
+            await (await fixture.Cluster.GetShardsAsync("locks"))[0].Followers[0].KillAsync();
+            await Shop.SendAsync(fixture.Cluster, "POST /_db/shop/_api/document/locks {}");
+            Assert.False((await fixture.Cluster.GetShardsAsync("locks"))[0].IsInSync);
+        });
+
+        Assert.True((await fixture.Cluster.GetShardsAsync("locks"))[0].IsInSync);
+    }
+
+    [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
+    public async Task A_test_that_changes_nothing_costs_no_request_about_a_collection()
+    {
+        await using var tests = new TestSeries<Unverified>(() => new());
+        var fixture = tests.Fixture;
+        await tests.RunAsync(() => EditOrdersAsync(fixture.Running));
+        var before = await ListRequestsAsync();
+
+        await tests.RunAsync(static () => { });
+
+        var after = await ListRequestsAsync();
+        Assert.Equal(before.Count(IsAboutCollection), after.Count(IsAboutCollection));
+        Assert.InRange(after.Count - before.Count, 2, 15);
+
+        static bool IsAboutCollection(string path) => path.Contains("_api/collection", StringComparison.Ordinal);
+
+        async Task<List<string>> ListRequestsAsync()
+        {
+            var response = await fixture.Server.GetAsync("/_admin/server/api-calls");
+            return [.. response["result"]!["calls"]!.AsArray().Select(call => $"{call!["path"]}")];
+        }
+    }
+
+    [Fact]
+    public async Task Without_the_reset_documents_stay()
+    {
+        await using var tests = new TestSeries<WithoutReset>(() => new());
+
+        await tests.RunAsync(() => Shop.SendAsync(tests.Fixture.Running, $$"""POST {{Orders}} {"_key":"stays"}"""));
+
+        await tests.RunAsync(() => Shop.SendAsync(tests.Fixture.Running, $"GET {Orders}/stays"));
+    }
+
+    [Fact]
+    public async Task Excluded_collections_keep_their_documents_and_a_pattern_without_a_match_is_reported()
+    {
+        await using var tests = new TestSeries<WithExclusions>(() => new());
+        var fixture = tests.Fixture;
+
+        var output = await tests.RunAsync(async () =>
+        {
+            await EditOrdersAsync(fixture.Running);
+            await Shop.SendAsync(fixture.Running, """POST /_db/shop/_api/document/locks {"_key":"held"}""");
+            await Shop.SendAsync(fixture.Running, """POST /_api/database {"name":"jobs"}""");
+            await Shop.SendAsync(fixture.Running, """POST /_db/jobs/_api/collection {"name":"queue"}""");
+            await Shop.SendAsync(fixture.Running, """POST /_db/jobs/_api/document/queue {"_key":"due"}""");
+        });
+
+        Assert.Contains("ExcludeFromReset has 'jobs.*', which nothing", output, StringComparison.Ordinal);
+        await AssertSeededOrdersAsync(fixture.Server);
+        await Shop.SendAsync(fixture.Running, "GET /_db/shop/_api/document/locks/held");
+        await Shop.SendAsync(fixture.Running, "GET /_db/jobs/_api/document/queue/due");
+    }
+
+    [Fact]
+    public async Task Excluded_keys_of_an_agency_stay()
+    {
+        await using var tests = new TestSeries<AgencyWithExclusions>(() => new());
+
+        await tests.RunAsync(() => tests.Fixture.Agency.SetAsync("service", JsonNode.Parse("""{"locks":{"a":1},"other":2}""")));
+
+        Assert.Equal("""{"locks":{"a":1}}""", (await tests.Fixture.Agency.ReadAsync("service"))!.ToJsonString());
+    }
+
+    [Fact]
+    public async Task What_is_created_while_an_application_runs_is_emptied_and_kept()
+    {
+        await using var tests = new TestSeries<WithApplication>(() => new());
+        const string Index = """POST /_db/late/_api/index?collection=events {"type":"persistent","fields":["at"],"name":"at"}""";
+
+        var output = await tests.RunAsync(async () =>
+        {
+            await Shop.SendAsync(tests.Fixture.Running, """POST /_api/database {"name":"late"}""");
+            await Shop.SendAsync(tests.Fixture.Running, """PUT /_api/user/root/database/late {"grant":"rw"}""");
+            await Shop.SendAsync(tests.Fixture.Running, """POST /_db/late/_api/collection {"name":"events"}""");
+            await Shop.SendAsync(tests.Fixture.Running, """POST /_db/late/_api/document/events {"at":1}""");
+        });
+        await tests.RunAsync(() => Shop.SendAsync(tests.Fixture.Running, Index));
+
+        Assert.Contains("emptied and kept for the application: database late, collection late.events", output, StringComparison.Ordinal);
+        Assert.Equal(0, (int)(await Shop.SendAsync(tests.Fixture.Running, "GET /_db/late/_api/collection/events/count"))["count"]!);
+        Assert.False((bool)(await Shop.SendAsync(tests.Fixture.Running, Index))["isNewlyCreated"]!);
+    }
+
+    [Fact]
+    public async Task An_open_transaction_keeps_the_system_from_being_idle()
+    {
+        await using var tests = new TestSeries<Unverified>(() => new());
+        var fixture = tests.Fixture;
+
+        var output = await tests.RunAsync(async () =>
+        {
+            var begun = await Shop.SendAsync(
+                fixture.Running, """POST /_db/shop/_api/transaction/begin {"collections":{"write":"orders"}}""");
+
+            var error = await Assert.ThrowsAnyAsync<TimeoutException>(() => fixture.WaitUntilIdleAsync(TimeSpan.FromMilliseconds(1)));
+
+            Assert.Contains($"transaction {begun["result"]!["id"]} is open", error.Message, StringComparison.Ordinal);
+        });
+
+        Assert.Contains("open transactions aborted on single-1: 1", output, StringComparison.Ordinal);
+        await tests.RunAsync(() => fixture.WaitUntilIdleAsync());
+    }
+
+    [Fact]
+    public async Task An_existing_deployment_is_not_reset_and_the_output_says_so()
+    {
+        await using var lab = new Lab();
+        await using var existing = await lab.Starter.StartAsync(Lab.SingleServer);
+        var address = new UriBuilder(existing.Server.Endpoint) { UserName = "root" }.Uri;
+        await using var tests = new TestSeries<OnDeployment>(() => new(address));
+
+        var output = await tests.RunAsync(() => existing.Server.CreateCollectionAsync("theirs"));
+
+        Assert.Contains("ResetData has no effect on an existing deployment", output, StringComparison.Ordinal);
+        await Shop.SendAsync(existing, "GET /_api/collection/theirs");
+    }
+
+    private static async Task EditOrdersAsync(ArangoTopology arango)
+    {
+        await Shop.SendAsync(arango, $$"""PATCH {{Orders}} [{"_key":"1","paid":true},{"_key":"2","paid":true}]""");
+        await Shop.SendAsync(arango, $"DELETE {Orders}/3");
+        await Shop.SendAsync(arango, $$"""POST {{Orders}} {"_key":"5"}""");
+    }
+
+    private static async Task AssertSeededOrdersAsync(ArangoServer server)
+    {
+        var orders = await server.QueryAsync("FOR o IN orders SORT o._key RETURN [o._key, o.paid]", database: "shop");
+        Assert.Equal("""[["1",null],["2",null],["3",null],["4",null]]""", orders.ToJsonString());
+    }
+
+    private sealed class Unverified : Shop.OnSingleServer
+    {
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(o => o.VerifyReset = false);
+    }
+
+    private sealed class WithoutReset : Shop.OnSingleServer
+    {
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer;
+    }
+
+    private sealed class ClusterWithoutReset : Shop.OnCluster
+    {
+        protected override ClusterSpec Configure(ClusterSpec spec) => base.Configure(spec) with { ResetData = false };
+    }
+
+    private sealed class WithExclusions : Shop.OnSingleServer
+    {
+        protected override SingleServerSpec Configure(SingleServerSpec spec) =>
+            base.Configure(spec) with { ExcludeFromReset = ["LOCK*", "jobs.*"] };
+    }
+
+    private sealed class AgencyWithExclusions : AgencyFixture
+    {
+        protected override AgencySpec Configure(AgencySpec spec) =>
+            Lab.Agency with { Agents = 1, ResetData = true, ExcludeFromReset = ["service/locks"] };
+    }
+
+    private sealed class OnDeployment(Uri address) : SingleServerFixture
+    {
+        protected override SingleServerSpec Configure(SingleServerSpec spec) =>
+            new() { Arangod = Arangod.FromAddress(address), ResetData = true };
+    }
+
+    private sealed class WithApplication() : SystemFixture(
+        Lab.SingleServer with { Name = "db", ResetData = true },
+        new ServerSpec("sh", "-c", "exec sleep infinity", "{db:url}") { Name = "web", Readiness = Condition.Launched })
+    {
+        public ArangoTopology Running => GetServer<ArangoTopology>("db");
+
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(o => o.VerifyReset = true);
+    }
+}

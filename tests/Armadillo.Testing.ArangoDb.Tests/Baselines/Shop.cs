@@ -1,0 +1,135 @@
+using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Conformance;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.ArangoDb.Tests.Baselines;
+
+/// <summary>A baseline with each kind of object, and a change for each.</summary>
+internal static class Shop
+{
+    /// <summary>A name that breaks every URL and query into which it is pasted.</summary>
+    public const string OddUser = "o'dd ?#%2F&user";
+
+    public static IReadOnlyList<StateChange<ArangoTopology>> FastChanges { get; } =
+    [
+        Fast("insert documents", """POST /_db/shop/_api/document/products [{"_key":"milk","sku":3},{"sku":4}]"""),
+        Fast("update a document", """PATCH /_db/shop/_api/document/products/tea {"price":null,"tags":{"b":[1]}}"""),
+        Fast("remove a document", "DELETE /_db/shop/_api/document/products/coffee"),
+        Fast("truncate", "PUT /_db/shop/_api/collection/products/truncate"),
+        Fast("change an edge", """PATCH /_db/shop/_api/document/likes/first {"_to":"products/tea"}"""),
+        Fast(
+            "swap unique values",
+            """PATCH /_db/shop/_api/document/products/tea {"sku":9}""",
+            """PATCH /_db/shop/_api/document/products/coffee {"sku":1}""",
+            """PATCH /_db/shop/_api/document/products/tea {"sku":2}"""),
+        Fast("create a collection", """POST /_api/collection {"name":"new"}""", """POST /_api/document/new {"a":1}"""),
+        Fast("create a system collection", """POST /_api/collection {"name":"_own","isSystem":true}"""),
+        Fast("drop a collection", "DELETE /_db/shop/_api/collection/products"),
+        Fast("change properties", """PUT /_db/shop/_api/collection/products/properties {"waitForSync":true}"""),
+        Fast("create an index", """POST /_db/shop/_api/index?collection=products {"type":"persistent","fields":["price"]}"""),
+        new("drop an index and violate it", static async (arango, _, _) =>
+        {
+            var indexes = (await SendAsync(arango, "GET /_db/shop/_api/index?collection=products"))["indexes"]!.AsArray();
+            await SendAsync(arango, $"DELETE /_db/shop/_api/index/{indexes.Single(index => $"{index!["name"]}" == "sku")!["id"]}");
+            await SendAsync(arango, """POST /_db/shop/_api/document/products {"sku":1}""");
+        })
+        { IsFast = true },
+        Fast("create a database", """POST /_api/database {"name":"other","users":[{"username":"owner"}]}"""),
+        Fast(
+            "create a graph",
+            """POST /_db/shop/_api/gharial {"name":"new","edgeDefinitions":[{"collection":"knows","from":["people"],"to":["people"]}]}"""),
+        Fast("create an analyzer", """POST /_db/shop/_api/analyzer {"name":"plain","type":"identity"}"""),
+        Fast("create a user", $$"""POST /_api/user {"user":"{{OddUser}}"}"""),
+        Fast("deactivate a user", """PATCH /_api/user/clerk {"active":false,"extra":{"shift":"late"}}"""),
+        Fast("grant access", """PUT /_api/user/clerk/database/_system {"grant":"ro"}"""),
+        Fast("restrict a collection", """PUT /_api/user/clerk/database/shop/likes {"grant":"none"}"""),
+        Fast("revoke access", "DELETE /_api/user/clerk/database/shop/products"),
+        new("leave a transaction open that locks a new collection", static async (arango, random, _) =>
+        {
+            var name = $"locked{random.Next()}";
+            await SendAsync(arango, $$"""POST /_db/shop/_api/collection {"name":"{{name}}"}""");
+            await SendAsync(arango, $$$"""POST /_db/shop/_api/transaction/begin {"collections":{"exclusive":["{{{name}}}"]}}""");
+        })
+        { IsFast = true },
+    ];
+
+    public static IReadOnlyList<StateChange<ArangoTopology>> SlowChanges { get; } =
+    [
+        Change("change a password", """PATCH /_api/user/clerk {"passwd":"other"}"""),
+        Change("remove a user", "DELETE /_api/user/clerk"),
+        Change("drop a database", "DELETE /_api/database/shop"),
+        Change("remove a graph", "DELETE /_db/shop/_api/gharial/taste"),
+        Change("use an autoincrement key", "POST /_db/shop/_api/document/numbered {}"),
+    ];
+
+    public static async Task SeedAsync(ArangoTopology arango)
+    {
+        string[] requests =
+        [
+            """POST /_api/database {"name":"shop"}""",
+            """POST /_db/shop/_api/collection {"name":"products"}""",
+            """POST /_db/shop/_api/collection {"name":"likes","type":3}""",
+            """POST /_db/shop/_api/collection {"name":"orders","numberOfShards":3}""",
+            """POST /_db/shop/_api/collection {"name":"locks"}""",
+            """POST /_db/shop/_api/collection {"name":"numbered","keyOptions":{"type":"autoincrement"}}""",
+            """POST /_db/shop/_api/index?collection=products {"type":"persistent","fields":["sku"],"unique":true,"name":"sku"}""",
+            """POST /_db/shop/_api/document/products [{"_key":"tea","sku":1,"price":2.5,"tags":{"a":"ü"}},{"_key":"coffee","sku":2}]""",
+            """POST /_db/shop/_api/document/orders [{"_key":"1"},{"_key":"2"},{"_key":"3"},{"_key":"4"}]""",
+            """POST /_db/shop/_api/document/likes {"_key":"first","_from":"orders/1","_to":"orders/2"}""",
+            """POST /_db/shop/_api/gharial {"name":"taste","edgeDefinitions":[{"collection":"likes","from":["orders"],"to":["orders"]}]}""",
+            """POST /_api/user {"user":"clerk","passwd":"secret","extra":{"shift":"early"}}""",
+            """PUT /_api/user/clerk/database/shop {"grant":"rw"}""",
+            """PUT /_api/user/clerk/database/shop/products {"grant":"ro"}""",
+        ];
+        foreach (var request in requests)
+        {
+            await SendAsync(arango, request);
+        }
+    }
+
+    /// <summary>Sends a request of the form <c>METHOD PATH BODY</c>, which must succeed.</summary>
+    public static async Task<JsonNode> SendAsync(ArangoTopology arango, string request)
+    {
+        var parts = request.Split(' ', 3);
+        var server = arango.Servers.First(server => server.Role is ArangoRole.SingleServer or ArangoRole.Coordinator);
+        var response = await server.SendAsync(new HttpMethod(parts[0]), parts[1], parts.Length > 2 ? JsonNode.Parse(parts[2]) : null);
+        Assert.True(response.IsSuccess, $"{request}: {response}");
+        return response.Json!;
+    }
+
+    private static StateChange<ArangoTopology> Fast(string name, params string[] requests) => Change(name, requests) with { IsFast = true };
+
+    private static StateChange<ArangoTopology> Change(string name, params string[] requests) => new(name, async (arango, _, _) =>
+    {
+        foreach (var request in requests)
+        {
+            await SendAsync(arango, request);
+        }
+    });
+
+    internal class OnSingleServer : SingleServerFixture
+    {
+        public ArangoTopology Running => GetServer<ArangoTopology>();
+
+        protected override SingleServerSpec Configure(SingleServerSpec spec) => Lab.SingleServer with { ResetData = true };
+
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(o => o.VerifyReset = true);
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => SeedAsync(Running);
+    }
+
+    /// <summary>Without FastFailover, with which a busy machine can fail a server in the middle of a reset.</summary>
+    internal class OnCluster : ClusterFixture
+    {
+        protected override ClusterSpec Configure(ClusterSpec spec) =>
+            Lab.Cluster with { Agents = 1, FastFailover = false, ResetData = true };
+
+        protected override void ConfigureServices(IServiceCollection services) => services
+            .Configure<TestOptions>(options => options.VerifyReset = true)
+            .Configure<ArmadilloOptions>(options => options.TimeoutMultiplier = 3);
+
+        protected override Task OnStartedAsync(CancellationToken cancellationToken) => SeedAsync(Cluster);
+    }
+}

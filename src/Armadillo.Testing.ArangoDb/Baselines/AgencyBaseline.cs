@@ -49,7 +49,7 @@ internal sealed class AgencyBaseline(ArangoAgency arango, ArangoServer agent) : 
     {
         for (var writeCount = 0; ; writeCount++)
         {
-            var operations = FindOperations("", baseline, await readAsync(cancellationToken).ConfigureAwait(false)).ToList();
+            var operations = FindOperations("", baseline, await readAsync(cancellationToken).ConfigureAwait(false));
 
             // An application may never stop writing, and a fresh topology would not change that.
             if (operations.Count == 0 || (writeCount == MaxWrites && HasApplication))
@@ -66,7 +66,7 @@ internal sealed class AgencyBaseline(ArangoAgency arango, ArangoServer agent) : 
         }
     }
 
-    private IEnumerable<AgencyOperation> FindOperations(string path, JsonObject baseline, JsonObject current)
+    private List<AgencyOperation> FindOperations(string path, JsonObject baseline, JsonObject current)
     {
         var operations = new List<AgencyOperation>();
         foreach (var key in baseline.Concat(current).Select(member => member.Key).Distinct())

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Topologies;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
@@ -73,7 +74,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
 
         if (arango is ArangoCluster cluster)
         {
-            await cluster.WaitForRunningReplicasAsync(cancellationToken).ConfigureAwait(false);
+            await ReplicaRecovery.WaitAsync(cluster, cancellationToken).ConfigureAwait(false);
         }
 
         return null;

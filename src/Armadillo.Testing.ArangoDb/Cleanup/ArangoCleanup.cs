@@ -1,3 +1,4 @@
+using Armadillo.Testing.ArangoDb.Topologies;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Cleanup;
@@ -48,7 +49,7 @@ internal sealed class ArangoCleanup(KitServers<ArangoTopology> topologies) : ITe
                 await cluster.WaitUntilHealthyAsync(null, cancellationToken).ConfigureAwait(false);
                 if (!cluster.IsDeployment)
                 {
-                    await cluster.WaitForRunningReplicasAsync(cancellationToken).ConfigureAwait(false);
+                    await ReplicaRecovery.WaitAsync(cluster, cancellationToken).ConfigureAwait(false);
                 }
 
                 break;

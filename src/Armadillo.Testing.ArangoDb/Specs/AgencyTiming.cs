@@ -2,7 +2,7 @@ namespace Armadillo.Testing.ArangoDb;
 
 /// <summary>
 /// Timing of elections and of the supervision. The short default election timeouts apply to the emulator and with
-/// <see cref="ClusterSpec.FastFailover"/>. Otherwise a real arangod gets its own defaults, 1 s and 5 s, unless you set one of the two.
+/// <see cref="ClusterSpec.FastFailover"/>. Otherwise a real arangod gets its own defaults, 1 s and 5 s, unless you change one of the two.
 /// </summary>
 public sealed record AgencyTiming
 {
@@ -12,14 +12,11 @@ public sealed record AgencyTiming
     /// <summary>Time between two heartbeats of a real server; not an option of arangod.</summary>
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 
-    private readonly TimeSpan? _electionTimeoutMin;
-    private readonly TimeSpan? _electionTimeoutMax;
-
     /// <summary>Minimum time without a message from the leader before an agent starts an election. Default: 0.25 s; at least 0.15 s.</summary>
-    public TimeSpan ElectionTimeoutMin { get => _electionTimeoutMin ?? TimeSpan.FromSeconds(0.25); init => _electionTimeoutMin = value; }
+    public TimeSpan ElectionTimeoutMin { get; init; } = TimeSpan.FromSeconds(0.25);
 
     /// <summary>Maximum of the time before an agent starts an election. Default: 1 s; more than twice <see cref="ElectionTimeoutMin"/>.</summary>
-    public TimeSpan ElectionTimeoutMax { get => _electionTimeoutMax ?? TimeSpan.FromSeconds(1); init => _electionTimeoutMax = value; }
+    public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Time between two rounds of the supervision. Default: 1 s.</summary>
     public TimeSpan SupervisionFrequency { get; init; } = TimeSpan.FromSeconds(1);
@@ -52,7 +49,8 @@ public sealed record AgencyTiming
     /// <summary>With short timeouts, real agents on a busy machine hold needless elections, and each delays FAILED by up to 55 s.</summary>
     internal AgencyTiming ForRealAgents()
     {
-        if (_electionTimeoutMin is not null || _electionTimeoutMax is not null)
+        var defaults = new AgencyTiming();
+        if (ElectionTimeoutMin != defaults.ElectionTimeoutMin || ElectionTimeoutMax != defaults.ElectionTimeoutMax)
         {
             return this;
         }

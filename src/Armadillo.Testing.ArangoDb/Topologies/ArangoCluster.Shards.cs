@@ -38,23 +38,6 @@ public sealed partial class ArangoCluster
             timeout ?? SyncTimeout,
             cancellationToken);
 
-    /// <summary>
-    /// Waits until the replicas on running servers are in sync. A server is GOOD before that, and a fixture may leave others stopped.
-    /// </summary>
-    internal Task WaitForRunningReplicasAsync(CancellationToken cancellationToken) => _agency.WaitForAsync(
-        [AgencyPath.Plan / "Collections", AgencyPath.Current / "Collections"],
-        "the replicas on all running database servers are in sync",
-        values =>
-        {
-            var laggingShards = ShardParser.Parse(values![0], values[1], Servers, database: null, collection: null)
-                .Where(shard => shard.Leader?.State == InstanceState.Running)
-                .Where(shard => !(shard with { Followers = [.. shard.Followers.Where(f => f.State == InstanceState.Running)] }).IsInSync)
-                .ToList();
-            return laggingShards.Count == 0 ? null : string.Join("; ", laggingShards);
-        },
-        SyncTimeout,
-        cancellationToken);
-
     /// <summary>Waits until the cluster has nothing left to do of its own: no job of the supervision is open, and all shards are in sync.</summary>
     /// <param name="timeout">Default: 2 minutes; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

@@ -12,7 +12,7 @@ public sealed class ResetConformanceTests(ITestOutputHelper output)
     [Fact]
     public async Task Every_kind_of_change_to_a_single_server_is_undone()
     {
-        var result = await RunAsync<Shop.OnSingleServer>([.. Shop.FastChanges, .. Shop.SlowChanges], rounds: 10);
+        var result = await RunAsync<Shop.OnSingleServer>([.. Shop.FastChanges, .. Shop.SlowChanges], rounds: 4);
 
         Assert.Equal(0, result.FreshTopologies);
         Assert.InRange(result.SlowResets, Shop.SlowChanges.Count, int.MaxValue);

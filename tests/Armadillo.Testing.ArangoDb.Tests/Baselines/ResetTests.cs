@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Idle;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
+using Armadillo.Testing.Idle;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -174,6 +176,35 @@ public sealed class ResetTests
 
         Assert.Contains("open transactions aborted on single-1: 1", output, StringComparison.Ordinal);
         await tests.RunAsync(() => fixture.WaitUntilIdleAsync());
+    }
+
+    [Fact]
+    public async Task The_probe_tells_new_documents_from_writes_to_the_same_one()
+    {
+        await using var lab = new Lab();
+        await using var arango = await lab.Starter.StartAsync(Lab.SingleServer with { ExcludeFromReset = ["locks"] });
+        await Shop.SeedAsync(arango);
+        await using var probe = new DataProbe(arango);
+        const string Renewal = $$"""PATCH {{Orders}}/1 {"seen":true}""";
+        await ReadAfterAsync(Renewal);
+        await ReadAfterAsync(Renewal);
+        var first = await ReadAfterAsync(Renewal);
+
+        var renewed = await ReadAfterAsync(Renewal);
+        var excluded = await ReadAfterAsync("POST /_db/shop/_api/document/locks {}");
+        var inserted = await ReadAfterAsync($"POST {Orders} {{}}");
+
+        Assert.Equal([ActivityMarkKind.Writes], renewed.Except(first).Select(mark => mark.Kind));
+        Assert.Empty(excluded.Except(renewed));
+        Assert.Contains(inserted.Except(excluded), mark => mark.Kind == ActivityMarkKind.Progress);
+
+        async Task<IReadOnlyList<ActivityMark>> ReadAfterAsync(string request)
+        {
+            await Shop.SendAsync(arango, request);
+            var sample = new ActivitySample();
+            await probe.ReadAsync(sample, CancellationToken.None);
+            return sample.Marks;
+        }
     }
 
     [Fact]

@@ -135,11 +135,11 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
     public async Task Real_agents_get_short_election_timeouts_only_on_request()
     {
         var real = _real with { FastFailover = false };
-        var chosen = new AgencyTiming { ElectionTimeoutMax = TimeSpan.FromSeconds(1) };
+        var chosen = new AgencyTiming { ElectionTimeoutMax = TimeSpan.FromSeconds(2) };
 
         Assert.Equal("1 5", await GetTimeoutsAsync(real));
         Assert.Equal("1 5", await GetTimeoutsAsync(new AgencySpec { Arangod = real.Arangod }));
-        Assert.Equal("0.25 1", await GetTimeoutsAsync(real with { Timing = chosen }));
+        Assert.Equal("0.25 2", await GetTimeoutsAsync(real with { Timing = chosen }));
         Assert.Equal("0.25 1", await GetTimeoutsAsync(real with { Arangod = Arangod.Emulator() }));
 
         async Task<string> GetTimeoutsAsync(ArangoSpec spec)

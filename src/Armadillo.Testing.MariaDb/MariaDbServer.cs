@@ -1,8 +1,10 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Copies;
+using Armadillo.Testing.MariaDb.Idle;
 using Armadillo.Testing.MariaDb.Reset;
 using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MariaDb.Wire;
 
 namespace Armadillo.Testing.MariaDb;
 
@@ -43,11 +45,16 @@ public sealed class MariaDbServer
         });
     }
 
+    internal MariaDbProbe CreateProbe() => new(_context);
+
     internal async Task<TestMariaDb> CreateTestDatabaseAsync(CancellationToken cancellationToken)
     {
         var name = await _databases.CreateAsync(cancellationToken).ConfigureAwait(false);
         return new TestMariaDb(name, _databases.GetConnectionString(name), () => _databases.DropAsync(name, CancellationToken.None));
     }
+
+    internal Task<bool> IsWaitingForLockAsync(long connection, CancellationToken cancellationToken) =>
+        MariaDbLocks.IsWaitingAsync(_context, connection, cancellationToken);
 
     /// <summary>Returns the running queries, and the slow ones since the start. On an existing server, only those of the tests.</summary>
     internal async Task<IReadOnlyList<string>> DescribeQueriesAsync(CancellationToken cancellationToken)

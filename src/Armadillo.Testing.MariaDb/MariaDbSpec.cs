@@ -69,6 +69,28 @@ public sealed record MariaDbSpec : ITopologySpec
     /// <summary>More options of the server, for example <c>--sql-mode=ANSI</c>. Default: none.</summary>
     public IReadOnlyList<string> Arguments { get; init => field = Assign(value); } = [];
 
+    /// <summary>
+    /// Tables and sequences that the reset leaves alone, for example <c>qrtz_*</c>, or <c>jobs.*</c> for a whole database. An asterisk
+    /// stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// </summary>
+    [ListSetting]
+    public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
+
+    /// <summary>
+    /// Whether the reset empties new tables and keeps them, with new views, for an application that creates its schema at first use.
+    /// Default: no; a change of the schema takes the slow path, which removes them.
+    /// </summary>
+    public bool KeepNewObjects { get; init => field = Assign(value); }
+
+    /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    public TimeSpan StartTimeout { get; init => field = Assign(value); } = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
+    /// dependencies, forbidden log texts. Use <see cref="TopologySpec.ReplaceInstances"/> in it. Default: unchanged.
+    /// </summary>
+    public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
+
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
@@ -88,10 +110,9 @@ public sealed record MariaDbSpec : ITopologySpec
         SeedStep[] privileges = existing is { IsSuperuser: true }
             ? [CreateStep("privileges", static (server, token) => new MainDatabase(server).PromoteUserAsync(token))]
             : [];
-        return new TopologySpec
+        var topology = new TopologySpec
         {
             Name = Name,
-            Source = this,
             ServerDescription = existing is null
                 ? Image ?? Executable ?? "MariaDB"
                 : $"existing server at {Login.Parse(existing.Administrator).Address}",
@@ -105,6 +126,7 @@ public sealed record MariaDbSpec : ITopologySpec
                 CreateStep("template", static (server, token) => new DatabaseTemplate(server).SaveAsync(token)),
             ],
         };
+        return Adjust(topology.WithStartTimeout(StartTimeout)) with { Source = this };
     }
 
     /// <summary>Returns the name. The other properties may hold passwords.</summary>
@@ -124,9 +146,11 @@ public sealed record MariaDbSpec : ITopologySpec
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<MariaDbSpec, MariaDbServer>(CreateServer, static server => server.Baseline.DisposeAsync())
+        .WithLockProbe(static server => [server.Instance], static (server, _, id, token) => server.IsWaitingForLockAsync(id, token))
         .WithTestResource(
             static (server, token) => server.CreateTestDatabaseAsync(token), static (_, test) => test.DisposeAsync().AsTask())
         .WithBaseline(static server => server.Baseline)
+        .WithActivityProbe(static server => server.Instance, static server => server.CreateProbe())
         .WithBundleSection(
             "MariaDB queries", static server => server.Instance, static (server, token) => server.DescribeQueriesAsync(token));
 
@@ -134,7 +158,11 @@ public sealed record MariaDbSpec : ITopologySpec
 
     private static MariaDbServer CreateServer(IServiceProvider services, Topology topology, MariaDbSpec spec)
     {
-        var context = spec.GetContext(topology[spec.Name]);
+        var context = spec.GetContext(topology[spec.Name]) with
+        {
+            Exclusions = new ResetExclusions(spec.ExcludeFromReset),
+            KeepsNewObjects = spec.KeepNewObjects,
+        };
         return new MariaDbServer(context, SqlBaseline.Create(topology, context, services.GetRequiredService<TimeProvider>()));
     }
 

@@ -5,6 +5,7 @@ using Armadillo.Testing.MongoDb.Baselines;
 using Armadillo.Testing.MongoDb.Idle;
 using Armadillo.Testing.MongoDb.Protocol;
 using Armadillo.Testing.MongoDb.Specs;
+using Armadillo.Testing.MongoDb.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
 [assembly: UpCommand<Armadillo.Testing.MongoDb.MongoDbSpec>("mongodb")]
@@ -45,8 +46,18 @@ public sealed record MongoDbSpec : ITopologySpec
     [ListSetting]
     public IReadOnlyList<string> ExcludeFromReset { get; init => field = Assign(value); } = [];
 
+    /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    public TimeSpan StartTimeout { get; init => field = Assign(value); } = TimeSpan.FromSeconds(60);
+
+    /// <summary>
+    /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
+    /// dependencies, forbidden log texts. Use <see cref="TopologySpec.ReplaceInstances"/> in it. Default: unchanged.
+    /// </summary>
+    public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
+
     /// <inheritdoc/>
-    public TopologySpec ToTopologySpec() => MongoDbTopologyBuilder.Build(this);
+    public TopologySpec ToTopologySpec() =>
+        Adjust(MongoDbTopologyBuilder.Build(this).WithStartTimeout(StartTimeout)) with { Source = this };
 
     /// <summary>Whether both describe the same servers, so that fixtures can share them.</summary>
     public bool Equals(MongoDbSpec? other) => SpecEquality.AreEqual(this, other);
@@ -64,6 +75,7 @@ public sealed record MongoDbSpec : ITopologySpec
             [.. MongoDbTopologyBuilder.GetMemberNames(spec).Select(name => topology[name])],
             new ResetExclusions(spec.ExcludeFromReset),
             keepsHistory: spec.Settings.ContainsKey(DroppedFiles.HistorySetting)))
+        .WithLockProbe(static server => server.Members, static (_, member, id, token) => MongoLocks.IsWaitingAsync(member, id, token))
         .WithTestResource(
             static (server, _) => Task.FromResult(server.CreateDatabase()), static (server, database) => server.DropAsync(database))
         .WithBaseline(static server => new MongoDbBaseline(server))

@@ -5,6 +5,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Leases;
 using Armadillo.Testing.Redis.Protocol;
 using Armadillo.Testing.Redis.Replication;
+using Armadillo.Testing.Redis.Wire;
 
 namespace Armadillo.Testing.Redis.Specs;
 
@@ -44,6 +45,7 @@ internal static partial class RedisInstanceBuilder
         var address = ExistingAddress.Parse(spec.ExistingServer, settings.Password);
         return InstanceSpec.ForExternal(spec.Name, spec.Name, address.Endpoint) with
         {
+            CreateProtocol = static () => new RedisProtocol(),
             AcquireLease = (_, token) => RedisLease.AcquireAsync(address, token),
         };
     }
@@ -77,6 +79,7 @@ internal static partial class RedisInstanceBuilder
         return instance with
         {
             Scheme = RedisInstances.Scheme,
+            CreateProtocol = static () => new RedisProtocol(),
             Questions = answers => answers.Count > 0 ? []
                 : spec.Image is null ? [new ProgramQuestion(executable, "--version")]
                 : [new ProgramQuestion(executable, "--version"), ImageModules.Question],

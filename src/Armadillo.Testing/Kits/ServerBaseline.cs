@@ -128,6 +128,9 @@ public abstract class ServerBaseline
         }
     }
 
+    /// <summary>The slow path removes them, so they are new again when an application creates them.</summary>
+    internal void ForgetKeptObjects() => _keptObjects.Clear();
+
     /// <summary>Returns whether the reset has kept new objects since the last call.</summary>
     internal bool TakeHasGrown() => Interlocked.Exchange(ref _hasGrown, false);
 
@@ -211,7 +214,7 @@ public abstract class ServerBaseline
         }
 
         // A link or a published port hides the real client.
-        return Instance.Plan is { Container: null, Spec.External: null } && !Topology.Plan.Spec.AllowLinkFaults
+        return Instance.Plan is { Container: null, Spec.IsLaunched: true } && !Topology.Plan.Spec.AllowLinkFaults
             && Instance.Endpoint is { } endpoint
             ? OwnConnections.Contains(endpoint, clientPort)
             : null;

@@ -39,6 +39,7 @@ public sealed class EnvironmentTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Process)]
     public async Task Every_server_gets_its_directories_and_the_specs_variables_win()
     {
         using var plan = await _lab.PlanAsync(Lab.Cluster with

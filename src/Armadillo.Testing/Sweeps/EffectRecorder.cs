@@ -106,7 +106,7 @@ internal sealed class EffectRecorder(
         }
         catch (SweepException) when (toHold.Count > 0)
         {
-            // The holds may have run into a timeout of the application. Then nothing is known about overlaps, so each effect gets both points.
+            // The holds may have run into a timeout of the application. The overlaps are unknown then, so each effect gets both points.
             await session.WaitUntilIdleAsync().ConfigureAwait(false);
             await host.PrepareAsync().ConfigureAwait(false);
             var effects = await RecordOnceAsync([], isCrash).ConfigureAwait(false);
@@ -160,7 +160,7 @@ internal sealed class EffectRecorder(
     private async Task<Exception?> ActAsync(Recording run)
     {
         var failure = await host.TryCallAsync("The action", actionAsync).ConfigureAwait(false);
-        Wire.Invoke(run.OnResponded);
+        Wire.Invoke(run.OnActionEnded);
         return failure;
     }
 
@@ -206,7 +206,7 @@ internal sealed class EffectRecorder(
             var effect = byId[id].First();
             effect.Overlaps.UnionWith([.. byId[id].SelectMany(same => same.Overlaps)]);
             effect.Overlaps.RemoveWhere(other => byId[other].Count() == 1);
-            effects.Add(effect);
+            effects.Add(effect with { IsInBackground = byId[id].Any(same => same.IsInBackground) });
         }
 
         return effects;

@@ -50,7 +50,7 @@ internal sealed partial record ExampleCopy(string Location, string Page, string 
         {
             MethodDeclarationSyntax method when !method.Modifiers.Any(SyntaxKind.OverrideKeyword) =>
                 IsTest(method) || IsUsed(method.Identifier),
-            BaseTypeDeclarationSyntax type => HasTests(type) || IsUsed(type.Identifier),
+            BaseTypeDeclarationSyntax type => HasTests(type) || IsUsed(type.Identifier) || DefinesUsedCollection(type),
             _ => member.Parent is TypeDeclarationSyntax parent && IsReached(parent, visited),
         };
 
@@ -64,6 +64,17 @@ internal sealed partial record ExampleCopy(string Location, string Page, string 
         var baseNames = type.BaseList?.Types.Select(baseType => baseType.Type.ToString()).ToList() ?? [];
         return type.ChildNodes().OfType<MethodDeclarationSyntax>().Any(IsTest) || type.SyntaxTree.GetRoot().DescendantNodes()
             .OfType<BaseTypeDeclarationSyntax>().Any(other => other != type && baseNames.Contains(other.Identifier.Text) && HasTests(other));
+    }
+
+    /// <summary>Returns whether a class is the definition of an xUnit collection to which tests in the same file belong.</summary>
+    private static bool DefinesUsedCollection(BaseTypeDeclarationSyntax type)
+    {
+        return FindName(type, "CollectionDefinition") is { } name && type.SyntaxTree.GetRoot().DescendantNodes()
+            .OfType<BaseTypeDeclarationSyntax>().Any(other => FindName(other, "Collection") == name && HasTests(other));
+
+        static string? FindName(BaseTypeDeclarationSyntax type, string attributeName) => type.AttributeLists
+            .SelectMany(list => list.Attributes)
+            .FirstOrDefault(attribute => $"{attribute.Name}" == attributeName)?.ArgumentList?.ToString();
     }
 
     private static bool IsTest(MethodDeclarationSyntax method) => method.AttributeLists.SelectMany(list => list.Attributes)

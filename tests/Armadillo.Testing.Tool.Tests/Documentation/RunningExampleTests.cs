@@ -39,6 +39,8 @@ public sealed class RunningExampleTests
     [InlineData("class Shop;", "@ class T { [Fact] void A() { } }", false)]
     [InlineData("override void Configure() { }", "class Shop { @ } class T(Shop shop) { [Fact] void A() { } }", true)]
     [InlineData("override void Configure() { }", "class Shop { @ } class T { [Fact] void A() { } }", false)]
+    [InlineData("[CollectionDefinition(1)] class Shop;", "@ [Collection(1)] class T { [Fact] void A() { } }", true)]
+    [InlineData("[CollectionDefinition(1)] class Shop;", "@ [Collection(2)] class T { [Fact] void A() { } }", false)]
     public void A_block_runs_only_if_a_test_reaches_an_equal_region(string code, string file, bool runs)
     {
         var source = file.Replace("@", $"\n#region page.md\n  {code}\n#endregion\n", StringComparison.Ordinal);

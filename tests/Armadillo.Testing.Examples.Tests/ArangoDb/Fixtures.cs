@@ -52,7 +52,7 @@ public sealed class HealthTests(ClusterFixture cluster) : IClassFixture<ClusterF
 #region docs/arangodb.md
 public sealed class FailoverCluster : ClusterFixture
 {
-    protected override ClusterSpec Configure(ClusterSpec spec) => spec with { DbServers = 3, FastFailover = true, ResetData = true };
+    protected override ClusterSpec Configure(ClusterSpec spec) => spec with { DbServers = 3, ResetData = true };
 }
 
 [CollectionDefinition("server")]

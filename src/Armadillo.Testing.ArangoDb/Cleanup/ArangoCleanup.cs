@@ -1,3 +1,4 @@
+using Armadillo.Testing.ArangoDb.Topologies;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Cleanup;
@@ -46,6 +47,11 @@ internal sealed class ArangoCleanup(KitServers<ArangoTopology> topologies) : ITe
             case ArangoCluster { Agents.Count: > 0 } cluster:
                 await cluster.Agency.WaitForLeaderAsync(null, cancellationToken).ConfigureAwait(false);
                 await cluster.WaitUntilHealthyAsync(null, cancellationToken).ConfigureAwait(false);
+                if (!cluster.IsDeployment)
+                {
+                    await ReplicaRecovery.WaitAsync(cluster, cancellationToken).ConfigureAwait(false);
+                }
+
                 break;
             case ArangoAgency agency:
                 await agency.Agency.WaitForLeaderAsync(null, cancellationToken).ConfigureAwait(false);

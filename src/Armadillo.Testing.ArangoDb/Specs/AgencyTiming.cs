@@ -1,8 +1,8 @@
 namespace Armadillo.Testing.ArangoDb;
 
 /// <summary>
-/// Timing of elections and of the supervision. The default election timeouts are shorter than those of arangod (1 s and 5 s), so
-/// that tests do not wait for a leader.
+/// Timing of elections and of the supervision. The short default election timeouts apply to the emulator and with
+/// <see cref="ClusterSpec.FastFailover"/>. Otherwise a real arangod gets its own defaults, 1 s and 5 s, unless you change one of the two.
 /// </summary>
 public sealed record AgencyTiming
 {
@@ -44,6 +44,18 @@ public sealed record AgencyTiming
             SupervisionOkThreshold = heartbeat * 3,
             SupervisionGracePeriod = heartbeat * (isEmulator ? 6 : 5),
         };
+    }
+
+    /// <summary>With short timeouts, real agents on a busy machine hold needless elections, and each delays FAILED by up to 55 s.</summary>
+    internal AgencyTiming ForRealAgents()
+    {
+        var defaults = new AgencyTiming();
+        if (ElectionTimeoutMin != defaults.ElectionTimeoutMin || ElectionTimeoutMax != defaults.ElectionTimeoutMax)
+        {
+            return this;
+        }
+
+        return this with { ElectionTimeoutMin = TimeSpan.FromSeconds(1), ElectionTimeoutMax = TimeSpan.FromSeconds(5) };
     }
 
     /// <summary>Returns whether times were set that <see cref="ClusterSpec.FastFailover"/> would override.</summary>

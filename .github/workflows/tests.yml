@@ -97,10 +97,10 @@ jobs:
       matrix:
         include:
           - { image: "postgres:17", kit: POSTGRES, project: Postgres, tests: PostgresConformanceTests.Every_kind_of_change }
-          - { image: "mariadb:11", kit: MARIADB, project: Kits, tests: MariaDbConformanceTests.Every_kind_of_change }
+          - { image: "mariadb:11", kit: MARIADB, project: MariaDb, tests: MariaDbConformanceTests.Every_kind_of_change }
           - { image: "mongo:8", kit: MONGODB, project: MongoDb, tests: ResetTests.Every_kind_of_change }
-          - { image: "redis:7", kit: REDIS, project: Kits, tests: RedisResetTests.Every_kind_of_change }
-          - { image: "rabbitmq:4-management", kit: RABBITMQ, project: Kits, tests: RabbitMqConformanceTests.Every_kind_of_change }
+          - { image: "redis:7", kit: REDIS, project: Redis, tests: RedisResetTests.Every_kind_of_change }
+          - { image: "rabbitmq:4-management", kit: RABBITMQ, project: RabbitMq, tests: RabbitMqConformanceTests.Every_kind_of_change }
     runs-on: ubuntu-latest
     timeout-minutes: 45
     env:

@@ -12,8 +12,10 @@ namespace Armadillo.Testing.Tool.Tests.Documentation;
 /// <param name="IsRun">Whether a test of its file reaches all that it declares.</param>
 internal sealed partial record ExampleCopy(string Location, string Page, string Code, bool IsRun)
 {
+    private static readonly string[] _projectPatterns = ["Armadillo.Testing.Examples.*Tests", "Armadillo.Testing.Applications.Tests"];
+
     public static IEnumerable<ExampleCopy> ReadAll() =>
-        from pattern in new[] { "Armadillo.Testing.Examples.*Tests", "Armadillo.Testing.Applications.Tests" }
+        from pattern in _projectPatterns
         from project in Directory.GetDirectories(Path.Combine(Documentation.Page.Repository, "tests"), pattern)
         from file in Directory.GetFiles(project, "*.cs", SearchOption.AllDirectories)
         where Path.GetRelativePath(project, file).Split(Path.DirectorySeparatorChar)[0] is not ("bin" or "obj")

@@ -44,7 +44,7 @@ public static class Prerequisites
             "wine" => (RuntimeInformation.OSArchitecture == Architecture.X64 && File.Exists(WineLoader), "Wine on x86-64"),
             "container-engine" => CheckContainerEngine(),
             "native-emulator" => (HasNativeEmulator(), "the native emulator"),
-            _ => (Find(name) is not null, name),
+            _ => (Find(name) is not null || HasImage(name), name),
         };
         return isThere ? null : description;
     }
@@ -55,6 +55,21 @@ public static class Prerequisites
         var state = Environment.GetEnvironmentVariable("CONTAINER_TESTS");
         var reason = string.IsNullOrEmpty(state) ? "as root, run eval \"$(scripts/container-engine.sh start)\"" : state;
         return (state == "ready", $"the private container engine ({reason})");
+    }
+
+    /// <summary>The workflow runs the conformance suites of the kits on official images, without the installed servers.</summary>
+    private static bool HasImage(string executable)
+    {
+        var kit = executable switch
+        {
+            "postgres" => "POSTGRES",
+            "mariadbd" => "MARIADB",
+            "mongod" => "MONGODB",
+            "redis-server" => "REDIS",
+            "rabbitmq-server" => "RABBITMQ",
+            _ => null,
+        };
+        return kit is not null && !string.IsNullOrEmpty(Environment.GetEnvironmentVariable($"ARMADILLO_{kit}__IMAGE"));
     }
 
     private static bool HasNativeEmulator() =>

@@ -197,12 +197,16 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         || (_queues.TryGetValue(queue.Address, out var before) ? queue.Consumers > before.Consumers : IsInUse(queue));
 
     private QueueStatus? FindAbandoned(List<QueueStatus> queues) =>
-        queues.Find(queue => queue.Consumers == 0 && _queues.TryGetValue(queue.Address, out var before) && before.Consumers > 0)
+        queues.Find(queue => queue is { Consumers: 0, IsAutoDelete: false } && _queues.GetValueOrDefault(queue.Address)?.Consumers > 0)
         ?? FindGone(queues).Skip(FindAdded(queues).Count).FirstOrDefault();
 
     /// <summary>Returns the temporary queues of clients that no longer exist. A client that connects again adds others.</summary>
-    private List<QueueStatus> FindGone(List<QueueStatus> queues) =>
-        [.. _queues.Values.Where(IsInUse).ExceptBy(queues.Select(queue => queue.Address), queue => queue.Address)];
+    private List<QueueStatus> FindGone(List<QueueStatus> queues)
+    {
+        // An auto-delete queue without a consumer exists only because the reset has declared it again.
+        var alive = queues.Where(queue => !queue.IsAutoDelete || IsInUse(queue)).Select(queue => queue.Address);
+        return [.. _queues.Values.Where(IsInUse).ExceptBy(alive, queue => queue.Address)];
+    }
 
     private List<QueueStatus> FindAdded(List<QueueStatus> queues) =>
         queues.FindAll(queue => IsInUse(queue) && !_queues.ContainsKey(queue.Address));
@@ -222,6 +226,10 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
             {
                 _queues.Remove(old.Address);
                 _queues.Add(replacement.Address, replacement);
+                if (queues.Exists(queue => queue.Address == old.Address))
+                {
+                    await api.DeleteAsync(["queues", old.Address.VirtualHost, old.Address.Name], cancellationToken).ConfigureAwait(false);
+                }
             }
         }
     }

@@ -25,6 +25,9 @@ internal sealed record QueueStatus(Address Address, string Type, bool IsExclusiv
     /// <summary>The same for a server that this library has not configured.</summary>
     public static TimeSpan DefaultReportInterval { get; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>Whether the server deletes it when its last consumer has gone.</summary>
+    public bool IsAutoDelete { get; init; }
+
     public bool IsStream => Type == "stream";
 
     public bool IsQuorum => Type == "quorum";
@@ -72,7 +75,10 @@ internal sealed record QueueStatus(Address Address, string Type, bool IsExclusiv
         (bool?)queue["exclusive"] ?? false,
         GetCount(queue["messages_ready"]),
         GetCount(queue["messages_unacknowledged"]),
-        Consumers: 0);
+        Consumers: 0)
+    {
+        IsAutoDelete = (bool?)queue["auto_delete"] ?? false,
+    };
 
     private static int GetCount(JsonNode? node) => node is JsonValue value && value.TryGetValue(out int count) ? count : 0;
 }

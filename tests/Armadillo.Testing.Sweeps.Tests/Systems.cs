@@ -3,6 +3,7 @@ using Armadillo.Testing.Kits.Tests;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.MongoDb;
 using Armadillo.Testing.Postgres;
+using Armadillo.Testing.RabbitMq;
 using Armadillo.Testing.Redis;
 using Armadillo.Testing.SweptProgram;
 using Microsoft.AspNetCore.Mvc.Testing;
@@ -22,6 +23,7 @@ public static class Schema
         CREATE TABLE orders (id uuid PRIMARY KEY DEFAULT gen_random_uuid());
         CREATE TABLE lines (LIKE orders INCLUDING ALL);
         CREATE TABLE charges (key text PRIMARY KEY);
+        CREATE TABLE jobs (leased_until timestamptz);
         CREATE TABLE heartbeats AS SELECT now() AS at;
         CREATE FUNCTION add_line() RETURNS int LANGUAGE sql AS 'INSERT INTO lines DEFAULT VALUES RETURNING 1';
         """;
@@ -49,6 +51,17 @@ public sealed class BusyShop() : SystemFixture(
     Schema.Database with { ExcludeFromReset = ["heartbeats"] },
     Schema.Application("web") with { Environment = new() { ["Db"] = "{db:connectionString}", ["Housekeeping"] = "on" } },
     Schema.Application("twin"));
+
+/// <summary>The application with a runner for background jobs.</summary>
+[ObserveConnections]
+public sealed class Worker() : SystemFixture(
+    Schema.Database,
+    Schema.Application("web") with { Environment = new() { ["Db"] = "{db:connectionString}", ["Jobs"] = "on" } });
+
+/// <summary>The application with a reply queue.</summary>
+public sealed class Messenger() : SystemFixture(
+    new RabbitMqSpec { Name = "queue" },
+    new ApplicationSpec<Store>("web") { Environment = { ["Queue"] = "{queue:url}" } });
 
 /// <summary>The servers of an application in the test process.</summary>
 [ObserveConnections]

@@ -3,6 +3,8 @@ using System.Net.Sockets;
 using Armadillo.FailurePoints;
 using Armadillo.Testing.SweptProgram;
 using Npgsql;
+using RabbitMQ.Client;
+using RabbitMQ.Client.Events;
 
 // An application with defects that only a sweep shows, each beside its correct version.
 const string AddOrder = "INSERT INTO orders DEFAULT VALUES";
@@ -16,6 +18,21 @@ builder.Services.AddHttpClient("payments").AddStandardResilienceHandler(options 
 if (builder.Configuration["Housekeeping"] is not null)
 {
     builder.Services.AddHostedService<Housekeeper>();
+}
+
+if (builder.Configuration["Jobs"] is not null)
+{
+    builder.Services.AddHostedService<JobRunner>();
+}
+
+if (builder.Configuration["Queue"] is { } broker)
+{
+    // Like Wolverine, each process consumes an auto-delete queue with a name of its own.
+    var connection = await new ConnectionFactory { Uri = new Uri(broker) }.CreateConnectionAsync();
+    var channel = await connection.CreateChannelAsync();
+    var replies = await channel.QueueDeclareAsync($"replies.{Guid.NewGuid()}", durable: true, exclusive: false, autoDelete: true);
+    await channel.BasicConsumeAsync(replies.QueueName, autoAck: true, new AsyncEventingBasicConsumer(channel));
+    builder.Services.AddSingleton(channel);
 }
 
 var app = builder.Build();
@@ -36,6 +53,7 @@ app.MapPost("/marked", async (Store store, int? port) =>
     await store.RunAsync($"{AddOrder}; {AddLine}");
     await FailPoint.HitAsync("order-stored");
 });
+app.MapPost("/jobs", (Store store) => store.RunAsync("INSERT INTO jobs DEFAULT VALUES"));
 app.MapPost("/save", (Store store, Guid? id) => store.SaveAsync(id));
 app.MapPost("/charges", (Store store, string? key) =>
     store.RunAsync("INSERT INTO charges VALUES ($1) ON CONFLICT DO NOTHING", key ?? Guid.NewGuid().ToString()));

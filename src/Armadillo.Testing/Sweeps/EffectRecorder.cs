@@ -54,8 +54,14 @@ internal sealed class EffectRecorder(
         }
 
         await host.PrepareAsync().ConfigureAwait(false);
-        var third = await RecordAgainAsync([.. first, .. second], isCrash).ConfigureAwait(false);
-        return Merge([third, second, first]);
+
+        // The holds may have changed the action, for example by letting a lease expire, so only one of the three has them.
+        var third = await RecordOnceAsync([], isCrash).ConfigureAwait(false);
+        var held = first.Select(effect => effect.Id).Intersect(second.Select(effect => effect.Id)).ToHashSet();
+
+        // The overlaps of the other effects are unknown, so each gets both points.
+        var effects = Merge([second, third, first]);
+        return effects.ConvertAll(effect => held.Contains(effect.Id) ? effect : effect with { FollowsResponse = true });
     }
 
     /// <summary>Waits until the application has done all that it can while requests are held, which is not an idle system.</summary>
@@ -184,7 +190,7 @@ internal sealed class EffectRecorder(
     }
 
     /// <summary>Returns the effects that at least two recordings have, in the order of the one at full speed.</summary>
-    /// <param name="recordings">The newest first.</param>
+    /// <param name="recordings">The one in slow motion first, and the earliest last.</param>
     private List<RecordedEffect> Merge(List<List<RecordedEffect>> recordings)
     {
         var byId = recordings.SelectMany(recording => recording).ToLookup(effect => effect.Id);
@@ -202,7 +208,7 @@ internal sealed class EffectRecorder(
         var effects = new List<RecordedEffect>();
         foreach (var id in ids.Where(id => byId[id].Count() > 1))
         {
-            // The slow recordings come first, and only they know the overlaps.
+            // The slow recording comes first, and only it knows the overlaps.
             var effect = byId[id].First();
             effect.Overlaps.UnionWith([.. byId[id].SelectMany(same => same.Overlaps)]);
             effect.Overlaps.RemoveWhere(other => byId[other].Count() == 1);

@@ -19,7 +19,7 @@ internal sealed class Housekeeping
     private readonly Dictionary<RequestPattern, long> _lastSent = [];
 
     /// <summary>With their outcomes, because a poll that finds work is no longer housekeeping.</summary>
-    private readonly HashSet<(RequestPattern Pattern, string? Outcome)> _outcomes = [];
+    private readonly HashSet<(RequestPattern Pattern, string? Outcome, bool HasEffect)> _outcomes = [];
 
     private readonly SortedSet<string> _effects = new(StringComparer.Ordinal);
 
@@ -32,7 +32,7 @@ internal sealed class Housekeeping
     public IReadOnlyCollection<RequestPattern> Patterns => _lastSent.Keys;
 
     /// <summary>Returns whether a request that has ended was housekeeping.</summary>
-    public bool Contains(WireExchange exchange) => _outcomes.Contains((RequestPattern.Of(exchange), exchange.Response?.Text));
+    public bool Contains(WireExchange exchange) => _outcomes.Contains(GetOutcome(exchange));
 
     /// <summary>Returns whether housekeeping sends requests like this one.</summary>
     public bool HasPattern(RequestPattern pattern) => _lastSent.ContainsKey(pattern);
@@ -56,10 +56,14 @@ internal sealed class Housekeeping
             return;
         }
 
-        _outcomes.Add((RequestPattern.Of(exchange), exchange.Response?.Text));
+        _outcomes.Add(GetOutcome(exchange));
         if (exchange.HasEffect && exchange.Connection.UnreadableReason is null)
         {
             _effects.Add(exchange.Request.Name);
         }
     }
+
+    /// <summary>The response to a commit is the same whether or not the poll in its transaction has found work.</summary>
+    private static (RequestPattern, string?, bool) GetOutcome(WireExchange exchange) =>
+        (RequestPattern.Of(exchange), exchange.Response?.Text, exchange.HasEffect);
 }

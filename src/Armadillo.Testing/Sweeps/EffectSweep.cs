@@ -128,6 +128,8 @@ internal sealed class EffectSweep
             }
         }
 
+        // What a new process does at its start is not the action's work.
+        var hasBegun = Wire.Invoke(() => run.HasBegun);
         if (isStruck && _request.IsCrash)
         {
             // The action goes on meanwhile, so that a client that retries meets the new process.
@@ -148,7 +150,7 @@ internal sealed class EffectSweep
         }
 
         var failure = await _session.JudgeAsync(_request.Options.RecoveryTimeout).ConfigureAwait(false);
-        if (failure is null && await WaitForInterruptedWorkAsync(point, run, effects).ConfigureAwait(false))
+        if (failure is null && hasBegun && await WaitForInterruptedWorkAsync(point, run, effects).ConfigureAwait(false))
         {
             failure = await _session.JudgeAsync(_request.Options.RecoveryTimeout).ConfigureAwait(false);
         }
@@ -166,7 +168,7 @@ internal sealed class EffectSweep
         // Nobody resumes the work of a request in an application that does nothing by itself.
         var hasPollers = Wire.Invoke(() => Wire.Housekeeping.Patterns.Count > 0);
         var resumable = effects.FindAll(effect => !effect.Id.IsMarked && !effect.IsUnreadable && (effect.IsInBackground || hasPollers));
-        if (Wire.Invoke(() => !run.HasBegun || IsFinished()))
+        if (Wire.Invoke(FindMissing) is null)
         {
             return false;
         }
@@ -174,18 +176,17 @@ internal sealed class EffectSweep
         var effectCount = Wire.Invoke(() => Wire.EffectCount);
         var recoveryTimeout = _request.Options.RecoveryTimeout;
         var timeout = _host.Deadlines.Scale(recoveryTimeout > _minResumptionTimeout ? recoveryTimeout : _minResumptionTimeout);
-        if (!await Wire.WaitUntilAsync(IsFinished, timeout, _host.CancellationToken).ConfigureAwait(false))
+        await Wire.WaitUntilAsync(() => FindMissing() is null, timeout, _host.CancellationToken).ConfigureAwait(false);
+        if (Wire.Invoke(FindMissing) is { } missing)
         {
-            var missing = Wire.Invoke(() => resumable.FindAll(effect => !run.HasHappened(effect.Id))).Select(effect => effect.Id.Name);
             _session.AddGap(string.Create(
                 CultureInfo.InvariantCulture,
-                $"work that is resumed more than {timeout.TotalSeconds:0.#} s after the point '{point.Id}', "
-                + $"where these effects did not follow: {string.Join("; ", missing.Distinct())}"));
+                $"late recovery from '{point.Id}': {missing.Id.Name} did not follow within {timeout.TotalSeconds:0.#} s"));
         }
 
         return Wire.Invoke(() => Wire.EffectCount) != effectCount;
 
-        bool IsFinished() => resumable.TrueForAll(effect => run.HasHappened(effect.Id));
+        RecordedEffect? FindMissing() => resumable.Find(effect => !run.HasHappened(effect.Id));
     }
 
     private ActiveFailurePoint SetMarkedPoint(EffectId mark) =>

@@ -21,11 +21,16 @@ internal static class SqlFunctions
         random rank repeat replace reverse right round row_count row_number row_to_json rpad rtrim second set_config sha256 sign similarity
         sleep split_part sqrt starts_with statement_timestamp stddev strpos substr substring sum sysdate timestampadd timestampdiff
         timezone transaction_timestamp translate trim trunc ucase unaccent unhex unix_timestamp unnest upper utc_timestamp uuid version
-        websearch_to_tsquery year pg_backend_pid pg_is_in_recovery pg_sleep pg_table_is_visible pg_typeof
+        websearch_to_tsquery year pg_backend_pid pg_is_in_recovery pg_relation_size pg_sleep pg_table_is_visible pg_typeof
+        array_agg array_append array_cat array_length array_position array_remove array_to_json array_to_string date_add date_bin
+        date_format date_part date_sub date_trunc make_date make_interval make_time make_timestamp make_timestamptz string_agg
+        string_to_array to_char to_date to_days to_hex to_json to_jsonb to_number to_regclass to_timestamp to_tsquery to_tsvector
+        ts_headline ts_rank ts_rank_cd st_area st_asgeojson st_astext st_contains st_distance st_dwithin st_geomfromtext st_intersects
+        st_makepoint st_setsrid st_transform st_within st_x st_y
         """;
 
-    private static readonly string[] _prefixes =
-        ["array_", "date_", "json_", "jsonb_", "make_", "pg_get_", "regexp_", "st_", "string_", "to_", "ts_"];
+    /// <summary>Only those that an application is unlikely to use for a function of its own, unlike that of <c>make_date</c>.</summary>
+    private static readonly string[] _prefixes = ["json_", "jsonb_", "pg_get_", "regexp_"];
 
     private static readonly string[] _lockPrefixes = ["pg_advisory_", "pg_try_advisory_", "get_lock", "release_lock", "release_all_locks"];
 

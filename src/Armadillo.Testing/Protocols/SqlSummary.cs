@@ -113,7 +113,8 @@ internal sealed record SqlSummary(SqlRole Role, string Name)
             }
 
             var name = tokens[index].TrimStart('"');
-            if (!SqlFunctions.IsHarmless(name) && !SqlFunctions.IsLock(name))
+            var isInOwnSchema = index > 1 && tokens[index - 1] == "." && GetWord(tokens, index - 2).TrimStart('"') != "PG_CATALOG";
+            if (isInOwnSchema || (!SqlFunctions.IsHarmless(name) && !SqlFunctions.IsLock(name)))
             {
                 return name;
             }

@@ -10,6 +10,8 @@ public sealed class SqlConversationTests
     [InlineData("SELECT * FROM jobs FOR NO KEY UPDATE SKIP LOCKED", "Write SELECT jobs")]
     [InlineData("SELECT pg_advisory_lock(1)", "Write SELECT")]
     [InlineData("SELECT * FROM transport.fetch_messages($1)", "Write ! SELECT fetch_messages()")]
+    [InlineData("SELECT make_date(2020, 1, 1), pg_catalog.lower('A'), make_payment(1)", "Write ! SELECT make_payment()")]
+    [InlineData("SELECT audit.log('paid')", "Write ! SELECT log()")]
     [InlineData("WITH next AS (SELECT id FROM jobs FOR UPDATE) UPDATE jobs SET taken = true", "Write ! UPDATE jobs")]
     [InlineData("SELECT * INTO copy_17 FROM t", "Write ! SELECT INTO copy_*")]
     [InlineData("CALL settle(3)", "Write ! CALL settle")]

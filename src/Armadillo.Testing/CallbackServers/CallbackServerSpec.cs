@@ -1,7 +1,6 @@
 using Armadillo.Testing.CallbackServers;
 using Armadillo.Testing.Identity;
 using Armadillo.Testing.Protocols;
-using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
 

@@ -39,7 +39,7 @@ internal static class SequenceDiagram
           .life { border-right: 1px dashed var(--soft); margin-right: -1px; opacity: .6; }
           .name, .Remark, .Strike { z-index: 1; justify-self: center; padding: 2px 10px; border: 1px solid var(--soft); border-radius: 5px;
             background: var(--back); text-align: center; overflow-wrap: anywhere; }
-          .name { font-weight: 600; } .Remark, .Strike { margin: 8px 4px 2px; }
+          .name { min-width: 100px; font-weight: 600; } .Remark, .Strike { margin: 8px 4px 2px; }
           .Strike { border-color: var(--bad); background: var(--bad); color: var(--back); font-weight: 600; }
           .request { position: relative; margin: 6px 0 4px; padding: 0 12px 2px; border-bottom: 1px solid; color: var(--soft);
             overflow-wrap: anywhere; }
@@ -57,7 +57,9 @@ internal static class SequenceDiagram
 
     private const string Foot = """
         <script>
-          new ResizeObserver(() => parent.postMessage({ height: document.body.offsetHeight + 20 }, '*')).observe(document.body);
+          const report = () => parent.postMessage({ height: document.body.offsetHeight + 20 }, '*');
+          report();
+          new ResizeObserver(report).observe(document.body);
         </script>
         </html>
 

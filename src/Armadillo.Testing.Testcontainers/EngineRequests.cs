@@ -55,7 +55,7 @@ internal sealed class EngineRequests(IContainer container)
         }
     }
 
-    private static IDockerClient CreateClient() =>
+    private static DockerClient CreateClient() =>
         TestcontainersSettings.OS.DockerEndpointAuthConfig.GetDockerClientBuilder(ResourceReaper.DefaultSessionId).Build();
 
     /// <summary>Returns a Unix time; null for the first run. The engine's clock decides, because it may be on another machine.</summary>

@@ -139,7 +139,7 @@ internal sealed class SavedRows(
     private static async Task<HashSet<TableName>> FindExcludedAsync(
         SqlSession session, ServerContext server, List<Table> catalog, CancellationToken cancellationToken)
     {
-        var names = catalog.Select(table => table.Name).Where(server.IsExcluded).ToHashSet();
+        var names = catalog.Select(table => table.Name).Where(name => server.IsExcluded(name.Database, name.Name)).ToHashSet();
         var sequences = catalog.Where(table => table.IsSequence).Select(table => table.Name).ToList();
         if (names.Count == 0 || sequences.Count == 0)
         {
@@ -150,7 +150,7 @@ internal sealed class SavedRows(
             + $"WHERE {session.Covers("table_schema")} AND table_schema <> 'sys' AND column_default LIKE '%nextval(%'";
         foreach (var column in await session.QueryAsync(query, cancellationToken).ConfigureAwait(false))
         {
-            if (server.IsExcluded(new TableName(column[0], column[1])))
+            if (server.IsExcluded(column[0], column[1]))
             {
                 names.UnionWith(sequences.Where(sequence => column[2].Contains($"nextval({sequence.Quoted})", StringComparison.Ordinal)));
             }

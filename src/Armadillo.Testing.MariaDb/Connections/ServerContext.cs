@@ -1,5 +1,4 @@
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.MariaDb.Tables;
 
 namespace Armadillo.Testing.MariaDb.Connections;
 
@@ -43,5 +42,5 @@ internal sealed record ServerContext(Instance Instance, Product Product)
     public bool KeepsNewObjects { get; init; }
 
     /// <summary>Whether the reset leaves a table or sequence alone. The server's accounts and routines are always compared.</summary>
-    public bool IsExcluded(TableName table) => table.Database != "mysql" && Exclusions.Contains(table.Name, $"{table}");
+    public bool IsExcluded(string database, string table) => database != "mysql" && Exclusions.Contains(table, $"{database}.{table}");
 }

@@ -134,7 +134,7 @@ internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
     {
         foreach (var table in tables)
         {
-            if (table.IsSequence || !_databases.Contains(table.Name.Database) || server.IsExcluded(table.Name))
+            if (table.IsSequence || !_databases.Contains(table.Name.Database) || server.IsExcluded(table.Name.Database, table.Name.Name))
             {
                 continue;
             }

@@ -109,7 +109,7 @@ public sealed class CallbackServerTests
         {
             Name = "web",
             Readiness = Condition.Http("/", new() { Port = "admin" }),
-            Reset = (server, _) => Task.Run(() => resets.Add(server.Name)),
+            Reset = (server, token) => Task.Run(() => resets.Add(server.Name), token),
             Adjust = topology => topology.ReplaceInstances(instance => instance with { ForbiddenLogTexts = ["404"] }),
         };
         await using var tests = new TestSeries<Servers>(() => new Servers(web));

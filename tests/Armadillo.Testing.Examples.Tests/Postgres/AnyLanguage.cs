@@ -4,7 +4,7 @@ using Armadillo.Testing.Postgres;
 namespace Examples.Postgres.AnyLanguage;
 
 #region docs/postgres.md
-public sealed class RunningShop() : PostgresFixture(Migration.FromDirectory("migrations"))
+public sealed class RunningShop() : PostgresFixture(SqlMigration.FromDirectory("migrations"))
 {
     public PostgresApplication Web { get; private set; } = null!;
 

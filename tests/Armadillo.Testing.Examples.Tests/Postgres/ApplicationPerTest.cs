@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Examples.Postgres.ApplicationPerTest;
 
-public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
+public sealed class Shop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 
 #region docs/applications.md
 public sealed class OrderTests(TestDatabase database, ITestRun test) : IClassFixture<Shop>, IDisposable
@@ -22,9 +22,9 @@ public sealed class OrderTests(TestDatabase database, ITestRun test) : IClassFix
     [Fact]
     public async Task An_order_is_stored()
     {
-        var answer = await _shop.CreateClient().PostAsJsonAsync("/orders", new { Product = "tea", Quantity = 3 });
+        var response = await _shop.CreateClient().PostAsJsonAsync("/orders", new { Product = "tea", Quantity = 3 });
 
-        Assert.Equal(HttpStatusCode.Created, answer.StatusCode);
+        Assert.Equal(HttpStatusCode.Created, response.StatusCode);
     }
 }
 #endregion

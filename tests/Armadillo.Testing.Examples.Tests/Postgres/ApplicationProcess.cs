@@ -6,16 +6,18 @@ using Armadillo.Testing.Postgres;
 namespace Examples.Postgres.ApplicationProcess;
 
 #region docs/applications.md
-public sealed class Shop() : ApplicationFixture<Program>(Migration.FromDirectory("migrations"));
+public sealed class Shop() : SystemFixture(
+    new PostgresSpec { Name = "db", Migrations = [.. SqlMigration.FromDirectory("migrations")] },
+    new ApplicationSpec<Program>("web") { Environment = { ["ConnectionStrings__Shop"] = "{db:connectionString}" } });
 
 public sealed class OrderTests(Shop shop) : IClassFixture<Shop>
 {
     [Fact]
     public async Task An_order_is_stored()
     {
-        var answer = await shop.HttpClient.PostAsJsonAsync("/orders", new { Product = "tea", Quantity = 3 });
+        var response = await shop["web"].HttpClient.PostAsJsonAsync("/orders", new { Product = "tea", Quantity = 3 });
 
-        Assert.Equal(HttpStatusCode.Created, answer.StatusCode);
+        Assert.Equal(HttpStatusCode.Created, response.StatusCode);
     }
 }
 #endregion

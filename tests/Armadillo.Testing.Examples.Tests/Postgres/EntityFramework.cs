@@ -5,9 +5,9 @@ using Microsoft.EntityFrameworkCore;
 namespace Examples.Postgres.EntityFramework;
 
 #region docs/postgres.md
-public sealed class Shop() : PostgresFixture(Migration.FromCode("EF Core", async (database, cancellationToken) =>
+public sealed class Shop() : PostgresFixture(SqlMigration.FromCode("EF Core", async (connectionString, cancellationToken) =>
 {
-    await using var context = new ShopContext(database.ConnectionString);
+    await using var context = new ShopContext(connectionString);
     await context.Database.EnsureCreatedAsync(cancellationToken); // or MigrateAsync
 }));
 

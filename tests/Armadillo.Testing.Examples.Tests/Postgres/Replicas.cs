@@ -1,9 +1,10 @@
+using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
 
 namespace Examples.Postgres.Replicas;
 
 #region docs/postgres.md
-public sealed class ReplicatedShop() : PostgresFixture(Migration.FromFile("schema.sql"))
+public sealed class ReplicatedShop() : PostgresFixture(SqlMigration.FromFile("schema.sql"))
 {
     protected override PostgresSpec Configure(PostgresSpec spec) => spec with { Replicas = 2 };
 }

@@ -1,10 +1,11 @@
+using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
 using ExampleShop;
 
 namespace Examples.Readme.DatabasePerTest;
 
 #region README.md
-public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
+public sealed class Shop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 
 public sealed class OrderTests(TestDatabase database) : IClassFixture<Shop>
 {

@@ -9,7 +9,7 @@ namespace Examples.Readme.SeveralServers;
 
 #region README.md
 public sealed class Shop() : SystemFixture(
-    new PostgresSpec { Name = "db", Migrations = Migration.FromDirectory("migrations") },
+    new PostgresSpec { Name = "db", Migrations = [.. SqlMigration.FromDirectory("migrations")] },
     new RedisSpec { Name = "cache" },
     new ApplicationSpec<Program>("web")                                          // your project
     {

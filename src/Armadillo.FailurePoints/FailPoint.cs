@@ -21,16 +21,16 @@ public static class FailPoint
 
     private static bool IsActive => IsSupported && (_client is not null || _localHost is not null);
 
-    /// <summary>Passes a failure point.</summary>
-    /// <param name="name">The name by which tests set it.</param>
+    /// <summary>Marks a failure point, and performs the action that a test has set for it.</summary>
+    /// <param name="name">The name by which tests set the point.</param>
     /// <param name="cancellationToken">Cancels a delay or a pause.</param>
-    /// <returns>The value that a test has given it; otherwise <see langword="null"/>.</returns>
-    /// <exception cref="FailPointException">A test has made it throw.</exception>
+    /// <returns>The value that a test has set for the point, or <see langword="null"/>.</returns>
+    /// <exception cref="FailPointException">A test has made the point throw.</exception>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ValueTask<string?> HitAsync(string name, CancellationToken cancellationToken = default) =>
         IsSupported && IsActive ? AskAsync(name, cancellationToken) : default;
 
-    /// <summary>Passes a failure point. A delay or a pause blocks the thread.</summary>
+    /// <summary>Marks a failure point, and performs the action that a test has set for it. A delay or a pause blocks the thread.</summary>
     /// <inheritdoc cref="HitAsync"/>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static string? Hit(string name) => IsSupported && IsActive ? Ask(name) : null;

@@ -1,6 +1,6 @@
 namespace Armadillo.FailurePoints;
 
-/// <summary>A test has made a failure point throw.</summary>
+/// <summary>The exception that a failure point throws when a test has told it to.</summary>
 public sealed class FailPointException : Exception
 {
     internal FailPointException(string message)

@@ -7,8 +7,8 @@ using NUnit.Framework.Internal;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// The line that a test project needs: <c>[assembly: ArmadilloTests]</c>. Topologies are cleaned up after each test, in every test
-/// class, and classes with <see cref="TopologyTestsAttribute"/> may ask for services of the assembly and share fixtures.
+/// The assembly attribute that enables the adapter: <c>[assembly: ArmadilloTests]</c>. Topologies are cleaned up after each test, in every
+/// test class, and classes with <see cref="TopologyTestsAttribute"/> may ask for services of the assembly and share fixtures.
 /// </summary>
 [AttributeUsage(AttributeTargets.Assembly)]
 public sealed class ArmadilloTestsAttribute : NUnitAttribute, IApplyToContext, ITestAction

@@ -14,7 +14,7 @@ public static class ContainerServerExtensions
     /// <typeparam name="TContainer">The type of the module's container.</typeparam>
     /// <param name="container">The container. If your own code has started it, the fixture neither stops nor disposes it.</param>
     /// <param name="name">The name in placeholders, messages and reports.</param>
-    /// <param name="reset">Resets its data after each test, for example with Respawn. Default: the data stays.</param>
+    /// <param name="reset">Resets the server's data after each test, for example with Respawn. Default: the data stays.</param>
     /// <param name="initialize">Runs once, before the applications start; for example migrations. Default: nothing.</param>
     /// <param name="protocol">
     /// The protocol that sweeps read, for example <c>new PostgresProtocol()</c>. Default: see <see cref="CallbackServerSpec.Protocol"/>.

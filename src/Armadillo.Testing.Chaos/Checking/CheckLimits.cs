@@ -1,9 +1,11 @@
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>When the linearizability checker gives up. The problem is NP-complete, so some histories need more than any limit.</summary>
+/// <summary>
+/// The limits at which the linearizability checker gives up. The problem is NP-complete, so some histories exceed any limit.
+/// </summary>
 public sealed record CheckLimits
 {
-    /// <summary>Time for the whole history; more than zero. Default: 60 s.</summary>
+    /// <summary>The time for the whole history; more than zero. Default: 60 s.</summary>
     public TimeSpan Timeout
     {
         get;

@@ -26,13 +26,13 @@ public sealed class CheckResult
     /// <param name="summary">What was checked, in a sentence.</param>
     public static CheckResult Valid(string summary) => WithoutEvidence(Verdict.Valid, summary);
 
-    /// <summary>Creates the result for a history that allows no verdict. It makes a chaos run inconclusive.</summary>
+    /// <summary>Creates the result for a history that allows no verdict, which makes a chaos run inconclusive.</summary>
     /// <param name="summary">Why there is no verdict, in a sentence.</param>
     public static CheckResult Unknown(string summary) => WithoutEvidence(Verdict.Unknown, summary);
 
     /// <summary>Creates the result for a wrong history.</summary>
-    /// <typeparam name="TInput">What a client asks for.</typeparam>
-    /// <typeparam name="TOutput">What it gets.</typeparam>
+    /// <typeparam name="TInput">The type of an operation's input.</typeparam>
+    /// <typeparam name="TOutput">The type of an operation's output.</typeparam>
     /// <param name="summary">What is wrong, in a sentence or two.</param>
     /// <param name="history">The history that was checked.</param>
     /// <param name="evidence">The indexes of the operations that show the violation, with the wrong one last.</param>

@@ -4,7 +4,7 @@ using Armadillo.Testing.Chaos.Histories;
 
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>Checks whether each operation of a history seems to take effect at one instant between its start and its end.</summary>
+/// <summary>Checks whether each operation of a history appears to take effect at one instant between its start and its end.</summary>
 public static class Linearizability
 {
     private const long FirstRoundBytes = 8 << 20;
@@ -14,8 +14,8 @@ public static class Linearizability
 
     /// <summary>Checks a history against a model. It needs no servers.</summary>
     /// <typeparam name="TState">The state of the model.</typeparam>
-    /// <typeparam name="TInput">What a client asks for.</typeparam>
-    /// <typeparam name="TOutput">What it gets.</typeparam>
+    /// <typeparam name="TInput">The type of an operation's input.</typeparam>
+    /// <typeparam name="TOutput">The type of an operation's output.</typeparam>
     /// <param name="history">The operations, in any order, for example a <see cref="History{TInput, TOutput}"/>.</param>
     /// <param name="model">Their sequential behavior.</param>
     /// <param name="limits">When the verdict is <see cref="Verdict.Unknown"/>. Default: after 60 s or 512 MiB.</param>

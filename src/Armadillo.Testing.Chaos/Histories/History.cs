@@ -4,8 +4,8 @@ using Armadillo.Testing.Chaos.Histories;
 namespace Armadillo.Testing.Chaos;
 
 /// <summary>The operations of concurrent clients, in the order in which they were recorded. Safe for use from several threads.</summary>
-/// <typeparam name="TInput">What a client asks for.</typeparam>
-/// <typeparam name="TOutput">What it gets.</typeparam>
+/// <typeparam name="TInput">The type of an operation's input.</typeparam>
+/// <typeparam name="TOutput">The type of an operation's output.</typeparam>
 /// <param name="time">The clock. Default: that of the system.</param>
 public sealed class History<TInput, TOutput>(TimeProvider? time = null) : IReadOnlyList<Operation<TInput, TOutput>>
 {
@@ -41,8 +41,10 @@ public sealed class History<TInput, TOutput>(TimeProvider? time = null) : IReadO
         }
     }
 
-    /// <summary>Records that an operation begins. Call it before the request is sent. Until it ends, its outcome is unknown.</summary>
-    /// <returns>Its index, for <see cref="Succeed"/>, <see cref="Fail"/> or <see cref="Abandon"/>.</returns>
+    /// <summary>
+    /// Records the start of an operation. Call this before the request is sent. The outcome is unknown until the operation ends.
+    /// </summary>
+    /// <returns>The index of the operation, for <see cref="Succeed"/>, <see cref="Fail"/> or <see cref="Abandon"/>.</returns>
     public int Begin(int client, TInput input)
     {
         var now = Elapsed;
@@ -59,7 +61,7 @@ public sealed class History<TInput, TOutput>(TimeProvider? time = null) : IReadO
     public void Abandon(int index, string? error = null) => End(index, OperationOutcome.Unknown, default!, error);
 
     /// <summary>Adds an operation that was recorded elsewhere.</summary>
-    /// <returns>Its index.</returns>
+    /// <returns>The index of the operation.</returns>
     public int Add(Operation<TInput, TOutput> operation)
     {
         lock (_lock)

@@ -1,17 +1,17 @@
 namespace Armadillo.Testing.Chaos;
 
 /// <summary>One call of a client.</summary>
-/// <typeparam name="TInput">What was asked for.</typeparam>
-/// <typeparam name="TOutput">What was returned.</typeparam>
+/// <typeparam name="TInput">The type of the operation's input.</typeparam>
+/// <typeparam name="TOutput">The type of the operation's output.</typeparam>
 /// <param name="Client">The number of the client.</param>
-/// <param name="Input">What it asked for.</param>
-/// <param name="Output">What it got. Valid only when the operation has succeeded.</param>
-/// <param name="Outcome">Whether it took effect.</param>
-/// <param name="Start">When it began, by a monotonic clock that all clients share.</param>
-/// <param name="End">When the client saw its end. Operations that touch in time count as concurrent.</param>
+/// <param name="Input">The input that the client sent.</param>
+/// <param name="Output">The output that the client received. It is valid only if the operation succeeded.</param>
+/// <param name="Outcome">Whether the operation took effect.</param>
+/// <param name="Start">When the operation began, by a monotonic clock that all clients share.</param>
+/// <param name="End">The time when the client saw the operation end. Operations whose intervals touch count as concurrent.</param>
 public readonly record struct Operation<TInput, TOutput>(
     int Client, TInput Input, TOutput Output, OperationOutcome Outcome, TimeSpan Start, TimeSpan End)
 {
-    /// <summary>Why it has not succeeded; <see langword="null"/> when that is not known.</summary>
+    /// <summary>The reason why the operation did not succeed, or <see langword="null"/> if it is unknown.</summary>
     public string? Error { get; init; }
 }

@@ -3,12 +3,12 @@ namespace Armadillo.Testing.Chaos;
 /// <summary>What a client knows about an operation when it has ended.</summary>
 public enum OperationOutcome
 {
-    /// <summary>It may have taken effect, may still take effect, or may never do so: for example after a timeout.</summary>
+    /// <summary>The operation may have taken effect, may still take effect, or may never do so: for example after a timeout.</summary>
     Unknown,
 
-    /// <summary>It took effect between its start and its end.</summary>
+    /// <summary>The operation took effect between its start and its end.</summary>
     Succeeded,
 
-    /// <summary>It had no effect, and never will.</summary>
+    /// <summary>The operation had no effect, and never will.</summary>
     Failed,
 }

@@ -13,8 +13,8 @@ public static class Model
 
     /// <summary>Creates a model from the sequential behavior of an object.</summary>
     /// <typeparam name="TState">The state of the object. It must be immutable, and equal states should be equal.</typeparam>
-    /// <typeparam name="TInput">What a client asks for.</typeparam>
-    /// <typeparam name="TOutput">What it gets.</typeparam>
+    /// <typeparam name="TInput">The type of an operation's input.</typeparam>
+    /// <typeparam name="TOutput">The type of an operation's output.</typeparam>
     /// <param name="initial">The state before the first operation.</param>
     /// <param name="step">Returns the state after an operation, and the output that the client must get. It has no side effects.</param>
     public static Model<TState, TInput, TOutput> Create<TState, TInput, TOutput>(
@@ -27,8 +27,8 @@ public static class Model
 
 /// <summary>The behavior of an object whose operations run one after another.</summary>
 /// <typeparam name="TState">The state of the object.</typeparam>
-/// <typeparam name="TInput">What a client asks for.</typeparam>
-/// <typeparam name="TOutput">What it gets.</typeparam>
+/// <typeparam name="TInput">The type of an operation's input.</typeparam>
+/// <typeparam name="TOutput">The type of an operation's output.</typeparam>
 public sealed record Model<TState, TInput, TOutput>
 {
     internal Model(TState initial, Func<TState, TInput, (TState State, TOutput Output)> step) => (Initial, Step) = (initial, step);
@@ -45,7 +45,8 @@ public sealed record Model<TState, TInput, TOutput>
     public Func<TInput, object?>? Key { get; init; }
 
     /// <summary>
-    /// Returns whether an operation with this output never changes the state, as a read. That speeds up the check. Default: any may.
+    /// Returns whether an operation with this output never changes the state, like a read. This speeds up the check. By default, any
+    /// operation may change the state.
     /// </summary>
     public Func<TInput, TOutput, bool>? IsReadOnly { get; init; }
 

@@ -3,7 +3,7 @@ using Armadillo.Testing.Chaos.Histories;
 namespace Armadillo.Testing.Chaos;
 
 /// <summary>The input of <see cref="Model.Register"/>. A value of <see langword="null"/> means that the key is absent.</summary>
-/// <param name="Action">What it does.</param>
+/// <param name="Action">The action of the command.</param>
 /// <param name="Key">The register.</param>
 /// <param name="Value">The new value.</param>
 /// <param name="Expected">The value that a compare-and-set replaces.</param>

@@ -4,7 +4,7 @@ namespace Armadillo.Testing.Chaos;
 
 /// <summary>The output of <see cref="Model.Register"/>.</summary>
 /// <param name="Value">What a read has found.</param>
-/// <param name="IsApplied">Whether a write or compare-and-set has replaced the value; <see langword="null"/> for a read.</param>
+/// <param name="IsApplied">Whether a write or compare-and-set has replaced the value, or <see langword="null"/> for a read.</param>
 public readonly record struct RegisterResult(string? Value, bool? IsApplied)
 {
     /// <summary>The value was replaced.</summary>

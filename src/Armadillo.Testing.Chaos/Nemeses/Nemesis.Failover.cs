@@ -9,10 +9,12 @@ public sealed partial class Nemesis
     /// Replaces the leader of servers that do not elect one themselves, such as a primary with its replicas. The fault takes effect if
     /// another server leads afterwards.
     /// </summary>
-    /// <param name="failOverAsync">Makes the failover and returns what ends it, for example a kit's <c>FailOverAsync</c>.</param>
+    /// <param name="failOverAsync">
+    /// Performs the failover and returns a handle that undoes it, for example a kit's <c>FailOverAsync</c>.
+    /// </param>
     /// <param name="partitionFor">
-    /// How long the leader is cut off from the other servers before the failover, so that it can acknowledge writes which nobody else
-    /// has. It needs <c>[AllowLinkFaults]</c> and only one group of servers with a leader. At most a day. Default: no partition.
+    /// How long the leader is cut off from the other servers before the failover, so that it can acknowledge writes that no other server
+    /// has. This requires <c>[AllowLinkFaults]</c> and only one group of servers with a leader. At most a day. Default: no partition.
     /// </param>
     public static Nemesis Failover(Func<CancellationToken, Task<IAsyncDisposable>> failOverAsync, TimeSpan partitionFor = default)
     {

@@ -9,7 +9,7 @@ public sealed partial class Nemesis
     /// <summary>Sets a failure point of applications or servers, and clears it when the fault ends.</summary>
     /// <param name="target">The instances.</param>
     /// <param name="name">The name of the point.</param>
-    /// <param name="fail">What it does. An application that has crashed there is started again when the fault ends.</param>
+    /// <param name="fail">The action of the point. An application that crashes there is restarted when the fault ends.</param>
     public static Nemesis FailurePoint(Target target, string name, Fail fail) =>
         Of(DescribePoint(name, fail), target, (disruption, description, servers, _) =>
             disruption.ApplyAsync(description, servers.Where(IsRunning), async server =>
@@ -27,9 +27,9 @@ public sealed partial class Nemesis
             }));
 
     /// <summary>Sets a failure point of code that runs in the test process, and clears it when the fault ends.</summary>
-    /// <param name="points">What the test class gets in its constructor.</param>
+    /// <param name="points">The failure points that the test class receives in its constructor.</param>
     /// <param name="name">The name of the point.</param>
-    /// <param name="fail">What it does.</param>
+    /// <param name="fail">The action of the point.</param>
     public static Nemesis FailurePoint(FailurePointSet points, string name, Fail fail)
     {
         ArgumentNullException.ThrowIfNull(points);

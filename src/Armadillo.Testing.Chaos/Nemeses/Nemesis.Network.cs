@@ -43,7 +43,7 @@ public sealed partial class Nemesis
 
     /// <summary>Delays the data between a target and all other servers, in each direction.</summary>
     /// <param name="target">The servers.</param>
-    /// <param name="delay">More than zero.</param>
+    /// <param name="delay">The delay, greater than zero.</param>
     public static Nemesis Delay(Target target, TimeSpan delay)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(delay, TimeSpan.Zero);

@@ -3,7 +3,7 @@ using Armadillo.Testing.Chaos.Nemeses;
 
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>A kind of fault that a chaos run applies and ends again and again.</summary>
+/// <summary>A kind of fault that a chaos run repeatedly applies and heals.</summary>
 public sealed partial class Nemesis
 {
     private readonly string _description;
@@ -41,9 +41,9 @@ public sealed partial class Nemesis
     public static Nemesis FillDisk(Target target) => Fault("full disk", target, static (faults, server) => faults.FillDiskAsync(server));
 
     /// <summary>Applies any fault of <see cref="IFaults"/> to each server of a target.</summary>
-    /// <param name="name">The fault in words, for example <c>dropped responses</c>.</param>
+    /// <param name="name">A description of the fault, for example <c>dropped responses</c>.</param>
     /// <param name="target">The servers.</param>
-    /// <param name="applyAsync">For example <c>(faults, server) => faults.DropResponsesAsync(server)</c>.</param>
+    /// <param name="applyAsync">For example, <c>(faults, server) => faults.DropResponsesAsync(server)</c>.</param>
     public static Nemesis Fault(string name, Target target, Func<IFaults, Instance, Task<Fault>> applyAsync)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
@@ -53,9 +53,11 @@ public sealed partial class Nemesis
             server => disruption.Pool.CallAsync($"The nemesis '{name}'", _ => applyAsync(disruption.Faults, server), token)));
     }
 
-    /// <summary>Runs code of the test, for example to step down a primary. It counts as a fault that took effect.</summary>
-    /// <param name="name">The fault in words.</param>
-    /// <param name="applyAsync">Makes its choices with the random numbers that it gets. Returns what ends the fault, or null.</param>
+    /// <summary>Runs your code as a fault, for example to step down a primary. Such a fault always counts as effective.</summary>
+    /// <param name="name">A description of the fault.</param>
+    /// <param name="applyAsync">
+    /// Applies the fault, using the given random numbers for its choices. Returns a handle that heals the fault, or null.
+    /// </param>
     public static Nemesis Custom(string name, Func<Random, CancellationToken, Task<IAsyncDisposable?>> applyAsync)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
@@ -93,9 +95,7 @@ public sealed partial class Nemesis
         });
     }
 
-    /// <summary>
-    /// Returns a nemesis whose duration begins only when a server that it has not hit is the leader, however long that takes.
-    /// </summary>
+    /// <summary>Returns a nemesis that starts the fault's duration only after an unaffected server becomes the leader.</summary>
     public Nemesis UntilFailover() => new(
         _description,
         pool =>
@@ -112,9 +112,9 @@ public sealed partial class Nemesis
             }
         });
 
-    /// <summary>Returns a nemesis whose duration begins only when a condition holds.</summary>
-    /// <param name="description">The condition in words, for example <c>the supervision has noticed it</c>.</param>
-    /// <param name="probe">Is called again and again. An exception counts as "not yet".</param>
+    /// <summary>Returns a nemesis that starts the fault's duration only when a condition holds.</summary>
+    /// <param name="description">A description of the condition, for example <c>the supervision has noticed it</c>.</param>
+    /// <param name="probe">Checks the condition, and is called repeatedly. An exception counts as "not yet".</param>
     public Nemesis Until(string description, Func<CancellationToken, Task<bool>> probe)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(description);
@@ -127,7 +127,9 @@ public sealed partial class Nemesis
         });
     }
 
-    /// <summary>Returns a nemesis that may never take effect, such as a rare failure point, as long as another one does.</summary>
+    /// <summary>
+    /// Returns a nemesis that does not have to take effect, such as a rare failure point, provided that another one does.
+    /// </summary>
     public Nemesis AllowNoEffect() => new(_description, _validate, async (disruption, token) =>
     {
         (var before, disruption.NeedsEffect) = (disruption.NeedsEffect, false);

@@ -2,7 +2,7 @@ using Armadillo.Testing.Chaos.Nemeses;
 
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>Which servers a fault hits. They are chosen anew for each fault, by the seed of the run.</summary>
+/// <summary>Selects the servers that a fault affects. The servers are chosen again for each fault, from the seed of the run.</summary>
 public sealed class Target
 {
     private readonly string _description;
@@ -27,7 +27,7 @@ public sealed class Target
     /// <summary>Any one server.</summary>
     public static Target One { get; } = new("one server", "a server", AsOneGroup, static _ => 1);
 
-    /// <summary>The server that leads when the fault begins. With several roles that have a leader, that of one of them.</summary>
+    /// <summary>The server that is the leader when the fault begins. If several roles have a leader, one of them is chosen.</summary>
     public static Target Leader { get; } = new(
         "the leader",
         $"servers with {nameof(ServerSpec.Leader)} in their spec",
@@ -45,10 +45,10 @@ public sealed class Target
     /// <summary>All servers, including applications.</summary>
     public static Target All { get; } = new("all servers", "a server", AsOneGroup, static size => size);
 
-    /// <summary>Returns the target that hits all servers of a role.</summary>
+    /// <summary>Returns the target that selects all servers of a role.</summary>
     public static Target Role(string role) => All.Of(role);
 
-    /// <summary>Returns the target that hits the servers with these names.</summary>
+    /// <summary>Returns the target that selects the servers with these names.</summary>
     public static Target Servers(params string[] names)
     {
         ArgumentNullException.ThrowIfNull(names);

@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>What a queue promises. Whatever is chosen, it must not deliver a message that nobody has published.</summary>
+/// <summary>The delivery guarantees of a queue. Delivering a message that was never published is always a violation.</summary>
 [Flags]
 public enum QueueGuarantees
 {

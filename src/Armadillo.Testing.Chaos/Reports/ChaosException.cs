@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>A chaos run has not passed.</summary>
+/// <summary>The exception that is thrown when a chaos run does not pass.</summary>
 public sealed class ChaosException : Exception
 {
     internal ChaosException(ChaosReport report, Exception? cause)

@@ -3,20 +3,20 @@ using Armadillo.Testing.Chaos.Reports;
 
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>What a chaos run has done and found.</summary>
+/// <summary>The result of a chaos run, with its faults and findings.</summary>
 public sealed record ChaosReport
 {
     internal ChaosReport()
     {
     }
 
-    /// <summary>How it has ended.</summary>
+    /// <summary>The verdict of the run.</summary>
     public ChaosVerdict Verdict { get; internal init; }
 
     /// <summary>The reason for the verdict.</summary>
     public string Summary { get; internal init; } = "";
 
-    /// <summary>The seed of its schedule.</summary>
+    /// <summary>The seed of the run's schedule.</summary>
     public int Seed { get; internal init; }
 
     /// <summary>The value of the environment variable <c>ARMADILLO_CHAOS_SEED</c> that repeats these faults.</summary>
@@ -37,10 +37,10 @@ public sealed record ChaosReport
     /// <summary>The operations that show a violation, a line each. The last one has the output that is wrong.</summary>
     public IReadOnlyList<string> Evidence => ReportText.DescribeEvidence(this);
 
-    /// <summary>The file with the history as JSON Lines; <see langword="null"/> when it was not saved.</summary>
+    /// <summary>The file with the history as JSON Lines, or <see langword="null"/> when it was not saved.</summary>
     public string? HistoryPath { get; internal init; }
 
-    /// <summary>The HTML file that draws the history; <see langword="null"/> when it was not saved.</summary>
+    /// <summary>The HTML file that draws the history, or <see langword="null"/> when it was not saved.</summary>
     public string? PagePath { get; internal init; }
 
     internal IReadOnlyList<OperationSummary> EvidenceOperations { get; init; } = [];
@@ -64,8 +64,8 @@ public sealed record ChaosReport
         return (History<TInput, TOutput>)Recording.History;
     }
 
-    /// <summary>Writes <c>history.jsonl</c> and <c>history.html</c>, as a run that does not pass does by itself.</summary>
-    /// <param name="directory">Is created if it is missing. Files with these names are replaced.</param>
+    /// <summary>Writes <c>history.jsonl</c> and <c>history.html</c>. A run that does not pass writes them automatically.</summary>
+    /// <param name="directory">The directory, which is created if it is missing. Existing files with these names are replaced.</param>
     /// <returns>This report with the paths of the files.</returns>
     public ChaosReport SaveHistory(string directory)
     {

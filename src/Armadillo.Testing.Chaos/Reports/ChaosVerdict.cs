@@ -6,7 +6,7 @@ public enum ChaosVerdict
     /// <summary>The run shows nothing: a nemesis had no effect, hardly any operation succeeded, or the checker reached a limit.</summary>
     Inconclusive,
 
-    /// <summary>Its faults took effect, the system recovered, and the history is correct.</summary>
+    /// <summary>The run's faults took effect, the system recovered, and the history is correct.</summary>
     Passed,
 
     /// <summary>The history is wrong. This verdict takes precedence over all others.</summary>
@@ -15,6 +15,6 @@ public enum ChaosVerdict
     /// <summary>The system did not recover from a fault in time.</summary>
     NoProgress,
 
-    /// <summary>A server exited although no fault asked for that.</summary>
+    /// <summary>A server exited unexpectedly.</summary>
     Crashed,
 }

@@ -3,7 +3,7 @@ using Armadillo.Testing.Chaos.Runs;
 
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>Describes a chaos run: random faults beside a workload, whose history is checked afterwards. It is immutable.</summary>
+/// <summary>An immutable description of a chaos run, which applies random faults during a workload and then checks its history.</summary>
 /// <example>
 /// <code>
 /// await Chaos.On(etcd.Topology)
@@ -34,8 +34,8 @@ public sealed class Chaos
     }
 
     /// <summary>
-    /// Adds kinds of faults. One is active at a time, and each is used at least once; see <see cref="Nemesis.Together"/>. Without
-    /// any, the run tests what concurrent clients alone do to the system.
+    /// Adds kinds of faults. One is active at a time, and each is used at least once; see <see cref="Nemesis.Together"/>. Without faults,
+    /// the run tests only the effects of concurrent clients.
     /// </summary>
     public Chaos With(params Nemesis[] nemeses)
     {
@@ -47,7 +47,7 @@ public sealed class Chaos
     /// <summary>Sets what the clients do. Nothing runs before <see cref="CheckAsync"/>.</summary>
     /// <param name="workload">The operations and their checker.</param>
     /// <param name="clients">The number of concurrent clients, from 1 to 1000. Default: 6.</param>
-    /// <exception cref="InvalidOperationException">It has a workload already.</exception>
+    /// <exception cref="InvalidOperationException">The run already has a workload.</exception>
     public Chaos Run(Workload workload, int clients = 6)
     {
         ArgumentNullException.ThrowIfNull(workload);

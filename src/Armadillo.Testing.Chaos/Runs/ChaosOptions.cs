@@ -17,17 +17,19 @@ public sealed record ChaosOptions
     /// <summary>The average pause of a client between two operations. At least zero. Default: 5 ms.</summary>
     public TimeSpan OperationInterval { get; init; } = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>When a client gives up an operation, whose outcome is then unknown. More than zero. Default: 1 s.</summary>
+    /// <summary>
+    /// The time after which a client abandons an operation, whose outcome is then unknown. It must be greater than zero. Default: 1 s.
+    /// </summary>
     public TimeSpan OperationTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long the system may take to work again after a fault, and the most time that a last read gets. More than zero. Default: 60 s.
+    /// The time limit for the system's recovery after a fault, and for a last read. It must be greater than zero. Default: 60 s.
     /// </summary>
     public TimeSpan RecoveryTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
     /// Whether each client must succeed before the first fault, after each fault and in the last reads, which finds a server that stays
-    /// broken. Turn it off where a client may stay with a server that refuses it; the report then names such clients. Default: yes.
+    /// broken. Turn it off where a client may stay with a server that refuses it; the report then names such clients. Default: true.
     /// </summary>
     public bool EveryClientMustRecover { get; init; } = true;
 
@@ -35,27 +37,32 @@ public sealed record ChaosOptions
     public TimeSpan SettleTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>
-    /// Returns whether an exception proves that its operation had no effect, as a refused connection or a rolled-back transaction does.
-    /// It is not asked about timeouts. Default: none does, so every exception leaves the outcome unknown.
+    /// Returns whether an exception proves that its operation had no effect, as a refused connection or a rolled-back transaction does. The
+    /// callback is not called for timeouts. By default, every exception leaves the outcome unknown.
     /// </summary>
     public Func<Exception, bool>? HadNoEffect { get; init; }
 
-    /// <summary>With fewer successful operations since the first fault, the run is inconclusive. At least 1. Default: 10.</summary>
+    /// <summary>
+    /// The minimum number of successful operations since the first fault, at least 1. With fewer, the run is inconclusive. Default: 10.
+    /// </summary>
     public int MinSuccesses { get; init; } = 10;
 
-    /// <summary>The same for the share of each kind of operation that has succeeded, from 0 to 1. Default: 0.05.</summary>
+    /// <summary>
+    /// The minimum share of successes for each kind of operation, from 0 to 1. With less, the run is inconclusive. Default: 0.05.
+    /// </summary>
     public double MinSuccessShare { get; init; } = 0.05;
 
-    /// <summary>The limits of the checker. At one of them, the run is inconclusive.</summary>
+    /// <summary>The limits of the checker. Reaching one makes the run inconclusive.</summary>
     public CheckLimits Limits { get; init; } = new();
 
     /// <summary>
-    /// How long a schedule that has failed is run again with fewer faults, to find the fewest that still fail. Default: it is not shrunk.
+    /// The time for rerunning a failed schedule with fewer faults, to find the fewest that still fail. By default, the schedule is not
+    /// shrunk.
     /// </summary>
     public TimeSpan? ShrinkTimeout { get; init; }
 
     /// <summary>
-    /// Puts the data into its initial state. Is called before the run, and before each run that shrinks it. Default: nothing.
+    /// Puts the data into its initial state. The callback is called before the run, and before each attempt to shrink it. Default: none.
     /// </summary>
     public Func<CancellationToken, Task>? Arrange { get; init; }
 

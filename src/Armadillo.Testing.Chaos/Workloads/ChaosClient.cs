@@ -2,15 +2,17 @@ using Armadillo.Testing.Chaos.Workloads;
 
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>One of the concurrent clients of a chaos run. It makes one operation at a time, unless one ignores its cancellation.</summary>
+/// <summary>
+/// One of the concurrent clients of a chaos run. A client performs one operation at a time, unless an operation ignores its cancellation.
+/// </summary>
 public sealed class ChaosClient
 {
     internal ChaosClient(int number, int seed, string runId) => (Number, Random, RunId) = (number, new Random(seed), runId);
 
-    /// <summary>Its number, from 0.</summary>
+    /// <summary>The client's number, from 0.</summary>
     public int Number { get; }
 
-    /// <summary>Its random numbers, which follow from the seed of the run.</summary>
+    /// <summary>The client's random numbers, which follow from the seed of the run.</summary>
     public Random Random { get; }
 
     /// <summary>

@@ -4,7 +4,7 @@ namespace Armadillo.Testing.Chaos;
 
 /// <summary>The input of an operation of a set workload. The output of a read is an array of strings.</summary>
 /// <param name="Action">Either <c>add</c> or <c>read</c>.</param>
-/// <param name="Value">The value that is added; <see langword="null"/> for a read.</param>
+/// <param name="Value">The value that is added, or <see langword="null"/> for a read.</param>
 public readonly record struct ChaosSetCommand(string Action, string? Value)
 {
     internal const string Add = "add";

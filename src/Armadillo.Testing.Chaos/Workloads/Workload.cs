@@ -21,7 +21,9 @@ public sealed partial class Workload
     /// </summary>
     /// <param name="read">Gets a key. Returns its value, or <see langword="null"/> when it is absent.</param>
     /// <param name="write">Gets a key and a value.</param>
-    /// <param name="compareAndSet">Gets a key, the expected value and a new one. Returns whether it has replaced it. Default: none.</param>
+    /// <param name="compareAndSet">
+    /// Gets a key, the expected value and a new one. Returns whether it replaced the value. Default: none.
+    /// </param>
     /// <param name="keys">
     /// How many keys are in use at a time. A key is replaced by a new one after about 200 operations. Default: 1.
     /// </param>
@@ -75,7 +77,7 @@ public sealed partial class Workload
 
     /// <summary>Changes and reads data, and checks an invariant for everything that is read, such as a constant total.</summary>
     /// <typeparam name="TState">What a read returns.</typeparam>
-    /// <param name="description">The invariant in words, for example <c>the total is 100</c>.</param>
+    /// <param name="description">A description of the invariant, for example <c>the total is 100</c>.</param>
     /// <param name="change">Makes a random change, for example a transfer.</param>
     /// <param name="read">Reads the data. Its result must not change afterwards.</param>
     /// <param name="holds">Returns whether the invariant holds. An exception counts as a violation.</param>
@@ -111,13 +113,13 @@ public sealed partial class Workload
         return Create(context => new TransactionRun(context, isolation, execute, keys));
     }
 
-    /// <summary>Makes any operations, and checks that they are linearizable against a model.</summary>
+    /// <summary>Performs operations of your choice, and checks that they are linearizable against a model.</summary>
     /// <typeparam name="TState">The state of the model.</typeparam>
-    /// <typeparam name="TInput">What a client asks for.</typeparam>
-    /// <typeparam name="TOutput">What it gets.</typeparam>
+    /// <typeparam name="TInput">The type of an operation's input.</typeparam>
+    /// <typeparam name="TOutput">The type of an operation's output.</typeparam>
     /// <param name="model">Their sequential behavior. The data must be in its initial state when the run begins.</param>
     /// <param name="next">Returns the next input of a client.</param>
-    /// <param name="invoke">Sends it to the servers.</param>
+    /// <param name="invoke">Sends the input to the servers.</param>
     /// <param name="kind">
     /// Returns the kind of an input, such as <c>read</c>. Each kind must succeed for the run to pass. It can be left out where the input is
     /// an enum, a <see cref="RegisterCommand"/>, or an abstract type with a derived one for each kind.
@@ -139,11 +141,11 @@ public sealed partial class Workload
             (history, limits, token) => Linearizability.Check(history, model, limits, context.HideSecrets, token)));
     }
 
-    /// <summary>Makes any operations, and passes their history to your own checker.</summary>
-    /// <typeparam name="TInput">What a client asks for.</typeparam>
-    /// <typeparam name="TOutput">What it gets.</typeparam>
+    /// <summary>Performs operations of your choice, and passes their history to your checker.</summary>
+    /// <typeparam name="TInput">The type of an operation's input.</typeparam>
+    /// <typeparam name="TOutput">The type of an operation's output.</typeparam>
     /// <param name="next">Returns the next input of a client.</param>
-    /// <param name="invoke">Sends it to the servers.</param>
+    /// <param name="invoke">Sends the input to the servers.</param>
     /// <param name="check">
     /// Judges the history, also that of a run which ended before its last reads. If it throws, the run is inconclusive.
     /// </param>

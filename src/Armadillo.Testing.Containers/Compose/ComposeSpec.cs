@@ -19,7 +19,7 @@ public sealed record ComposeSpec : ITopologySpec
     }
 
     /// <summary>Creates the spec.</summary>
-    /// <param name="file">Path of the file. See <see cref="File"/>.</param>
+    /// <param name="file">The path of the file. See <see cref="File"/>.</param>
     /// <param name="profiles">The profiles to enable. See <see cref="Profiles"/>.</param>
     public ComposeSpec(string file, params IReadOnlyList<string> profiles)
     {
@@ -28,20 +28,26 @@ public sealed record ComposeSpec : ITopologySpec
     }
 
     /// <summary>
-    /// Path of the file. A relative path is looked for in the directory of the test assembly and in those above it. Default: <c>compose.yaml</c>.
+    /// The path of the file. A relative path is looked for in the directory of the test assembly and in those above it. Default:
+    /// <c>compose.yaml</c>.
     /// </summary>
     public string File { get; init; } = "compose.yaml";
 
     /// <summary>
-    /// Further files that are merged into the first, as with several options <c>-f</c> of <c>docker compose</c>. Relative to the directory of the first.
-    /// Default: those that the variable COMPOSE_FILE lists, otherwise <c>compose.override.yaml</c> if it exists beside a file with a usual name.
+    /// Additional files that are merged into the first, as with several options <c>-f</c> of <c>docker compose</c>. Relative to the
+    /// directory of the first. Default: those that the environment variable COMPOSE_FILE lists, otherwise <c>compose.override.yaml</c> if
+    /// it exists next to a file with a usual name.
     /// </summary>
     public IReadOnlyList<string> OverrideFiles { get; init; } = [];
 
-    /// <summary>The profiles to enable. Default: those that the variable COMPOSE_PROFILES lists, also in the file <c>.env</c>.</summary>
+    /// <summary>
+    /// The profiles to enable. Default: those that the environment variable COMPOSE_PROFILES lists, also in the file <c>.env</c>.
+    /// </summary>
     public IReadOnlyList<string> Profiles { get; init; } = [];
 
-    /// <summary>Whether published ports stay as they are in the file, for servers that send clients their own address. Default: no.</summary>
+    /// <summary>
+    /// Whether published ports stay as they are in the file, for servers that send clients their own address. Default: false.
+    /// </summary>
     public bool KeepPorts { get; init; }
 
     /// <summary>
@@ -75,7 +81,7 @@ public sealed record ComposeSpec : ITopologySpec
         return GetFiles(file, ComposeProject.CreateVariables(Path.GetDirectoryName(file)!, new ComposeProblems()));
     }
 
-    /// <summary>Whether both describe the same topology, so that fixtures can share it.</summary>
+    /// <summary>Returns whether both specs describe the same topology, so that fixtures can share it.</summary>
     public bool Equals(ComposeSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>

@@ -6,18 +6,18 @@ namespace Armadillo.Testing.Containers;
 /// public sealed class Redis() : ContainerFixture("redis:7", port: 6379);
 /// </code>
 /// </example>
-/// <param name="image">Name of the image, with tag or digest.</param>
-/// <param name="port">Port on which the server listens in the container.</param>
+/// <param name="image">The name of the image, with tag or digest.</param>
+/// <param name="port">The port on which the server listens in the container.</param>
 /// <param name="arguments">Passed to the image's entry point. <see cref="ServerSpec"/> lists the placeholders. Default: the image's own.</param>
 public abstract class ContainerFixture(string image, int port, params IReadOnlyList<string> arguments) : TopologyFixture<ServerSpec>
 {
     /// <summary>The running server.</summary>
     public Instance Server => Topology.Instances[0];
 
-    /// <summary>Host and port where tests reach it, for example <c>127.0.0.1:24017</c>.</summary>
+    /// <summary>The host and port where tests reach the server, for example <c>127.0.0.1:24017</c>.</summary>
     public string Address => Server.Address;
 
-    /// <summary>Sends requests to the server; relative addresses such as <c>/orders</c> are enough.</summary>
+    /// <summary>A client for requests to the server, which accepts relative addresses such as <c>/orders</c>.</summary>
     public HttpClient HttpClient => Server.HttpClient;
 
     /// <inheritdoc/>

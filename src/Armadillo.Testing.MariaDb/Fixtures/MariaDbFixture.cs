@@ -23,12 +23,12 @@ public class MariaDbFixture : TopologyFixture<MariaDbSpec>
     public MariaDbFixture() => _migrations = [];
 
     /// <summary>Creates the fixture.</summary>
-    /// <param name="migrations">What a new test database contains.</param>
+    /// <param name="migrations">The migrations that prepare the test databases.</param>
     [OverloadResolutionPriority(1)]
     protected MariaDbFixture(params IReadOnlyList<SqlMigration> migrations) => _migrations = [.. migrations];
 
     /// <summary>Creates the fixture.</summary>
-    /// <param name="migrations">What a new test database contains.</param>
+    /// <param name="migrations">The migrations that prepare the test databases.</param>
     protected MariaDbFixture(params IReadOnlyList<MariaDbMigration> migrations) => _migrations = migrations;
 
     /// <summary>The running server.</summary>

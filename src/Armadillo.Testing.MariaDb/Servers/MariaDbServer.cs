@@ -8,7 +8,7 @@ using Armadillo.Testing.MariaDb.Wire;
 
 namespace Armadillo.Testing.MariaDb;
 
-/// <summary>A running MariaDB or MySQL server. After each test that asks for it, it is reset to its baseline.</summary>
+/// <summary>A running MariaDB or MySQL server. The server is reset to its baseline after each test that asks for it.</summary>
 [ExclusiveAccess]
 public sealed class MariaDbServer
 {
@@ -22,17 +22,17 @@ public sealed class MariaDbServer
         Baseline = baseline;
     }
 
-    /// <summary>The process: kill it, suspend it, read its log.</summary>
+    /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
     public Instance Instance => _context.Instance;
 
-    /// <summary>Connection string of the main database, for MySqlConnector and MySql.Data.</summary>
+    /// <summary>The connection string of the main database, for MySqlConnector and MySql.Data.</summary>
     public string ConnectionString => Instance.Access["connectionString"];
 
     internal SqlBaseline Baseline { get; }
 
     /// <summary>
-    /// Returns a fresh database with the result of the migrations. Dispose it when it is no longer needed. Otherwise one that a test has
-    /// created ends with the next reset of the whole server, and any other with the fixture.
+    /// Creates a fresh, migrated database. Dispose the database when it is no longer needed. Otherwise it is dropped at the next reset of
+    /// the whole server if a test created it, or else with the fixture.
     /// </summary>
     public async Task<TestMariaDb> CreateDatabaseAsync(CancellationToken cancellationToken = default)
     {

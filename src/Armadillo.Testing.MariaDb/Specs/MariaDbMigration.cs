@@ -14,7 +14,7 @@ public sealed record MariaDbMigration
 
     private MariaDbMigration(string name, string? path = null, string? sql = null, Func<string, CancellationToken, Task>? code = null) => (Name, _path, _sql, _code) = (name, path, sql, code);
 
-    /// <summary>Name for messages.</summary>
+    /// <summary>The name that messages use.</summary>
     public string Name { get; }
 
     /// <summary>Runs SQL statements with the <c>mariadb</c> client, so <c>DELIMITER</c> works.</summary>
@@ -29,8 +29,8 @@ public sealed record MariaDbMigration
     public static IReadOnlyList<MariaDbMigration> FromDirectory(string path) => [.. MigrationFiles.Find(path).Select(FromFile)];
 
     /// <summary>Runs code, for example the migrations of Entity Framework Core.</summary>
-    /// <param name="name">Name for messages.</param>
-    /// <param name="migrateAsync">The code; gets the connection string of the database.</param>
+    /// <param name="name">The name that messages use.</param>
+    /// <param name="migrateAsync">The code, which receives the connection string of the database.</param>
     public static MariaDbMigration FromCode(string name, Func<string, CancellationToken, Task> migrateAsync) => new(name, code: migrateAsync);
 
     /// <summary>Converts a migration that is written for any SQL kit.</summary>

@@ -12,7 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.MariaDb;
 
-/// <summary>A MariaDB or MySQL server for tests. Immutable; change it with <c>with</c>.</summary>
+/// <summary>A MariaDB or MySQL server for tests. The spec is immutable; change it with <c>with</c>.</summary>
 public sealed record MariaDbSpec : ITopologySpec
 {
     private const string DefaultName = "app";
@@ -20,13 +20,13 @@ public sealed record MariaDbSpec : ITopologySpec
     [FingerprintIgnore]
     private PropertyAssignments _assigned;
 
-    /// <summary>Name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>mariadb</c>.</summary>
+    /// <summary>The name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>mariadb</c>.</summary>
     public string Name { get; init; } = "mariadb";
 
-    /// <summary>What a new test database contains, in this order. Default: nothing.</summary>
+    /// <summary>The migrations that prepare the test databases, in order. Default: none.</summary>
     public IReadOnlyList<MariaDbMigration> Migrations { get; init; } = [];
 
-    /// <summary>Name of the main database. Default: <c>app</c>; a unique name on an <see cref="ExistingServer"/>.</summary>
+    /// <summary>The name of the main database. Default: <c>app</c>; a unique name on an <see cref="ExistingServer"/>.</summary>
     public string? Database { get; init => field = _assigned.Add(value); }
 
     /// <summary>
@@ -39,23 +39,25 @@ public sealed record MariaDbSpec : ITopologySpec
     public string? Password { get; init => field = _assigned.Add(value); }
 
     /// <summary>
-    /// Whether <see cref="User"/> has all global privileges, and not only those on the main database and the test databases. Default: only
-    /// <c>root</c> has them. On an <see cref="ExistingServer"/>, it gets them after the migrations.
+    /// Whether <see cref="User"/> has all global privileges, and not only those on the main database and the test databases. On an
+    /// <see cref="ExistingServer"/>, the user gets them after the migrations. By default, only <c>root</c> has them.
     /// </summary>
     public bool? Superuser { get; init => field = _assigned.Add(value); }
 
-    /// <summary>Runs the server from an image, for example <c>mariadb:11</c> or <c>mysql:8.4</c>. Default: the installed program.</summary>
+    /// <summary>
+    /// Runs the server from an image, for example <c>mariadb:11</c> or <c>mysql:8.4</c>. Default: the installed executable.
+    /// </summary>
     public string? Image { get; init => field = _assigned.Add(value); }
 
     /// <summary>
-    /// Path or name of <c>mariadbd</c> or MySQL's <c>mysqld</c>; with <see cref="Image"/>, in the image. Client programs are looked for
-    /// beside it first. Default: <c>mariadbd</c>; in an image that lacks it, <c>mysqld</c>.
+    /// The path or name of <c>mariadbd</c> or MySQL's <c>mysqld</c>; with <see cref="Image"/>, in the image. Client tools are searched for
+    /// in the same directory first. Default: <c>mariadbd</c>; in an image that lacks it, <c>mysqld</c>.
     /// </summary>
     public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>
-    /// Uses a server that others run, instead of <see cref="Image"/> or <see cref="Executable"/>: an administrator's connection string,
-    /// or <c>mysql://user:password@host:port</c>. The library creates databases and a user there, and removes them. Default: none.
+    /// Uses an existing server, instead of <see cref="Image"/> or <see cref="Executable"/>: an administrator's connection string, or
+    /// <c>mysql://user:password@host:port</c>. The library creates databases and a user there, and removes them. Default: none.
     /// </summary>
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
@@ -64,28 +66,28 @@ public sealed record MariaDbSpec : ITopologySpec
     /// </summary>
     public IReadOnlyDictionary<string, string> Settings { get; init => field = _assigned.Add(value); } = new Dictionary<string, string>();
 
-    /// <summary>More options of the server, for example <c>--sql-mode=ANSI</c>. Default: none.</summary>
+    /// <summary>Additional options of the server, for example <c>--sql-mode=ANSI</c>. Default: none.</summary>
     public IReadOnlyList<string> Arguments { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
     /// Tables and sequences that the reset leaves alone, for example <c>qrtz_*</c>, or <c>jobs.*</c> for a whole database. An asterisk
-    /// stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// matches any text. Waits for an idle system ignore them too. Default: none.
     /// </summary>
     [ListSetting]
     public IReadOnlyList<string> ExcludeFromReset { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
     /// Whether the reset empties new tables and keeps them, with new views, for an application that creates its schema at first use.
-    /// Default: no; a change of the schema takes the slow path, which removes them.
+    /// Default: false; a change of the schema takes the slow path, which removes them.
     /// </summary>
     public bool KeepNewObjects { get; init => field = _assigned.Add(value); }
 
-    /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    /// <summary>The time limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
-    /// dependencies, forbidden log texts. Use <see cref="TopologySpec.ReplaceInstances"/> in it. Default: unchanged.
+    /// Changes the resulting topology, for example with <see cref="TopologySpec.ReplaceInstances"/>. Use this for health checks, limits,
+    /// restart policies, dependencies and forbidden log texts. Default: unchanged.
     /// </summary>
     public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
 
@@ -130,7 +132,7 @@ public sealed record MariaDbSpec : ITopologySpec
     /// <summary>Returns the name. The other properties may hold passwords.</summary>
     public override string ToString() => $"{nameof(MariaDbSpec)} {{ Name = {Name} }}";
 
-    /// <summary>Whether both describe the same server and data, so that fixtures can share it.</summary>
+    /// <summary>Returns whether both specs describe the same server and data, so that fixtures can share it.</summary>
     public bool Equals(MariaDbSpec? other) => SpecEquality.AreEqual(this, other);
 
     /// <inheritdoc/>

@@ -3,7 +3,7 @@ using MongoDB.Bson;
 
 namespace Armadillo.Testing.MongoDb;
 
-/// <summary>What the failure point <c>failCommand</c> does, for <see cref="MongoDbServer.FailCommandAsync"/>.</summary>
+/// <summary>The actions of the failure point <c>failCommand</c>, for <see cref="MongoDbServer.FailCommandAsync"/>.</summary>
 public static class CommandFailure
 {
     private const int DuplicateKey = 11000;

@@ -6,7 +6,7 @@ using Armadillo.Testing.MongoDb.Protocol;
 
 namespace Armadillo.Testing.MongoDb;
 
-/// <summary>A running MongoDB server or replica set. After each test that asks for it, it is back at its baseline.</summary>
+/// <summary>A running MongoDB server or replica set. The server is reset to its baseline after each test that asks for it.</summary>
 [ExclusiveAccess]
 public sealed class MongoDbServer
 {
@@ -26,13 +26,13 @@ public sealed class MongoDbServer
         }
     }
 
-    /// <summary>The processes: kill them, isolate them, set their failure points.</summary>
+    /// <summary>The instances of the members, which a test can kill, isolate or set failure points on.</summary>
     public IReadOnlyList<Instance> Members { get; }
 
     /// <summary>The first member, which is the only one of a single server.</summary>
     public Instance Instance => Members[0];
 
-    /// <summary>Connection string for any driver, with all members and the database of the spec.</summary>
+    /// <summary>The connection string for any driver, with all members and the database of the spec.</summary>
     public string ConnectionString => Instance.Access["connectionString"];
 
     internal Topology Topology { get; }
@@ -42,14 +42,14 @@ public sealed class MongoDbServer
     internal DroppedFiles DroppedFiles { get; }
 
     /// <summary>Waits until exactly one running member is the primary, and returns it.</summary>
-    /// <param name="timeout">Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="timeout">The timeout. Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="WaitTimeoutException">There is none, or several; the message has the role of each member.</exception>
+    /// <exception cref="WaitTimeoutException">There is no primary, or several. The message contains the role of each member.</exception>
     public Task<Instance> WaitForPrimaryAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         Topology.WaitForLeaderAsync(Members, timeout, cancellationToken);
 
     /// <summary>Makes the primary hand over to a secondary that has caught up, and returns the new primary.</summary>
-    /// <exception cref="InvalidOperationException">It is a single server, or no secondary can take over.</exception>
+    /// <exception cref="InvalidOperationException">There is only one member, or no secondary can take over.</exception>
     public async Task<Instance> StepDownAsync(CancellationToken cancellationToken = default)
     {
         if (Members.Count == 1)
@@ -63,8 +63,8 @@ public sealed class MongoDbServer
     }
 
     /// <summary>Sets the failure point <c>failCommand</c> on the primary.</summary>
-    /// <param name="fail">For example <c>CommandFailure.CloseConnection("insert").Once()</c>.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="fail">For example, <c>CommandFailure.CloseConnection("insert").Once()</c>.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task<ActiveFailurePoint> FailCommandAsync(Fail fail, CancellationToken cancellationToken = default)
     {
         var primary = await WaitForPrimaryAsync(null, cancellationToken).ConfigureAwait(false);

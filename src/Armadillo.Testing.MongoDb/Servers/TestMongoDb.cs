@@ -5,9 +5,9 @@ public sealed class TestMongoDb
 {
     internal TestMongoDb(string name, string connectionString) => (Name, ConnectionString) = (name, connectionString);
 
-    /// <summary>Name of the database, for <c>GetDatabase</c>.</summary>
+    /// <summary>The name of the database, for <c>GetDatabase</c>.</summary>
     public string Name { get; }
 
-    /// <summary>Connection string that names this database.</summary>
+    /// <summary>The connection string that names this database.</summary>
     public string ConnectionString { get; }
 }

@@ -10,13 +10,15 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.MongoDb;
 
-/// <summary>A MongoDB server or replica set for tests, version 5 or later. Immutable; change it with <c>with</c>.</summary>
+/// <summary>A MongoDB server or replica set for tests, version 5 or later. The spec is immutable; change it with <c>with</c>.</summary>
 public sealed record MongoDbSpec : ITopologySpec
 {
     [FingerprintIgnore]
     private PropertyAssignments _assigned;
 
-    /// <summary>Name of the first member; the others get the suffixes <c>-2</c>, <c>-3</c> and so on. Default: <c>mongodb</c>.</summary>
+    /// <summary>
+    /// The name of the first member; the others get the suffixes <c>-2</c>, <c>-3</c> and so on. Default: <c>mongodb</c>.
+    /// </summary>
     public string Name { get; init; } = "mongodb";
 
     /// <summary>Runs the servers from an image, for example <c>mongo:8</c>. Default: none.</summary>
@@ -25,7 +27,7 @@ public sealed record MongoDbSpec : ITopologySpec
     /// <summary>The executable: a path, or a name on PATH. Default: <c>mongod</c>.</summary>
     public string? Executable { get; init => field = _assigned.Add(value); }
 
-    /// <summary>Number of members, 1 to 7. A single server is a replica set, too, so that it has transactions. Default: 1.</summary>
+    /// <summary>The number of members, 1 to 7. A single server is a replica set, too, so that it has transactions. Default: 1.</summary>
     public int Members { get; init => field = _assigned.Add(value); } = 1;
 
     /// <summary>The database of the connection string. Default: <c>test</c>.</summary>
@@ -34,22 +36,22 @@ public sealed record MongoDbSpec : ITopologySpec
     /// <summary>Server parameters, as for <c>--setParameter</c>. They override those of this library. Default: none.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init => field = _assigned.Add(value); } = new Dictionary<string, string>();
 
-    /// <summary>More arguments of each server. Default: none.</summary>
+    /// <summary>Additional arguments of each server. Default: none.</summary>
     public IReadOnlyList<string> Arguments { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
-    /// Collections that the reset leaves alone, for example <c>locks</c>, or <c>hangfire.*</c> for a whole database.
-    /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// Collections that the reset leaves alone, for example <c>locks</c>, or <c>hangfire.*</c> for a whole database. An asterisk matches
+    /// any text. Waits for an idle system ignore them too. Default: none.
     /// </summary>
     [ListSetting]
     public IReadOnlyList<string> ExcludeFromReset { get; init => field = _assigned.Add(value); } = [];
 
-    /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    /// <summary>The time limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
-    /// dependencies, forbidden log texts. Use <see cref="TopologySpec.ReplaceInstances"/> in it. Default: unchanged.
+    /// Changes the resulting topology, for example with <see cref="TopologySpec.ReplaceInstances"/>. Use this for health checks, limits,
+    /// restart policies, dependencies and forbidden log texts. Default: unchanged.
     /// </summary>
     public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
 
@@ -57,7 +59,7 @@ public sealed record MongoDbSpec : ITopologySpec
     public TopologySpec ToTopologySpec() =>
         Adjust(MongoDbTopologyBuilder.Build(this).WithStartTimeout(StartTimeout)) with { Source = this };
 
-    /// <summary>Whether both describe the same servers, so that fixtures can share them.</summary>
+    /// <summary>Returns whether both specs describe the same servers, so that fixtures can share them.</summary>
     public bool Equals(MongoDbSpec? other) => SpecEquality.AreEqual(this, other);
 
     /// <inheritdoc/>

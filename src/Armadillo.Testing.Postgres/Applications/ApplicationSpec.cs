@@ -1,29 +1,38 @@
 namespace Armadillo.Testing.Postgres;
 
-/// <summary>An application under test, in any language, that runs on a database of its own. Immutable; change it with <c>with</c>.</summary>
+/// <summary>
+/// An immutable description of an application under test, in any language, that has a separate database. Change it with <c>with</c>.
+/// </summary>
 /// <remarks>
-/// The program gets the variables <c>DATABASE_URL</c> (through PgBouncer when it runs), <c>DIRECT_URL</c>, <c>PORT</c>, <c>HOST</c> and
-/// <c>INSTANCE_NAME</c>. In <see cref="Arguments"/>, <see cref="Environment"/> and commands, <c>{port}</c>, <c>{url}</c>, <c>{directUrl}</c>,
-/// <c>{connectionString}</c> and <c>{directConnectionString}</c> are replaced; write <c>{{url}}</c> for the text <c>{url}</c>.
+/// The executable gets the environment variables <c>DATABASE_URL</c> (through PgBouncer when it runs), <c>DIRECT_URL</c>, <c>PORT</c>,
+/// <c>HOST</c> and <c>INSTANCE_NAME</c>. In <see cref="Arguments"/>, <see cref="Environment"/> and commands, <c>{port}</c>, <c>{url}</c>,
+/// <c>{directUrl}</c>, <c>{connectionString}</c> and <c>{directConnectionString}</c> are replaced; write <c>{{url}}</c> for the text
+/// <c>{url}</c>.
 /// </remarks>
-/// <param name="Name">Name of the instance: 1 to 50 letters, digits, hyphens and underscores.</param>
-/// <param name="Program">Name of a program on PATH, or a path. A relative path starts at <see cref="WorkingDirectory"/> in the copied folder, or else at the current directory.</param>
-/// <param name="Arguments">Passed as they are: no shell, no quoting.</param>
+/// <param name="Name">The name of the instance: 1 to 50 letters, digits, hyphens and underscores.</param>
+/// <param name="Program">
+/// The name of an executable on PATH, or a path. A relative path starts at <see cref="WorkingDirectory"/> in the copied folder, or else at
+/// the current directory.
+/// </param>
+/// <param name="Arguments">The arguments, which are passed unchanged, without a shell or quoting.</param>
 public sealed record ApplicationSpec(string Name, string Program, params IReadOnlyList<string> Arguments)
 {
     /// <summary>
-    /// Folder with the application, which is copied for this instance. A relative path starts at the directory of the test assembly. Variables of a
-    /// file <c>.env</c> in it are kept, except those of the database and the port, which are set. Default: nothing is copied.
+    /// The folder with the application, which is copied for this instance. A relative path starts at the directory of the test assembly.
+    /// Variables of a file <c>.env</c> in it are kept, except those of the database and the port, which are set. Default: nothing is
+    /// copied.
     /// </summary>
     public string? SourceDirectory { get; init; }
 
-    /// <summary>Folder below <see cref="SourceDirectory"/> in which all commands run. Default: the folder itself.</summary>
+    /// <summary>The folder below <see cref="SourceDirectory"/> in which all commands run. Default: the folder itself.</summary>
     public string WorkingDirectory { get; init; } = "";
 
-    /// <summary>Commands that install and build, each a program and its arguments, for example <c>["npm", "ci"]</c>. Default: none.</summary>
+    /// <summary>
+    /// Commands that install and build, each an executable and its arguments, for example <c>["npm", "ci"]</c>. Default: none.
+    /// </summary>
     public IReadOnlyList<IReadOnlyList<string>> BuildCommands { get; init; } = [];
 
-    /// <summary>Command that migrates the database; <c>DATABASE_URL</c> is then the direct one. Default: none.</summary>
+    /// <summary>The command that migrates the database; <c>DATABASE_URL</c> is then the direct one. Default: none.</summary>
     public IReadOnlyList<string>? MigrationCommand { get; init; }
 
     /// <summary>Creates initial data after the migration, for example an account. Default: nothing.</summary>
@@ -35,7 +44,7 @@ public sealed record ApplicationSpec(string Name, string Program, params IReadOn
     /// </summary>
     public bool? UsesPrisma { get; init; }
 
-    /// <summary>More variables. Default: none.</summary>
+    /// <summary>Additional environment variables. Default: none.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
     /// <summary>Files and folders that <see cref="PostgresApplication.RebuildAsync"/> keeps, for example <c>uploads</c>. Default: none.</summary>
@@ -47,13 +56,13 @@ public sealed record ApplicationSpec(string Name, string Program, params IReadOn
     /// <summary>The first free port from this number on is used, 1024 to 65535. Default: any free port.</summary>
     public int? BasePort { get; init; }
 
-    /// <summary>When it is ready. Default: it accepts connections.</summary>
+    /// <summary>The condition that completes the start. By default, the application must accept connections.</summary>
     public Condition Readiness { get; init; } = Condition.Tcp();
 
-    /// <summary>How its health is monitored. Default: whether it accepts connections, every five seconds.</summary>
+    /// <summary>How the application's health is monitored. By default, it must accept a connection every five seconds.</summary>
     public HealthSpec? Health { get; init; }
 
-    /// <summary>Limit for each command and for the start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    /// <summary>The time limit for each command and for the start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Changes the resulting instance: limits, restart policy, stop signal. Default: unchanged.</summary>

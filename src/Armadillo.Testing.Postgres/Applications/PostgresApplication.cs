@@ -6,8 +6,8 @@ using Armadillo.Testing.Postgres.Programs;
 namespace Armadillo.Testing.Postgres;
 
 /// <summary>
-/// An application under test with its database. While it runs it is an instance of the server's topology, with logs, health and crash reports like
-/// any other.
+/// An application under test, with its database. A running application is an instance of the server's topology, with logs, health checks
+/// and crash reports.
 /// </summary>
 public sealed class PostgresApplication
 {
@@ -30,19 +30,21 @@ public sealed class PostgresApplication
     /// <summary>The spec.</summary>
     public ApplicationSpec Spec { get; }
 
-    /// <summary>Its database.</summary>
+    /// <summary>The application's database.</summary>
     public PostgresInstance Database { get; }
 
-    /// <summary>The process with its log, also of the last run after a stop; <see langword="null"/> before the first start.</summary>
+    /// <summary>
+    /// The application's instance and log, which remain available after a stop, or <see langword="null"/> before the first start.
+    /// </summary>
     public Instance? Instance { get; private set; }
 
-    /// <summary>Where tests reach it, for example <c>http://127.0.0.1:24017/</c>.</summary>
-    /// <exception cref="InvalidOperationException">It was never started.</exception>
+    /// <summary>The address at which tests reach the application, for example <c>http://127.0.0.1:24017/</c>.</summary>
+    /// <exception cref="InvalidOperationException">The application was never started.</exception>
     public Uri Address => Instance?.ClientEndpoint is { } endpoint
         ? new UriBuilder("http", endpoint.Host, endpoint.Port).Uri
         : throw new InvalidOperationException($"Application '{Spec.Name}' was never started.");
 
-    /// <summary>Whether it is running, and if not, why.</summary>
+    /// <summary>The current state of the application.</summary>
     public ApplicationState State => Instance switch
     {
         null => ApplicationState.NeverStarted,
@@ -52,12 +54,12 @@ public sealed class PostgresApplication
         _ => ApplicationState.Running,
     };
 
-    /// <summary>Starts it and waits until it is ready. Does nothing if it is already running.</summary>
+    /// <summary>Starts the application and waits until it is ready. Does nothing if it is already running.</summary>
     /// <param name="port">A port for this and later starts, 1024 to 65535. Default: as in the spec.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
     /// <exception cref="SpecException">The port is in use; the message says by which process.</exception>
-    /// <exception cref="InstanceCrashedException">It exited during its start.</exception>
-    /// <exception cref="TimeoutException">It did not become ready in time.</exception>
+    /// <exception cref="InstanceCrashedException">The application exited during its start.</exception>
+    /// <exception cref="TimeoutException">The application did not become ready in time.</exception>
     public async Task StartAsync(int? port = null, CancellationToken cancellationToken = default)
     {
         if (State is ApplicationState.Running or ApplicationState.Unhealthy)
@@ -75,15 +77,15 @@ public sealed class PostgresApplication
         Instance = await _server.Topology.AddInstanceAsync(CreateInstanceSpec(_requestedPort ?? Spec.Port), cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Stops it gracefully. Keeps its database and files. Does nothing if it is not running.</summary>
+    /// <summary>Stops the application gracefully, and keeps its database and files. Does nothing if it is not running.</summary>
     public Task StopAsync(CancellationToken cancellationToken = default) => RemoveInstanceAsync(cancellationToken);
 
     /// <summary>
-    /// Installs the application's folder as it is now. Data, <see cref="ApplicationSpec.KeptPaths"/>, values in its <c>.env</c> and port stay. The application runs afterwards.
-    /// When a step fails, its files and data are as before, and it runs if it did before.
+    /// Installs the current contents of the source directory and starts the application. The data, <see cref="ApplicationSpec.KeptPaths"/>,
+    /// the values in <c>.env</c> and the port are kept. If a step fails, the files, the data and the running state are restored.
     /// </summary>
     /// <param name="migrate">Whether the database is migrated, too.</param>
-    /// <param name="cancellationToken">Cancels it; the application then runs as before.</param>
+    /// <param name="cancellationToken">Cancels the rebuild. The application then runs as before.</param>
     public async Task RebuildAsync(bool migrate = false, CancellationToken cancellationToken = default)
     {
         var port = Instance?.Endpoint?.Port;
@@ -130,7 +132,7 @@ public sealed class PostgresApplication
         }
     }
 
-    /// <summary>Stops it and deletes its database and its files.</summary>
+    /// <summary>Stops the application and deletes its database and files.</summary>
     public async Task DeleteAsync(CancellationToken cancellationToken = default)
     {
         await StopAsync(cancellationToken).ConfigureAwait(false);
@@ -253,8 +255,8 @@ public static class PostgresServerExtensions
     /// </summary>
     /// <param name="server">The server.</param>
     /// <param name="spec">The application.</param>
-    /// <param name="cancellationToken">Cancels it; everything is removed again.</param>
-    /// <exception cref="SpecException">The spec cannot be carried out.</exception>
+    /// <param name="cancellationToken">Cancels the operation; everything is removed again.</param>
+    /// <exception cref="SpecException">The spec is invalid, or cannot be run on this machine.</exception>
     /// <exception cref="InstanceCrashedException">A command failed, or the application ended during its start; the message has its last log lines.</exception>
     public static Task<PostgresApplication> StartApplicationAsync(this PostgresServer server, ApplicationSpec spec, CancellationToken cancellationToken = default) =>
         CreateAsync(server, spec, starts: true, cancellationToken);

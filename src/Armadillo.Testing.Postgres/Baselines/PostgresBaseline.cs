@@ -12,7 +12,7 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// </summary>
 internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.Topology, server.Instance)
 {
-    /// <summary>A replica that needs longer is copied again sooner than it would catch up.</summary>
+    /// <summary>After this time, copying the replica is faster than waiting for it.</summary>
     private static readonly TimeSpan _catchUpTimeout = TimeSpan.FromSeconds(10);
 
     private readonly List<DatabaseBaseline> _databases = [];

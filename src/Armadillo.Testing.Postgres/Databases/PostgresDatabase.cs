@@ -21,22 +21,22 @@ public class PostgresDatabase
         _dataSource = new Lazy<NpgsqlDataSource>(() => (createDataSource ?? NpgsqlDataSource.Create)(ConnectionString));
     }
 
-    /// <summary>Name of the database.</summary>
+    /// <summary>The name of the database.</summary>
     public string Name { get; }
 
-    /// <summary>The user that owns it and everything in it.</summary>
+    /// <summary>The user that owns the database and everything in it.</summary>
     public string User { get; }
 
-    /// <summary>Password of the user.</summary>
+    /// <summary>The password of the user.</summary>
     public string Password { get; }
 
-    /// <summary>Where the server listens: <c>127.0.0.1</c>, unless it is an existing server.</summary>
+    /// <summary>The host on which the server listens: <c>127.0.0.1</c>, unless it is an existing server.</summary>
     public string Host => Address.Host;
 
-    /// <summary>Port through which tests reach the server.</summary>
+    /// <summary>The port through which tests reach the server.</summary>
     public int Port { get; }
 
-    /// <summary>Connection string for Npgsql, directly to the server.</summary>
+    /// <summary>The connection string for Npgsql, directly to the server.</summary>
     public string ConnectionString
     {
         get
@@ -52,11 +52,13 @@ public class PostgresDatabase
     /// <summary>Limit for each command in seconds, 0 for none. Default: that of Npgsql.</summary>
     internal int? CommandTimeout { get; init; }
 
-    /// <summary>The same as a URL, for programs in other languages: <c>postgresql://user:password@127.0.0.1:port/name</c>.</summary>
+    /// <summary>
+    /// The connection string as a URL, for applications in other languages: <c>postgresql://user:password@127.0.0.1:port/name</c>.
+    /// </summary>
     public string Url => ComposeUrl(Port);
 
-    /// <summary>Connection string for Npgsql through PgBouncer, with the options that its transaction mode needs.</summary>
-    /// <exception cref="InvalidOperationException">No PgBouncer runs.</exception>
+    /// <summary>The connection string for Npgsql through PgBouncer, with the options that its transaction mode needs.</summary>
+    /// <exception cref="InvalidOperationException">The server has no PgBouncer.</exception>
     public string PooledConnectionString
     {
         get
@@ -68,11 +70,14 @@ public class PostgresDatabase
         }
     }
 
-    /// <summary>The address through PgBouncer. Migrations need <see cref="Url"/>: they keep locks over several transactions.</summary>
-    /// <exception cref="InvalidOperationException">No PgBouncer runs.</exception>
+    /// <summary>The URL through PgBouncer. Migrations need <see cref="Url"/>, because they hold locks across transactions.</summary>
+    /// <exception cref="InvalidOperationException">The server has no PgBouncer.</exception>
     public string PooledUrl => ComposeUrl(PooledPort);
 
-    /// <summary>Opens connections directly to the server. Disposed with the database. <c>PostgresSpec.ConfigureDataSource</c> adds types to it.</summary>
+    /// <summary>
+    /// A data source that connects directly to the server, and is disposed with the database. Configure it with
+    /// <c>PostgresSpec.ConfigureDataSource</c>.
+    /// </summary>
     public NpgsqlDataSource DataSource
     {
         get
@@ -92,7 +97,7 @@ public class PostgresDatabase
     public IReadOnlyList<PostgresDatabase> Replicas { get; private set; } = [];
 
     /// <summary>
-    /// Connection string for Npgsql with the server and all its replicas as hosts. Add <c>Target Session Attributes</c> to choose
+    /// The connection string for Npgsql with the server and all its replicas as hosts. Add <c>Target Session Attributes</c> to choose
     /// between them; otherwise Npgsql takes the first one that it reaches.
     /// </summary>
     /// <exception cref="InvalidOperationException">The server has no replicas.</exception>
@@ -128,8 +133,8 @@ public class PostgresDatabase
     /// <summary>Runs a statement.</summary>
     /// <param name="sql">The statement, with <c>$1</c> for the first parameter.</param>
     /// <param name="parameters">The parameters. Default: none.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
-    /// <returns>Number of changed rows.</returns>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <returns>The number of changed rows.</returns>
     public async Task<int> ExecuteAsync(string sql, IReadOnlyList<object?>? parameters = null, CancellationToken cancellationToken = default)
     {
         using var command = CreateCommand(sql, parameters);
@@ -139,7 +144,7 @@ public class PostgresDatabase
     /// <summary>Runs a query and returns the first column of its first row.</summary>
     /// <param name="sql">The query, with <c>$1</c> for the first parameter.</param>
     /// <param name="parameters">The parameters. Default: none.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>The value; the default of the type for NULL and for no row.</returns>
     public async Task<T?> ExecuteScalarAsync<T>(string sql, IReadOnlyList<object?>? parameters = null, CancellationToken cancellationToken = default)
     {
@@ -218,7 +223,7 @@ public class PostgresDatabase
 }
 
 /// <summary>
-/// A fresh database with the result of the migrations, for one test. Ask for it in the constructor of the test class; it is dropped after the test.
+/// A fresh, migrated database for one test. Ask for it in the constructor of the test class. The database is dropped after the test.
 /// </summary>
 public sealed class TestDatabase : PostgresDatabase, IAsyncDisposable
 {

@@ -26,7 +26,7 @@ public class PostgresFixture : TopologyFixture<PostgresSpec>
     }
 
     /// <summary>Creates the fixture.</summary>
-    /// <param name="migrations">What a new test database contains.</param>
+    /// <param name="migrations">The migrations that prepare the test databases.</param>
     protected PostgresFixture(params IReadOnlyList<Migration> migrations) => _migrations = migrations;
 
     /// <inheritdoc cref="PostgresFixture(IReadOnlyList{Migration})"/>

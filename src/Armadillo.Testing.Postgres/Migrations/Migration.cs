@@ -35,7 +35,7 @@ public sealed partial class Migration : IEquatable<Migration>
         Content = content ?? Path.GetFileName(path)!;
     }
 
-    /// <summary>Name for messages.</summary>
+    /// <summary>The name that messages use.</summary>
     public string Name { get; }
 
     /// <summary>The code; <see langword="null"/> for SQL.</summary>
@@ -57,12 +57,12 @@ public sealed partial class Migration : IEquatable<Migration>
     }
 
     /// <summary>
-    /// Runs all SQL files of a directory, or of its folders when it has no files, in the order of their numbers: 2 before 10. Knows the names that Flyway, Prisma, dbmate,
-    /// goose, golang-migrate and Diesel use; what undoes a migration does not run.
+    /// Runs all SQL files of a directory, or of its subdirectories if it has no files, in numeric order. The naming conventions of Flyway,
+    /// Prisma, dbmate, goose, golang-migrate and Diesel are recognized, and down migrations are skipped.
     /// </summary>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
-    /// <exception cref="DirectoryNotFoundException">It does not exist.</exception>
-    /// <exception cref="SpecException">It has no migration.</exception>
+    /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
+    /// <exception cref="SpecException">The directory has no migration.</exception>
     public static IReadOnlyList<Migration> FromDirectory(string path)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
@@ -77,10 +77,12 @@ public sealed partial class Migration : IEquatable<Migration>
     }
 
     /// <summary>Runs code, for example the migrations of Entity Framework Core: <c>new ShopContext(database.ConnectionString).Database.MigrateAsync()</c>.</summary>
-    /// <param name="name">Name for messages. Change it when the result changes for a reason that is not in the test project's output directory.</param>
+    /// <param name="name">
+    /// The name that messages use. Change it when the result changes for a reason that is not in the test project's output directory.
+    /// </param>
     /// <param name="migrateAsync">
-    /// The code. Runs again each day, after each build that changed something, and when what it has captured differs. When that cannot be
-    /// compared, such as a stream or an <c>HttpClient</c>, it runs at each start.
+    /// The code. It runs again once a day, after each build that changed something, and when its captured values differ. If those cannot be
+    /// compared, such as a stream or an <c>HttpClient</c>, the code runs at each start.
     /// </param>
     public static Migration FromCode(string name, Func<PostgresDatabase, CancellationToken, Task> migrateAsync)
     {

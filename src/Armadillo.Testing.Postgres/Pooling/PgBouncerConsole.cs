@@ -33,7 +33,7 @@ public sealed class PgBouncerConsole
 
     /// <summary>Runs a command, for example <c>SHOW POOLS</c>.</summary>
     /// <returns>The rows, each by column name; empty for a command without a result.</returns>
-    /// <exception cref="InvalidOperationException">PgBouncer refused it; the message contains its error.</exception>
+    /// <exception cref="InvalidOperationException">PgBouncer rejected the command. The message contains its error.</exception>
     public async Task<IReadOnlyList<IReadOnlyDictionary<string, string?>>> ExecuteAsync(string command, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(command);
@@ -81,7 +81,7 @@ public sealed class PgBouncerConsole
 
     /// <summary>Waits until no client is left that has waited since before this call: the timeout counts the whole wait, the pause included.</summary>
     /// <param name="limit">When to give up, because a pool has no free connection.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     private async Task WaitUntilServedAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
         var start = TimeProvider.System.GetTimestamp();

@@ -1,20 +1,20 @@
 namespace Armadillo.Testing.Postgres;
 
-/// <summary>State of an application.</summary>
+/// <summary>The state of an application.</summary>
 public enum ApplicationState
 {
-    /// <summary>It was never started.</summary>
+    /// <summary>The application was never started.</summary>
     NeverStarted,
 
-    /// <summary>It is running.</summary>
+    /// <summary>The application is running.</summary>
     Running,
 
-    /// <summary>It was stopped.</summary>
+    /// <summary>The application was stopped.</summary>
     Stopped,
 
-    /// <summary>It exited unexpectedly.</summary>
+    /// <summary>The application exited unexpectedly.</summary>
     Crashed,
 
-    /// <summary>It is running, but its health checks fail.</summary>
+    /// <summary>The application is running, but its health checks fail.</summary>
     Unhealthy,
 }

@@ -7,8 +7,8 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres;
 
 /// <summary>
-/// A database with a user and a password of its own, to which nobody else can connect. Give <see cref="PostgresDatabase.Url"/> to migrations and
-/// <see cref="PostgresDatabase.PooledUrl"/> to the running application.
+/// A database with a dedicated user and password, to which no other user can connect. Give <see cref="PostgresDatabase.Url"/> to migrations
+/// and <see cref="PostgresDatabase.PooledUrl"/> to the running application.
 /// </summary>
 public sealed class PostgresInstance : PostgresDatabase
 {
@@ -24,7 +24,7 @@ public sealed class PostgresInstance : PostgresDatabase
         InstanceName = instanceName;
     }
 
-    /// <summary>What the names of the database and its user start with, for example <c>blog</c>.</summary>
+    /// <summary>The prefix of the names of the database and its user, for example <c>blog</c>.</summary>
     public string InstanceName { get; }
 
     /// <summary>Reads the state of its application; <see langword="null"/> when it has none.</summary>
@@ -47,7 +47,7 @@ public sealed class PostgresInstance : PostgresDatabase
     }
 
     /// <summary>Restores the database from a snapshot. Clients of PgBouncer only notice a short delay; direct connections are closed.</summary>
-    /// <exception cref="ArgumentException">It is a snapshot of another database.</exception>
+    /// <exception cref="ArgumentException">The snapshot belongs to another database.</exception>
     public Task RestoreAsync(DatabaseSnapshot snapshot, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
@@ -58,8 +58,8 @@ public sealed class PostgresInstance : PostgresDatabase
 
     /// <summary>Writes the whole database into a file, with <c>pg_dump</c>.</summary>
     /// <param name="path">The file; replaced when it exists.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
-    /// <exception cref="IOException">It could not be written; the message says why.</exception>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <exception cref="IOException">The file could not be written; the message says why.</exception>
     public Task BackUpAsync(string path, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
@@ -75,9 +75,9 @@ public sealed class PostgresInstance : PostgresDatabase
 
     /// <summary>Replaces the content of the database with that of a file from <see cref="BackUpAsync"/>.</summary>
     /// <param name="path">The file.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="FileNotFoundException">There is no such file; nothing has changed.</exception>
-    /// <exception cref="IOException">It could not be read; the database is as it was.</exception>
+    /// <exception cref="IOException">The file could not be read; the database is as it was.</exception>
     public Task RestoreAsync(string path, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
@@ -218,10 +218,10 @@ public sealed class DatabaseSnapshot : IAsyncDisposable
         Instance = instance;
     }
 
-    /// <summary>Name of the database that holds the copy.</summary>
+    /// <summary>The name of the database that holds the copy.</summary>
     public string Name { get; }
 
-    /// <summary>The database that it was taken from.</summary>
+    /// <summary>The database from which the snapshot was taken.</summary>
     public PostgresInstance Instance { get; }
 
     /// <inheritdoc/>

@@ -23,7 +23,7 @@ public sealed class PostgresInstances
 
     /// <summary>Creates a database <c>NAME_db</c> with the result of the migrations, owned by a new user <c>NAME_user</c> with a random password.</summary>
     /// <param name="name">1 to 50 letters, digits, hyphens and underscores.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="ArgumentException">The name is invalid or already in use.</exception>
     public async Task<PostgresInstance> CreateAsync(string name, CancellationToken cancellationToken = default)
     {
@@ -109,9 +109,9 @@ public sealed class PostgresInstances
     }
 }
 
-/// <summary>State of a database.</summary>
+/// <summary>The state of a database.</summary>
 /// <param name="Instance">The database.</param>
-/// <param name="Size">Size of the database in bytes.</param>
-/// <param name="Sessions">Number of open connections, those of PgBouncer included.</param>
-/// <param name="Application">State of the application that runs on it; <see langword="null"/> when it has none.</param>
+/// <param name="Size">The size of the database in bytes.</param>
+/// <param name="Sessions">The number of open connections, those of PgBouncer included.</param>
+/// <param name="Application">The state of the application that runs on it, or <see langword="null"/> when it has none.</param>
 public sealed record PostgresInstanceStatus(PostgresInstance Instance, long Size, int Sessions, ApplicationState? Application);

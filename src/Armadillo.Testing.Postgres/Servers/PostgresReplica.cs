@@ -4,7 +4,9 @@ using Armadillo.Testing.Postgres.Replication;
 
 namespace Armadillo.Testing.Postgres;
 
-/// <summary>A streaming replica of a <see cref="PostgresServer"/>. After each test it follows its primary again.</summary>
+/// <summary>
+/// A streaming replica of a <see cref="PostgresServer"/>. The reset after each test makes the replica follow its primary again.
+/// </summary>
 public sealed class PostgresReplica
 {
     private const int PromotionSeconds = 60;
@@ -20,19 +22,19 @@ public sealed class PostgresReplica
         Client = new SuperuserClient(instance, PostgresAccess.FromInstance(instance));
     }
 
-    /// <summary>The server process: kill it, isolate it, read its log.</summary>
+    /// <summary>The server's instance, which a test can kill, isolate and restart, and whose log it can read.</summary>
     public Instance Instance { get; }
 
-    /// <summary>Port on 127.0.0.1 through which tests reach the replica.</summary>
+    /// <summary>The port on 127.0.0.1 through which tests reach the replica.</summary>
     public int Port => Instance.ClientEndpoint!.Port;
 
     /// <summary>
-    /// Connection string of the main database, which applications use, on this replica. For other databases, see
+    /// The connection string of the main database, which applications use, on this replica. For other databases, see
     /// <see cref="PostgresDatabase.Replicas"/>.
     /// </summary>
     public string ConnectionString => _primary.Queue.MainDatabase.Replicas[_index].ConnectionString;
 
-    /// <summary>Connection string of the superuser, to the database <c>postgres</c>.</summary>
+    /// <summary>The connection string of the superuser, to the database <c>postgres</c>.</summary>
     public string SuperuserConnectionString => Client.Access.GetSuperuserDatabase(Port).ConnectionString;
 
     internal SuperuserClient Client { get; }
@@ -41,19 +43,19 @@ public sealed class PostgresReplica
     internal bool NeedsCopy { get; set; }
 
     /// <summary>Waits until queries on this replica see everything that was committed on the primary before the call.</summary>
-    /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="timeout">The timeout. Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="WaitTimeoutException">It is still behind; the message says how far and why.</exception>
+    /// <exception cref="WaitTimeoutException">The replica is still behind; the message says how far and why.</exception>
     public Task WaitForCatchUpAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) => ReplayWait.RunAsync(
         _primary.Topology, _primary.SuperuserClient, [Client], static (_, _) => false, timeout ?? ReplayWait.DefaultTimeout,
         cancellationToken);
 
     /// <summary>
-    /// Promotes the replica and waits until it accepts writes. The primary keeps running and the other replicas keep following it: kill
-    /// or isolate it first for a failover.
+    /// Promotes the replica and waits until it accepts writes. The primary keeps running and the other replicas keep following it: kill or
+    /// isolate the primary first for a failover.
     /// </summary>
-    /// <exception cref="InvalidOperationException">It is not running, or was promoted before.</exception>
-    /// <exception cref="TimeoutException">It did not finish its recovery within 60 s.</exception>
+    /// <exception cref="InvalidOperationException">The replica is not running, or was promoted before.</exception>
+    /// <exception cref="TimeoutException">The replica did not finish its recovery within 60 s.</exception>
     public async Task PromoteAsync(CancellationToken cancellationToken = default)
     {
         await ThrowUnlessReplicaAsync(cancellationToken).ConfigureAwait(false);
@@ -68,7 +70,7 @@ public sealed class PostgresReplica
     }
 
     /// <summary>Pauses the replay, so that queries on this replica see no later change. It still receives the log.</summary>
-    /// <exception cref="InvalidOperationException">It is not running, or was promoted.</exception>
+    /// <exception cref="InvalidOperationException">The replica is not running, or was promoted.</exception>
     public async Task PauseReplayAsync(CancellationToken cancellationToken = default)
     {
         await ThrowUnlessReplicaAsync(cancellationToken).ConfigureAwait(false);
@@ -85,7 +87,7 @@ public sealed class PostgresReplica
     }
 
     /// <summary>Resumes a paused replay.</summary>
-    /// <exception cref="InvalidOperationException">It is not running, or was promoted.</exception>
+    /// <exception cref="InvalidOperationException">The replica is not running, or was promoted.</exception>
     public async Task ResumeReplayAsync(CancellationToken cancellationToken = default)
     {
         await ThrowUnlessReplicaAsync(cancellationToken).ConfigureAwait(false);

@@ -37,28 +37,28 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>All instances, their events and crashes.</summary>
     public Topology Topology { get; }
 
-    /// <summary>The server process: kill it, suspend it, read its log.</summary>
+    /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
     public Instance Instance { get; }
 
-    /// <summary>The process of PgBouncer; <see langword="null"/> when none runs.</summary>
+    /// <summary>The process of PgBouncer, or <see langword="null"/> when none runs.</summary>
     public Instance? PgBouncer { get; }
 
-    /// <summary>PgBouncer's administration console; <see langword="null"/> when none runs.</summary>
+    /// <summary>PgBouncer's administration console, or <see langword="null"/> when none runs.</summary>
     public PgBouncerConsole? PgBouncerConsole { get; }
 
     /// <summary>The streaming replicas; see <see cref="PostgresSpec.Replicas"/>.</summary>
     public IReadOnlyList<PostgresReplica> Replicas { get; }
 
-    /// <summary>Named databases, each with its own user; not the server processes, which <see cref="Topology"/> has.</summary>
+    /// <summary>The named databases, each with its own user. For the server processes, see <see cref="Topology"/>.</summary>
     public PostgresInstances Instances { get; }
 
-    /// <summary>Port through which tests reach the server.</summary>
+    /// <summary>The port through which tests reach the server.</summary>
     public int Port => Instance.ClientEndpoint!.Port;
 
-    /// <summary>Connection string of the superuser, to the database <c>postgres</c>.</summary>
+    /// <summary>The connection string of the superuser, to the database <c>postgres</c>.</summary>
     public string SuperuserConnectionString => Access.GetSuperuserDatabase(Port).ConnectionString;
 
-    /// <summary>Connection string of the main database, which applications use. It is reset after each test.</summary>
+    /// <summary>The connection string of the main database, which applications use. It is reset after each test.</summary>
     public string ConnectionString => Queue.MainDatabase.ConnectionString;
 
     internal PostgresSpec Spec { get; }
@@ -87,8 +87,8 @@ public sealed class PostgresServer : IAsyncDisposable
     internal int? PooledPort => PgBouncer?.ClientEndpoint?.Port;
 
     /// <summary>
-    /// Returns a fresh database with the result of the migrations. Dispose it when it is no longer needed. Otherwise it ends with the test
-    /// that has the server to itself, or else with the server.
+    /// Creates a fresh, migrated database. Dispose the database when it is no longer needed. Otherwise it is dropped after the exclusive
+    /// test that created it, or else when the server stops.
     /// </summary>
     public async Task<TestDatabase> CreateDatabaseAsync(CancellationToken cancellationToken = default)
     {
@@ -109,7 +109,7 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>
     /// Waits until queries on the replicas see everything that was committed on the server before the call. Promoted ones are left out.
     /// </summary>
-    /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="timeout">The timeout. Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="WaitTimeoutException">A replica is still behind; the message says how far and why.</exception>
     /// <exception cref="InvalidOperationException">The server has no replicas.</exception>

@@ -9,33 +9,42 @@ using Npgsql;
 
 namespace Armadillo.Testing.Postgres;
 
-/// <summary>A PostgreSQL server for tests, optionally with PgBouncer in front of it. Immutable; change it with <c>with</c>.</summary>
+/// <summary>
+/// A PostgreSQL server for tests, optionally with PgBouncer in front of it. The spec is immutable; change it with <c>with</c>.
+/// </summary>
 public sealed record PostgresSpec : ITopologySpec
 {
     [FingerprintIgnore]
     private PropertyAssignments _assigned;
 
-    /// <summary>Name of the server, in a <see cref="SystemSpec"/> also for the other servers. PgBouncer's is <c>NAME-pgbouncer</c>. Default: <c>postgres</c>, with PgBouncer as <c>pgbouncer</c>.</summary>
+    /// <summary>
+    /// The name of the server, in a <see cref="SystemSpec"/> also for the other servers. PgBouncer's is <c>NAME-pgbouncer</c>. Default:
+    /// <c>postgres</c>, with PgBouncer as <c>pgbouncer</c>.
+    /// </summary>
     public string Name { get; init; } = PostgresTopologyBuilder.Role;
 
-    /// <summary>What a new test database contains, in this order. Default: nothing.</summary>
+    /// <summary>The migrations that prepare the test databases, in order. Default: none.</summary>
     public IReadOnlyList<Migration> Migrations { get; init; } = [];
 
     /// <summary>Extensions that the migrations need, for example <c>pg_trgm</c>; created before them. Default: none.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];
 
-    /// <summary>Name of the main database, which applications use. Default: <c>test_1</c>; on an existing server, a unique name.</summary>
+    /// <summary>
+    /// The name of the main database, which applications use. Default: <c>test_1</c>; on an existing server, a unique name.
+    /// </summary>
     public string? Database { get; init => field = _assigned.Add(value); }
 
-    /// <summary>Name of the user that owns all databases of tests. Default: <c>tester</c>; on an existing server, a unique name.</summary>
+    /// <summary>
+    /// The name of the user that owns all databases of tests. Default: <c>tester</c>; on an existing server, a unique name.
+    /// </summary>
     public string? User { get; init => field = _assigned.Add(value); }
 
-    /// <summary>Password of that user. Default: a random one.</summary>
+    /// <summary>The password of that user. Default: a random one.</summary>
     public string? Password { get; init => field = _assigned.Add(value); }
 
     /// <summary>
-    /// Whether that user is a superuser in tests, as Respawn and <c>CREATE ROLE</c> need. In migrations it always is, and so is a
-    /// user named <c>postgres</c>. Default: no.
+    /// Whether the user is a superuser in tests, as Respawn and <c>CREATE ROLE</c> require. The user is always a superuser in migrations,
+    /// and if its name is <c>postgres</c>. Default: false.
     /// </summary>
     public bool Superuser { get; init => field = _assigned.Add(value); }
 
@@ -50,10 +59,12 @@ public sealed record PostgresSpec : ITopologySpec
     /// </summary>
     public string? Executable { get; init => field = _assigned.Add(value); }
 
-    /// <summary>Major version, 15 or later. Default: the newest that is installed.</summary>
+    /// <summary>The major version, 15 or later. Default: the newest that is installed.</summary>
     public int? Version { get; init => field = _assigned.Add(value); }
 
-    /// <summary>Directory of the programs <c>postgres</c> and <c>initdb</c>. Default: found on PATH and where distributions install them.</summary>
+    /// <summary>
+    /// The directory of the executables <c>postgres</c> and <c>initdb</c>. Default: found on PATH and where distributions install them.
+    /// </summary>
     public string? ProgramDirectory { get; init => field = _assigned.Add(value); }
 
     /// <summary>
@@ -65,7 +76,7 @@ public sealed record PostgresSpec : ITopologySpec
     /// <summary>Runs PgBouncer from an image, for example <c>edoburu/pgbouncer</c>. Default: the installed one.</summary>
     public string? PgBouncerImage { get; init => field = _assigned.Add(value); }
 
-    /// <summary>Whether PgBouncer runs in front of the server, in transaction mode. Default: no.</summary>
+    /// <summary>Whether PgBouncer runs in front of the server, in transaction mode. Default: false.</summary>
     public bool PgBouncer { get; init => field = _assigned.Add(value); }
 
     /// <summary>
@@ -75,7 +86,7 @@ public sealed record PostgresSpec : ITopologySpec
     public IReadOnlyDictionary<string, string> PgBouncerSettings { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Number of streaming replicas, 0 to 5. They are named <c>NAME-replica-1</c> and so on, and have the same settings. Default: none.
+    /// The number of streaming replicas, 0 to 5. They are named <c>NAME-replica-1</c> and so on, and have the same settings. Default: none.
     /// </summary>
     public int Replicas { get; init => field = _assigned.Add(value); }
 
@@ -83,9 +94,9 @@ public sealed record PostgresSpec : ITopologySpec
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Locale of all databases, for example <c>en_US.UTF-8</c>. It decides how text is sorted: with the default, upper-case letters come before lower-case ones, and
-    /// accented letters last. Production often has another one. Default: <c>C.UTF-8</c>; <c>C</c> for a server that is installed on
-    /// macOS or Windows.
+    /// The locale of all databases, for example <c>en_US.UTF-8</c>. It decides how text is sorted: with the default, upper-case letters
+    /// come before lower-case ones, and accented letters last. Production often has another one. Default: <c>C.UTF-8</c>; <c>C</c> for a
+    /// server that is installed on macOS or Windows.
     /// </summary>
     public string Locale
     {
@@ -100,11 +111,14 @@ public sealed record PostgresSpec : ITopologySpec
     public string? CacheDirectory { get; init => field = _assigned.Add(value); }
 
     /// <summary>
-    /// Whether later runs may use the result of the migrations again. What depends on programs, variables or the time is never kept. Default: yes.
+    /// Whether later runs may reuse the result of the migrations. A result that depends on external commands, environment variables or the
+    /// time is never cached. Default: true.
     /// </summary>
     public bool CacheMigrations { get; init => field = _assigned.Add(value); } = true;
 
-    /// <summary>Limit for the whole start, migrations included. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    /// <summary>
+    /// The time limit for the whole start, migrations included. Default: 60 s; multiplied by the option TimeoutMultiplier.
+    /// </summary>
     public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
 
     /// <summary>
@@ -117,15 +131,15 @@ public sealed record PostgresSpec : ITopologySpec
     public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
 
     /// <summary>
-    /// Tables and sequences that the reset leaves alone, for example <c>qrtz_*</c>, or <c>hangfire.*</c> for a whole schema.
-    /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// Tables and sequences that the reset leaves alone, for example <c>qrtz_*</c>, or <c>hangfire.*</c> for a whole schema. An asterisk
+    /// matches any text. Waits for an idle system ignore them too. Default: none.
     /// </summary>
     [ListSetting]
     public IReadOnlyList<string> ExcludeFromReset { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
-    /// Whether the reset empties new tables and keeps them, with their indexes and functions, for an application that creates its schema
-    /// at first use. Default: no; a change of the schema takes the slow path, which removes them.
+    /// Whether the reset empties new tables and keeps them, with their indexes and functions, for an application that creates its schema at
+    /// first use. Default: false; a change of the schema takes the slow path, which removes them.
     /// </summary>
     public bool KeepNewObjects { get; init => field = _assigned.Add(value); }
 
@@ -140,13 +154,13 @@ public sealed record PostgresSpec : ITopologySpec
         return problems.Count == 0 ? Adjust(PostgresTopologyBuilder.Build(this)) with { Source = this } : throw new SpecException("Postgres", problems);
     }
 
-    /// <summary>Whether both describe the same servers and data, so that fixtures can share them.</summary>
+    /// <summary>Returns whether both specs describe the same servers and data, so that fixtures can share them.</summary>
     public bool Equals(PostgresSpec? other) => SpecEquality.AreEqual(this, other);
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Migrations.Count, Extensions.Count, Settings.Count, Version, PgBouncer, Locale);
 
-    /// <summary>Names the server. Unlike the text that a record has by default, it contains no password.</summary>
+    /// <summary>Returns the server's name. Unlike the default text of a record, the result contains no password.</summary>
     public override string ToString() => $"{nameof(PostgresSpec)} {Name}";
 
     static bool ITopologySpec.SharesEqualServers => true;

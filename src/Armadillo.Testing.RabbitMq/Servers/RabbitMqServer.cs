@@ -5,7 +5,7 @@ using Armadillo.Testing.RabbitMq.Protocol;
 
 namespace Armadillo.Testing.RabbitMq;
 
-/// <summary>A running RabbitMQ server. After each test that asks for it, it is back at its baseline.</summary>
+/// <summary>A running RabbitMQ server. The server is reset to its baseline after each test that asks for it.</summary>
 [ExclusiveAccess]
 public sealed class RabbitMqServer : IDisposable
 {
@@ -23,10 +23,10 @@ public sealed class RabbitMqServer : IDisposable
         Api = _lease?.Api ?? new ManagementApi(Login.Of(instance));
     }
 
-    /// <summary>The process: kill it, suspend it, read its log.</summary>
+    /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
     public Instance Instance { get; }
 
-    /// <summary>Address for <c>ConnectionFactory.Uri</c>, with user, password and the default virtual host.</summary>
+    /// <summary>The address for <c>ConnectionFactory.Uri</c>, with user, password and the default virtual host.</summary>
     public string ConnectionString => Instance.Access["connectionString"];
 
     internal Topology Topology { get; }

@@ -1,8 +1,8 @@
 namespace Armadillo.Testing.RabbitMq;
 
 /// <summary>
-/// A virtual host that belongs to one test: exchanges, queues and messages of its own. Tests that ask for one run in parallel on the same
-/// server.
+/// A virtual host that belongs to one test, with separate exchanges, queues and messages. Tests that ask for one run in parallel on the
+/// same server.
 /// </summary>
 public sealed class TestVirtualHost
 {
@@ -10,10 +10,10 @@ public sealed class TestVirtualHost
 
     internal TestVirtualHost(RabbitMqServer server, string name) => (_server, Name) = (server, name);
 
-    /// <summary>Name of the virtual host.</summary>
+    /// <summary>The name of the virtual host.</summary>
     public string Name { get; }
 
-    /// <summary>Address for <c>ConnectionFactory.Uri</c>, with user, password and virtual host.</summary>
+    /// <summary>The address for <c>ConnectionFactory.Uri</c>, with user, password and virtual host.</summary>
     public string ConnectionString => new Uri(new Uri(_server.ConnectionString), Name).AbsoluteUri;
 
     /// <summary>Returns the number of messages in each queue, by the name of the queue.</summary>

@@ -9,13 +9,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.RabbitMq;
 
-/// <summary>A RabbitMQ server for tests, with its management interface. Immutable; change it with <c>with</c>.</summary>
+/// <summary>A RabbitMQ server for tests, with its management interface. The spec is immutable; change it with <c>with</c>.</summary>
 public sealed record RabbitMqSpec : ITopologySpec
 {
     [FingerprintIgnore]
     private PropertyAssignments _assigned;
 
-    /// <summary>Name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>rabbitmq</c>.</summary>
+    /// <summary>The name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>rabbitmq</c>.</summary>
     public string Name { get; init; } = "rabbitmq";
 
     /// <summary>Runs the server from an image, for example <c>rabbitmq:4-management</c>. Default: none.</summary>
@@ -25,9 +25,9 @@ public sealed record RabbitMqSpec : ITopologySpec
     public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>
-    /// Uses a server that others run: <c>amqp://user:password@host:port</c> of an administrator, with <c>?management=PORT_OR_URL</c> unless
-    /// the management API is on port 15672. Tests get a new user and new virtual hosts there. It wins over <see cref="Image"/> and
-    /// <see cref="Executable"/>. Default: none.
+    /// Uses an existing server: <c>amqp://user:password@host:port</c> of an administrator, with <c>?management=PORT_OR_URL</c> unless the
+    /// management API is on port 15672. Tests get a new user and new virtual hosts there. This takes precedence over <see cref="Image"/>
+    /// and <see cref="Executable"/>. Default: none.
     /// </summary>
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
@@ -60,18 +60,18 @@ public sealed record RabbitMqSpec : ITopologySpec
     public IReadOnlyList<string> Settings { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
-    /// Queues and exchanges that the reset leaves alone, for example <c>scheduler*</c>.
-    /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// Queues and exchanges that the reset leaves alone, for example <c>scheduler*</c>. An asterisk matches any text. Waits for an idle
+    /// system ignore them too. Default: none.
     /// </summary>
     [ListSetting]
     public IReadOnlyList<string> ExcludeFromReset { get; init => field = _assigned.Add(value); } = [];
 
-    /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    /// <summary>The time limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
-    /// dependencies, forbidden log texts. Use <see cref="TopologySpec.ReplaceInstances"/> in it. Default: unchanged.
+    /// Changes the resulting topology, for example with <see cref="TopologySpec.ReplaceInstances"/>. Use this for health checks, limits,
+    /// restart policies, dependencies and forbidden log texts. Default: unchanged.
     /// </summary>
     public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
 
@@ -82,7 +82,7 @@ public sealed record RabbitMqSpec : ITopologySpec
         return Adjust(topology.WithStartTimeout(StartTimeout)) with { Source = this };
     }
 
-    /// <summary>Whether both describe the same server, so that fixtures can share it.</summary>
+    /// <summary>Returns whether both specs describe the same server, so that fixtures can share it.</summary>
     public bool Equals(RabbitMqSpec? other) => SpecEquality.AreEqual(this, other);
 
     /// <inheritdoc/>

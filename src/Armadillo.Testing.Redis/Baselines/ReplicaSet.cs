@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Redis.Baselines;
 /// <summary>The replicas of a primary, those of its replicas included. Their keys are reset through the primary.</summary>
 internal sealed class ReplicaSet(Topology topology, Instance primary, Func<Instance, bool> needsRestart)
 {
-    /// <summary>A replica that needs longer is restarted sooner than it would catch up.</summary>
+    /// <summary>After this time, restarting the replica is faster than waiting for it.</summary>
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The primary of each replica at the capture.</summary>

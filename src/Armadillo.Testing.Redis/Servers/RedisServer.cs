@@ -5,7 +5,7 @@ using Armadillo.Testing.Redis.Replication;
 
 namespace Armadillo.Testing.Redis;
 
-/// <summary>A running Redis server. After each test that asks for it, it is back at its baseline.</summary>
+/// <summary>A running Redis server. The server is reset to its baseline after each test that asks for it.</summary>
 [ExclusiveAccess]
 public sealed class RedisServer
 {
@@ -37,10 +37,10 @@ public sealed class RedisServer
         Exclusions = exclusions;
     }
 
-    /// <summary>The process: kill it, suspend it, read its log.</summary>
+    /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
     public Instance Instance { get; }
 
-    /// <summary>Connection string for StackExchange.Redis.</summary>
+    /// <summary>The connection string for StackExchange.Redis.</summary>
     public string ConnectionString => Instance.Access["connectionString"];
 
     internal Topology Topology { get; }
@@ -58,16 +58,16 @@ public sealed class RedisServer
 
     /// <summary>Runs a command, for example <c>ExecuteAsync("SET", "key", "value")</c>.</summary>
     /// <param name="command">The command and its arguments.</param>
-    /// <returns>The reply as text, a list line by line; <see langword="null"/> when there is none.</returns>
-    /// <exception cref="InvalidOperationException">Redis refused it; the message contains its error.</exception>
+    /// <returns>The reply as text, a list line by line, or <see langword="null"/> when there is none.</returns>
+    /// <exception cref="InvalidOperationException">Redis rejected the command. The message contains its error.</exception>
     public Task<string?> ExecuteAsync(params IReadOnlyList<string> command) =>
         ExecuteAsync(Lease?.Database.Number ?? 0, command, CancellationToken.None);
 
     /// <summary>Waits until this replica has applied everything that its current primary had done before the call.</summary>
-    /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="timeout">The timeout. Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="WaitTimeoutException">It is still behind; the message says how far and why.</exception>
-    /// <exception cref="InvalidOperationException">It is not a running replica of a server of the topology.</exception>
+    /// <exception cref="WaitTimeoutException">The replica is still behind; the message says how far and why.</exception>
+    /// <exception cref="InvalidOperationException">The server is not a running replica of a server in the topology.</exception>
     public async Task WaitForCatchUpAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         var state = await ReadReplicaStateAsync(cancellationToken).ConfigureAwait(false);
@@ -78,10 +78,10 @@ public sealed class RedisServer
     }
 
     /// <summary>
-    /// Promotes this replica, so that it accepts writes. Its primary keeps running and the other replicas keep following that: kill or
-    /// isolate it first for a failover.
+    /// Promotes this replica, so that it accepts writes. The primary keeps running and the other replicas keep following it, so kill or
+    /// isolate the primary first for a failover.
     /// </summary>
-    /// <exception cref="InvalidOperationException">It is not a running replica.</exception>
+    /// <exception cref="InvalidOperationException">The server is not a running replica.</exception>
     public async Task PromoteAsync(CancellationToken cancellationToken = default)
     {
         await ReadReplicaStateAsync(cancellationToken).ConfigureAwait(false);

@@ -2,7 +2,7 @@ namespace Armadillo.Testing.Redis;
 
 /// <summary>
 /// A Redis database that belongs to one test. Tests that ask for one run in parallel on the same server. Redis does not separate the
-/// channels of publish and subscribe: use a prefix of your own.
+/// channels of publish and subscribe: give them a prefix.
 /// </summary>
 public sealed class TestRedis
 {
@@ -15,13 +15,13 @@ public sealed class TestRedis
         Access = server.DescribeAccess(number);
     }
 
-    /// <summary>Number of the database.</summary>
+    /// <summary>The number of the database.</summary>
     public int Number { get; }
 
-    /// <summary>Connection string for StackExchange.Redis. Its <c>defaultDatabase</c> is this one.</summary>
+    /// <summary>The connection string for StackExchange.Redis. Its <c>defaultDatabase</c> is this one.</summary>
     public string ConnectionString => Access["connectionString"];
 
-    /// <summary>The same as a URL, for clients in other languages.</summary>
+    /// <summary>The connection string as a URL, for clients in other languages.</summary>
     public string Url => Access["url"];
 
     private Dictionary<string, string> Access { get; }

@@ -9,13 +9,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Redis;
 
-/// <summary>A Redis server for tests. Immutable; change it with <c>with</c>.</summary>
+/// <summary>A Redis server for tests. The spec is immutable; change it with <c>with</c>.</summary>
 public sealed record RedisSpec : ITopologySpec
 {
     [FingerprintIgnore]
     private PropertyAssignments _assigned;
 
-    /// <summary>Name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>redis</c>.</summary>
+    /// <summary>The name of the server, also for the other servers of a <see cref="SystemSpec"/>. Default: <c>redis</c>.</summary>
     public string Name { get; init; } = "redis";
 
     /// <summary>
@@ -28,12 +28,12 @@ public sealed record RedisSpec : ITopologySpec
     public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>
-    /// Uses a server that others run: <c>redis://[user:password@]host:port</c>, or a connection string of StackExchange.Redis. Only empty
-    /// databases are used there. It wins over <see cref="Image"/> and <see cref="Executable"/>. Default: none.
+    /// Uses an existing server: <c>redis://[user:password@]host:port</c>, or a connection string of StackExchange.Redis. Only empty
+    /// databases are used there. This takes precedence over <see cref="Image"/> and <see cref="Executable"/>. Default: none.
     /// </summary>
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
-    /// <summary>The password that clients need; connection strings have it. It cannot contain a comma. Default: none.</summary>
+    /// <summary>The password that clients need, which connection strings include. It cannot contain a comma. Default: none.</summary>
     public string? Password { get; init => field = _assigned.Add(value); }
 
     /// <summary>
@@ -43,30 +43,30 @@ public sealed record RedisSpec : ITopologySpec
     public IReadOnlyDictionary<string, string> Settings { get; init => field = _assigned.Add(value); } = new Dictionary<string, string>();
 
     /// <summary>
-    /// More arguments of the server, which override <see cref="Settings"/> and may contain placeholders. <c>--requirepass secret</c> as two
-    /// is the same as <see cref="Password"/>. Default: none.
+    /// Additional arguments of the server, which override <see cref="Settings"/> and may contain placeholders. The two arguments
+    /// <c>--requirepass secret</c> are equivalent to <see cref="Password"/>. Default: none.
     /// </summary>
     public IReadOnlyList<string> Arguments { get; init => field = _assigned.Add(value); } = [];
 
     /// <summary>
-    /// Makes it a replica of the server with this name in the same <see cref="SystemSpec"/>, whose password it gets. It is ready when it
-    /// has the data of that server. Default: none.
+    /// The name of a server in the same <see cref="SystemSpec"/> that this one replicates. The replica receives the primary's password, and
+    /// is ready when it has the primary's data. Default: none.
     /// </summary>
     public string? ReplicaOf { get; init => field = _assigned.Add(value); }
 
     /// <summary>
-    /// Keys that the reset leaves alone, for example <c>hangfire:*</c>.
-    /// An asterisk stands for any text. Waits for an idle system ignore them too. Default: none.
+    /// Keys that the reset leaves alone, for example <c>hangfire:*</c>. An asterisk matches any text. Waits for an idle system ignore them
+    /// too. Default: none.
     /// </summary>
     [ListSetting]
     public IReadOnlyList<string> ExcludeFromReset { get; init => field = _assigned.Add(value); } = [];
 
-    /// <summary>The limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    /// <summary>The time limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
-    /// dependencies, forbidden log texts. Use <see cref="TopologySpec.ReplaceInstances"/> in it. Default: unchanged.
+    /// Changes the resulting topology, for example with <see cref="TopologySpec.ReplaceInstances"/>. Use this for health checks, limits,
+    /// restart policies, dependencies and forbidden log texts. Default: unchanged.
     /// </summary>
     public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
 
@@ -77,7 +77,7 @@ public sealed record RedisSpec : ITopologySpec
         return Adjust(topology.WithStartTimeout(StartTimeout)) with { Source = this };
     }
 
-    /// <summary>Whether both describe the same server, so that fixtures can share it.</summary>
+    /// <summary>Returns whether both specs describe the same server, so that fixtures can share it.</summary>
     public bool Equals(RedisSpec? other) => SpecEquality.AreEqual(this, other);
 
     /// <inheritdoc/>

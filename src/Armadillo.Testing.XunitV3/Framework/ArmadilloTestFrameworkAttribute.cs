@@ -10,13 +10,15 @@ namespace Armadillo.Testing;
 
 #if !XUNIT4
 /// <summary>
-/// The line that a test project needs: <c>[assembly: ArmadilloTestFramework]</c>. Test classes may then ask for fixtures and services
-/// in their constructors, and topologies are cleaned up after each test.
+/// The assembly attribute that enables the adapter: <c>[assembly: ArmadilloTestFramework]</c>. Test classes may then ask for fixtures and
+/// services in their constructors, and topologies are cleaned up after each test.
 /// </summary>
 [AttributeUsage(AttributeTargets.Assembly)]
 public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkAttribute
 {
-    /// <summary>A test framework of your own, with a public parameterless constructor, that discovers and runs the tests. Default: xUnit's.</summary>
+    /// <summary>
+    /// A custom test framework, with a public parameterless constructor, that discovers and runs the tests. Default: xUnit's.
+    /// </summary>
     public Type? Inner { get; set; }
 
     /// <summary>A class with a public parameterless constructor that implements <see cref="IAssemblyServices"/>. Default: none.</summary>

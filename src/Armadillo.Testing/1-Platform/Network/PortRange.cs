@@ -4,8 +4,8 @@ using System.Globalization;
 namespace Armadillo.Testing;
 
 /// <summary>The range of ports that instances get; both ends are included.</summary>
-/// <param name="First">Lowest port, 1024 to 65535.</param>
-/// <param name="Last">Highest port, <paramref name="First"/> to 65535.</param>
+/// <param name="First">The lowest port, 1024 to 65535.</param>
+/// <param name="Last">The highest port, <paramref name="First"/> to 65535.</param>
 [TypeConverter(typeof(PortRangeConverter))]
 public readonly record struct PortRange(int First, int Last)
 {

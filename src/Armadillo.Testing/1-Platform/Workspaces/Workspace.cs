@@ -3,7 +3,7 @@ using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing;
 
-/// <summary>The directory of one topology. Belongs to the process that holds the lock on its owner file.</summary>
+/// <summary>The directory of one topology. It is owned by the process that holds the lock on its owner file.</summary>
 public sealed class Workspace
 {
     private readonly Retention _retention;
@@ -20,7 +20,7 @@ public sealed class Workspace
     /// <summary>Full path.</summary>
     public string Directory { get; }
 
-    /// <summary>Why the directory is kept although the run ended; <see langword="null"/> while nothing asks for it.</summary>
+    /// <summary>The reason why the directory is kept after the run, or <see langword="null"/> if it will be deleted.</summary>
     public string? KeepReason { get; private set; }
 
     internal InstanceDirectories GetInstanceDirectories(string name) => new(Path.Combine(Directory, SafeName.From(name)));
@@ -118,16 +118,16 @@ public sealed class Workspace
 }
 
 /// <summary>The directories of one instance.</summary>
-/// <param name="Root">The instance's own directory, also its working directory: core files appear there.</param>
+/// <param name="Root">The instance's directory, which is also its working directory. Core files are written there.</param>
 public sealed record InstanceDirectories(string Root)
 {
-    /// <summary>For the server's data; survives a restart.</summary>
+    /// <summary>The directory for the server's data, which survives a restart.</summary>
     public string Data => Path.Combine(Root, "data");
 
-    /// <summary>For temporary files; TMPDIR of the process points here.</summary>
+    /// <summary>The directory for temporary files. The TMPDIR environment variable of the process points here.</summary>
     public string Temporary => Path.Combine(Root, "tmp");
 
-    /// <summary>For standard output, standard error and the server's own logs.</summary>
+    /// <summary>The directory for standard output, standard error and the server's log files.</summary>
     public string Log => Path.Combine(Root, "log");
 
     /// <summary>Files with secrets that the test author gave. They are deleted even when everything else is kept.</summary>

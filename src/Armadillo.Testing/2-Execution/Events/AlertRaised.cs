@@ -1,8 +1,8 @@
 namespace Armadillo.Testing;
 
 /// <summary>Something needs attention although the topology keeps running. With the option <c>Tests:FailOnAlerts</c> the running test fails.</summary>
-/// <param name="Alert">What it is about.</param>
-/// <param name="Text">What was seen.</param>
+/// <param name="Alert">The kind of alert.</param>
+/// <param name="Text">A description of what was observed.</param>
 public sealed record AlertRaised(AlertKind Alert, string Text) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -24,6 +24,6 @@ public enum AlertKind
     /// <summary>A container is close to its memory limit, or was killed for exceeding it.</summary>
     MemoryLimit,
 
-    /// <summary>A container is close to its processor limit.</summary>
+    /// <summary>A container is close to its CPU limit.</summary>
     ProcessorLimit,
 }

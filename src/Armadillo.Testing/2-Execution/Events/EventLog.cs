@@ -39,7 +39,10 @@ public sealed class EventLog
     /// <summary>All events so far, oldest first; a snapshot.</summary>
     public IReadOnlyList<LifecycleEvent> Events => _events;
 
-    /// <summary>Name of the running test, written into every event; <see langword="null"/> when there is none, or when several run in parallel.</summary>
+    /// <summary>
+    /// The name of the running test, written into every event, or <see langword="null"/> when there is none, or when several run in
+    /// parallel.
+    /// </summary>
     public string? CurrentTest { get; set; }
 
     /// <summary>Stamps and appends an event, then hands it to the subscribers.</summary>
@@ -71,9 +74,10 @@ public sealed class EventLog
 
     /// <summary>Calls <paramref name="onEvent"/> for every later event, in order, until the result is disposed.</summary>
     /// <param name="onEvent">
-    /// Runs on a thread pool thread, one call at a time. When it throws or hangs, it gets no more events, and a note in this log says so.
+    /// Runs on a thread pool thread, one call at a time. If the callback throws or hangs, the subscription ends and this log records a
+    /// note.
     /// </param>
-    /// <returns>Dispose it to end the subscription; events appended before are still delivered.</returns>
+    /// <returns>The subscription. Dispose it to unsubscribe; earlier events are still delivered.</returns>
     public IDisposable Subscribe(Action<LifecycleEvent> onEvent)
     {
         ArgumentNullException.ThrowIfNull(onEvent);

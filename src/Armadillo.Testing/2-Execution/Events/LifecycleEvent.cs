@@ -28,7 +28,7 @@ public abstract record LifecycleEvent
     {
     }
 
-    /// <summary>Position in the log, from 1.</summary>
+    /// <summary>The position in the log, from 1.</summary>
     [JsonPropertyOrder(-4)]
     public long Sequence { get; init; }
 
@@ -36,19 +36,19 @@ public abstract record LifecycleEvent
     [JsonPropertyOrder(-3)]
     public DateTimeOffset Time { get; init; }
 
-    /// <summary>Monotonic time since the event log began.</summary>
+    /// <summary>The monotonic time since the event log began.</summary>
     [JsonPropertyOrder(-2)]
     public TimeSpan Elapsed { get; init; }
 
-    /// <summary>Name of the instance that it is about; <see langword="null"/> for the topology as a whole.</summary>
+    /// <summary>The name of the instance that the event concerns, or <see langword="null"/> for the topology as a whole.</summary>
     [JsonPropertyOrder(-1)]
     public string? Instance { get; init; }
 
-    /// <summary>Name of the test that was running, when one was known.</summary>
+    /// <summary>The name of the test that was running, when one was known.</summary>
     [JsonPropertyOrder(-1)]
     public string? Test { get; init; }
 
-    /// <summary>One line for people, without time and instance.</summary>
+    /// <summary>Returns a one-line description, without the time and the instance.</summary>
     public abstract string Describe();
 
     /// <inheritdoc/>

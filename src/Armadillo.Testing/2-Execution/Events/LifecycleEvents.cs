@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Armadillo.Testing;
 
 /// <summary>The state of the topology changed.</summary>
-/// <param name="From">State before, by name.</param>
-/// <param name="To">State after, by name.</param>
+/// <param name="From">The state before, by name.</param>
+/// <param name="To">The state after, by name.</param>
 public sealed record TopologyStateChanged(string From, string To) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -12,8 +12,8 @@ public sealed record TopologyStateChanged(string From, string To) : LifecycleEve
 }
 
 /// <summary>An instance was planned.</summary>
-/// <param name="Endpoint">Where it will listen; empty when it has no port.</param>
-/// <param name="Directory">Its directory.</param>
+/// <param name="Endpoint">The address on which the instance will listen; empty when it has no port.</param>
+/// <param name="Directory">The instance's directory.</param>
 public sealed record InstancePlanned(string Endpoint, string Directory) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -21,8 +21,8 @@ public sealed record InstancePlanned(string Endpoint, string Directory) : Lifecy
 }
 
 /// <summary>The state of an instance changed.</summary>
-/// <param name="From">State before, by name.</param>
-/// <param name="To">State after, by name.</param>
+/// <param name="From">The state before, by name.</param>
+/// <param name="To">The state after, by name.</param>
 /// <param name="Reason">The reason, when the state alone does not explain it.</param>
 public sealed record InstanceStateChanged(string From, string To, string? Reason) : LifecycleEvent
 {
@@ -31,7 +31,7 @@ public sealed record InstanceStateChanged(string From, string To, string? Reason
 }
 
 /// <summary>The process of an instance was started.</summary>
-/// <param name="Pid">Process id.</param>
+/// <param name="Pid">The process ID.</param>
 public sealed record InstanceLaunched(int Pid) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -39,8 +39,11 @@ public sealed record InstanceLaunched(int Pid) : LifecycleEvent
 }
 
 /// <summary>The process of an instance ended.</summary>
-/// <param name="Exit">How, in words.</param>
-/// <param name="WasRequested">Whether it was requested, or the program has run to completion; <see langword="false"/> means a crash, which a test may expect.</param>
+/// <param name="Exit">A description of how the process ended.</param>
+/// <param name="WasRequested">
+/// Whether the exit was requested or the executable ran to completion. A value of <see langword="false"/> means a crash, which a test may
+/// expect.
+/// </param>
 public sealed record InstanceExited(string Exit, bool WasRequested) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -56,8 +59,8 @@ public sealed record InstanceCrashed(string Summary) : LifecycleEvent
 }
 
 /// <summary>A pending condition was checked with a new result.</summary>
-/// <param name="Condition">The condition in words.</param>
-/// <param name="Observation">What was seen.</param>
+/// <param name="Condition">A description of the condition.</param>
+/// <param name="Observation">A description of what was observed.</param>
 public sealed record ConditionObserved(string Condition, string Observation) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -65,9 +68,9 @@ public sealed record ConditionObserved(string Condition, string Observation) : L
 }
 
 /// <summary>A condition became true.</summary>
-/// <param name="Condition">The condition in words.</param>
-/// <param name="Observation">What was seen.</param>
-/// <param name="Duration">Duration of the wait.</param>
+/// <param name="Condition">A description of the condition.</param>
+/// <param name="Observation">A description of what was observed.</param>
+/// <param name="Duration">The duration of the wait.</param>
 public sealed record ConditionMet(string Condition, string Observation, TimeSpan Duration) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -83,23 +86,23 @@ public sealed record FaultChanged(string Fault) : LifecycleEvent
     public override string Describe() => $"fault: {Fault}";
 }
 
-/// <summary>A fault of links has begun.</summary>
-/// <param name="Fault">What and where, for example <c>partition of agent-1 from agent-2, agent-3</c>.</param>
+/// <summary>A link fault has begun.</summary>
+/// <param name="Fault">The kind of fault and its instances, for example <c>partition of agent-1 from agent-2, agent-3</c>.</param>
 public sealed record LinkFaultApplied(string Fault) : LifecycleEvent
 {
     /// <inheritdoc/>
     public override string Describe() => $"link fault: {Fault}";
 }
 
-/// <summary>A fault of links was healed.</summary>
-/// <param name="Fault">What and where.</param>
-/// <param name="Duration">Duration.</param>
+/// <summary>A link fault was healed.</summary>
+/// <param name="Fault">The kind of fault and its instances.</param>
+/// <param name="Duration">How long the fault was active.</param>
 public sealed record LinkHealed(string Fault, TimeSpan Duration) : LifecycleEvent
 {
-    /// <summary>Number of connections that it has affected; null when that is not known.</summary>
+    /// <summary>The number of connections that the fault has affected; null when that is not known.</summary>
     public int? AffectedConnections { get; init; }
 
-    /// <summary>Number of bytes that it has held, delayed or discarded; null when that is not known.</summary>
+    /// <summary>The number of bytes that the fault has held, delayed or discarded; null when that is not known.</summary>
     public long? AffectedBytes { get; init; }
 
     private string Effect => AffectedConnections switch
@@ -119,7 +122,7 @@ public sealed record LinkHealed(string Fault, TimeSpan Duration) : LifecycleEven
 /// <param name="Text">The remark.</param>
 public sealed record Note(string Text) : LifecycleEvent
 {
-    /// <summary>Whether the text is also written to the output of the running test. Default: no.</summary>
+    /// <summary>Whether the text is also written to the output of the running test. Default: false.</summary>
     public bool IsWarning { get; init; }
 
     /// <inheritdoc/>
@@ -128,9 +131,9 @@ public sealed record Note(string Text) : LifecycleEvent
 
 /// <summary>A failed operation is repeated.</summary>
 /// <param name="Operation"><c>start</c> for a start that failed, <c>run</c> for an instance that crashed or was unhealthy.</param>
-/// <param name="Number">Number of the attempt, from 1.</param>
-/// <param name="Limit">Maximum number of restarts.</param>
-/// <param name="Pause">Pause before the next attempt.</param>
+/// <param name="Number">The number of the attempt, from 1.</param>
+/// <param name="Limit">The maximum number of restarts.</param>
+/// <param name="Pause">The pause before the next attempt.</param>
 /// <param name="Reason">What failed, in one line.</param>
 public sealed record InstanceRetried(string Operation, int Number, int Limit, TimeSpan Pause, string Reason) : LifecycleEvent
 {
@@ -140,9 +143,9 @@ public sealed record InstanceRetried(string Operation, int Number, int Limit, Ti
 }
 
 /// <summary>The health of an instance changed.</summary>
-/// <param name="From">Health before, by name.</param>
-/// <param name="To">Health after, by name.</param>
-/// <param name="Detail">Result of the last check.</param>
+/// <param name="From">The health before, by name.</param>
+/// <param name="To">The health after, by name.</param>
+/// <param name="Detail">The result of the last check.</param>
 public sealed record HealthChanged(string From, string To, string Detail) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -157,7 +160,7 @@ public sealed record TestStarted : LifecycleEvent
 }
 
 /// <summary>A test ended.</summary>
-/// <param name="Outcome">Outcome.</param>
+/// <param name="Outcome">The outcome of the test.</param>
 public sealed record TestEnded(string Outcome) : LifecycleEvent
 {
     /// <inheritdoc/>

@@ -1,7 +1,7 @@
 namespace Armadillo.Testing;
 
-/// <summary>A fault of links has affected its first connection.</summary>
-/// <param name="Fault">What and where.</param>
+/// <summary>A link fault has affected its first connection.</summary>
+/// <param name="Fault">The kind of fault and its instances.</param>
 /// <param name="Connection">The connection, for example <c>a connection from web to db</c>.</param>
 public sealed record LinkFaultTookEffect(string Fault, string Connection) : LifecycleEvent
 {

@@ -1,10 +1,10 @@
 namespace Armadillo.Testing;
 
-/// <summary>What a program wrote about its own end: a failed assertion, an unhandled exception, a fatal log line.</summary>
+/// <summary>A message that a process wrote about its failure: a failed assertion, an unhandled exception or a fatal log line.</summary>
 /// <param name="Kind">What kind of message, for example <c>assertion</c>.</param>
 /// <param name="Lines">The message as it was written, all of its lines.</param>
-/// <param name="Function">Function that it names.</param>
-/// <param name="File">Source file that it names.</param>
+/// <param name="Function">The function that the message names.</param>
+/// <param name="File">The source file that the message names.</param>
 /// <param name="Line">Line in <paramref name="File"/>.</param>
 public sealed record FailureMessage(string Kind, IReadOnlyList<string> Lines, string? Function = null, string? File = null, int? Line = null)
 {

@@ -5,8 +5,8 @@ using Armadillo.Testing.Logs;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// What an instance writes. The process writes straight into the files, so nothing is lost and no reader slows it down; a reader
-/// follows the files and keeps the last lines in memory.
+/// The output of an instance. The process writes directly to files, so nothing is lost and no reader slows it down. The last lines are also
+/// kept in memory.
 /// </summary>
 public sealed class InstanceLog
 {
@@ -36,14 +36,14 @@ public sealed class InstanceLog
         Beginning = FindEnd();
     }
 
-    /// <summary>File with everything written to standard output, over all restarts.</summary>
+    /// <summary>The file with everything written to standard output, over all restarts.</summary>
     public string StandardOutputPath { get; }
 
-    /// <summary>File with everything written to standard error, over all restarts.</summary>
+    /// <summary>The file with everything written to standard error, over all restarts.</summary>
     public string StandardErrorPath { get; }
 
-    /// <summary>The last lines of both streams, oldest first.</summary>
-    /// <param name="count">Maximum number of lines. Memory holds the last 500 by default; the files contain all.</param>
+    /// <summary>Returns the last lines of both streams, oldest first.</summary>
+    /// <param name="count">The maximum number of lines. Memory holds the last 500 by default; the files contain all.</param>
     public IReadOnlyList<LogLine> Tail(int count)
     {
         lock (_lock)
@@ -179,9 +179,10 @@ public sealed class InstanceLog
 
     /// <summary>Calls <paramref name="onLine"/> for every later line until the result is disposed.</summary>
     /// <param name="onLine">
-    /// Runs on a thread pool thread, one call at a time. When it throws or hangs, it gets no more lines, and the topology's event log says so.
+    /// Runs on a thread pool thread, one call at a time. If the callback throws or hangs, the subscription ends and the topology's event
+    /// log records that.
     /// </param>
-    /// <returns>Dispose it to end the subscription; lines read before are still delivered.</returns>
+    /// <returns>The subscription. Dispose it to unsubscribe; lines that were already read are still delivered.</returns>
     public IDisposable Subscribe(Action<LogLine> onLine)
     {
         ArgumentNullException.ThrowIfNull(onLine);

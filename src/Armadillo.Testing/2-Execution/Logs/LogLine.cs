@@ -11,7 +11,7 @@ public enum LogSource
 }
 
 /// <summary>One line that a process wrote.</summary>
-/// <param name="Time">When it was read (UTC), usually within milliseconds of when it was written.</param>
-/// <param name="Source">Where it was written.</param>
+/// <param name="Time">The time when the line was read (UTC), usually within milliseconds of when it was written.</param>
+/// <param name="Source">The stream that the line was written to.</param>
 /// <param name="Text">The line without its line ending.</param>
 public sealed record LogLine(DateTimeOffset Time, LogSource Source, string Text);

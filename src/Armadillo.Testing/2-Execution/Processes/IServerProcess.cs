@@ -76,8 +76,8 @@ internal interface IServerProcess
 internal sealed record CommandResult(int ExitCode, string Output);
 
 /// <summary>Identifies a process by PID and start time, because the kernel reuses PIDs.</summary>
-/// <param name="Pid">Process id.</param>
-/// <param name="StartTicks">Start time as the system counts it: on Linux, clock ticks since boot (proc(5), stat field 22).</param>
+/// <param name="Pid">The process ID.</param>
+/// <param name="StartTicks">The start time as the system counts it: on Linux, clock ticks since boot (proc(5), stat field 22).</param>
 public readonly record struct ProcessIdentity(int Pid, long StartTicks)
 {
     /// <inheritdoc/>

@@ -6,16 +6,20 @@ namespace Armadillo.Testing;
 
 /// <summary>How a process ended. At most one of <see cref="ExitCode"/> and <see cref="Signal"/> is set; neither when the exit code
 /// is unknown, for example because only the parent of the process gets it.</summary>
-/// <param name="ExitCode">Code given to exit(2), 0 to 255, on Windows any; <see langword="null"/> when a signal ended the process.</param>
-/// <param name="Signal">Signal that ended the process; <see langword="null"/> when it exited by itself.</param>
+/// <param name="ExitCode">
+/// Code given to exit(2), 0 to 255, on Windows any, or <see langword="null"/> when a signal ended the process.
+/// </param>
+/// <param name="Signal">The signal that ended the process, or <see langword="null"/> when it exited by itself.</param>
 /// <param name="CoreDumped">Whether the kernel wrote a core file.</param>
 /// <param name="Time">When the exit was noticed (UTC).</param>
 public sealed record ProcessExit(int? ExitCode, ProcessSignal? Signal, bool CoreDumped, DateTimeOffset Time)
 {
-    /// <summary>What the process used from its launch to its end; <see langword="null"/> when the launcher cannot tell.</summary>
+    /// <summary>
+    /// The resources that the process used during its lifetime, or <see langword="null"/> if the launcher cannot measure them.
+    /// </summary>
     public ProcessResources? Resources { get; init; }
 
-    /// <summary>Whether the kernel killed it because its container had no memory left.</summary>
+    /// <summary>Whether the kernel killed the process because its container had no memory left.</summary>
     public bool IsOutOfMemory { get; init; }
 
     /// <summary>Whether the process exited by itself with code 0.</summary>
@@ -28,9 +32,9 @@ public sealed record ProcessExit(int? ExitCode, ProcessSignal? Signal, bool Core
         : ExitCode is { } code ? string.Create(CultureInfo.InvariantCulture, $"exit code {code}") : "ended, exit code unknown";
 }
 
-/// <summary>What a process used from its launch to its end.</summary>
+/// <summary>The resources that a process used during its lifetime.</summary>
 /// <param name="PeakMemoryBytes">
-/// Largest amount of memory in use. Never less than about 50 MB, because the kernel also counts the program that launched the process.
+/// The peak memory usage. It is at least about 50 MB, because the kernel also counts the process that launched this one.
 /// </param>
 /// <param name="ProcessorTime">CPU time in user and kernel mode, including that of children that have exited.</param>
 public sealed record ProcessResources(long PeakMemoryBytes, TimeSpan ProcessorTime);

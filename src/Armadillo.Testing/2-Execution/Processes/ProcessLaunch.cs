@@ -40,26 +40,28 @@ internal sealed record ProcessLaunch
     public ContainerLaunch? Container { get; init; }
 }
 
-/// <summary>Resource limits of one process. <see langword="null"/> means the limit of the test host.</summary>
+/// <summary>The resource limits of one process. <see langword="null"/> means the limit of the test host.</summary>
 public sealed record ProcessLimits
 {
     /// <summary>No limit is changed.</summary>
     public static ProcessLimits None { get; } = new();
 
-    /// <summary>Largest core file in bytes; <see cref="long.MaxValue"/> is unlimited, 0 writes none.</summary>
+    /// <summary>The largest core file in bytes; <see cref="long.MaxValue"/> is unlimited, 0 writes none.</summary>
     public long? CoreBytes { get; init; }
 
     /// <summary>Open files (RLIMIT_NOFILE), at least 1. The launch fails if it is above the hard limit of the host.</summary>
     public long? OpenFiles { get; init; }
 
-    /// <summary>Address space in bytes (RLIMIT_AS). Not usable for sanitizer builds and .NET programs.</summary>
+    /// <summary>The address space in bytes (RLIMIT_AS). Not usable for sanitizer builds and .NET applications.</summary>
     public long? AddressSpaceBytes { get; init; }
 
-    /// <summary>Niceness, -20 (highest priority) to 19 (lowest). Below 0 needs privileges.</summary>
+    /// <summary>The niceness, -20 (highest priority) to 19 (lowest). Below 0 needs privileges.</summary>
     public int? Nice { get; init; }
 }
 
-/// <summary>Thrown when a process cannot be started. The message names the program and the reason, and says what to do.</summary>
+/// <summary>
+/// The exception that is thrown when a process cannot be started. The message names the executable, the reason and the fix.
+/// </summary>
 public sealed class ProcessLaunchException : Exception
 {
     /// <summary>Creates the exception with its message.</summary>

@@ -14,8 +14,8 @@ public enum ProcessLauncherKind
     Automatic,
 
     /// <summary>
-    /// The Linux launcher: exact exit codes and signals, descendants handled too, nothing outlives the test host. Needs Linux on
-    /// a 64-bit processor, /proc and the dotnet program of the running version.
+    /// The Linux launcher: exact exit codes and signals, descendants handled too, nothing outlives the test host. Needs Linux on a 64-bit
+    /// processor, /proc and the dotnet executable of the running version.
     /// </summary>
     Linux,
 

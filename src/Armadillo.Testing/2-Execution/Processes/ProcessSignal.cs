@@ -4,7 +4,7 @@ using Armadillo.Testing.Native;
 namespace Armadillo.Testing;
 
 /// <summary>A POSIX signal by number, printed by name.</summary>
-/// <param name="Number">Signal number as the system counts it, 1 to 64.</param>
+/// <param name="Number">The signal number as the system counts it, 1 to 64.</param>
 public readonly record struct ProcessSignal(int Number)
 {
     private static readonly Dictionary<int, string> Names = new()
@@ -65,8 +65,11 @@ public readonly record struct ProcessSignal(int Number)
     /// <summary>Stop (19, on macOS 17): suspends the process; cannot be handled.</summary>
     public static ProcessSignal Stop => new(HostPlatform.StopSignal);
 
-    /// <summary>The signal with this name or number: <c>SIGTERM</c>, <c>TERM</c> and <c>15</c> are the same; case does not matter. <c>SIGRTMIN+3</c> is 37.</summary>
-    /// <exception cref="FormatException">No such signal; the message lists the names.</exception>
+    /// <summary>
+    /// Returns the signal with the given name or number. <c>SIGTERM</c>, <c>TERM</c> and <c>15</c> are equivalent, and case is ignored.
+    /// <c>SIGRTMIN+3</c> is 37.
+    /// </summary>
+    /// <exception cref="FormatException">There is no such signal. The message lists the names.</exception>
     public static ProcessSignal Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

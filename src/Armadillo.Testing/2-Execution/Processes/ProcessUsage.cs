@@ -7,33 +7,35 @@ using Armadillo.Testing.Network;
 
 namespace Armadillo.Testing;
 
-/// <summary>Resource usage of a running server. What the system or the container engine does not report is <see langword="null"/>.</summary>
+/// <summary>
+/// The resource usage of a running server. Values that the system or the container engine does not report are <see langword="null"/>.
+/// </summary>
 /// <param name="MemoryBytes">Memory in use.</param>
 /// <param name="ProcessorTime">CPU time since its launch.</param>
 public sealed record ProcessUsage(long MemoryBytes, TimeSpan ProcessorTime)
 {
-    /// <summary>The most memory that it has used since its launch.</summary>
+    /// <summary>The server's peak memory usage since its launch.</summary>
     public long? PeakMemoryBytes { get; init; }
 
     /// <summary>Resident memory that is not backed by files, such as heap and stacks.</summary>
     public long? PrivateMemoryBytes { get; init; }
 
-    /// <summary>Number of threads.</summary>
+    /// <summary>The number of threads.</summary>
     public int? ThreadCount { get; init; }
 
-    /// <summary>Number of open files, sockets and other descriptors.</summary>
+    /// <summary>The number of open files, sockets and other descriptors.</summary>
     public int? DescriptorCount { get; init; }
 
-    /// <summary>Bytes read from disks since its launch.</summary>
+    /// <summary>The number of bytes read from disk since the launch.</summary>
     public long? BytesRead { get; init; }
 
-    /// <summary>Bytes written to disks since its launch.</summary>
+    /// <summary>The number of bytes written to disk since the launch.</summary>
     public long? BytesWritten { get; init; }
 
-    /// <summary>Number of TCP sockets by state, for example <c>ESTABLISHED</c>. Empty where the system does not show them.</summary>
+    /// <summary>The number of TCP sockets by state, for example <c>ESTABLISHED</c>. Empty where the system does not show them.</summary>
     public IReadOnlyDictionary<string, int> Sockets { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>Returns the differences to an earlier measurement of the same process; negative where a value fell.</summary>
+    /// <summary>Returns the difference from an earlier measurement of the same process. A value that has decreased is negative.</summary>
     /// <param name="earlier">The earlier measurement.</param>
     public ProcessUsage Subtract(ProcessUsage earlier)
     {

@@ -7,16 +7,14 @@ using Armadillo.Testing.Readiness;
 
 namespace Armadillo.Testing;
 
-/// <summary>
-/// A condition to wait for. It is a value that can be stored and combined; nothing is checked before a wait begins.
-/// </summary>
+/// <summary>A condition to wait for. Conditions are values that can be stored and combined, and are checked only during a wait.</summary>
 public abstract class Condition
 {
     private protected Condition()
     {
     }
 
-    /// <summary>The condition in words, for example <c>HTTP GET /_api/version answers 200</c>.</summary>
+    /// <summary>A description of the condition, for messages.</summary>
     public abstract string Description { get; }
 
     /// <summary>Whether it sends HTTP requests.</summary>
@@ -31,11 +29,11 @@ public abstract class Condition
     /// <summary>Creates the probe for one wait. Called before the launch when the wait is part of the start.</summary>
     internal abstract ConditionProbe CreateProbe(ConditionContext context);
 
-    /// <summary>The process was launched; nothing else is checked.</summary>
+    /// <summary>A condition that is met as soon as the process has been launched.</summary>
     public static Condition Launched { get; } = new DelegateCondition("the process is launched", static (_, _) => ValueTask.FromResult((true, "launched")));
 
-    /// <summary>A GET request to the instance is answered as expected.</summary>
-    /// <param name="path">Path and query, beginning with a slash.</param>
+    /// <summary>Returns a condition that is met when a GET request to the instance gets the expected response.</summary>
+    /// <param name="path">The path and query, beginning with a slash.</param>
     /// <param name="options">The expected response. Default: status 200.</param>
     public static Condition Http(string path, HttpConditionOptions? options = null)
     {
@@ -45,46 +43,53 @@ public abstract class Condition
             : throw new ArgumentException($"The path '{path}' must begin with a slash.", nameof(path));
     }
 
-    /// <summary>The instance's port accepts connections.</summary>
+    /// <summary>Returns a condition that is met when the instance's port accepts connections.</summary>
     public static Condition Tcp() => new DelegateCondition("the port accepts connections", ConnectAsync);
 
-    /// <summary>The instance has written a matching line since its last launch.</summary>
+    /// <summary>Returns a condition that is met when the instance has logged a matching line since its last launch.</summary>
     /// <param name="pattern">Matched against single lines of standard output and standard error.</param>
     public static Condition LogLine(Regex pattern) => new LogLineCondition(pattern);
 
-    /// <summary>The instance has written a matching line since its last launch.</summary>
+    /// <summary>Returns a condition that is met when the instance has logged a matching line since its last launch.</summary>
     /// <param name="pattern">A regular expression, matched against single lines of standard output and standard error.</param>
     public static Condition LogLine(string pattern) => LogLine(new Regex(pattern, RegexOptions.CultureInvariant));
 
-    /// <summary>A command exits with code 0 and, optionally, its output matches. Run again for each check; killed if it takes too long.</summary>
-    /// <param name="program">A path, or a name that is on PATH.</param>
-    /// <param name="arguments">Passed as they are: no shell, no quoting. <c>{port}</c> is the port of the instance.</param>
+    /// <summary>
+    /// Returns a condition that is met when a command exits with code 0 and its output matches. The command runs for each check, and is
+    /// killed if it takes too long.
+    /// </summary>
+    /// <param name="program">The path of the executable, or its name on PATH.</param>
+    /// <param name="arguments">
+    /// The arguments, which are passed unchanged, without a shell or quoting. <c>{port}</c> is the port of the instance.
+    /// </param>
     /// <param name="output">Matched against standard output followed by standard error. Default: any output.</param>
     public static Condition Command(string program, IReadOnlyList<string> arguments, Regex? output = null) => new CommandCondition(program, arguments, output, isInContainer: false);
 
     /// <summary>
-    /// Like <see cref="Command"/>, but in the instance's container, where the server's tools are. For an instance that is a process it runs on this
-    /// machine.
+    /// Returns a condition like <see cref="Command"/>, but runs the command in the instance's container. If the instance is a process, the
+    /// command runs on this machine.
     /// </summary>
-    /// <param name="program">A path, or a name that is on PATH there.</param>
-    /// <param name="arguments">Passed as they are: no shell, no quoting. <c>{port}</c> is the port of the instance.</param>
+    /// <param name="program">The path of the executable, or its name on PATH there.</param>
+    /// <param name="arguments">
+    /// The arguments, which are passed unchanged, without a shell or quoting. <c>{port}</c> is the port of the instance.
+    /// </param>
     /// <param name="output">Matched against standard output followed by standard error. Default: any output.</param>
     public static Condition CommandInContainer(string program, IReadOnlyList<string> arguments, Regex? output = null) => new CommandCondition(program, arguments, output, isInContainer: true);
 
-    /// <summary>A file exists and is not empty.</summary>
+    /// <summary>Returns a condition that is met when a file exists and is not empty.</summary>
     /// <param name="path">Absolute, or relative to the instance's directory.</param>
     public static Condition FileHasContent(string path) => new FileCondition(path);
 
-    /// <summary>Your own check. It is called repeatedly until it returns true.</summary>
-    /// <param name="description">The condition in words.</param>
+    /// <summary>Returns a condition that calls your check repeatedly until it returns true.</summary>
+    /// <param name="description">A description of the condition.</param>
     /// <param name="check">Returns whether the condition is met, and what was observed. An exception counts as not met.</param>
     public static Condition When(string description, Func<ConditionContext, CancellationToken, ValueTask<(bool IsMet, string Detail)>> check) =>
         new DelegateCondition(description, check);
 
-    /// <summary>All conditions are met at the same time.</summary>
+    /// <summary>Returns a condition that is met when all of the conditions are met at the same time.</summary>
     public static Condition All(params IReadOnlyList<Condition> conditions) => new AllCondition(conditions);
 
-    /// <summary>At least one condition holds.</summary>
+    /// <summary>Returns a condition that is met when at least one of the conditions is met.</summary>
     public static Condition Any(params IReadOnlyList<Condition> conditions) => new AnyCondition(conditions);
 
     /// <summary>Returns the condition as one that also shows later whether the server is healthy, so that it is monitored without a <see cref="HealthSpec"/>.</summary>
@@ -94,15 +99,15 @@ public abstract class Condition
     /// <summary>Returns a condition that waits for this one, then for <paramref name="next"/>.</summary>
     public Condition Then(Condition next) => new ThenCondition(this, next);
 
-    /// <summary>Returns the condition with a timeout of its own, which ends the wait.</summary>
-    /// <param name="timeout">More than zero.</param>
+    /// <summary>Returns a copy of the condition with a timeout that ends the wait.</summary>
+    /// <param name="timeout">The timeout, greater than zero.</param>
     public Condition Within(TimeSpan timeout)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero);
         return new WithinCondition(this, timeout);
     }
 
-    /// <summary>Returns whether both check the same, so that fixtures with equal specs can share a server.</summary>
+    /// <summary>Returns whether both conditions perform the same check, so that fixtures with equal specs can share a server.</summary>
     public sealed override bool Equals(object? obj) => obj is Condition other && Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>

@@ -51,22 +51,22 @@ public sealed class ConditionContext
 /// <summary>An instance, as conditions see it.</summary>
 public interface IInstanceInfo
 {
-    /// <summary>Name of the instance.</summary>
+    /// <summary>The name of the instance.</summary>
     string Name { get; }
 
-    /// <summary>Role of the instance.</summary>
+    /// <summary>The role of the instance.</summary>
     string Role { get; }
 
-    /// <summary>Where it listens; <see langword="null"/> when it has no port.</summary>
+    /// <summary>The address on which the instance listens, or <see langword="null"/> when it has no port.</summary>
     Uri? Endpoint { get; }
 
-    /// <summary>Where other instances reach it; the same as <see cref="Endpoint"/> without link faults.</summary>
+    /// <summary>The address at which other instances reach the instance; the same as <see cref="Endpoint"/> without link faults.</summary>
     Uri? PeerEndpoint { get; }
 
-    /// <summary>What it writes.</summary>
+    /// <summary>The instance's log.</summary>
     InstanceLog Log { get; }
 
-    /// <summary>Its directories.</summary>
+    /// <summary>The instance's directories.</summary>
     InstanceDirectories Directories { get; }
 
     /// <summary>Returns the number of one of its named ports.</summary>

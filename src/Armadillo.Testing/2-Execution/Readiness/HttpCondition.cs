@@ -4,22 +4,22 @@ using System.Net.Http.Headers;
 
 namespace Armadillo.Testing;
 
-/// <summary>Expected response to an HTTP request. Every property that is set must match.</summary>
+/// <summary>The expected response to an HTTP request. Every property that is set must match.</summary>
 public sealed record HttpConditionOptions
 {
     /// <summary>The name of the port that gets the request, as in <c>{port:NAME}</c>. Default: the first port of the instance.</summary>
     public string? Port { get; init; }
 
-    /// <summary>Expected status. Default: 200. <see langword="null"/> accepts any.</summary>
+    /// <summary>The expected status. Default: 200. <see langword="null"/> accepts any.</summary>
     public HttpStatusCode? Status { get; init; } = HttpStatusCode.OK;
 
-    /// <summary>A header that must be there, with this value when <see cref="HeaderValue"/> is set.</summary>
+    /// <summary>A header that the response must contain. If <see cref="HeaderValue"/> is set, the header must have that value.</summary>
     public string? Header { get; init; }
 
-    /// <summary>Expected value of <see cref="Header"/>.</summary>
+    /// <summary>The expected value of <see cref="Header"/>.</summary>
     public string? HeaderValue { get; init; }
 
-    /// <summary>Checks the body.</summary>
+    /// <summary>A predicate that the response body must satisfy.</summary>
     public Func<string, bool>? Body { get; init; }
 
     /// <summary>

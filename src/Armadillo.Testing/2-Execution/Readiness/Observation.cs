@@ -1,15 +1,15 @@
 namespace Armadillo.Testing;
 
-/// <summary>Result of one check of a condition.</summary>
-/// <param name="Condition">The condition in words.</param>
-/// <param name="IsMet">Whether it is true.</param>
-/// <param name="Detail">What was seen, in words; empty for a combination, which has parts.</param>
+/// <summary>The result of one check of a condition.</summary>
+/// <param name="Condition">A description of the condition.</param>
+/// <param name="IsMet">Whether the condition is met.</param>
+/// <param name="Detail">A description of what was observed. It is empty for a combination of conditions, which has parts instead.</param>
 public sealed record Observation(string Condition, bool IsMet, string Detail)
 {
     /// <summary>The observations of the parts of a combination.</summary>
     public IReadOnlyList<Observation> Parts { get; init; } = [];
 
-    /// <summary>Whether its own timeout has passed.</summary>
+    /// <summary>Whether the condition's timeout has elapsed.</summary>
     public bool HasTimedOut { get; init; }
 
     /// <summary>Whether <see cref="Detail"/> says more than any single part.</summary>

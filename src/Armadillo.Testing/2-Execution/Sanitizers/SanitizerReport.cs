@@ -6,16 +6,16 @@ namespace Armadillo.Testing;
 /// <summary>An error that a sanitizer or valgrind found in a server.</summary>
 public sealed record SanitizerReport
 {
-    /// <summary>The tool that found it, for example <c>AddressSanitizer</c>.</summary>
+    /// <summary>The tool that found the error, for example <c>AddressSanitizer</c>.</summary>
     public required string Tool { get; init; }
 
-    /// <summary>What it is, for example <c>double-free</c> or <c>data race</c>.</summary>
+    /// <summary>The kind of error, for example <c>double-free</c> or <c>data race</c>.</summary>
     public required string Kind { get; init; }
 
-    /// <summary>The thread as the tool names it; <see langword="null"/> when it does not.</summary>
+    /// <summary>The thread as the tool names it, or <see langword="null"/> when it does not.</summary>
     public string? Thread { get; init; }
 
-    /// <summary>The calls that led to it, innermost first.</summary>
+    /// <summary>The calls that led to the error, innermost first.</summary>
     public required IReadOnlyList<StackFrame> Frames { get; init; }
 
     /// <summary>The report as the tool wrote it, truncated to 64 000 characters.</summary>
@@ -24,13 +24,13 @@ public sealed record SanitizerReport
     /// <summary>How often the same error was reported.</summary>
     public int Count { get; init; } = 1;
 
-    /// <summary>Name of the instance.</summary>
+    /// <summary>The name of the instance.</summary>
     public string? Instance { get; init; }
 
-    /// <summary>Test that was running.</summary>
+    /// <summary>The test that was running.</summary>
     public string? Test { get; init; }
 
-    /// <summary>The innermost call of the program itself.</summary>
+    /// <summary>The innermost call of the executable itself.</summary>
     public StackFrame? UserCodeFrame => StackFrames.FindUserCode(Frames);
 
     /// <inheritdoc/>
@@ -39,7 +39,7 @@ public sealed record SanitizerReport
         $"{Tool}: {Kind}{(UserCodeFrame is { } frame ? $" in {frame}" : "")}{(Thread is null ? "" : $", {Thread}")}{(Count > 1 ? $" ({Count} times)" : "")}");
 }
 
-/// <summary>Thrown when a sanitizer found errors in servers while a test ran.</summary>
+/// <summary>The exception that is thrown when a sanitizer found errors in servers while a test ran.</summary>
 public sealed class SanitizerException : Exception
 {
     /// <summary>Creates the exception for the reports.</summary>

@@ -1,7 +1,7 @@
 namespace Armadillo.Testing;
 
 /// <summary>What the threads of a running instance are doing.</summary>
-/// <param name="Instance">Name of the instance.</param>
+/// <param name="Instance">The name of the instance.</param>
 /// <param name="Stacks">The stacks.</param>
 public sealed record InstanceStacks(string Instance, ProcessStacks Stacks)
 {
@@ -10,7 +10,10 @@ public sealed record InstanceStacks(string Instance, ProcessStacks Stacks)
     /// <summary>Current frames of the threads that are not idle, for example both ends of a deadlock.</summary>
     private IEnumerable<StackFrame> CurrentFrames => Stacks.Threads.Where(thread => !thread.IsIdle && thread.UserCodeFrame?.Line is not null).Select(thread => thread.UserCodeFrame!);
 
-    /// <summary>Where it hangs: the first thread that does not just wait for work, or else an async method that waits, or else the main thread.</summary>
+    /// <summary>
+    /// The frame in which the instance hangs: that of the first thread that is not idle, or else of a waiting async method, or else of the
+    /// main thread.
+    /// </summary>
     public StackFrame? CurrentFrame =>
         (Stacks.Threads.FirstOrDefault(thread => !thread.IsIdle && thread.UserCodeFrame?.Line is not null)
         ?? Stacks.Threads.FirstOrDefault(thread => thread is { IsAsync: true, IsIdle: false } && !thread.Frames.Any(IsMainMethod))

@@ -5,19 +5,26 @@ using Armadillo.Testing.Specs;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// Your own .NET application as one server of a system. Program, port, settings and readiness come from the project reference.
+/// Describes your .NET application as a server of a system. The executable, port, settings and readiness are derived from the project
+/// reference.
 /// </summary>
 /// <typeparam name="TProgram">Any type of the application's project, usually <c>Program</c>.</typeparam>
-/// <param name="Name">Name of the server, for example <c>web</c>.</param>
+/// <param name="Name">The name of the server, for example <c>web</c>.</param>
 public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
 {
-    /// <summary>Arguments of the program, with the placeholders of <see cref="ServerSpec"/>. Default: none.</summary>
+    /// <summary>Arguments of the executable, with the placeholders of <see cref="ServerSpec"/>. Default: none.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>More variables, for example <c>ConnectionStrings__Shop</c>, with the placeholders of <see cref="ServerSpec"/>. Default: none.</summary>
+    /// <summary>
+    /// Additional environment variables, for example <c>ConnectionStrings__Shop</c>, with the placeholders of <see cref="ServerSpec"/>.
+    /// Default: none.
+    /// </summary>
     public Dictionary<string, string> Environment { get; init; } = [];
 
-    /// <summary>When it is ready. Default: a web application accepts connections; any other is launched.</summary>
+    /// <summary>
+    /// The condition that completes the start. By default, a web application must accept connections, and any other application must be
+    /// launched.
+    /// </summary>
     public Condition? Readiness { get; init; }
 
     /// <inheritdoc cref="InstanceSpec.RestartAfterEachTest"/>
@@ -26,7 +33,7 @@ public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
     /// <inheritdoc cref="DotnetApplicationSpec.ObserveActivities"/>
     public bool ObserveActivities { get; init; }
 
-    /// <summary>Whether sweeps see all connections, as with <see cref="ObserveConnectionsAttribute"/>. Default: no.</summary>
+    /// <summary>Whether sweeps see all connections, as with <see cref="ObserveConnectionsAttribute"/>. Default: false.</summary>
     public bool ObserveConnections { get; init; }
 
     /// <summary>Changes the resulting instance: limits, health, stop signal. Default: unchanged.</summary>
@@ -42,7 +49,7 @@ public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec
         ObservesConnections = ObserveConnections,
     };
 
-    /// <summary>Whether both describe the same application.</summary>
+    /// <summary>Returns whether both specs describe the same application.</summary>
     public bool Equals(ApplicationSpec<TProgram>? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>

@@ -4,19 +4,27 @@ using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
 
-/// <summary>A .NET application under test, which runs as a process, and the servers that it uses. Immutable; change it with <c>with</c>.</summary>
+/// <summary>
+/// A .NET application under test, which runs as a process, and the servers that it uses. The spec is immutable; change it with <c>with</c>.
+/// </summary>
 public sealed record DotnetApplicationSpec : ITopologySpec
 {
     /// <summary>The servers that the application uses, for example a <c>PostgresSpec</c>. Default: none.</summary>
     public ITopologySpec? Servers { get; init; }
 
-    /// <summary>Arguments of the program. Default: none.</summary>
+    /// <summary>Arguments of the executable. Default: none.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>More variables, for example <c>Features__Discounts</c>; they also override those that this library sets. Default: none.</summary>
+    /// <summary>
+    /// Additional environment variables, for example <c>Features__Discounts</c>; they also override those that this library sets. Default:
+    /// none.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>When it is ready. Default: a web application accepts connections; any other is launched.</summary>
+    /// <summary>
+    /// The condition that completes the start. By default, a web application must accept connections, and any other application must be
+    /// launched.
+    /// </summary>
     public Condition? Readiness { get; init; }
 
     /// <inheritdoc cref="InstanceSpec.RestartAfterEachTest"/>
@@ -24,7 +32,7 @@ public sealed record DotnetApplicationSpec : ITopologySpec
 
     /// <summary>
     /// Whether the start and the end of each traced call, such as an Npgsql command or an HTTP request, is a failure point, with no change
-    /// to the application. Npgsql's COMMIT, Redis commands and acknowledgements are not traced. It needs .NET 8 or later. Default: no.
+    /// to the application. Npgsql's COMMIT, Redis commands and acknowledgements are not traced. It needs .NET 8 or later. Default: false.
     /// </summary>
     public bool ObserveActivities { get; init; }
 
@@ -37,7 +45,7 @@ public sealed record DotnetApplicationSpec : ITopologySpec
     public TopologySpec ToTopologySpec() => Servers?.ToTopologySpec()
         ?? new TopologySpec { Name = ToInstanceSpec(new Dictionary<string, string>()).Name, Instances = [ToInstanceSpec(new Dictionary<string, string>())] };
 
-    /// <summary>Whether both describe the same application.</summary>
+    /// <summary>Returns whether both specs describe the same application.</summary>
     public bool Equals(DotnetApplicationSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>

@@ -31,7 +31,7 @@ public interface IApplicationBackend
     /// <param name="services">The service container of the topology.</param>
     /// <param name="application">The application.</param>
     /// <param name="restartApplicationAsync">Restarts the application, for a cleanup that had to close its connections.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Variables for the application.</returns>
     Task<IReadOnlyDictionary<string, string>> PrepareAsync(
         IServiceProvider services, IApplicationInfo application, Func<CancellationToken, Task> restartApplicationAsync, CancellationToken cancellationToken);

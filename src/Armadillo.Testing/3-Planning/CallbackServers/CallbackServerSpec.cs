@@ -9,8 +9,8 @@ namespace Armadillo.Testing;
 /// sweeps and failure bundles like any other server.
 /// </summary>
 /// <remarks>
-/// It starts before the servers that the library launches. Clients reach it through a link, which keeps its port when the server restarts
-/// on another one.
+/// The server starts before the servers that the library launches. Clients reach it through a link, which keeps its port when the server
+/// restarts on another one.
 /// </remarks>
 /// <example>
 /// <code>
@@ -28,7 +28,7 @@ public sealed record CallbackServerSpec : ITopologySpec
 
     /// <summary>Creates the spec.</summary>
     /// <param name="name">The name in placeholders, messages and reports.</param>
-    /// <param name="start">Starts the server and returns when it is ready. It is called again for each restart.</param>
+    /// <param name="start">Starts the server and returns when it is ready. The callback is called again for each restart.</param>
     public CallbackServerSpec(string name, Func<CancellationToken, Task<StartedServer>> start)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -47,7 +47,7 @@ public sealed record CallbackServerSpec : ITopologySpec
     public IWireProtocol? Protocol { get; init; }
 
     /// <summary>
-    /// The limit for the start, which may include pulling an image. Default: 5 minutes; multiplied by the option TimeoutMultiplier.
+    /// The time limit for the start, which may include pulling an image. Default: 5 minutes; multiplied by the option TimeoutMultiplier.
     /// </summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromMinutes(5);
 

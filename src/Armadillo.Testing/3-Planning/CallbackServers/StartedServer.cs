@@ -1,13 +1,13 @@
 namespace Armadillo.Testing;
 
 /// <summary>
-/// A running server, as the callback of a <see cref="CallbackServerSpec"/> returns it: its address, its connection values, and what can be
-/// done to it. An operation without a callback is refused by name.
+/// A running server, as returned by the callback of a <see cref="CallbackServerSpec"/>. It holds the server's address, connection values
+/// and operations. An operation without a callback throws an exception that names it.
 /// </summary>
 public sealed record StartedServer
 {
     /// <summary>Describes a server that has a URL.</summary>
-    /// <param name="endpoint">Where the test process reaches it, for example <c>http://localhost:51234</c>.</param>
+    /// <param name="endpoint">The address at which the test process reaches the server, for example <c>http://localhost:51234</c>.</param>
     public StartedServer(Uri endpoint)
     {
         ArgumentNullException.ThrowIfNull(endpoint);
@@ -20,19 +20,19 @@ public sealed record StartedServer
     }
 
     /// <summary>Describes a server that listens on a TCP port.</summary>
-    /// <param name="host">The name or address at which the test process reaches it.</param>
+    /// <param name="host">The name or address at which the test process reaches the server.</param>
     /// <param name="port">The port, 1 to 65535.</param>
     public StartedServer(string host, int port)
         : this(new UriBuilder("tcp", host, port).Uri)
     {
     }
 
-    /// <summary>Where the server listens. Tests and other servers get the address of its link instead.</summary>
+    /// <summary>The address on which the server listens. Tests and other servers get the address of its link instead.</summary>
     public Uri Endpoint { get; }
 
     /// <summary>
-    /// What the server offers besides <c>host</c>, <c>port</c>, <c>address</c> and <c>url</c>, for example a <c>connectionString</c>.
-    /// The server's address in these values is replaced with that of its link. Default: nothing.
+    /// The server's connection values in addition to <c>host</c>, <c>port</c>, <c>address</c> and <c>url</c>, for example a
+    /// <c>connectionString</c>. The server's address in these values is replaced with that of its link. Default: none.
     /// </summary>
     public IReadOnlyDictionary<string, string> Values { get; init; } = new Dictionary<string, string>();
 
@@ -40,26 +40,28 @@ public sealed record StartedServer
     public object? Handle { get; init; }
 
     /// <summary>
-    /// Whether the server tells its clients to connect to its own address, as Kafka does. Such connections bypass the link, so a
-    /// connection fault fails with this reason. Default: no.
+    /// Whether the server tells its clients to connect to its own address, as Kafka does. Such connections bypass the link, so a connection
+    /// fault fails with this reason. Default: false.
     /// </summary>
     public bool AdvertisesOwnAddress { get; init; }
 
-    /// <summary>Stops the server gracefully. It is also called when the topology ends. Default: the server keeps running.</summary>
+    /// <summary>
+    /// Stops the server gracefully. The callback is also called when the topology ends. Default: the server keeps running.
+    /// </summary>
     public Func<CancellationToken, Task>? Stop { get; init; }
 
     /// <summary>Ends the server at once, as a crash would.</summary>
     public Func<CancellationToken, Task>? Kill { get; init; }
 
-    /// <summary>Freezes the server. It needs <see cref="Resume"/>.</summary>
+    /// <summary>Suspends the server. <see cref="Resume"/> must be set too.</summary>
     public Func<CancellationToken, Task>? Suspend { get; init; }
 
-    /// <summary>Lets a suspended server continue.</summary>
+    /// <summary>Resumes a suspended server.</summary>
     public Func<CancellationToken, Task>? Resume { get; init; }
 
     /// <summary>
-    /// Returns the server's data to its initial state, after each test and before each run of a sweep. It may be called more than once
-    /// in a row. Default: the data stays, and a sweep says so.
+    /// Returns the server's data to its initial state, after each test and before each run of a sweep. The callback may be called more than
+    /// once in a row. Default: the data stays, and a sweep says so.
     /// </summary>
     public Func<CancellationToken, Task>? Reset { get; init; }
 

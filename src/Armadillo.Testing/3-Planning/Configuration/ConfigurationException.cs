@@ -4,6 +4,6 @@ namespace Armadillo.Testing;
 /// <param name="problems">At least one problem.</param>
 public sealed class ConfigurationException(IReadOnlyList<string> problems) : Exception(SpecException.Compose("The configuration", problems))
 {
-    /// <summary>Each problem with its key or variable, its value and the remedy.</summary>
+    /// <summary>Each problem with its key or variable, its value and the fix.</summary>
     public IReadOnlyList<string> Problems { get; } = problems;
 }

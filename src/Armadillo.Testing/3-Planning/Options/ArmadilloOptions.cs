@@ -9,42 +9,46 @@ public sealed class ArmadilloOptions
     /// <summary>A minute becomes 16 hours. Not infinite, because a timer has a limit.</summary>
     private const double DebuggerTimeoutMultiplier = 1000;
 
-    /// <summary>Directory below which topologies get their directories. Default: the system's temporary directory.</summary>
+    /// <summary>The directory below which topologies get their directories. Default: the system's temporary directory.</summary>
     public string? RootDirectory { get; set; }
 
     /// <summary>What happens to a topology's directory after the stop. Default: deleted after a clean run.</summary>
     public Retention Retention { get; set; } = Retention.DeleteWhenClean;
 
     /// <summary>
-    /// Maximum number of directories that are kept, over all runs in <see cref="RootDirectory"/>, 0 to 10000. Default:
-    /// 20. A new run deletes the oldest ones beyond it, but never one in use.
+    /// The maximum number of kept directories across all runs in <see cref="RootDirectory"/>, from 0 to 10000. A new run deletes the oldest
+    /// ones, but never one that is in use. Default: 20.
     /// </summary>
     public int MaxKeptDirectories { get; set; } = 20;
 
-    /// <summary>Factor for every timeout, more than 0 and at most 100. Default: 1. Raise it for sanitizer builds, valgrind and slow machines.</summary>
+    /// <summary>
+    /// The factor applied to every timeout, above 0 and at most 100. Raise it for sanitizer builds, valgrind and slow machines. Default: 1.
+    /// </summary>
     public double TimeoutMultiplier { get; set; } = 1;
 
-    /// <summary>Limit for everything that this service container does, measured from the first topology. Not multiplied. Default: infinite.</summary>
+    /// <summary>
+    /// The time limit for everything that this service container does, measured from the first topology. Not multiplied. Default: infinite.
+    /// </summary>
     public TimeSpan RunTimeout { get; set; } = Timeout.InfiniteTimeSpan;
 
-    /// <summary>Range of the ports that instances get, within 1024 to 65535. Default: 20000 to 32767.</summary>
+    /// <summary>The range of the ports that instances get, within 1024 to 65535. Default: 20000 to 32767.</summary>
     public PortRange Ports { get; set; } = PortRange.Default;
 
-    /// <summary>Number of log lines kept in memory for each instance, 10 to 100000. Default: 500. The files keep all lines.</summary>
+    /// <summary>The number of log lines kept in memory for each instance, 10 to 100000. Default: 500. The files keep all lines.</summary>
     public int LogLinesInMemory { get; set; } = 500;
 
-    /// <summary>What is collected when a server crashes.</summary>
+    /// <summary>The options for the evidence that is collected when a server crashes.</summary>
     public CrashOptions Crashes { get; set; } = new();
 
     /// <summary>Timeouts and limits for all instances, which override those in their specs.</summary>
     public LifecycleOptions Lifecycle { get; set; } = new();
 
-    /// <summary>Which engine runs containers.</summary>
+    /// <summary>The options for the container engine.</summary>
     public ContainerOptions Containers { get; set; } = new();
 
     /// <summary>
-    /// When the start of a topology prints the pids of its servers and waits until a debugger is attached. Default: never. Otherwise no timeout
-    /// of this library applies: all are a thousand times longer, and <see cref="RunTimeout"/> is infinite.
+    /// When the start of a topology prints the process IDs of its servers and waits for a debugger. With a pause, all timeouts of this
+    /// library are multiplied by 1,000, and <see cref="RunTimeout"/> is infinite. Default: never.
     /// </summary>
     public DebuggerPause PauseForDebugger { get; set; }
 

@@ -6,15 +6,15 @@ namespace Armadillo.Testing;
 public sealed class ContainerOptions
 {
     /// <summary>
-    /// Address of the engine, for example <c>unix:///run/user/1000/podman/podman.sock</c>. Default: the variable <c>DOCKER_HOST</c>, then the
-    /// current context of the docker command, then the usual sockets of Docker and Podman.
+    /// The address of the engine, for example <c>unix:///run/user/1000/podman/podman.sock</c>. Default: the environment variable
+    /// <c>DOCKER_HOST</c>, then the current context of the docker command, then the usual sockets of Docker and Podman.
     /// </summary>
     public string? Engine { get; set; }
 
     /// <summary>When images are pulled. Default: when the engine does not have them.</summary>
     public ImagePullPolicy Pull { get; set; } = ImagePullPolicy.Missing;
 
-    /// <summary>Limit for pulling one image. Not multiplied, and not part of a start timeout. Default: 10 minutes.</summary>
+    /// <summary>The time limit for pulling one image. Not multiplied, and not part of a start timeout. Default: 10 minutes.</summary>
     public TimeSpan PullTimeout { get; set; } = TimeSpan.FromMinutes(10);
 
     /// <summary>Whether containers get paths of their own. The tests of this library set it to do on Linux what Windows needs.</summary>

@@ -3,7 +3,7 @@ namespace Armadillo.Testing;
 /// <summary>When the start of a topology waits for a debugger.</summary>
 public enum DebuggerPause
 {
-    /// <summary>It does not.</summary>
+    /// <summary>The start never waits.</summary>
     Never,
 
     /// <summary>Each server waits before its first instruction.</summary>

@@ -13,7 +13,9 @@ public sealed class LifecycleOptions
     /// <summary>Replaces the limit of <see cref="InstanceSpec.StartRetries"/>, 0 or more. Default: that of the spec.</summary>
     public int? StartRetries { get; set; }
 
-    /// <summary>Longest pause between two readiness checks. An instance that writes to its log is checked sooner. Default: 500 ms.</summary>
+    /// <summary>
+    /// The longest pause between two readiness checks. An instance that writes to its log is checked sooner. Default: 500 ms.
+    /// </summary>
     public TimeSpan? ReadinessInterval { get; set; }
 
     /// <summary>Replaces <see cref="HealthSpec.Interval"/>. Default: that of the spec.</summary>
@@ -23,42 +25,45 @@ public sealed class LifecycleOptions
     public TimeSpan? GracePeriod { get; set; }
 
     /// <summary>
-    /// Ends a start or a test in which neither a server nor the test has written a line for so long, and says where the test and the servers are. Default: never. With NUnit
-    /// it ends only starts.
+    /// Aborts a start or a test when neither a server nor the test has written output for this long, and reports where they are stuck. With
+    /// NUnit, only starts are aborted. Default: never.
     /// </summary>
     public TimeSpan? SilenceTimeout { get; set; }
 
-    /// <summary>Runs servers under another program, to find errors in their memory, to see what uses it, or to record them. Default: none.</summary>
+    /// <summary>Runs servers under a tool that finds memory errors, profiles the heap or records the execution. Default: none.</summary>
     public ServerWrapper Wrapper { get; set; }
 
     /// <summary>The names and roles of the servers that <see cref="Wrapper"/> applies to, separated by commas. Default: all that are processes.</summary>
     public string? WrappedServers { get; set; }
 
-    /// <summary>Whether the network traffic of all servers is recorded from the first packet on. Default: no. Needs <c>tcpdump</c> and the right to record, usually root.</summary>
+    /// <summary>
+    /// Whether the network traffic of all servers is recorded from the first packet on. Default: false. Needs <c>tcpdump</c> and permission
+    /// to capture packets, which usually means root.
+    /// </summary>
     public bool CaptureTraffic { get; set; }
 
-    /// <summary>Turns on <see cref="TopologySpec.AllowLinkFaults"/> for every spec. Default: no.</summary>
+    /// <summary>Turns on <see cref="TopologySpec.AllowLinkFaults"/> for every spec. Default: false.</summary>
     public bool AllowLinkFaults { get; set; }
 
     /// <summary>Whether the links read the traffic, for sweeps. It needs <see cref="AllowLinkFaults"/>.</summary>
     internal bool ObservesConnections { get; set; }
 
     /// <summary>
-    /// Whether the data directory of each server process is on a disk of its own, which a test can fill. The disk is a tmpfs, so the data
-    /// takes memory. Where that is not possible the servers start as usual, and tests that fill a disk are skipped. Default: no.
+    /// Whether the data directory of each server process is on a separate disk that a test can fill. The disk is a tmpfs, so the data
+    /// occupies memory. Where this is not supported, the servers start as usual and tests that fill a disk are skipped. Default: false.
     /// </summary>
     public bool AllowDiskFaults { get; set; }
 
-    /// <summary>Time between two measurements of memory and processors, for failure bundles, metrics and alerts. Default: 1 s.</summary>
+    /// <summary>The time between two measurements of memory and CPUs, for failure bundles, metrics and alerts. Default: 1 s.</summary>
     public TimeSpan MeasurementInterval { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Memory in bytes that each server may use; an alert is raised when it is nearly reached. A container with a limit of its own keeps that.
+    /// Memory in bytes that each server may use; an alert is raised when it is nearly reached. A container's own limit takes precedence.
     /// Default: no limit.
     /// </summary>
     public long? MaxMemory { get; set; }
 
-    /// <summary>Number of processors that each server may keep busy; like <see cref="MaxMemory"/>. Default: no limit.</summary>
+    /// <summary>The number of CPUs that each server may keep busy; like <see cref="MaxMemory"/>. Default: no limit.</summary>
     public double? MaxProcessors { get; set; }
 
     /// <summary>Whether every value is valid.</summary>
@@ -114,10 +119,10 @@ public sealed class LifecycleOptions
     };
 }
 
-/// <summary>A program that runs a server.</summary>
+/// <summary>A tool under which a server runs.</summary>
 public enum ServerWrapper
 {
-    /// <summary>The server runs by itself.</summary>
+    /// <summary>The server runs without a wrapper.</summary>
     None,
 
     /// <summary>valgrind's memcheck, see <see cref="LaunchWrapper.Valgrind"/>.</summary>

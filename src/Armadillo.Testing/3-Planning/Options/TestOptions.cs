@@ -2,18 +2,22 @@ using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing;
 
-/// <summary>What a fixture does for each test. Change it in the fixture's <c>ConfigureServices</c>, or by configuration.</summary>
+/// <summary>
+/// Options for what a fixture does for each test. Set them in the fixture's <c>ConfigureServices</c> method or in the configuration.
+/// </summary>
 public sealed class TestOptions
 {
     /// <summary>When the log lines that instances wrote during a test are added to its output. Default: when it failed.</summary>
     public LogSliceMode LogSlices { get; set; } = LogSliceMode.OnFailure;
 
-    /// <summary>Maximum number of characters of logs in the output of one test, 1000 to 10 000 000; important lines come first. Default: 64 000.</summary>
+    /// <summary>
+    /// The maximum number of characters of logs in the output of one test, 1000 to 10 000 000; important lines come first. Default: 64 000.
+    /// </summary>
     public int MaxLogCharacters { get; set; } = 64_000;
 
     /// <summary>
-    /// Whether a failed test gets a failure bundle: one zip file with a page that shows servers, events and logs on one timeline. Its path is in the output
-    /// of the test. Default: yes.
+    /// Whether a failed test gets a failure bundle: one zip file with a page that shows servers, events and logs on one timeline. Its path
+    /// is in the output of the test. Default: true.
     /// </summary>
     public bool FailureBundles { get; set; } = true;
 
@@ -22,35 +26,39 @@ public sealed class TestOptions
     /// </summary>
     public LivePageMode LivePage { get; set; }
 
-    /// <summary>Directory of the failure bundles; the last 50 are kept. Default: <c>TestFailures</c> beside the test assembly.</summary>
+    /// <summary>
+    /// The directory of the failure bundles; the last 50 are kept. Default: <c>TestFailures</c> next to the test assembly.
+    /// </summary>
     public string? BundleDirectory { get; set; }
 
     /// <summary>What happens when a test leaves something behind that it created without this library's handles. Default: the test fails.</summary>
     public LeftoverMode Leftovers { get; set; } = LeftoverMode.Fail;
 
     /// <summary>
-    /// Whether each server is compared with its baseline after every reset, by the server's own dump tool. A difference fails the test.
-    /// Costs one dump for each test. Default: no.
+    /// Whether each server is dumped after every reset and compared with its baseline. A difference fails the test. Default: false.
     /// </summary>
     public bool VerifyReset { get; set; }
 
     /// <summary>
-    /// Whether failure bundles also contain core files and recorded network traffic, up to 1 GB. Both hold secrets. Default: no.
+    /// Whether failure bundles also contain core files and recorded network traffic, up to 1 GB. Both hold secrets. Default: false.
     /// </summary>
     public bool FullBundles { get; set; }
 
-    /// <summary>Whether a test fails when an alert is raised while it runs: an instance that is unhealthy, does not stop or reaches a limit. Default: no.</summary>
+    /// <summary>
+    /// Whether a test fails when an alert is raised while it runs: an instance that is unhealthy, does not stop or reaches a limit.
+    /// Default: false.
+    /// </summary>
     public bool FailOnAlerts { get; set; }
 
     /// <summary>
-    /// Whether a test that has its topology to itself begins only when the servers have nothing left to do of their own, for example when a cluster moves no
-    /// shard and all copies are in sync. Default: no.
+    /// Whether a test with exclusive access waits until the servers have finished their background work, for example until a cluster moves
+    /// no shard and all replicas are in sync. Default: false.
     /// </summary>
     public bool WaitUntilQuiet { get; set; }
 
     /// <summary>
-    /// How long servers wait for the next run of the same tests after this one has ended. They are fresh: started while this run uses its own. The next run begins with
-    /// them at once, unless its spec, programs or environment have changed. Not used in CI. Default: they do not wait.
+    /// How long fresh servers are kept running for reuse by the next run of the same tests, at most one day. The next run uses them unless
+    /// its spec, executables or environment have changed. Server reuse is off in CI. By default, no servers are kept.
     /// </summary>
     public TimeSpan? KeepWarm { get; set; }
 
@@ -60,55 +68,61 @@ public sealed class TestOptions
     /// <summary>What happens to the tests after a crash. Default: they fail at once with the cause in one line.</summary>
     public CrashBehavior AfterCrash { get; set; } = CrashBehavior.FailFast;
 
-    /// <summary>Which tests share a topology. Default: the tests of one fixture.</summary>
+    /// <summary>
+    /// Which tests share a topology. Default: the tests of one fixture, unless its kit shares servers between equal specs.
+    /// </summary>
     public TopologySharing Sharing { get; set; } = TopologySharing.Fixture;
 
     /// <summary>
-    /// How many more descriptors a server may have after a test than before it, 0 or more. With more than that the test fails: the server has
-    /// probably leaked files or connections. Default: no limit.
+    /// The maximum growth in a server's file descriptors during a test, 0 or more. A test that exceeds the limit fails, because the server
+    /// has probably leaked files or connections. Default: no limit.
     /// </summary>
     public int? MaxNewDescriptors { get; set; }
 
-    /// <summary>How many more TCP sockets a server may have after a test than before it, 0 or more. Default: no limit.</summary>
+    /// <summary>The maximum growth in a server's TCP sockets during a test, 0 or more. Default: no limit.</summary>
     public int? MaxNewSockets { get; set; }
 
     /// <summary>
-    /// How much more memory in bytes, without that of files, a server may use after a test than before it, 0 or more. Default: no limit. Servers keep some
-    /// memory for later, so choose it well above what one test needs.
+    /// The maximum growth in a server's memory during a test, in bytes and excluding file-backed memory. Servers retain some memory, so
+    /// choose a value well above what one test needs. Default: no limit.
     /// </summary>
     public long? MaxNewMemory { get; set; }
 
-    /// <summary>How many more threads a server may have after a test than before it, 0 or more. Default: no limit.</summary>
+    /// <summary>The maximum growth in a server's threads during a test, 0 or more. Default: no limit.</summary>
     public int? MaxNewThreads { get; set; }
 
     /// <summary>
-    /// How many more descriptors a server may have after any later test of a class than after the first one, 0 or more. The test that exceeds
-    /// it fails. The first test is not counted, because it lets the server fill its caches and pools. Default: no limit.
+    /// The maximum growth in a server's file descriptors since the end of a class's first test, 0 or more. The test that exceeds the limit
+    /// fails. The first test is not counted, because it fills the server's caches and pools. Default: no limit.
     /// </summary>
     public int? MaxNewDescriptorsPerClass { get; set; }
 
     /// <summary>The same as <see cref="MaxNewDescriptorsPerClass"/> for TCP sockets. Default: no limit.</summary>
     public int? MaxNewSocketsPerClass { get; set; }
 
-    /// <summary>The same as <see cref="MaxNewDescriptorsPerClass"/> for memory in bytes, without that of files. Default: no limit.</summary>
+    /// <summary>
+    /// The same as <see cref="MaxNewDescriptorsPerClass"/> for memory in bytes, excluding file-backed memory. Default: no limit.
+    /// </summary>
     public long? MaxNewMemoryPerClass { get; set; }
 
     /// <summary>The same as <see cref="MaxNewDescriptorsPerClass"/> for threads. Default: no limit.</summary>
     public int? MaxNewThreadsPerClass { get; set; }
 
     /// <summary>
-    /// How long servers and applications must do nothing to count as idle, 50 ms to 1 min. Set it above the polling interval of an
+    /// How long servers and applications must be inactive to count as idle, 50 ms to 1 min. Set it above the polling interval of an
     /// application whose polls find work. Default: 300 ms.
     /// </summary>
     public TimeSpan QuietPeriod { get; set; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
-    /// Limit for a wait for an idle system. After it, a test's wait fails, and the baseline is captured with a warning. Default: 15 s;
-    /// multiplied by the option TimeoutMultiplier.
+    /// The time limit for a wait for an idle system. After it, a test's wait fails, and the baseline is captured with a warning. Default:
+    /// 15 s; multiplied by the option TimeoutMultiplier.
     /// </summary>
     public TimeSpan IdleTimeout { get; set; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Limit for the cleanup of a topology after a test. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    /// <summary>
+    /// The time limit for the cleanup of a topology after a test. Default: 60 s; multiplied by the option TimeoutMultiplier.
+    /// </summary>
     public TimeSpan CleanupTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
@@ -124,7 +138,7 @@ public enum LogSliceMode
     /// <summary>When the test failed.</summary>
     OnFailure,
 
-    /// <summary>Also when it passed.</summary>
+    /// <summary>After every test, even one that passed.</summary>
     Always,
 
     /// <summary>Never.</summary>
@@ -162,10 +176,10 @@ public enum LeftoverMode
 /// <summary>What happens to the tests after a crash.</summary>
 public enum CrashBehavior
 {
-    /// <summary>They fail at once with the cause in one line.</summary>
+    /// <summary>The following tests fail immediately with the cause.</summary>
     FailFast,
 
-    /// <summary>A fresh topology, started before the next test. The crashed one is stopped and its directory kept.</summary>
+    /// <summary>A fresh topology is started before the next test. The crashed one is stopped, and its directory is kept.</summary>
     FreshTopology,
 }
 
@@ -179,8 +193,8 @@ public enum TopologySharing
     Test,
 
     /// <summary>
-    /// The tests of all fixtures of the assembly with an equal spec and the same <c>ConfigureServices</c>, whose class has the same texts and numbers in its fields. A topology that had a
-    /// crash or failed its cleanup is not used again. Needs the test framework's assembly attribute.
+    /// The tests of all fixtures in the assembly that have equal specs, options and services. A topology is not used again after a crash or
+    /// a failed cleanup. This requires the test framework's assembly attribute.
     /// </summary>
     EqualSpecs,
 }

@@ -7,7 +7,7 @@ using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
 
-/// <summary>Everything decided for an instance before its launch: ports, directories, program, command line, environment.</summary>
+/// <summary>Everything decided for an instance before its launch: ports, directories, executable, command line, environment.</summary>
 public sealed record InstancePlan
 {
     /// <summary>The spec.</summary>
@@ -16,7 +16,10 @@ public sealed record InstancePlan
     /// <summary>Ports and directories.</summary>
     public required InstanceAllocation Allocation { get; init; }
 
-    /// <summary>Full path of the program. In a container: its name in the image, empty for the entry point. Empty for a server that already runs.</summary>
+    /// <summary>
+    /// The full path of the executable. In a container: its name in the image, empty for the entry point. Empty for a server that already
+    /// runs.
+    /// </summary>
     public required string Program { get; init; }
 
     /// <summary>Arguments, not quoted.</summary>
@@ -25,13 +28,16 @@ public sealed record InstancePlan
     /// <summary>The whole environment of the process. In a container: what is added to the variables of the image.</summary>
     public required IReadOnlyDictionary<string, string> Environment { get; init; }
 
-    /// <summary>What it offers to tests: <c>host</c>, <c>port</c>, <c>address</c>, <c>url</c>, and what its kit adds, for example a <c>connectionString</c>.</summary>
+    /// <summary>
+    /// The connection values for tests: <c>host</c>, <c>port</c>, <c>address</c>, <c>url</c>, and those that the kit adds, such as
+    /// <c>connectionString</c>.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Access { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The values of <see cref="Access"/> for the work of kits, which link faults must not disturb.</summary>
     public IReadOnlyDictionary<string, string> DirectAccess { get => Upstream?.Values ?? field ?? Access; init; }
 
-    /// <summary>The result of <see cref="InstanceSpec.AcquireLease"/>; <see langword="null"/> without one.</summary>
+    /// <summary>The result of <see cref="InstanceSpec.AcquireLease"/>, or <see langword="null"/> without one.</summary>
     public IServerLease? Lease => HeldLease?.Lease;
 
     internal HeldLease? HeldLease { get; init; }
@@ -45,17 +51,22 @@ public sealed record InstancePlan
     /// <summary>The container that it runs in; <see langword="null"/> for a process.</summary>
     internal ContainerLaunch? Container { get; init; }
 
-    /// <summary>Where it will listen; <see langword="null"/> without ports.</summary>
+    /// <summary>The address on which the instance will listen, or <see langword="null"/> without ports.</summary>
     public Uri? Endpoint => Upstream?.Endpoint ?? CreateEndpoint(static allocation => allocation.Port);
 
-    /// <summary>Where other instances reach it; the same as <see cref="Endpoint"/> without link faults, <see langword="null"/> without ports.</summary>
+    /// <summary>
+    /// The address at which other instances reach the instance; the same as <see cref="Endpoint"/> without link faults,
+    /// <see langword="null"/> without ports.
+    /// </summary>
     public Uri? PeerEndpoint => Upstream?.GetEndpoint(Allocation.PeerPort) ?? CreateEndpoint(static allocation => allocation.PeerPort);
 
-    /// <summary>Where tests reach it; the same as <see cref="Endpoint"/> without link faults, null without ports.</summary>
+    /// <summary>
+    /// The address at which tests reach the instance; the same as <see cref="Endpoint"/> without link faults, null without ports.
+    /// </summary>
     public Uri? ClientEndpoint => Upstream?.GetEndpoint(Allocation.ClientPort)
         ?? CreateEndpoint(static allocation => allocation.ClientPort);
 
-    /// <summary>Where the process runs.</summary>
+    /// <summary>The working directory of the process.</summary>
     public string WorkingDirectory => Spec.WorkingDirectory ?? Allocation.Directories.Root;
 
     /// <summary>File for standard output.</summary>

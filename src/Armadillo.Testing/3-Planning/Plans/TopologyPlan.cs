@@ -6,8 +6,8 @@ using Armadillo.Testing.Secrets;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// A topology with everything decided and no process started: ports leased, directories made, command lines built. It can be
-/// printed and tested. Dispose it to release its ports and its directory.
+/// A topology whose ports are leased, directories created and command lines built, but whose processes have not started. Dispose the plan
+/// to release its ports and its directory.
 /// </summary>
 public sealed class TopologyPlan : IDisposable
 {

@@ -1,18 +1,18 @@
 namespace Armadillo.Testing;
 
-/// <summary>State that a dependency must have reached.</summary>
+/// <summary>The state that a dependency must have reached.</summary>
 public enum DependencyCondition
 {
-    /// <summary>Its process was launched.</summary>
+    /// <summary>The dependency's process was launched.</summary>
     Launched,
 
-    /// <summary>It is ready.</summary>
+    /// <summary>The dependency is ready.</summary>
     Ready,
 
     /// <summary>The last health check succeeded.</summary>
     Healthy,
 
-    /// <summary>It has exited with code 0: for programs that prepare something and exit.</summary>
+    /// <summary>The dependency has exited with code 0. Use this for a job that prepares something and exits.</summary>
     Completed,
 }
 
@@ -42,10 +42,10 @@ public sealed record Dependency
     /// <summary>What kind of thing is named.</summary>
     internal DependencyKind Kind { get; }
 
-    /// <summary>Name of the instance, role or gate.</summary>
+    /// <summary>The name of the instance, role or gate.</summary>
     public string Name { get; }
 
-    /// <summary>State that it must have reached.</summary>
+    /// <summary>The state that the dependency must have reached.</summary>
     public DependencyCondition Condition { get; }
 
     /// <summary>Waits for one instance. Default: until it is ready.</summary>

@@ -1,27 +1,29 @@
 namespace Armadillo.Testing;
 
-/// <summary>How the health of an instance is monitored. Checks pause while it is suspended or does not run.</summary>
+/// <summary>Describes how the health of an instance is monitored. Checks pause while the instance is suspended or not running.</summary>
 public sealed record HealthSpec
 {
-    /// <summary>Nothing is monitored but the process.</summary>
+    /// <summary>Disables health checks. Only the exit of the process is monitored.</summary>
     public static HealthSpec None { get; } = new() { Condition = Condition.Launched };
 
-    /// <summary>What must hold.</summary>
+    /// <summary>The condition that a healthy instance meets.</summary>
     public required Condition Condition { get; init; }
 
-    /// <summary>Time between two checks. Default: 5 s.</summary>
+    /// <summary>The time between two checks. Default: 5 s.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Timeout of one check. Default: 3 s; multiplied by the option TimeoutMultiplier.</summary>
+    /// <summary>The timeout of one check. Default: 3 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Number of consecutive failures that make an instance unhealthy, at least 1. Default: 3.</summary>
+    /// <summary>The number of consecutive failures that make an instance unhealthy, at least 1. Default: 3.</summary>
     public int Retries { get; init; } = 3;
 
-    /// <summary>Time after readiness in which failures do not count until the first success. Default: none.</summary>
+    /// <summary>The time after readiness in which failures do not count until the first success. Default: none.</summary>
     public TimeSpan StartPeriod { get; init; }
 
-    /// <summary>Whether an unhealthy instance is killed and started again, within its <see cref="InstanceSpec.Restart"/> policy. Default: no.</summary>
+    /// <summary>
+    /// Whether an unhealthy instance is killed and started again, within its <see cref="InstanceSpec.Restart"/> policy. Default: false.
+    /// </summary>
     public bool RestartWhenUnhealthy { get; init; }
 
     /// <summary>Whether it follows from the readiness condition. The first check then comes after the first interval.</summary>
@@ -31,19 +33,19 @@ public sealed record HealthSpec
     internal static HealthSpec CreateDefault(InstanceSpec instance) => new() { Condition = instance.Readiness.HealthPart ?? Condition.Launched, IsDefault = true };
 }
 
-/// <summary>Number of restarts, with growing pauses.</summary>
+/// <summary>A limit on restarts, with increasing delays between them.</summary>
 public sealed record RestartPolicy
 {
     /// <summary>Never restarts.</summary>
     public static RestartPolicy Never { get; } = new() { Limit = 0 };
 
-    /// <summary>Maximum number of restarts, 0 or more. Default: 3.</summary>
+    /// <summary>The maximum number of restarts, 0 or more. Default: 3.</summary>
     public int Limit { get; init; } = 3;
 
-    /// <summary>Pause before the first restart. Default: 200 ms. Doubles each time.</summary>
+    /// <summary>The pause before the first restart. Default: 200 ms. Doubles each time.</summary>
     public TimeSpan FirstDelay { get; init; } = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Longest pause. Default: 10 s.</summary>
+    /// <summary>The longest pause. Default: 10 s.</summary>
     public TimeSpan MaxDelay { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>

@@ -1,8 +1,8 @@
 namespace Armadillo.Testing.Specs;
 
 /// <summary>
-/// What a kit has created or reserved for one topology on a server that others run, such as a database and its user. Disposing it removes
-/// all of that, and nothing else. See <see cref="InstanceSpec.AcquireLease"/>.
+/// What a kit has created or reserved for one topology on an existing server, such as a database and its user. Disposing it removes all of
+/// that, and nothing else. See <see cref="InstanceSpec.AcquireLease"/>.
 /// </summary>
 public interface IServerLease : IAsyncDisposable
 {

@@ -3,10 +3,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing;
 
-/// <summary>Description of a topology of one server family, for example <c>ClusterSpec</c>.</summary>
+/// <summary>The description of a topology of one server family, for example <c>ClusterSpec</c>.</summary>
 public interface ITopologySpec
 {
-    /// <summary>Converts it to the general spec of a topology.</summary>
+    /// <summary>Converts this spec to a general topology spec.</summary>
     /// <exception cref="SpecException">A value is invalid; all problems are named.</exception>
     TopologySpec ToTopologySpec();
 
@@ -16,7 +16,8 @@ public interface ITopologySpec
     }
 
     /// <summary>
-    /// Whether fixtures with equal specs share one server unless the option <see cref="TestOptions.Sharing"/> says otherwise, because each test gets a part of its own. Default: no.
+    /// Whether fixtures with equal specs share one server because each test gets an isolated resource. The option
+    /// <see cref="TestOptions.Sharing"/> overrides this. Default: false.
     /// </summary>
     static virtual bool SharesEqualServers => false;
 

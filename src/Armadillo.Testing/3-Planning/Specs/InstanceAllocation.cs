@@ -5,37 +5,37 @@ namespace Armadillo.Testing;
 /// <summary>The ports and directories of an instance, from which command lines are built.</summary>
 public sealed record InstanceAllocation
 {
-    /// <summary>Name of the instance.</summary>
+    /// <summary>The name of the instance.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Role of the instance.</summary>
+    /// <summary>The role of the instance.</summary>
     public required string Role { get; init; }
 
-    /// <summary>Its directories; they exist.</summary>
+    /// <summary>The instance's directories, which already exist.</summary>
     public required InstanceDirectories Directories { get; init; }
 
-    /// <summary>Its leased ports by name, in the order of the spec.</summary>
+    /// <summary>The instance's leased ports by name, in the order of the spec.</summary>
     public required IReadOnlyList<KeyValuePair<string, int>> Ports { get; init; }
 
     /// <summary>
-    /// The ports through which other instances reach it, in the same order under the same names. Default: <see cref="Ports"/>. With
-    /// <see cref="TopologySpec.AllowLinkFaults"/> they are separate ports, which the test host forwards to <see cref="Ports"/>.
+    /// The ports through which other instances reach the instance, in the same order under the same names. Default: <see cref="Ports"/>.
+    /// With <see cref="TopologySpec.AllowLinkFaults"/> they are separate ports, which the test host forwards to <see cref="Ports"/>.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, int>> PeerPorts { get => field ?? Ports; init; }
 
     /// <summary>
-    /// The ports through which tests reach it, in the same order under the same names. Default: <see cref="Ports"/>. With
+    /// The ports through which tests reach the instance, in the same order under the same names. Default: <see cref="Ports"/>. With
     /// <see cref="TopologySpec.AllowLinkFaults"/> they are separate ports, which the test host forwards to <see cref="Ports"/>.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, int>> ClientPorts { get => field ?? Ports; init; }
 
     /// <summary>
-    /// The address that it should listen on: that of <see cref="TopologySpec.ListenAddress"/>, or all interfaces for a container that is not on the host's
-    /// network.
+    /// The address on which the instance should listen: <see cref="TopologySpec.ListenAddress"/>, or all interfaces for a container that is
+    /// not on the host's network.
     /// </summary>
     public string ListenAddress { get; init; } = "127.0.0.1";
 
-    /// <summary>The address at which tests and other instances reach it.</summary>
+    /// <summary>The address at which tests and other instances reach the instance.</summary>
     public string Address => ListenAddress switch
     {
         "0.0.0.0" => "127.0.0.1",
@@ -44,14 +44,14 @@ public sealed record InstanceAllocation
     };
 
     /// <summary>
-    /// The address that it gives to clients on other machines: <see cref="Address"/>, or that of this machine in its network when
-    /// <see cref="TopologySpec.ListenAddress"/> stands for all interfaces.
+    /// The address that the instance advertises to clients on other machines. This is <see cref="Address"/>, or the network address of this
+    /// machine if <see cref="TopologySpec.ListenAddress"/> means all interfaces.
     /// </summary>
     public string AdvertisedAddress { get => field ?? Address; init; }
 
     /// <summary>
-    /// What it offers to other instances: <c>host</c>, <c>port</c>, <c>address</c>, <c>url</c>, and what its kit adds. Empty until the instance is planned, which
-    /// happens after those that it depends on.
+    /// The connection values for other instances: <c>host</c>, <c>port</c>, <c>address</c>, <c>url</c>, and those that the kit adds. They
+    /// are empty until the instance is planned, which happens after its dependencies.
     /// </summary>
     public IReadOnlyDictionary<string, string> Access { get; init; } = new Dictionary<string, string>();
 
@@ -74,28 +74,34 @@ public sealed record InstanceAllocation
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string? ImageId { get; internal init; }
 
-    /// <summary>Its first port, where it listens.</summary>
-    /// <exception cref="InvalidOperationException">It has no port.</exception>
+    /// <summary>The first port on which the instance listens.</summary>
+    /// <exception cref="InvalidOperationException">The instance has no port.</exception>
     public int Port => GetFirstPort(Ports);
 
-    /// <summary>The first port through which other instances reach it; the same as <see cref="Port"/> without link faults.</summary>
-    /// <exception cref="InvalidOperationException">It has no port.</exception>
+    /// <summary>
+    /// The first port through which other instances reach the instance; the same as <see cref="Port"/> without link faults.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The instance has no port.</exception>
     public int PeerPort => GetFirstPort(PeerPorts);
 
-    /// <summary>The first port through which tests reach it; the same as <see cref="Port"/> without link faults.</summary>
-    /// <exception cref="InvalidOperationException">It has no port.</exception>
+    /// <summary>The first port through which tests reach the instance; the same as <see cref="Port"/> without link faults.</summary>
+    /// <exception cref="InvalidOperationException">The instance has no port.</exception>
     public int ClientPort => GetFirstPort(ClientPorts);
 
-    /// <summary>A port by its name, where it listens.</summary>
-    /// <exception cref="InvalidOperationException">No such port.</exception>
+    /// <summary>Returns the port with the given name on which the instance listens.</summary>
+    /// <exception cref="InvalidOperationException">The instance has no port with this name.</exception>
     public int GetPort(string name) => GetNamedPort(Ports, name);
 
-    /// <summary>The port with this name through which other instances reach it; the same as <see cref="GetPort"/> without link faults.</summary>
-    /// <exception cref="InvalidOperationException">No such port.</exception>
+    /// <summary>
+    /// Returns the named port through which other instances reach this one. Without link faults, it equals <see cref="GetPort"/>.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The instance has no port with this name.</exception>
     public int GetPeerPort(string name) => GetNamedPort(PeerPorts, name);
 
-    /// <summary>The port with this name through which tests reach it; the same as <see cref="GetPort"/> without link faults.</summary>
-    /// <exception cref="InvalidOperationException">No such port.</exception>
+    /// <summary>
+    /// Returns the named port through which tests reach the instance. Without link faults, it equals <see cref="GetPort"/>.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The instance has no port with this name.</exception>
     public int GetClientPort(string name) => GetNamedPort(ClientPorts, name);
 
     /// <summary>
@@ -120,7 +126,7 @@ public sealed record InstanceAllocation
 /// <summary>Everything from which the command line and environment of an instance are built.</summary>
 /// <param name="Self">The instance whose command line is built.</param>
 /// <param name="Instances">All instances, itself included, in the order of the spec.</param>
-/// <param name="Directory">Directory of the topology.</param>
+/// <param name="Directory">The directory of the topology.</param>
 public sealed record PlanContext(InstanceAllocation Self, IReadOnlyList<InstanceAllocation> Instances, string Directory)
 {
     /// <summary>What the program answered to <see cref="InstanceSpec.Questions"/>, in their order.</summary>
@@ -130,7 +136,10 @@ public sealed record PlanContext(InstanceAllocation Self, IReadOnlyList<Instance
     /// <summary>What the topology was combined from. Default: nothing.</summary>
     internal IReadOnlyList<TopologySpec> Parts { get; init; } = [];
 
-    /// <summary>The instances of a role, in the order of the spec. In a <see cref="SystemSpec"/>: only those from the same spec of a kit.</summary>
+    /// <summary>
+    /// Returns the instances of a role, in the order of the spec. In a <see cref="SystemSpec"/>, only instances from the same kit spec are
+    /// returned.
+    /// </summary>
     public IEnumerable<InstanceAllocation> GetInstancesByRole(string role)
     {
         // An instance that is added to the running topology is in no part.

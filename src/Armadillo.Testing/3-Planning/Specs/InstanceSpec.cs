@@ -5,22 +5,22 @@ using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
 
-/// <summary>Immutable description of one server process.</summary>
+/// <summary>An immutable description of one server process.</summary>
 public sealed record InstanceSpec
 {
     /// <summary>Windows translates its text, but many runtimes add the number.</summary>
     private static readonly string[] _portConflictTexts =
         ["address already in use", "only one usage of each socket address", "WSAEADDRINUSE", "error 10048", "Exception (10048)"];
 
-    /// <summary>Name, unique in the topology, for example <c>dbserver-1</c>.</summary>
+    /// <summary>The name, unique in the topology, for example <c>dbserver-1</c>.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Role, shared by instances of a kind, for example <c>dbserver</c>.</summary>
+    /// <summary>The role, shared by instances of a kind, for example <c>dbserver</c>.</summary>
     public required string Role { get; init; }
 
     /// <summary>
-    /// The program: a path, or a bare name that is looked up on PATH when the plan is made. With <see cref="Container"/> it is looked up in the
-    /// image, and an empty one means the image's entry point.
+    /// The executable: a path, or a bare name that is looked up on PATH when the plan is made. With <see cref="Container"/> it is looked up
+    /// in the image, and an empty one means the image's entry point.
     /// </summary>
     public required string Program { get; init; }
 
@@ -31,18 +31,19 @@ public sealed record InstanceSpec
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Func<IReadOnlyList<ProgramAnswer>, IReadOnlyList<ProgramQuestion>> Questions { get; init; } = static _ => [];
 
-    /// <summary>Runs the program in a container. Default: it is a process of this machine.</summary>
+    /// <summary>Runs the executable in a container. Default: it is a process of this machine.</summary>
     public ContainerSpec? Container { get; init; }
 
     /// <summary>The arguments, as a function of the plan. Default: none.</summary>
     public Func<PlanContext, IEnumerable<string>> Arguments { get; init; } = static _ => [];
 
-    /// <summary>Variables added to the environment, or replaced in it. Default: none.</summary>
+    /// <summary>Environment variables to add or replace. Default: none.</summary>
     public Func<PlanContext, IEnumerable<KeyValuePair<string, string>>> Environment { get; init; } = static _ => [];
 
     /// <summary>
-    /// What it offers besides <c>host</c>, <c>port</c>, <c>address</c> and <c>url</c>, for example a <c>connectionString</c>: to other servers as
-    /// <c>{NAME:connectionString}</c>, to tests as <see cref="Instance.Access"/>. Called after <see cref="Prepare"/>. Default: nothing.
+    /// The connection values in addition to <c>host</c>, <c>port</c>, <c>address</c> and <c>url</c>, such as a <c>connectionString</c>.
+    /// Other servers get them as <c>{NAME:connectionString}</c>, and tests from <see cref="Instance.Access"/>. Called after
+    /// <see cref="Prepare"/>. Default: none.
     /// </summary>
     public Func<PlanContext, IEnumerable<KeyValuePair<string, string>>> Access { get; init; } = static _ => [];
 
@@ -59,16 +60,24 @@ public sealed record InstanceSpec
     /// </summary>
     internal IReadOnlyList<string> Peers { get; init; } = [];
 
-    /// <summary>Whether the process gets the variables of the test host too. Default: yes, but never in a container. TMPDIR always points to the instance's own directory.</summary>
+    /// <summary>
+    /// Whether the process gets the environment variables of the test host too. Default: true, but never in a container. TMPDIR always
+    /// points to the instance's own directory.
+    /// </summary>
     public bool InheritEnvironment { get; init; } = true;
 
-    /// <summary>Variables of the test host that are not passed on, for example sanitizer settings meant for others. Default: none.</summary>
+    /// <summary>
+    /// Environment variables of the test host that are not passed on, for example sanitizer settings meant for others. Default: none.
+    /// </summary>
     public IReadOnlyList<string> WithheldVariables { get; init; } = [];
 
     /// <summary>The ports. Default: one, named <c>main</c>.</summary>
     public IReadOnlyList<PortSpec> Ports { get; init; } = [PortSpec.Main];
 
-    /// <summary>Scheme of <see cref="Instance.Endpoint"/>. Default: <c>http</c> when the readiness condition is an HTTP request, else <c>tcp</c>.</summary>
+    /// <summary>
+    /// The scheme of <see cref="Instance.Endpoint"/>. Default: <c>http</c> when the readiness condition is an HTTP request, else
+    /// <c>tcp</c>.
+    /// </summary>
     public string? Scheme { get; init; }
 
     /// <summary>Creates the protocol of its first port, which sweeps read. Called once per instance. Default: HTTP/1.1.</summary>
@@ -77,19 +86,19 @@ public sealed record InstanceSpec
     /// <summary>Dependencies that must be ready before the launch. Default: none.</summary>
     public IReadOnlyList<Dependency> DependsOn { get; init; } = [];
 
-    /// <summary>Condition that completes the start. Default: the process is launched.</summary>
+    /// <summary>The condition that completes the start. Default: the process is launched.</summary>
     public Condition Readiness { get; init; } = Condition.Launched;
 
     /// <summary>
-    /// Condition that holds while this instance is the leader or primary among those of its role; see
-    /// <see cref="Topology.WaitForLeaderAsync"/>. It must ask for the present state, which a log line does not. Link faults do not affect
-    /// it. When a test leaves the role with another leader, with none or with several, the next test gets a fresh topology. Default: none.
+    /// A condition that holds while this instance is the leader or primary of its role; see <see cref="Topology.WaitForLeaderAsync"/>. It
+    /// must query the current state, so a log line is not suitable. Link faults do not affect it. If a test leaves the role with a
+    /// different leader, none or several, the next test gets a fresh topology. Default: none.
     /// </summary>
     public Condition? Leader { get; init; }
 
     /// <summary>
-    /// Whether the next test may find another leader than this one has found, because the members are equal and elect one, as in Raft.
-    /// Needs <see cref="Leader"/>. Default: no.
+    /// Whether a test may leave a different leader for the next test, because the members are equal and elect one, as in Raft. Requires
+    /// <see cref="Leader"/>. Default: false.
     /// </summary>
     public bool LeaderMayChange { get; init; }
 
@@ -109,28 +118,28 @@ public sealed record InstanceSpec
     /// <summary>Whether the core takes care of the leader of its role.</summary>
     internal bool HasManagedLeader => Leader is not null && !IsLeaderManagedByKit;
 
-    /// <summary>Limit for the time from launch to readiness. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    /// <summary>The time limit from launch to readiness. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Number of retries of a failed start. Default: none.</summary>
+    /// <summary>The number of retries of a failed start. Default: none.</summary>
     public RestartPolicy StartRetries { get; init; } = RestartPolicy.Never;
 
     /// <summary>
-    /// How its health is monitored. Default: every 5 s by the HTTP requests of <see cref="Readiness"/>, if it has some, and by whether its process is
-    /// suspended. <see cref="HealthSpec.None"/> turns that off.
+    /// How the instance's health is monitored. By default, the HTTP requests of <see cref="Readiness"/> are repeated every 5 s, and a
+    /// suspended process is unhealthy. <see cref="HealthSpec.None"/> disables the checks.
     /// </summary>
     public HealthSpec? Health { get; init; }
 
     /// <summary>
-    /// Number of automatic restarts after crashes. Such a crash is recorded, but cancels no waits until the limit is reached.
-    /// Default: never.
+    /// The number of automatic restarts after crashes. Such a crash is recorded, but cancels no waits until the limit is reached. Default:
+    /// never.
     /// </summary>
     public RestartPolicy Restart { get; init; } = RestartPolicy.Never;
 
     /// <summary>
-    /// Log files that the program writes itself, for example <c>{data}/error.log</c>. Their lines are added to its standard error, also after the
-    /// program has rotated them. Relative to the working directory, with the placeholders of <see cref="ServerSpec"/>; the name of a file may contain
-    /// <c>*</c>. Default: none.
+    /// Log files that the executable writes itself, for example <c>{data}/error.log</c>. Their lines are added to its standard error, also
+    /// after the executable has rotated them. Relative to the working directory, with the placeholders of <see cref="ServerSpec"/>; the
+    /// name of a file may contain <c>*</c>. Default: none.
     /// </summary>
     public IReadOnlyList<string> LogFiles { get; init; } = [];
 
@@ -147,26 +156,26 @@ public sealed record InstanceSpec
     public IReadOnlyList<DiagnosticCommand> Diagnostics { get; init; } = [];
 
     /// <summary>
-    /// Whether it is restarted after each test that has the topology to itself, for an application that keeps state in memory.
-    /// Default: no.
+    /// Whether the instance is restarted after each test with exclusive access. Use this for an application that keeps state in memory.
+    /// Default: false.
     /// </summary>
     public bool RestartAfterEachTest { get; init; }
 
     /// <summary>
-    /// Whether it is stopped after each test that has the topology to itself, and started with the data directory of the baseline. The
-    /// instances that depend on it are restarted, too. Servers that a kit resets do not need it. Default: no.
+    /// Whether the instance is restarted with the baseline's data directory after each test with exclusive access. Instances that depend on
+    /// it are restarted too. A server that a kit resets does not need this. Default: false.
     /// </summary>
     public bool ResetDataDirectory { get; init; }
 
     /// <summary>
-    /// Returns the server's data to its initial state after each test that has the topology to itself, for example with a request. It may
-    /// be called more than once in a row. Servers that a kit resets do not need it. Default: none.
+    /// Returns the server's data to its initial state after each test with exclusive access, for example with a request. The callback may
+    /// be called several times in a row. A server that a kit resets does not need this. Default: none.
     /// </summary>
     public Func<IInstanceInfo, CancellationToken, Task>? Reset { get; init; }
 
     /// <summary>
-    /// Whether its process runs without the rights of an administrator on Windows, for a server that refuses an elevated user. Processes
-    /// on other systems and containers keep their user. Default: no.
+    /// Whether its process runs without the rights of an administrator on Windows, for a server that refuses an elevated user. Processes on
+    /// other systems and containers keep their user. Default: false.
     /// </summary>
     public bool DropAdministratorRights { get; init; }
 
@@ -195,10 +204,10 @@ public sealed record InstanceSpec
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Func<PlanContext, CancellationToken, Task<IServerLease>>? AcquireLease { get; init; }
 
-    /// <summary>How it is stopped.</summary>
+    /// <summary>How the instance is stopped.</summary>
     public StopSpec Stop { get; init; } = new();
 
-    /// <summary>Whether the program exits by itself. It is ready when it has exited with code 0. Default: no.</summary>
+    /// <summary>Whether the executable exits by itself. It is ready when it has exited with code 0. Default: false.</summary>
     public bool RunsToCompletion { get; init; }
 
     /// <summary>Whether the program may also end by itself: an exit with code 0 is no crash. Nothing waits for it. Default: no.</summary>
@@ -207,19 +216,21 @@ public sealed record InstanceSpec
     /// <summary>The same, for a program that others wait for: it must have been ready before. Default: no.</summary>
     internal bool MayCompleteWhenReady { get; init; }
 
-    /// <summary>Writes files that the program needs, after ports and directories are decided and before the first launch.</summary>
+    /// <summary>Writes files that the executable needs, after ports and directories are decided and before the first launch.</summary>
     public Func<PlanContext, CancellationToken, Task>? Prepare { get; init; }
 
     /// <summary>Limits of the process.</summary>
     public ProcessLimits Limits { get; init; } = ProcessLimits.None;
 
     /// <summary>
-    /// Where the process runs. Default: its own directory below the topology's, so that programs that write to their working directory, as the
-    /// kernel does with core files, do not overwrite each other's files.
+    /// The working directory of the process. By default, each instance has a separate directory, so that files such as core dumps do not
+    /// overwrite each other.
     /// </summary>
     public string? WorkingDirectory { get; init; }
 
-    /// <summary>What an exit of this program means, in words, or <see langword="null"/> when nothing special.</summary>
+    /// <summary>
+    /// Returns an explanation of an exit of this executable, or <see langword="null"/> if the exit has no special meaning.
+    /// </summary>
     public Func<ProcessExit, string?> ExplainExit { get; init; } = static _ => null;
 
     /// <summary>
@@ -232,14 +243,14 @@ public sealed record InstanceSpec
     /// <summary>Whether a log line is important and shown to the user: errors, warnings, crashes. Default: none is.</summary>
     public Func<string, bool> IsImportantLogLine { get; init; } = static _ => false;
 
-    /// <summary>A copy that runs under another program, for example <see cref="LaunchWrapper.Valgrind"/>.</summary>
+    /// <summary>Returns a copy that runs under a wrapper, for example <see cref="LaunchWrapper.Valgrind"/>.</summary>
     public InstanceSpec WithWrapper(LaunchWrapper wrapper) => (wrapper ?? throw new ArgumentNullException(nameof(wrapper))).Wrap(this);
 
     /// <summary>Creates the spec of a server that already runs.</summary>
-    /// <param name="name">Name, unique in the topology.</param>
-    /// <param name="role">Role.</param>
-    /// <param name="endpoint">Where it listens.</param>
-    /// <param name="process">Its process, if its exit should count as a crash. Default: not monitored.</param>
+    /// <param name="name">The name, unique in the topology.</param>
+    /// <param name="role">The role of the instance.</param>
+    /// <param name="endpoint">The address on which the server listens.</param>
+    /// <param name="process">The server's process, if its exit should count as a crash. Default: not monitored.</param>
     public static InstanceSpec ForExternal(string name, string role, Uri endpoint, ProcessIdentity? process = null)
     {
         ArgumentNullException.ThrowIfNull(endpoint);
@@ -256,7 +267,7 @@ public sealed record InstanceSpec
 }
 
 /// <summary>A port that an instance needs.</summary>
-/// <param name="Name">How arguments refer to it. Readiness checks use the first port of an instance.</param>
+/// <param name="Name">The name by which arguments refer to the port. Readiness checks use an instance's first port.</param>
 /// <param name="Number">A fixed port, 1 to 65535. Default: any free one is leased.</param>
 public sealed record PortSpec(string Name, int? Number = null)
 {
@@ -273,17 +284,17 @@ public sealed record PortSpec(string Name, int? Number = null)
 internal sealed record ExternalServer(Uri Endpoint, ProcessIdentity? Process = null);
 
 /// <summary>A command that shows the state of a running instance, for example <c>new("redis-cli", "-p", "{port}", "info")</c>.</summary>
-/// <param name="Program">A path, or a name that is on PATH. For a container: in its image.</param>
+/// <param name="Program">The path of the executable, or its name on PATH. For a container: in its image.</param>
 /// <param name="Arguments">
-/// Passed as they are: no shell, no quoting. <c>{port}</c> is the port of the instance; <c>{data}</c>, <c>{temp}</c> and <c>{directory}</c> are
-/// its directories.
+/// The arguments, which are passed unchanged, without a shell or quoting. <c>{port}</c> is the port of the instance; <c>{data}</c>,
+/// <c>{temp}</c> and <c>{directory}</c> are its directories.
 /// </param>
 public sealed record DiagnosticCommand(string Program, params IReadOnlyList<string> Arguments)
 {
-    /// <summary>Heading of its output. Default: the command.</summary>
+    /// <summary>The heading of its output. Default: the command.</summary>
     public string? Title { get; init; }
 
-    /// <summary>Whether both are the same command.</summary>
+    /// <summary>Returns whether both are the same command.</summary>
     public bool Equals(DiagnosticCommand? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>

@@ -2,20 +2,24 @@ using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing;
 
-/// <summary>A program that is launched in place of a server and runs it: valgrind, rr.</summary>
+/// <summary>A tool that is launched in place of a server and runs it, such as valgrind or rr.</summary>
 public sealed record LaunchWrapper
 {
     /// <summary>Asks massif for a profile and prints it, or the reason why there is none.</summary>
     private const string PrintHeapProfile =
         """problem=$(vgdb --vgdb-prefix="$1" detailed_snapshot "$2" 2>&1) && ms_print "$2" || echo "$problem" """;
 
-    /// <summary>The program: a path, or a bare name that is looked up on PATH. When it is missing, planning fails and names it.</summary>
+    /// <summary>
+    /// The executable: a path, or a bare name that is looked up on PATH. When it is missing, planning fails and names it.
+    /// </summary>
     public required string Program { get; init; }
 
-    /// <summary>Its own arguments, which come before the server's program. Default: none.</summary>
+    /// <summary>The wrapper's arguments, which precede the server's executable. Default: none.</summary>
     public Func<PlanContext, IEnumerable<string>> Arguments { get; init; } = static _ => [];
 
-    /// <summary>Shows for failure bundles what the wrapper knows about the server while it runs. Default: nothing.</summary>
+    /// <summary>
+    /// A command whose output failure bundles include, to show what the wrapper knows about the running server. Default: none.
+    /// </summary>
     public IReadOnlyList<DiagnosticCommand> Diagnostics { get; init; } = [];
 
     /// <summary>How much slower the server becomes: factor for its start timeout and its grace period, and for those of the whole topology. Default: 1.</summary>
@@ -24,7 +28,7 @@ public sealed record LaunchWrapper
     /// <summary>
     /// Runs servers under valgrind's memcheck, with ten times the timeouts. Its findings are treated like sanitizer reports.
     /// </summary>
-    /// <param name="options">More options for valgrind, for example <c>--suppressions=/path</c>.</param>
+    /// <param name="options">Additional options for valgrind, for example <c>--suppressions=/path</c>.</param>
     public static LaunchWrapper Valgrind(params IReadOnlyList<string> options) => new()
     {
         Program = "valgrind",
@@ -36,7 +40,7 @@ public sealed record LaunchWrapper
     /// Runs servers under valgrind's heap profiler massif, with ten times the timeouts. Failure bundles then say which functions have allocated
     /// the server's memory. At its end the server writes <c>heap.PID.massif</c> to its log directory, for <c>ms_print</c>.
     /// </summary>
-    /// <param name="options">More options for massif, for example <c>--depth=60</c>.</param>
+    /// <param name="options">Additional options for massif, for example <c>--depth=60</c>.</param>
     public static LaunchWrapper Massif(params IReadOnlyList<string> options) => new()
     {
         Program = "valgrind",

@@ -4,7 +4,7 @@ using Armadillo.Testing.Specs;
 
 namespace Armadillo.Testing;
 
-/// <summary>One server of any kind, or several equal ones: a program, its arguments and what shows that it is ready.</summary>
+/// <summary>Describes a server of any kind, or several equal ones, by its executable, arguments and readiness condition.</summary>
 /// <remarks>
 /// Arguments, variables and files may contain these placeholders:
 /// <list type="table">
@@ -33,35 +33,37 @@ public sealed record ServerSpec : ITopologySpec
     }
 
     /// <summary>Creates the spec.</summary>
-    /// <param name="program">A path, or a name that is on PATH.</param>
-    /// <param name="arguments">Passed as they are: no shell, no quoting. See the placeholders above.</param>
+    /// <param name="program">The path of the executable, or its name on PATH.</param>
+    /// <param name="arguments">The arguments, which are passed unchanged, without a shell or quoting. See the placeholders above.</param>
     public ServerSpec(string program, params IReadOnlyList<string> arguments)
     {
         Program = program;
         Arguments = arguments;
     }
 
-    /// <summary>A path, or a name that is on PATH. With <see cref="Container"/>: in the image, and by default the image's entry point.</summary>
+    /// <summary>
+    /// The path of the executable, or its name on PATH. With <see cref="Container"/>: in the image, and by default the image's entry point.
+    /// </summary>
     public string Program { get; init; } = "";
 
     /// <summary>Runs the server in a container. Default: it is a process of this machine.</summary>
     public ContainerSpec? Container { get; init; }
 
-    /// <summary>Passed as they are: no shell, no quoting. Default: none.</summary>
+    /// <summary>The arguments, which are passed unchanged, without a shell or quoting. Default: none.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>Name in messages, directories and reports. Default: the program's file name, or that of the image.</summary>
+    /// <summary>The name in messages, directories and reports. Default: the executable's file name, or that of the image.</summary>
     public string Name { get => field ?? (Program.Length > 0 || Container is null ? Path.GetFileNameWithoutExtension(Program) : Container.ShortName); init; }
 
     /// <summary>
-    /// Number of equal servers, at least 1. They are named <c>NAME-1</c>, <c>NAME-2</c> and so on, and share their <see cref="Role"/>.
+    /// The number of equal servers, at least 1. They are named <c>NAME-1</c>, <c>NAME-2</c> and so on, and share their <see cref="Role"/>.
     /// Default: one server, without a number.
     /// </summary>
     public int? Count { get; init; }
 
     /// <summary>
-    /// The group that it belongs to, for <c>{each ROLE:TEXT}</c> and for <see cref="Leader"/>. Set it when the members of one cluster have
-    /// different specs. Default: <see cref="Name"/>.
+    /// The group that the server belongs to, for <c>{each ROLE:TEXT}</c> and <see cref="Leader"/>. Set it when the members of one cluster
+    /// have different specs. Default: <see cref="Name"/>.
     /// </summary>
     public string? Role { get; init; }
 
@@ -71,29 +73,36 @@ public sealed record ServerSpec : ITopologySpec
     /// <inheritdoc cref="InstanceSpec.LeaderMayChange"/>
     public bool LeaderMayChange { get; init; }
 
-    /// <summary>Condition that completes the start. Default: the port accepts connections; without a port, the process is launched.</summary>
+    /// <summary>
+    /// The condition that completes the start. Default: the port accepts connections; without a port, the process is launched.
+    /// </summary>
     public Condition? Readiness { get; init; }
 
-    /// <summary>How it is stopped, and which exits count as clean. Default: SIGTERM, which may end it in any way.</summary>
+    /// <summary>
+    /// How the server is stopped, and which exits count as clean. Default: SIGTERM; an exit caused by that signal is clean.
+    /// </summary>
     public StopSpec Stop { get; init; } = new();
 
-    /// <summary>Address of this machine on which it listens, for example <c>::1</c>. Default: 127.0.0.1.</summary>
+    /// <summary>The local address on which the server listens, for example <c>::1</c>. Default: 127.0.0.1.</summary>
     public string ListenAddress { get; init; } = "127.0.0.1";
 
-    /// <summary>Variables added to the environment, or replaced in it. Default: none.</summary>
+    /// <summary>Environment variables to add or replace. Default: none.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
-    /// Where the process runs, for example the folder with the <c>package.json</c> of <c>npm start</c>. A relative path starts at the
-    /// directory of the test assembly, or else at that of the test project. With <see cref="Container"/>: a path in the container.
-    /// Default: <c>{directory}</c>.
+    /// The working directory of the process, for example the directory with the <c>package.json</c> of <c>npm start</c>. A relative path
+    /// starts at the directory of the test assembly, or else at that of the test project. With <see cref="Container"/>: a path in the
+    /// container. Default: <c>{directory}</c>.
     /// </summary>
     public string? WorkingDirectory { get; init; }
 
-    /// <summary>Files written before the launch: content by path below <c>{directory}</c>. Default: none.</summary>
+    /// <summary>The files that are written before the launch, as contents by path relative to <c>{directory}</c>. Default: none.</summary>
     public IReadOnlyDictionary<string, string> Files { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Log files that the program writes itself, for example <c>{data}/error.log</c>; see <see cref="InstanceSpec.LogFiles"/>. Default: none.</summary>
+    /// <summary>
+    /// Log files that the executable writes itself, for example <c>{data}/error.log</c>; see <see cref="InstanceSpec.LogFiles"/>. Default:
+    /// none.
+    /// </summary>
     public IReadOnlyList<string> LogFiles { get; init; } = [];
 
     /// <summary>Commands whose output is added to the failure bundle of a failed test, for example <c>new("redis-cli", "-p", "{port}", "info")</c>. Default: none.</summary>
@@ -108,12 +117,12 @@ public sealed record ServerSpec : ITopologySpec
     /// <inheritdoc cref="InstanceSpec.Reset"/>
     public Func<IInstanceInfo, CancellationToken, Task>? Reset { get; init; }
 
-    /// <summary>The limit for the start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    /// <summary>The time limit for the start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Changes the resulting topology, for everything that this spec has no property for: health checks, limits, restart policies,
-    /// dependencies, forbidden log texts. Use <see cref="TopologySpec.ReplaceInstances"/> in it. Default: unchanged.
+    /// Changes the resulting topology, for example with <see cref="TopologySpec.ReplaceInstances"/>. Use this for health checks, limits,
+    /// restart policies, dependencies and forbidden log texts. Default: unchanged.
     /// </summary>
     public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
 
@@ -125,7 +134,7 @@ public sealed record ServerSpec : ITopologySpec
     }
 
     /// <summary>Returns this server as an instance, to combine it with others in a <see cref="TopologySpec"/>.</summary>
-    /// <exception cref="SpecException">The program is missing, a placeholder is unknown, or <see cref="Count"/> is set.</exception>
+    /// <exception cref="SpecException">The executable is missing, a placeholder is unknown, or <see cref="Count"/> is set.</exception>
     public InstanceSpec ToInstanceSpec()
     {
         if (Count is null && ToTopologySpec().Instances is [var instance])
@@ -138,7 +147,7 @@ public sealed record ServerSpec : ITopologySpec
             $"Server '{Name}'", [$"With {cause} it is not one instance. Use the instances of {nameof(ToTopologySpec)}()."]);
     }
 
-    /// <summary>Whether both describe the same server, so that fixtures can share it.</summary>
+    /// <summary>Returns whether both specs describe the same server, so that fixtures can share it.</summary>
     public bool Equals(ServerSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>

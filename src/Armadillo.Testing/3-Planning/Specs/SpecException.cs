@@ -1,7 +1,7 @@
 namespace Armadillo.Testing;
 
-/// <summary>Thrown when a spec is invalid. Every problem names the option and its value, and says what to do.</summary>
-/// <param name="subject">What has the problems, for example <c>Topology 'cluster'</c>.</param>
+/// <summary>The exception that is thrown when a spec is invalid. Each problem names the option, its value and the fix.</summary>
+/// <param name="subject">The subject of the problems, for example <c>Topology 'cluster'</c>.</param>
 /// <param name="problems">At least one problem.</param>
 /// <param name="innerException">The exception that a callback of the spec threw.</param>
 public sealed class SpecException(string subject, IReadOnlyList<string> problems, Exception? innerException = null)

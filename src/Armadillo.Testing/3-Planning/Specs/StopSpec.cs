@@ -8,8 +8,8 @@ public sealed record StopSpec
     private readonly ProcessSignal? _signal;
 
     /// <summary>
-    /// The signal that asks for a graceful stop. Default: the one that the image of its container names, otherwise SIGTERM. A process on
-    /// Windows gets Ctrl+C for SIGTERM and SIGINT, and is killed in place of other signals.
+    /// The signal that requests a graceful stop. Default: the one that the image of its container names, otherwise SIGTERM. A process on
+    /// Windows gets Ctrl+C for SIGTERM and SIGINT, and is killed for any other signal.
     /// </summary>
     public ProcessSignal Signal
     {
@@ -27,8 +27,8 @@ public sealed record StopSpec
     public Func<IInstanceInfo, CancellationToken, Task>? Request { get; init; }
 
     /// <summary>
-    /// Time between the stop request and SIGKILL. Default: 30 s; multiplied by the option TimeoutMultiplier. After a test that timed out, a
-    /// server that writes nothing for 5 s is killed earlier, because it probably hangs.
+    /// The time between the stop request and SIGKILL. Default: 30 s; multiplied by the option TimeoutMultiplier. After a test that timed
+    /// out, a server that writes nothing for 5 s is killed earlier, because it probably hangs.
     /// </summary>
     public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(30);
 
@@ -38,12 +38,12 @@ public sealed record StopSpec
     /// </summary>
     public Func<IInstanceInfo, int, CancellationToken, Task>? BeforeKill { get; init; }
 
-    /// <summary>Exit codes of a graceful stop. Default: 0 only.</summary>
+    /// <summary>The exit codes of a graceful stop. Default: 0 only.</summary>
     public IReadOnlyList<int> CleanExitCodes { get; init; } = [0];
 
     /// <summary>
-    /// Whether <see cref="Signal"/> may end the program, as it does without a handler, or make it exit with 128 and the signal's number, as Java
-    /// and shells do. Set it to false for a server that must shut down by itself. Default: true.
+    /// Whether an exit caused by <see cref="Signal"/> counts as clean. That includes exit code 128 plus the signal's number, which Java and
+    /// shells return. Set this to false for a server that must handle the signal and shut down. Default: true.
     /// </summary>
     public bool IsSignalExitClean { get; init; } = true;
 
@@ -54,7 +54,7 @@ public sealed record StopSpec
         return (exit.ExitCode is { } code && CleanExitCodes.Contains(code)) || (IsSignalExitClean && (exit.Signal == Signal || exit.ExitCode == 128 + Signal.Number));
     }
 
-    /// <summary>Whether both describe the same stop, so that fixtures can share a server.</summary>
+    /// <summary>Returns whether both specs describe the same stop, so that fixtures can share a server.</summary>
     public bool Equals(StopSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>

@@ -5,9 +5,9 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// Several servers that start, live and stop as one. Each refers to the others by name in its arguments, variables and files, for example
-/// <c>{db:connectionString}</c> or <c>{cache:address}</c>, and starts when they are ready. Servers that refer to each other's
-/// addresses start together.
+/// Describes several servers that start, run and stop together. A server refers to others by placeholders such as
+/// <c>{db:connectionString}</c> in its arguments, environment variables and files, and starts when they are ready. Servers that refer to
+/// each other's addresses start together.
 /// </summary>
 public sealed record SystemSpec : ITopologySpec
 {
@@ -17,16 +17,21 @@ public sealed record SystemSpec : ITopologySpec
     }
 
     /// <summary>Creates the spec.</summary>
-    /// <param name="servers">The servers, each with a name of its own, for example a <see cref="ServerSpec"/>, an <see cref="ApplicationSpec{TProgram}"/> or the spec of a kit.</param>
+    /// <param name="servers">
+    /// The servers, each with a unique name, for example a <see cref="ServerSpec"/>, an <see cref="ApplicationSpec{TProgram}"/> or the spec
+    /// of a kit.
+    /// </param>
     public SystemSpec(params IReadOnlyList<ITopologySpec> servers) => Servers = servers;
 
     /// <summary>The servers. Those that refer to others may come first.</summary>
     public IReadOnlyList<ITopologySpec> Servers { get; init; } = [];
 
-    /// <summary>Name in messages and directories. Default: <c>system</c>.</summary>
+    /// <summary>The name in messages and directories. Default: <c>system</c>.</summary>
     public string Name { get; init; } = "system";
 
-    /// <summary>Whether connections to the servers can be disturbed; see <see cref="TopologySpec.AllowLinkFaults"/>. Default: no.</summary>
+    /// <summary>
+    /// Whether connections to the servers can be disturbed; see <see cref="TopologySpec.AllowLinkFaults"/>. Default: false.
+    /// </summary>
     public bool AllowLinkFaults { get; init; }
 
     /// <summary>
@@ -43,7 +48,7 @@ public sealed record SystemSpec : ITopologySpec
         return Adjust(topology with { AllowLinkFaults = AllowLinkFaults || topology.AllowLinkFaults }) with { Source = this };
     }
 
-    /// <summary>Whether both describe the same servers, so that fixtures can share them.</summary>
+    /// <summary>Returns whether both specs describe the same servers, so that fixtures can share them.</summary>
     public bool Equals(SystemSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>

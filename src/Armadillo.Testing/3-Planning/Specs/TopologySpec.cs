@@ -2,12 +2,12 @@ using System.ComponentModel;
 
 namespace Armadillo.Testing;
 
-/// <summary>Immutable description of instances that start, live and stop as one. Change it with <c>with</c>.</summary>
+/// <summary>An immutable description of instances that start, live and stop as one. Change it with <c>with</c>.</summary>
 public sealed record TopologySpec
 {
     private readonly TimeSpan? _stopTimeout;
 
-    /// <summary>Name, used for the directory and in messages.</summary>
+    /// <summary>The name, used for the directory and in messages.</summary>
     public required string Name { get; init; }
 
     /// <summary>The instances, at least one.</summary>
@@ -16,15 +16,15 @@ public sealed record TopologySpec
     /// <summary>Conditions that hold back instances. Default: none.</summary>
     public IReadOnlyList<GateSpec> Gates { get; init; } = [];
 
-    /// <summary>Condition about the whole topology, checked after all instances are ready. Default: none.</summary>
+    /// <summary>The condition about the whole topology, checked after all instances are ready. Default: none.</summary>
     public Condition? Readiness { get; init; }
 
     /// <summary>Steps that create data or settings after the topology is ready and before the start ends. Default: none.</summary>
     public IReadOnlyList<SeedStep> Seeds { get; init; } = [];
 
     /// <summary>
-    /// Limit for the whole stop, after which the remaining instances are killed. Default: 120 s, or the sum of all <see cref="StopSpec.GracePeriod"/> if that is
-    /// longer; multiplied by the option TimeoutMultiplier.
+    /// The time limit for the whole stop, after which the remaining instances are killed. Default: 120 s, or the sum of all
+    /// <see cref="StopSpec.GracePeriod"/> if that is longer; multiplied by the option TimeoutMultiplier.
     /// </summary>
     public TimeSpan StopTimeout
     {
@@ -32,28 +32,29 @@ public sealed record TopologySpec
         init => _stopTimeout = value;
     }
 
-    /// <summary>Limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
+    /// <summary>The time limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Prepares the topology's directory, whose path it gets, before any command line is built: secrets, shared files.</summary>
     public Func<string, CancellationToken, Task>? Prepare { get; init; }
 
     /// <summary>
-    /// Collects what exists only while the instances run, for example the state of a store, into the topology's directory, which is the first
-    /// argument. Called with the instances that run, before the first one is stopped, when the directory is kept because something went wrong. Has 10 s.
-    /// Default: nothing.
+    /// Collects what exists only while the instances run, for example the state of a store, into the topology's directory, which is the
+    /// first argument. Called with the instances that run, before the first one is stopped, when the directory is kept because something
+    /// went wrong. The time limit is 10 s. Default: nothing.
     /// </summary>
     public Func<string, IReadOnlyList<IInstanceInfo>, CancellationToken, Task>? CollectDiagnostics { get; init; }
 
-    /// <summary>Which server this is, for every report, for example <c>arangod emulator 0.1.0</c>. Default: the programs' names.</summary>
+    /// <summary>
+    /// A description of the server for reports, for example <c>arangod emulator 0.1.0</c>. Default: the names of the executables.
+    /// </summary>
     public string? ServerDescription { get; init; }
 
     /// <summary>
-    /// Whether connections to the instances can be disturbed. Command lines must then give other instances
-    /// <see cref="InstanceAllocation.PeerPort"/> instead of <see cref="InstanceAllocation.Port"/>, and tests get
-    /// <see cref="InstanceAllocation.ClientPort"/> in their connection strings: there the test host listens and forwards everything.
-    /// Costs two more leased ports for each port, and one hop for each connection; the library itself goes to the instances directly.
-    /// Default: no.
+    /// Whether connections to the instances go through links, so that faults can disturb them. Command lines must then give other instances
+    /// <see cref="InstanceAllocation.PeerPort"/> instead of <see cref="InstanceAllocation.Port"/>, and connection strings contain
+    /// <see cref="InstanceAllocation.ClientPort"/>. Links cost two more ports for each port, and one hop for each connection. The library
+    /// itself connects directly. Default: false.
     /// </summary>
     public bool AllowLinkFaults { get; init; }
 
@@ -84,12 +85,12 @@ public sealed record TopologySpec
     public TopologySpec WithStartTimeout(TimeSpan timeout) =>
         ReplaceInstances(instance => instance with { StartTimeout = timeout }) with { StartTimeout = timeout };
 
-    /// <summary>A copy in which every instance of a role is changed.</summary>
+    /// <summary>Returns a copy in which every instance of a role is changed.</summary>
     /// <exception cref="SpecException">No instance has the role; the message lists the roles.</exception>
     public TopologySpec ReplaceInstancesInRole(string role, Func<InstanceSpec, InstanceSpec> change) =>
         Change(i => i.Role == role, change, $"role '{role}'", Instances.Select(i => i.Role).Distinct(StringComparer.Ordinal));
 
-    /// <summary>A copy in which one instance is changed.</summary>
+    /// <summary>Returns a copy in which one instance is changed.</summary>
     /// <exception cref="SpecException">No instance has the name; the message lists the names.</exception>
     public TopologySpec ReplaceInstance(string name, Func<InstanceSpec, InstanceSpec> change) =>
         Change(i => i.Name == name, change, $"name '{name}'", Instances.Select(i => i.Name));
@@ -106,7 +107,7 @@ public sealed record TopologySpec
 /// <summary>A condition about several instances that must be met before others are launched, for example: the agents agree on a leader.</summary>
 public sealed record GateSpec
 {
-    /// <summary>Name, unique among the gates.</summary>
+    /// <summary>The name, unique among the gates.</summary>
     public required string Name { get; init; }
 
     /// <summary>Dependencies that must be ready before the condition is checked.</summary>
@@ -123,6 +124,6 @@ public sealed record GateSpec
 }
 
 /// <summary>Creates data or settings in a topology that is ready. A failure fails the start.</summary>
-/// <param name="Name">For messages.</param>
-/// <param name="RunAsync">The work; sees the instances in the order of the spec.</param>
+/// <param name="Name">The name of the step in messages.</param>
+/// <param name="RunAsync">The code of the step, which receives the instances in the order of the spec.</param>
 public sealed record SeedStep(string Name, Func<IReadOnlyList<IInstanceInfo>, CancellationToken, Task> RunAsync);

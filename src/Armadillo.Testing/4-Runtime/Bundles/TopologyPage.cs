@@ -9,8 +9,8 @@ using Armadillo.Testing.Network;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// A page about a running topology, on this machine only: states, live logs and a timeline, and buttons that stop, start, suspend and kill servers. It needs
-/// the token in its address. The command <c>armadillo ps</c> lists all such pages of a user.
+/// A local web page for a running topology, with states, live logs, a timeline, and buttons that control the servers. Requests need the
+/// token in its address. The command <c>armadillo ps</c> lists a user's pages.
 /// </summary>
 public sealed class TopologyPage : IAsyncDisposable
 {

@@ -10,49 +10,49 @@ namespace Armadillo.Testing;
 /// <summary>Everything known about a crash, as data and as text. Contains no secrets.</summary>
 public sealed record CrashReport
 {
-    /// <summary>Name of the instance.</summary>
+    /// <summary>The name of the instance.</summary>
     public required string Instance { get; init; }
 
-    /// <summary>Its role.</summary>
+    /// <summary>The instance's role.</summary>
     public required string Role { get; init; }
 
-    /// <summary>Name of the topology.</summary>
+    /// <summary>The name of the topology.</summary>
     public required string Topology { get; init; }
 
-    /// <summary>The server program, as described by the topology's spec.</summary>
+    /// <summary>The description of the server from the topology's spec.</summary>
     public required string ServerDescription { get; init; }
 
-    /// <summary>Pid and start time of the process.</summary>
+    /// <summary>The process ID and start time of the process.</summary>
     public required ProcessIdentity Process { get; init; }
 
-    /// <summary>How it ended.</summary>
+    /// <summary>How the process ended.</summary>
     public required ProcessExit Exit { get; init; }
 
     /// <summary>When this report was complete (UTC). Without a core file that is less than a second after the exit.</summary>
     public DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>What the exit means for this program, when something is known.</summary>
+    /// <summary>An explanation of the exit for this executable, if one is known.</summary>
     public string? Meaning { get; init; }
 
-    /// <summary>Time from launch to exit.</summary>
+    /// <summary>The time from launch to exit.</summary>
     public required TimeSpan Uptime { get; init; }
 
-    /// <summary>Its command line, quoted for a shell, with <c>***</c> in place of secrets.</summary>
+    /// <summary>The instance's command line, quoted for a shell, with <c>***</c> in place of secrets.</summary>
     public required string CommandLine { get; init; }
 
     /// <summary>The last log lines, oldest first.</summary>
     public required IReadOnlyList<LogLine> LastLines { get; init; }
 
-    /// <summary>Of all log lines in memory, those that the kit marks as important: errors, fatal ones, crash lines.</summary>
+    /// <summary>The log lines in memory that the kit marks as important, such as errors and crash messages.</summary>
     public required IReadOnlyList<LogLine> ImportantLines { get; init; }
 
-    /// <summary>Core file, when one was written where the process ran.</summary>
+    /// <summary>The path of the core file, if one was written in the working directory of the process.</summary>
     public string? CoreFile { get; init; }
 
-    /// <summary>Whether the program said that another process has its port.</summary>
+    /// <summary>Whether the server reported that its port is in use.</summary>
     public bool IsPortConflict { get; init; }
 
-    /// <summary>The instance's directory with data and logs; kept.</summary>
+    /// <summary>The instance's directory with its data and logs. The directory is kept.</summary>
     public required string Directory { get; init; }
 
     /// <summary>Descriptions of the active link faults with their age, oldest first.</summary>
@@ -64,28 +64,32 @@ public sealed record CrashReport
     /// <summary>Whether a test expected this exit.</summary>
     public bool WasExpected { get; init; }
 
-    /// <summary>Test that was running, when one was known.</summary>
+    /// <summary>The test that was running, when one was known.</summary>
     public string? Test { get; init; }
 
-    /// <summary>What the program wrote about its own end, oldest first: failed assertions, unhandled exceptions, fatal log lines.</summary>
+    /// <summary>
+    /// The messages that the process wrote about its failure, oldest first: failed assertions, unhandled exceptions and fatal log lines.
+    /// </summary>
     public IReadOnlyList<FailureMessage> Causes { get; init; } = [];
 
-    /// <summary>The stacks of its threads; <see langword="null"/> when it left no core file.</summary>
+    /// <summary>The stacks of the process's threads, or <see langword="null"/> if there is no core file.</summary>
     public ProcessStacks? Stacks { get; init; }
 
-    /// <summary>What sanitizers and valgrind had found when it exited.</summary>
+    /// <summary>The errors that sanitizers and valgrind had found when the process exited.</summary>
     public IReadOnlyList<SanitizerReport> Sanitizers { get; init; } = [];
 
-    /// <summary>Function and line where it failed, when something names them.</summary>
+    /// <summary>The function and line of the failure, if they are known.</summary>
     public string? Location { get; init; }
 
-    /// <summary>Faults, failure points, temporary changes and process limits that were active, in words.</summary>
+    /// <summary>Descriptions of the faults, failure points, temporary changes and process limits that were active.</summary>
     public IReadOnlyList<string> Circumstances { get; init; } = [];
 
-    /// <summary>The other instances of the topology with their states, in words.</summary>
+    /// <summary>Descriptions of the topology's other instances and their states.</summary>
     public IReadOnlyList<string> OtherInstances { get; init; } = [];
 
-    /// <summary>A command for a POSIX shell that starts the program again in the kept directory. Values that may be secrets are left out.</summary>
+    /// <summary>
+    /// A command for a POSIX shell that starts the executable again in the kept directory. Values that may be secrets are left out.
+    /// </summary>
     public string? RestartCommand { get; init; }
 
     /// <summary>Hides what the text and the JSON would show of secrets in stacks and in reports of sanitizers.</summary>
@@ -97,7 +101,7 @@ public sealed record CrashReport
         $"{Instance} ({Process}) crashed: {Exit}{(Location is null ? "" : $" in {Location}")}{(Meaning is null ? "" : $" ({Meaning})")}, {Uptime.TotalSeconds:0.0} s after its launch");
 
     /// <summary>Returns the whole report as text: the cause first, the command line last.</summary>
-    /// <param name="maxLogLines">How many log lines at most.</param>
+    /// <param name="maxLogLines">The maximum number of log lines.</param>
     public string ToText(int maxLogLines = 30) => CrashReportText.Compose(this, maxLogLines, isWhole: true);
 
     /// <summary>Returns the whole report as JSON.</summary>
@@ -109,7 +113,7 @@ public sealed record CrashReport
     internal string HideSecrets(string text) => Secrets?.HideKnownValues(text) ?? text;
 }
 
-/// <summary>An instance crashed. Cancels every pending wait of its topology.</summary>
+/// <summary>The exception that is thrown when an instance has crashed. The crash ends every pending wait of its topology.</summary>
 public sealed class InstanceCrashedException : Exception
 {
     /// <summary>Creates the exception for a report.</summary>

@@ -4,7 +4,9 @@ using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing;
 
-/// <summary>A topology could not be started. Everything that was started has been stopped; the logs are kept.</summary>
+/// <summary>
+/// The exception that is thrown when a topology cannot be started. Everything that was started has been stopped, and the logs are kept.
+/// </summary>
 public sealed class TopologyStartException : Exception
 {
     /// <param name="topology">Name of the topology.</param>

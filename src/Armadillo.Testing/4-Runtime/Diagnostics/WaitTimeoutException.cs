@@ -1,8 +1,11 @@
 namespace Armadillo.Testing;
 
-/// <summary>A condition was not met in time. The message contains the last observation and the state of every instance.</summary>
+/// <summary>
+/// The exception that is thrown when a condition is not met in time. The message contains the last observation and the state of every
+/// instance.
+/// </summary>
 public sealed class WaitTimeoutException(string message, Observation lastObservation) : TimeoutException(message)
 {
-    /// <summary>Result of the last check.</summary>
+    /// <summary>The result of the last check.</summary>
     public Observation LastObservation { get; } = lastObservation;
 }

@@ -2,17 +2,17 @@ using System.Globalization;
 
 namespace Armadillo.Testing.FailurePoints;
 
-/// <summary>A failure point that is set. Disposing it clears the point, and lets the callers that it holds continue.</summary>
+/// <summary>A failure point that is set. Disposing the handle clears the point and releases any paused callers.</summary>
 public abstract class ActiveFailurePoint : IAsyncDisposable
 {
     private static readonly TimeSpan _defaultTimeout = TimeSpan.FromSeconds(30);
 
     private protected ActiveFailurePoint(string name, Fail fail, IFailurePointTarget target) => (Name, Fail, Target) = (name, fail, target);
 
-    /// <summary>Name of the point.</summary>
+    /// <summary>The name of the point.</summary>
     public string Name { get; }
 
-    /// <summary>What it does.</summary>
+    /// <summary>The action that the point performs.</summary>
     public Fail Fail { get; }
 
     /// <summary>Whether it is known never to have acted. Valid once it is cleared.</summary>
@@ -23,15 +23,17 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
     /// <summary>The hits that were counted last.</summary>
     private protected abstract int KnownHits { get; }
 
-    /// <summary>Returns how often it has acted. Callers that it has skipped do not count.</summary>
+    /// <summary>Returns the number of times that the point has triggered. Skipped callers are not counted.</summary>
     /// <exception cref="NotSupportedException">The server does not count hits.</exception>
     public abstract Task<int> CountHitsAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Waits until it has acted: for a pause, until the callers are held; for a crash, until the process has exited.</summary>
-    /// <param name="count">The number of hits since it was set.</param>
-    /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <summary>
+    /// Waits until the point has triggered. For a pause, this waits until the callers are held; for a crash, until the process has exited.
+    /// </summary>
+    /// <param name="count">The number of hits to wait for, counted since the point was set.</param>
+    /// <param name="timeout">The timeout. Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="TimeoutException">It has acted less often; the message names the points that were passed.</exception>
+    /// <exception cref="TimeoutException">The point triggered fewer times. The message names the points that were hit.</exception>
     /// <exception cref="NotSupportedException">The server does not count hits.</exception>
     public async Task WaitForHitAsync(int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
@@ -48,13 +50,17 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
         }
     }
 
-    /// <summary>Lets the caller continue that has been held longest. The point stays set.</summary>
-    /// <exception cref="InvalidOperationException">It holds none.</exception>
-    /// <exception cref="NotSupportedException">It is a point of a server, which holds its callers until it is cleared.</exception>
+    /// <summary>Releases the caller that has been held longest. The point stays set.</summary>
+    /// <exception cref="InvalidOperationException">The point holds no caller.</exception>
+    /// <exception cref="NotSupportedException">
+    /// The point is built into a server, which holds its callers until the point is cleared.
+    /// </exception>
     public abstract void ReleaseOne();
 
-    /// <summary>Lets all callers continue that it holds now. The point stays set.</summary>
-    /// <exception cref="NotSupportedException">It is a point of a server, which holds its callers until it is cleared.</exception>
+    /// <summary>Releases all callers that are currently held. The point stays set.</summary>
+    /// <exception cref="NotSupportedException">
+    /// The point is built into a server, which holds its callers until the point is cleared.
+    /// </exception>
     public abstract void Release();
 
     /// <summary>Clears the point.</summary>

@@ -4,14 +4,15 @@ using System.Globalization;
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>
-/// What a failure point does, and how often. Begin with an action such as <see cref="Crash"/>; by default it acts at every hit.
+/// Describes what a failure point does, and how often. Begin with an action such as <see cref="Crash"/>. By default, the point triggers at
+/// every hit.
 /// </summary>
 /// <example><c>Fail.Throw().AfterSkipping(2).Once()</c></example>
 public sealed record Fail
 {
     private Fail(FailAction action) => Action = action;
 
-    /// <summary>Kills the process at the point. That is no crash that fails the test.</summary>
+    /// <summary>Kills the process at the point. The exit is expected and does not fail the test.</summary>
     public static Fail Crash { get; } = new(FailAction.Crash);
 
     /// <summary>Holds the caller until the test releases it or clears the point.</summary>
@@ -33,8 +34,8 @@ public sealed record Fail
 
     internal bool IsOptional { get; private init; }
 
-    /// <summary>Throws a <c>FailPointException</c>; at an activity, an <see cref="IOException"/>.</summary>
-    /// <param name="message">Default: one that names the point.</param>
+    /// <summary>Throws a <c>FailPointException</c>, or an <see cref="IOException"/> if the point is an activity.</summary>
+    /// <param name="message">The exception's message. The default names the point.</param>
     public static Fail Throw(string? message = null) => new(FailAction.Throw) { Text = message };
 
     /// <summary>Holds the caller for some time, or until the point is cleared.</summary>
@@ -44,52 +45,57 @@ public sealed record Fail
         return new(FailAction.Delay) { Duration = duration };
     }
 
-    /// <summary>Lets the point return a value, on which the code branches.</summary>
+    /// <summary>Makes the point return a value on which the code can branch.</summary>
     public static Fail Return(string value)
     {
         ArgumentNullException.ThrowIfNull(value);
         return new(FailAction.Return) { Text = value };
     }
 
-    /// <summary>Turns on a point of a server, whose code decides what happens there.</summary>
+    /// <summary>Turns on a failure point that is built into a server. The server's code determines the effect.</summary>
     /// <param name="data">Arguments of the point, in the format of the server. Default: none.</param>
     public static Fail Enable(string? data = null) => new(FailAction.Enable) { Text = data };
 
-    /// <summary>Acts only once.</summary>
+    /// <summary>Returns a copy that triggers at most once.</summary>
     public Fail Once() => Times(1);
 
-    /// <summary>Acts at most so many times.</summary>
+    /// <summary>Returns a copy that triggers at most the given number of times.</summary>
     public Fail Times(int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
         return this with { Limit = count };
     }
 
-    /// <summary>Lets the first callers pass.</summary>
+    /// <summary>Returns a copy that lets the given number of callers pass before it triggers.</summary>
     public Fail AfterSkipping(int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);
         return this with { Skips = count };
     }
 
-    /// <summary>Acts on a random share of the callers. The same seed selects the same ones, by their order.</summary>
-    /// <param name="probability">Above 0, and at most 1.</param>
-    /// <param name="seed">Seed of the random numbers. Default: none, so each run selects others.</param>
+    /// <summary>
+    /// Returns a copy that triggers for each caller with a probability. The same seed makes the same choices, in the order of the callers.
+    /// </summary>
+    /// <param name="probability">The probability, above 0 and at most 1.</param>
+    /// <param name="seed">The seed of the random choices. By default, each run makes different choices.</param>
     public Fail WithProbability(double probability, int? seed = null) => probability is > 0 and <= 1
         ? this with { Probability = (probability, seed) }
         : throw new ArgumentOutOfRangeException(nameof(probability), probability, "It must be above 0, and at most 1.");
 
-    /// <summary>Stays set when the process is restarted. Otherwise it belongs to the running process, or to the next one.</summary>
+    /// <summary>
+    /// Returns a copy that stays set when the process restarts. Otherwise a point applies only to the running process, or to the next one
+    /// if none is running.
+    /// </summary>
     public Fail AcrossRestarts() => this with { SurvivesRestarts = true };
 
-    /// <summary>Does not fail the test when it never acts.</summary>
+    /// <summary>Returns a copy that does not fail the test if it never triggers.</summary>
     public Fail AllowNoEffect() => this with { IsOptional = true };
 
     /// <inheritdoc cref="AllowNoEffect"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Fail MayNotBeHit() => AllowNoEffect();
 
-    /// <summary>Describes it, for example <c>throw, 2 times</c>.</summary>
+    /// <summary>Returns a description, for example <c>throw, 2 times</c>.</summary>
     public override string ToString()
     {
         var culture = CultureInfo.InvariantCulture;

@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.FailurePoints;
 
-/// <summary>A test has passed although a failure point that it set never acted.</summary>
+/// <summary>The exception that is thrown when a failure point that a test set never triggered.</summary>
 public sealed class FailurePointNotHitException : Exception
 {
     internal FailurePointNotHitException(ActiveFailurePoint point)

@@ -6,8 +6,8 @@ using Armadillo.FailurePoints;
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>
-/// The failure points of an application or a server: <c>FailurePoints</c> of its instance, or for code in the test process, what the test
-/// class asks for in its constructor. The points of a test are cleared after it, and one that never acted fails it.
+/// The failure points of an application or a server. Get them from <c>FailurePoints</c> of its instance, or as a constructor parameter for
+/// code in the test process. A test's points are cleared after the test, and a point that never triggered fails the test.
 /// </summary>
 public sealed class FailurePointSet
 {
@@ -21,18 +21,20 @@ public sealed class FailurePointSet
 
     internal FailurePointSet(IFailurePointTarget target) => _target = target;
 
-    /// <summary>Is told of each caller, before a point acts on it.</summary>
+    /// <summary>Raised for each caller, before a point triggers for it.</summary>
     internal event Action<FailurePointHit>? Passed;
 
     /// <summary>The points that were set and not removed, including those that are cleared.</summary>
     internal IReadOnlyList<ActiveFailurePoint> Points => _points;
 
-    /// <summary>Sets a failure point. It acts on every caller that arrives after this call. An application need not be running.</summary>
-    /// <param name="name">The name in the code. For an application, <c>*</c> at its end means all names that begin like it.</param>
-    /// <param name="fail">What it does, for example <c>Fail.Crash.Once()</c>; for a server, <c>Fail.Enable()</c>.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <summary>
+    /// Sets a failure point, which applies to every caller that arrives after this call. An application does not have to be running.
+    /// </summary>
+    /// <param name="name">The name of the point in the code. For an application, a trailing <c>*</c> matches any suffix.</param>
+    /// <param name="fail">The action, for example <c>Fail.Crash.Once()</c>, or <c>Fail.Enable()</c> for a point of a server.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="InvalidOperationException">The instance has no failure points, or cannot set this one now.</exception>
-    /// <exception cref="NotSupportedException">The instance lacks the action or the mode; the message names it.</exception>
+    /// <exception cref="NotSupportedException">The instance does not support the action or mode that the message names.</exception>
     public async Task<ActiveFailurePoint> SetAsync(string name, Fail fail, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);

@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.FailurePoints;
 
-/// <summary>What a <see cref="Fail"/> asks of a server. Without any value, the point acts on every caller.</summary>
+/// <summary>The mode that a <see cref="Fail"/> requests from a server. If no value is set, the point triggers for every caller.</summary>
 public sealed class ServerFailMode
 {
     private readonly Fail _fail;

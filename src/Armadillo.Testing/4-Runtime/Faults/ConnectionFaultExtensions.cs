@@ -5,19 +5,19 @@ using Armadillo.Testing.Links;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// Faults of the connections to one server: those of the tests and those of other instances. They need <c>[AllowLinkFaults]</c> on the
-/// fixture, or <see cref="TopologySpec.AllowLinkFaults"/>. Health checks and resets of this library are never affected.
+/// Injects faults into the connections to one server, from tests and from other instances. These faults require <c>[AllowLinkFaults]</c> on
+/// the fixture, or <see cref="TopologySpec.AllowLinkFaults"/>. They never affect this library's health checks and resets.
 /// </summary>
 /// <remarks>
-/// A test fails when one of these faults has affected nothing; see <see cref="Fault.AllowNoEffect"/>. Times are at most one hour.
+/// A test fails if one of these faults affects nothing; see <see cref="Fault.AllowNoEffect"/>. Durations are limited to one hour.
 /// </remarks>
 public static class ConnectionFaultExtensions
 {
     private static readonly TimeSpan _defaultSlicePause = TimeSpan.FromMilliseconds(1);
 
     /// <summary>
-    /// Refuses new connections; open ones go on. The tests get "connection refused". Instances, and connections that are selected by
-    /// number or share, get a reset right after they have connected.
+    /// Refuses new connections, while open ones keep working. Tests get "connection refused". Connections from instances, and those
+    /// selected by count or probability, are accepted and then reset immediately.
     /// </summary>
     /// <param name="faults">The faults of the topology.</param>
     /// <param name="connections">A server, or some of its <see cref="Instance.Connections"/>.</param>
@@ -34,8 +34,8 @@ public static class ConnectionFaultExtensions
     }
 
     /// <summary>
-    /// Resets the open connections at once; new ones work. When the selection names a direction, a request, new connections or the next
-    /// ones, each connection is instead reset in place of the first data that is selected.
+    /// Resets the open connections immediately, while new ones work. If the selection specifies a direction, a request, new connections or
+    /// the next ones, a connection is instead reset when the first matching data arrives.
     /// </summary>
     /// <param name="faults">The faults of the topology.</param>
     /// <param name="connections">A server, or some of its <see cref="Instance.Connections"/>.</param>
@@ -51,7 +51,9 @@ public static class ConnectionFaultExtensions
     /// <summary>Discards data silently. When the fault ends, the connections that have lost data are reset.</summary>
     /// <param name="faults">The faults of the topology.</param>
     /// <param name="connections">A server, or some of its <see cref="Instance.Connections"/>.</param>
-    /// <param name="closeAfter">Time from its first loss until a connection is closed. Default: it stays open.</param>
+    /// <param name="closeAfter">
+    /// The time from a connection's first lost data until it is closed. By default, the connection stays open.
+    /// </param>
     /// <param name="cancellationToken">Cancels the call before the fault begins.</param>
     public static Task<Fault> DropAsync(
         this IFaults faults, ConnectionSelection connections, TimeSpan? closeAfter = null, CancellationToken cancellationToken = default)
@@ -61,7 +63,7 @@ public static class ConnectionFaultExtensions
     }
 
     /// <summary>
-    /// Discards what the server sends: it executes a request, and the caller never hears of it. See <see cref="DropAsync"/>.
+    /// Discards the server's responses, so that a request is executed but the caller never learns the result. See <see cref="DropAsync"/>.
     /// </summary>
     /// <param name="faults">The faults of the topology.</param>
     /// <param name="connections">A server, or some of its <see cref="Instance.Connections"/>.</param>
@@ -92,11 +94,13 @@ public static class ConnectionFaultExtensions
         this IFaults faults, ConnectionSelection connections, CancellationToken cancellationToken = default) =>
         ApplyAsync(faults, connections, "block", detail: null, static () => new BlockEffect(), cancellationToken);
 
-    /// <summary>Delays all data in each selected direction: a request and its response take twice the delay. The order stays.</summary>
+    /// <summary>
+    /// Delays all data in each selected direction, and preserves its order. A request and its response take twice the delay.
+    /// </summary>
     /// <param name="faults">The faults of the topology.</param>
     /// <param name="connections">A server, or some of its <see cref="Instance.Connections"/>.</param>
-    /// <param name="delay">More than zero.</param>
-    /// <param name="jitter">Each piece of data takes up to so much more or less, at most <paramref name="delay"/>. Default: none.</param>
+    /// <param name="delay">The delay, greater than zero.</param>
+    /// <param name="jitter">The maximum random variation of the delay, at most <paramref name="delay"/>. Default: none.</param>
     /// <param name="cancellationToken">Cancels the call before the fault begins.</param>
     public static Task<Fault> DelayAsync(
         this IFaults faults,
@@ -114,7 +118,7 @@ public static class ConnectionFaultExtensions
     /// <summary>Limits the speed of each connection, in each selected direction.</summary>
     /// <param name="faults">The faults of the topology.</param>
     /// <param name="connections">A server, or some of its <see cref="Instance.Connections"/>.</param>
-    /// <param name="bytesPerSecond">At least 1.</param>
+    /// <param name="bytesPerSecond">The rate in bytes per second, at least 1.</param>
     /// <param name="cancellationToken">Cancels the call before the fault begins.</param>
     public static Task<Fault> LimitBandwidthAsync(
         this IFaults faults, ConnectionSelection connections, long bytesPerSecond, CancellationToken cancellationToken = default)
@@ -125,11 +129,11 @@ public static class ConnectionFaultExtensions
     }
 
     /// <summary>
-    /// Lets a number of bytes pass in each selected direction of a connection, and closes it normally when there are more.
+    /// Closes a connection normally after the given number of bytes has passed in a selected direction and more data arrives.
     /// </summary>
     /// <param name="faults">The faults of the topology.</param>
     /// <param name="connections">A server, or some of its <see cref="Instance.Connections"/>.</param>
-    /// <param name="bytes">Counted from the beginning of the fault; 0 or more.</param>
+    /// <param name="bytes">The number of bytes to let through after the fault begins, 0 or more.</param>
     /// <param name="cancellationToken">Cancels the call before the fault begins.</param>
     public static Task<Fault> CutAfterAsync(
         this IFaults faults, ConnectionSelection connections, long bytes, CancellationToken cancellationToken = default)
@@ -142,11 +146,11 @@ public static class ConnectionFaultExtensions
     /// <summary>Delivers data in small pieces, which finds code that expects a whole message from one read.</summary>
     /// <param name="faults">The faults of the topology.</param>
     /// <param name="connections">A server, or some of its <see cref="Instance.Connections"/>.</param>
-    /// <param name="size">Bytes of a piece, at least 1.</param>
-    /// <param name="sizeVariation">
-    /// Each piece has up to so many bytes more or fewer; less than <paramref name="size"/>. Default: none.
+    /// <param name="size">The size of each piece in bytes, at least 1.</param>
+    /// <param name="sizeVariation">The maximum random variation of the size, less than <paramref name="size"/>. Default: none.</param>
+    /// <param name="pause">
+    /// The time between two pieces. Without a pause, the receiver may read several pieces at once. Default: 1 ms.
     /// </param>
-    /// <param name="pause">Time between two pieces. Default: 1 ms. Without one, the receiver may read several at once.</param>
     /// <param name="cancellationToken">Cancels the call before the fault begins.</param>
     public static Task<Fault> SliceAsync(
         this IFaults faults,
@@ -164,10 +168,10 @@ public static class ConnectionFaultExtensions
         return ApplyAsync(faults, connections, "slicing", detail, () => new SliceEffect(size, sizeVariation, time), cancellationToken);
     }
 
-    /// <summary>Lets one end of a connection learn late that the other has closed it. Data is not delayed.</summary>
+    /// <summary>Delays the notification that the other end has closed a connection. Data is not delayed.</summary>
     /// <param name="faults">The faults of the topology.</param>
     /// <param name="connections">A server, or some of its <see cref="Instance.Connections"/>.</param>
-    /// <param name="delay">More than zero.</param>
+    /// <param name="delay">The delay, greater than zero.</param>
     /// <param name="cancellationToken">Cancels the call before the fault begins.</param>
     public static Task<Fault> DelayCloseAsync(
         this IFaults faults, ConnectionSelection connections, TimeSpan delay, CancellationToken cancellationToken = default)

@@ -3,7 +3,7 @@ using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing;
 
-/// <summary>A fault of instances or of connections to them, until it ends.</summary>
+/// <summary>A handle for a fault that affects instances or their connections. Dispose the handle to heal the fault.</summary>
 public sealed class Fault : IAsyncDisposable
 {
     private static readonly TimeSpan _defaultEffectTimeout = TimeSpan.FromSeconds(30);
@@ -24,24 +24,26 @@ public sealed class Fault : IAsyncDisposable
     }
 
     /// <summary>
-    /// Kind: <c>kill</c>, <c>suspension</c>, <c>full disk</c>, <c>partition</c>, <c>isolation</c>, <c>block</c>, <c>delay</c>,
+    /// The kind of fault: <c>kill</c>, <c>suspension</c>, <c>full disk</c>, <c>partition</c>, <c>isolation</c>, <c>block</c>, <c>delay</c>,
     /// <c>refusal</c>, <c>reset</c>, <c>drop</c>, <c>bandwidth limit</c>, <c>cut</c>, <c>slicing</c> or <c>slow close</c>.
     /// </summary>
     public string Kind { get; }
 
-    /// <summary>Affected instances. For links: first those that open connections, then those that accept them.</summary>
+    /// <summary>The affected instances. For a link fault, those that open connections are listed before those that accept them.</summary>
     public IReadOnlyList<Instance> Instances { get; }
 
     /// <summary>Whether the fault has ended.</summary>
     public bool IsHealed => _undo.IsUndone || Applied.IsOver;
 
     /// <summary>
-    /// Number of connections that it has refused, ended, or held, delayed or discarded something of. For a kill or a suspension: those
-    /// that the instance had, on Linux; otherwise 0.
+    /// The number of connections that the fault has refused or closed, or whose data it has held, delayed or discarded. For a kill or
+    /// suspension, this is the number of connections that the instance had on Linux, and 0 on other platforms.
     /// </summary>
     public int AffectedConnections => Applied.CountAffected().Connections;
 
-    /// <summary>Number of bytes that it has held, delayed or discarded. For a kill or a suspension: those that were left unread.</summary>
+    /// <summary>
+    /// The number of bytes that the fault has held, delayed or discarded. For a kill or suspension, this is the number of unread bytes.
+    /// </summary>
     public long AffectedBytes => Applied.CountAffected().Bytes;
 
     internal AppliedFault Applied { get; }
@@ -49,7 +51,7 @@ public sealed class Fault : IAsyncDisposable
     /// <summary>Why its disposal failed during a test; null when it did not.</summary>
     internal Exception? HealFailure { get; private set; }
 
-    /// <summary>Lets the test pass even when the fault affects nothing. Traffic that goes around it still fails the test.</summary>
+    /// <summary>Lets the test pass even if the fault affects nothing. Traffic that bypasses the fault still fails the test.</summary>
     /// <returns>This fault.</returns>
     public Fault AllowNoEffect()
     {
@@ -57,11 +59,11 @@ public sealed class Fault : IAsyncDisposable
         return this;
     }
 
-    /// <summary>Waits until it has affected a connection. A fault of a process has its effect at once.</summary>
-    /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <summary>Waits until the fault has affected a connection. A kill or suspension takes effect immediately.</summary>
+    /// <param name="timeout">The timeout. Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="WaitTimeoutException">It has affected nothing in time.</exception>
-    /// <exception cref="IneffectiveFaultException">It has ended without an effect, or traffic goes around it.</exception>
+    /// <exception cref="WaitTimeoutException">The fault has affected nothing in time.</exception>
+    /// <exception cref="IneffectiveFaultException">The fault ended without an effect, or traffic bypasses it.</exception>
     /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
     public async Task WaitForEffectAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
@@ -80,13 +82,11 @@ public sealed class Fault : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends the fault. After a kill or suspension it waits until the instance is ready again; when that needs a quorum, its killed and
-    /// suspended peers are brought back with it, and a partition that separates it from them ends. Links deliver held data at once, and
-    /// the instances may need more time to recover. Does nothing when the fault has already ended.
+    /// Heals the fault, unless it has already ended. After a kill or suspension, this waits until the instance is ready. If the instance
+    /// needs a quorum, its killed and suspended peers are brought back too, and a partition that separates it from them is healed. Links
+    /// deliver held data immediately, but the instances may need more time to recover.
     /// </summary>
-    /// <exception cref="IneffectiveFaultException">
-    /// It has ended, but had no effect. During a test, that fails the test at its end.
-    /// </exception>
+    /// <exception cref="IneffectiveFaultException">The fault had no effect. With an adapter, the test fails at its end instead.</exception>
     public async Task HealAsync(CancellationToken cancellationToken = default)
     {
         var wasHealed = IsHealed;
@@ -98,7 +98,7 @@ public sealed class Fault : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends the fault. When that fails during a test, the test fails at its end: an exception here would replace its own.
+    /// Heals the fault. If that fails during a test, the test fails at its end, so that an exception from the test's body is not replaced.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

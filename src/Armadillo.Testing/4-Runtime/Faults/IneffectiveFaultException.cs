@@ -1,6 +1,8 @@
 namespace Armadillo.Testing;
 
-/// <summary>A fault had no effect, or traffic went around it, so the test does not show what it was meant to show.</summary>
+/// <summary>
+/// The exception that is thrown when a fault had no effect or traffic bypassed it, so the test proves nothing about the fault.
+/// </summary>
 public sealed class IneffectiveFaultException : InvalidOperationException
 {
     internal IneffectiveFaultException(string message)

@@ -20,7 +20,7 @@ internal sealed class QuorumRestart(FaultHost host, Func<Instance, bool> isDown,
     /// <summary>Longer, because a restart during a partition is a scenario of its own for servers that get ready alone.</summary>
     private static readonly TimeSpan _shortestWaitInPartition = TimeSpan.FromSeconds(3);
 
-    /// <summary>One that waits by polling is never idle.</summary>
+    /// <summary>An upper limit, because a server that polls for its peers never becomes idle.</summary>
     private static readonly TimeSpan _longestWait = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<Instance, Task> _starts = [];

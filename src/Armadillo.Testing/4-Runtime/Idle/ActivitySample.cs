@@ -20,7 +20,7 @@ public sealed class ActivitySample
     internal IReadOnlyList<ActivityMark> Marks => _marks;
 
     /// <summary>Adds work that has begun and not ended. The system is not idle while there is any.</summary>
-    /// <param name="description">For example <c>queue orders has 2 unacknowledged messages</c>.</param>
+    /// <param name="description">For example, <c>queue orders has 2 unacknowledged messages</c>.</param>
     public void AddPending(string description)
     {
         ArgumentException.ThrowIfNullOrEmpty(description);
@@ -31,7 +31,7 @@ public sealed class ActivitySample
     /// Adds a value that changes when work gets done, and that a heartbeat leaves alone. Each new value restarts the quiet period.
     /// </summary>
     /// <param name="name">What it describes, for example <c>the rows of table orders</c>.</param>
-    /// <param name="value">For example the number of rows, and the number of different rows that were written during this wait.</param>
+    /// <param name="value">For example, the number of rows, and the number of different rows that were written during this wait.</param>
     public void AddProgress(string name, string value)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
@@ -44,7 +44,7 @@ public sealed class ActivitySample
     /// for two seconds without any progress. From then on it counts as a heartbeat.
     /// </summary>
     /// <param name="name">What it describes, for example <c>the writes to table leases</c>.</param>
-    /// <param name="value">For example a counter of writes.</param>
+    /// <param name="value">For example, a counter of writes.</param>
     public void AddWrites(string name, string value)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);

@@ -5,8 +5,8 @@ using System.Globalization;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// The connections to one server that a fault applies to. Begin with <see cref="Instance.Connections"/>, which are all of them in both
-/// directions, and narrow it down. Immutable.
+/// An immutable selection of the connections to one server that a fault applies to. Begin with <see cref="Instance.Connections"/>, which
+/// selects all connections in both directions, and narrow the selection.
 /// </summary>
 /// <example><c>shop["db"].Connections.FromTests().Responses().Next(1)</c></example>
 public sealed record ConnectionSelection
@@ -42,7 +42,9 @@ public sealed record ConnectionSelection
     public static implicit operator ConnectionSelection?(Instance? server) => server?.Connections;
 
     /// <summary>Selects the connections that these instances open. Linux only: elsewhere the fault skips the test.</summary>
-    /// <param name="callers">At least one instance. They add to those of an earlier call, and to <see cref="FromTests"/>.</param>
+    /// <param name="callers">
+    /// At least one instance. The instances are added to those of earlier calls and of <see cref="FromTests"/>.
+    /// </param>
     public ConnectionSelection From(params IEnumerable<Instance> callers)
     {
         ArgumentNullException.ThrowIfNull(callers);
@@ -52,12 +54,12 @@ public sealed record ConnectionSelection
             : this with { Callers = [.. Callers.Union(added)] };
     }
 
-    /// <summary>Selects the connections of the test process, and of everything that it has given its connection strings to.</summary>
+    /// <summary>Selects the connections from the test process, and from any client that uses the test's connection strings.</summary>
     public ConnectionSelection FromTests() => this with { IncludesTests = true };
 
     /// <summary>Selects the connections to one port of the server.</summary>
-    /// <param name="name">Name of the port, as in <c>{port:NAME}</c>; the one without a name is <c>main</c>.</param>
-    /// <exception cref="InvalidOperationException">No such port; the message lists the names.</exception>
+    /// <param name="name">The name of the port, as in <c>{port:NAME}</c>. The unnamed port is <c>main</c>.</param>
+    /// <exception cref="InvalidOperationException">There is no such port. The message lists the names.</exception>
     public ConnectionSelection OnPort(string name)
     {
         _ = Server.Plan.Allocation.GetPort(name);
@@ -76,16 +78,18 @@ public sealed record ConnectionSelection
     public ConnectionSelection New() => this with { IsOnlyNew = true };
 
     /// <summary>Selects the next connections that carry data in a selected direction, whether they come from a pool or are new.</summary>
-    /// <param name="count">How many, at least 1.</param>
+    /// <param name="count">The number of connections, at least 1.</param>
     public ConnectionSelection Next(int count)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
         return this with { Count = count };
     }
 
-    /// <summary>Selects each connection with a probability. The same seed selects the same ones, in the order of their opening.</summary>
-    /// <param name="probability">More than 0, at most 1.</param>
-    /// <param name="seed">Default: a random one, which the description of the fault shows.</param>
+    /// <summary>
+    /// Selects each connection with a probability. The same seed makes the same choices, in the order in which connections were opened.
+    /// </summary>
+    /// <param name="probability">The probability, above 0 and at most 1.</param>
+    /// <param name="seed">The seed of the random choices. The default is a random seed, which the fault's description shows.</param>
     public ConnectionSelection WithProbability(double probability, int? seed = null) => probability is > 0 and <= 1
         ? this with { Probability = probability, Seed = seed ?? Random.Shared.Next() }
         : throw new ArgumentOutOfRangeException(nameof(probability), probability, "The probability must be more than 0 and at most 1.");
@@ -95,17 +99,19 @@ public sealed record ConnectionSelection
     public ConnectionSelection Share(double probability, int? seed = null) => WithProbability(probability, seed);
 
     /// <summary>
-    /// Lets the fault begin on each connection with the first request that contains a text, for example <c>COMMIT</c>. The request must
-    /// not be encrypted or compressed.
+    /// Starts the fault on each connection at the first request that contains a text, for example <c>COMMIT</c>. The request must not be
+    /// encrypted or compressed.
     /// </summary>
-    /// <param name="requestText">Compared as UTF-8, with its letter case. The beginning of a longer word does not count.</param>
+    /// <param name="requestText">
+    /// The text, which is compared as UTF-8 and is case-sensitive. It does not match the beginning of a longer word.
+    /// </param>
     public ConnectionSelection StartingAt(string requestText)
     {
         ArgumentException.ThrowIfNullOrEmpty(requestText);
         return this with { RequestText = requestText };
     }
 
-    /// <summary>Describes it, for example <c>responses on the next connection from the tests to db</c>.</summary>
+    /// <summary>Returns a description, for example <c>responses on the next connection from the tests to db</c>.</summary>
     public override string ToString()
     {
         string[] callers = [.. IncludesTests ? ["the tests"] : Array.Empty<string>(), .. Callers.Select(caller => caller.Name)];

@@ -9,8 +9,8 @@ using Armadillo.Testing.Readiness;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// One server process of a topology with its state, port, directory and log. Operations on one instance run one after
-/// another. An exit that no operation caused is a crash.
+/// One server of a topology, with its state, ports, directories and log. Operations on an instance run sequentially. An exit that no
+/// operation caused is a crash.
 /// </summary>
 public sealed class Instance : IInstanceInfo
 {
@@ -20,70 +20,78 @@ public sealed class Instance : IInstanceInfo
 
     internal Instance(InstancePlan plan, InstanceHost host, InstanceServices services) => _parts = new InstanceParts(this, plan, host, services);
 
-    /// <summary>Name, unique in the topology.</summary>
+    /// <summary>The name, unique in the topology.</summary>
     public string Name => Plan.Spec.Name;
 
-    /// <summary>Role.</summary>
+    /// <summary>The role that the instance shares with others of its kind.</summary>
     public string Role => Plan.Spec.Role;
 
     /// <summary>The plan of the instance. Only <see cref="RestartAsync(Func{InstancePlan, InstancePlan}, CancellationToken)"/> changes it.</summary>
     public InstancePlan Plan => _parts.Plan;
 
     /// <summary>
-    /// Where it listens; <see langword="null"/> when it has no port. Stays the same over restarts. Link faults never affect connections to
-    /// it: give <see cref="ClientEndpoint"/> to the code under test.
+    /// The address on which the instance listens, or <see langword="null"/> if it has no port. The address survives restarts. Link faults
+    /// never affect direct connections, so give <see cref="ClientEndpoint"/> to the code under test.
     /// </summary>
     public Uri? Endpoint => Plan.Endpoint;
 
-    /// <summary>Where tests reach it; the same as <see cref="Endpoint"/> without link faults, null when it has no port.</summary>
+    /// <summary>
+    /// The address at which tests reach the instance; the same as <see cref="Endpoint"/> without link faults, null when it has no port.
+    /// </summary>
     public Uri? ClientEndpoint => Plan.ClientEndpoint;
 
-    /// <summary>Host and port where tests reach it, for example <c>127.0.0.1:24017</c>.</summary>
-    /// <exception cref="InvalidOperationException">It has no port.</exception>
+    /// <summary>The host and port where tests reach the instance, for example <c>127.0.0.1:24017</c>.</summary>
+    /// <exception cref="InvalidOperationException">The instance has no port.</exception>
     public string Address => ReachableEndpoint.Authority;
 
     /// <summary>
-    /// What it offers: <c>host</c>, <c>port</c>, <c>address</c>, <c>url</c>, and what its kit adds, for example <c>connectionString</c>, <c>user</c> and
-    /// <c>password</c>. Other servers get the same values as <c>{NAME:connectionString}</c>.
+    /// The connection values: <c>host</c>, <c>port</c>, <c>address</c>, <c>url</c>, and those that the kit adds, such as
+    /// <c>connectionString</c>, <c>user</c> and <c>password</c>. Other servers get the same values through placeholders such as
+    /// <c>{NAME:connectionString}</c>.
     /// </summary>
     public IReadOnlyDictionary<string, string> Access => Plan.Access;
 
     /// <summary>
-    /// Sends requests to it; relative addresses such as <c>/orders</c> are enough. The cookies and default headers that a test adds are
-    /// removed after it.
+    /// A client for requests to the instance, which accepts relative addresses such as <c>/orders</c>. The cookies and default headers that
+    /// a test adds are removed after the test.
     /// </summary>
-    /// <exception cref="InvalidOperationException">It has no port.</exception>
+    /// <exception cref="InvalidOperationException">The instance has no port.</exception>
     public HttpClient HttpClient => _parts.Clients.GetOwn(ReachableEndpoint);
 
-    /// <summary>Where other instances reach it; the same as <see cref="Endpoint"/> without link faults.</summary>
+    /// <summary>The address at which other instances reach the instance; the same as <see cref="Endpoint"/> without link faults.</summary>
     public Uri? PeerEndpoint => Plan.PeerEndpoint;
 
-    /// <summary>All connections to it, for a fault such as <c>DropResponsesAsync</c>. Its methods select some of them.</summary>
+    /// <summary>
+    /// A selection of all connections to the instance, for a fault such as <c>DropResponsesAsync</c>. Its methods narrow the selection.
+    /// </summary>
     public ConnectionSelection Connections => new(this);
 
     /// <summary>The failure points of a .NET application, or of a server whose kit offers them.</summary>
     public FailurePointSet FailurePoints => _parts.FailurePoints.Set;
 
-    /// <summary>Its directories.</summary>
+    /// <summary>The instance's directories.</summary>
     public InstanceDirectories Directories => Plan.Allocation.Directories;
 
     /// <summary>The log, across all restarts.</summary>
     public InstanceLog Log => _parts.Log;
 
-    /// <summary>State.</summary>
+    /// <summary>The current state of the instance.</summary>
     public InstanceState State => _parts.State;
 
-    /// <summary>Health of the instance; <see cref="InstanceHealth.Unknown"/> without a health spec.</summary>
+    /// <summary>The health of the instance; <see cref="InstanceHealth.Unknown"/> without a health spec.</summary>
     public InstanceHealth Health => _parts.Health.Health;
 
-    /// <summary>Pid of the running process; <see langword="null"/> when none runs, and for a container whose processes this machine does not see.</summary>
+    /// <summary>
+    /// The process ID of the running process, or <see langword="null"/> when none runs, and for a container whose processes this machine
+    /// does not see.
+    /// </summary>
     public int? ProcessId => _parts.HasProcess && _parts.Run is { } run && run.Process.Identity.Pid is > 0 and var pid
         && !(State == InstanceState.Starting && run.Process.Exited.IsCompleted) ? pid : null;
 
-    /// <summary>Pid and start time of the last process; <see langword="null"/> before the first launch.</summary>
+    /// <summary>The process ID and start time of the last process, or <see langword="null"/> before the first launch.</summary>
     public ProcessIdentity? LastProcess => Plan.Spec.IsStartedByCallback ? null : _parts.Run?.Process.Identity;
 
-    /// <summary>Exit of the last process; <see langword="null"/> while it runs and before the first launch.</summary>
+    /// <summary>The exit of the last process, or <see langword="null"/> while it runs and before the first launch.</summary>
     public ProcessExit? LastExit => _parts.LastExit;
 
     /// <summary>What the topology and its monitors work on.</summary>
@@ -99,8 +107,9 @@ public sealed class Instance : IInstanceInfo
         && !_parts.Host.Hangs.IsReading;
 
     /// <summary>
-    /// Returns the condition that a matching line is written from now on, for <see cref="Topology.WaitAsync(Condition, Instance, TimeSpan, CancellationToken)"/>. Create it before
-    /// you do what causes the line.
+    /// Returns a condition that is met when the instance logs a matching line after this call, for
+    /// <see cref="Topology.WaitAsync(Condition, Instance, TimeSpan, CancellationToken)"/>. Create the condition before the action that
+    /// causes the line.
     /// </summary>
     /// <param name="pattern">A regular expression, matched against single lines of standard output and standard error.</param>
     public Condition NewLogLine(string pattern) => new LogLineCondition(new Regex(pattern, RegexOptions.CultureInvariant), Log.Mark());
@@ -120,8 +129,8 @@ public sealed class Instance : IInstanceInfo
         throw new InvalidOperationException($"{Name} has {actual}, so it has no {typeof(T).Name}.");
     }
 
-    /// <summary>Says why the instance cannot answer, for the message of a request or wait that failed.</summary>
-    /// <returns>A sentence with its name and state; <see langword="null"/> while its process runs.</returns>
+    /// <summary>Explains why the instance cannot respond, for the message of a failed request or wait.</summary>
+    /// <returns>A sentence with the instance's name and state, or <see langword="null"/> while its process is running.</returns>
     public string? DescribeUnavailability() => State switch
     {
         InstanceState.Created => $"{Name} has not been started.",
@@ -134,8 +143,8 @@ public sealed class Instance : IInstanceInfo
             : null,
     };
 
-    /// <summary>Measures what the running server uses: memory, processors, threads, descriptors, disks, sockets.</summary>
-    /// <returns><see langword="null"/> when it is not running, or is external.</returns>
+    /// <summary>Measures the running server's usage of memory, CPU, threads, file descriptors, disks and sockets.</summary>
+    /// <returns>The usage, or <see langword="null"/> if the instance is external or not running.</returns>
     public Task<ProcessUsage?> MeasureAsync(CancellationToken cancellationToken = default) => MeasureAsync(withSockets: true, cancellationToken);
 
     /// <summary>Asks the program of another spec for this instance, as the plan of a start does.</summary>
@@ -150,64 +159,66 @@ public sealed class Instance : IInstanceInfo
     }
 
     /// <summary>Starts the process with the same port and data and waits until it is ready.</summary>
-    /// <exception cref="InstanceStateException">The process already runs.</exception>
-    /// <exception cref="TimeoutException">It did not become ready in time.</exception>
+    /// <exception cref="InstanceStateException">The process is already running.</exception>
+    /// <exception cref="TimeoutException">The instance did not become ready in time.</exception>
     /// <exception cref="InstanceCrashedException">An instance of the topology crashed.</exception>
     public Task StartAsync(CancellationToken cancellationToken = default) => _parts.Start.RunAsync(onLaunched: null, crashEndsWaits: true, cancellationToken);
 
     /// <summary>Stops the process gracefully if it runs, then starts it with the same port and data and waits until it is ready.</summary>
-    /// <exception cref="TestSkippedException">It is external.</exception>
-    /// <exception cref="TimeoutException">It did not become ready in time.</exception>
+    /// <exception cref="TestSkippedException">The instance is external.</exception>
+    /// <exception cref="TimeoutException">The instance did not become ready in time.</exception>
     /// <exception cref="InstanceCrashedException">An instance of the topology crashed.</exception>
     public Task RestartAsync(CancellationToken cancellationToken = default) => _parts.Faults.RestartAsync(cancellationToken);
 
     /// <summary>
-    /// Stops the process gracefully if it runs, then starts it with another program, other arguments or another environment. Port and data stay.
-    /// When a test has changed a server and not changed it back, the next test gets a fresh topology. When the start fails, the old plan applies
-    /// again. A program that runs to completion runs once in place of a server and does not replace its plan.
+    /// Stops the process gracefully if it is running, then starts it with a different executable, arguments or environment. The port and
+    /// data are kept. If a test does not undo the change, the next test gets a fresh topology. If the start fails, the old plan applies
+    /// again. An executable that runs to completion runs once in place of the server, and does not replace its plan.
     /// </summary>
     /// <param name="change">Gets the plan and returns the new one, which must keep the name, ports and directories.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <inheritdoc cref="RestartAsync(CancellationToken)"/>
     public Task RestartAsync(Func<InstancePlan, InstancePlan> change, CancellationToken cancellationToken = default) =>
         _parts.Faults.RestartAsync(change, cancellationToken);
 
     /// <summary>
-    /// Stops the process gracefully. After the grace period it is killed with all its descendants. Does
-    /// nothing when no process runs. A suspended process is resumed first.
+    /// Stops the process gracefully, and kills it with all its descendants after the grace period. A suspended process is resumed first.
+    /// Does nothing if no process is running.
     /// </summary>
     public Task<InstanceStopResult> StopAsync(CancellationToken cancellationToken = default) => _parts.Faults.StopAsync(cancellationToken);
 
-    /// <summary>Kills the process and all its descendants with SIGKILL and waits until they have exited. This is not a crash.</summary>
-    /// <exception cref="InstanceStateException">No process runs.</exception>
+    /// <summary>
+    /// Kills the process and all its descendants with SIGKILL and waits until they have exited. The exit does not count as a crash.
+    /// </summary>
+    /// <exception cref="InstanceStateException">No process is running.</exception>
     public Task KillAsync(CancellationToken cancellationToken = default) => _parts.Faults.KillAsync(cancellationToken);
 
     /// <summary>
     /// Suspends the process and all its descendants with SIGSTOP. On Linux it waits until the process table shows them stopped. Does
     /// nothing when it is already suspended.
     /// </summary>
-    /// <exception cref="InstanceStateException">It is not running.</exception>
+    /// <exception cref="InstanceStateException">The instance is not running.</exception>
     public Task SuspendAsync(CancellationToken cancellationToken = default) => _parts.Faults.SuspendAsync(cancellationToken);
 
     /// <summary>Resumes a suspended process. Does nothing when it is already running.</summary>
-    /// <exception cref="InstanceStateException">It is neither suspended nor running.</exception>
+    /// <exception cref="InstanceStateException">The instance is neither suspended nor running.</exception>
     public Task ResumeAsync(CancellationToken cancellationToken = default) => _parts.Faults.ResumeAsync(cancellationToken);
 
-    /// <summary>Sends a signal. An exit caused by it counts as a crash.</summary>
-    /// <exception cref="InstanceStateException">No process runs.</exception>
+    /// <summary>Sends a signal to the process. An exit that the signal causes counts as a crash.</summary>
+    /// <exception cref="InstanceStateException">No process is running.</exception>
     public Task SignalAsync(ProcessSignal signal, CancellationToken cancellationToken = default) =>
         _parts.Faults.SignalAsync(signal, cancellationToken);
 
     /// <summary>
-    /// Writes a core file of the running process into its directory, for example of one that hangs. The process is paused meanwhile and then
-    /// keeps running. Needs gdb.
+    /// Writes a core file of the running process to the instance's directory, for example to investigate a hang. The process is paused
+    /// meanwhile and then continues. Requires gdb.
     /// </summary>
-    /// <param name="timeout">Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
-    /// <returns>Path of the file; its directory is kept.</returns>
-    /// <exception cref="InstanceStateException">No process runs.</exception>
-    /// <exception cref="InvalidOperationException">gdb is missing or could not write it; the message says why.</exception>
-    /// <exception cref="TimeoutException">It was not complete in time.</exception>
+    /// <param name="timeout">The timeout. Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <returns>The path of the file; its directory is kept.</returns>
+    /// <exception cref="InstanceStateException">No process is running.</exception>
+    /// <exception cref="InvalidOperationException">gdb is missing or could not write the file. The message gives the reason.</exception>
+    /// <exception cref="TimeoutException">The file was not complete in time.</exception>
     public Task<string> WriteCoreDumpAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         _parts.ThrowIfNotLaunched("writing a core");

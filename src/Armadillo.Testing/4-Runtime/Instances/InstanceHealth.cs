@@ -1,9 +1,9 @@
 namespace Armadillo.Testing;
 
-/// <summary>Health of an instance.</summary>
+/// <summary>The health of an instance.</summary>
 public enum InstanceHealth
 {
-    /// <summary>It has no health spec, or was not checked yet.</summary>
+    /// <summary>The instance has no health spec, or was not checked yet.</summary>
     Unknown,
 
     /// <summary>The last checks succeeded.</summary>

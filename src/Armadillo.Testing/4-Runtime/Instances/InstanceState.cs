@@ -1,27 +1,27 @@
 namespace Armadillo.Testing;
 
-/// <summary>State of an instance.</summary>
+/// <summary>The state of an instance.</summary>
 public enum InstanceState
 {
-    /// <summary>Planned, never launched.</summary>
+    /// <summary>The instance is planned but has never been launched.</summary>
     Created,
 
-    /// <summary>Launched, not ready yet.</summary>
+    /// <summary>The instance has been launched but is not ready yet.</summary>
     Starting,
 
-    /// <summary>Ready.</summary>
+    /// <summary>The instance is ready.</summary>
     Running,
 
-    /// <summary>Suspended by SIGSTOP.</summary>
+    /// <summary>The instance is suspended by SIGSTOP.</summary>
     Suspended,
 
-    /// <summary>Stopping.</summary>
+    /// <summary>The instance is stopping.</summary>
     Stopping,
 
-    /// <summary>Stopped. Can be started again.</summary>
+    /// <summary>The instance has stopped, and can be started again.</summary>
     Stopped,
 
-    /// <summary>Crashed. Can be started again.</summary>
+    /// <summary>The instance has crashed, and can be started again.</summary>
     Crashed,
 }
 

@@ -1,4 +1,6 @@
 namespace Armadillo.Testing;
 
-/// <summary>The state of an instance does not allow an operation, for example to suspend it when it does not run.</summary>
+/// <summary>
+/// The exception that is thrown when an instance's state does not allow an operation, such as suspending a stopped instance.
+/// </summary>
 public sealed class InstanceStateException(string message) : InvalidOperationException(message);

@@ -1,14 +1,14 @@
 namespace Armadillo.Testing;
 
-/// <summary>Result of the stop of one instance.</summary>
+/// <summary>The result of the stop of one instance.</summary>
 /// <param name="Name">The instance.</param>
-/// <param name="Exit">Exit of its process; <see langword="null"/> if it was never launched.</param>
-/// <param name="IsClean">Whether it stopped gracefully within the grace period.</param>
-/// <param name="WasForced">Whether it was killed because it did not stop in time.</param>
-/// <param name="Duration">Time between the stop request and the exit.</param>
+/// <param name="Exit">The exit of its process, or <see langword="null"/> if it was never launched.</param>
+/// <param name="IsClean">Whether the server stopped gracefully within the grace period.</param>
+/// <param name="WasForced">Whether the server was killed because it did not stop in time.</param>
+/// <param name="Duration">The time between the stop request and the exit.</param>
 public sealed record InstanceStopResult(string Name, ProcessExit? Exit, bool IsClean, bool WasForced, TimeSpan Duration)
 {
-    /// <summary>What it was doing when it had to be killed; <see langword="null"/> when it stopped by itself.</summary>
+    /// <summary>The server's stacks before it had to be killed, or <see langword="null"/> if it stopped in time.</summary>
     public InstanceStacks? StacksBeforeKill { get; init; }
 
     /// <summary>Sanitizer reports that were new when the process exited. With the option <c>Crashes:Sanitizers</c> at its default, such a stop is not clean.</summary>

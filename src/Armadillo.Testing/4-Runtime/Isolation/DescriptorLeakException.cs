@@ -1,6 +1,6 @@
 namespace Armadillo.Testing;
 
-/// <summary>A server has more open descriptors after a test than the options allow.</summary>
+/// <summary>The exception that is thrown when a server has more open file descriptors after a test than the options allow.</summary>
 public sealed class DescriptorLeakException : Exception
 {
     internal DescriptorLeakException(string instance, int before, int after)

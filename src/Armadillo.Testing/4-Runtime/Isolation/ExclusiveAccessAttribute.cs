@@ -1,8 +1,8 @@
 namespace Armadillo.Testing;
 
 /// <summary>
-/// On the type of a constructor parameter: a test class that asks for it can disturb servers, and has the topology to itself. On a test class:
-/// it has the topology to itself whatever it asks for.
+/// Gives tests exclusive access to their topology. On a test class, the attribute applies to all its tests. On any other type, it applies
+/// to the test classes that ask for that type in their constructor.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Interface, Inherited = true)]
 public sealed class ExclusiveAccessAttribute : Attribute;

@@ -10,10 +10,13 @@ namespace Armadillo.Testing;
 public interface ITestCleanup
 {
     /// <summary>Remembers the state that each test finds. Called once for each topology, before the first test that has it to itself. Default: nothing.</summary>
-    /// <param name="cancellationToken">Cancels it; the test fails.</param>
+    /// <param name="cancellationToken">Cancels the operation, which fails the test.</param>
     Task RememberAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Waits until the servers have nothing left to do of their own, when the option <see cref="TestOptions.WaitUntilQuiet"/> asks for it. Default: they never have.</summary>
+    /// <summary>
+    /// Waits until the servers have finished their background work, if the option <see cref="TestOptions.WaitUntilQuiet"/> is set.
+    /// The default implementation returns immediately.
+    /// </summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     Task WaitUntilQuietAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -1,6 +1,8 @@
 namespace Armadillo.Testing;
 
-/// <summary>A server differs from its baseline after the reset. Thrown only with <see cref="TestOptions.VerifyReset"/>.</summary>
+/// <summary>
+/// The exception that is thrown when a server differs from its baseline after the reset. It requires <see cref="TestOptions.VerifyReset"/>.
+/// </summary>
 public sealed class ResetVerificationException : Exception
 {
     internal ResetVerificationException(string topology, IReadOnlyList<string> differences)

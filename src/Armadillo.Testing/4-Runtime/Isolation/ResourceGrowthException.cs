@@ -1,6 +1,8 @@
 namespace Armadillo.Testing;
 
-/// <summary>A server uses more after a test, or after several tests of a class, than the options allow.</summary>
+/// <summary>
+/// The exception that is thrown when a server's resource usage grows more during a test or a class than the options allow.
+/// </summary>
 public sealed class ResourceGrowthException : Exception
 {
     internal ResourceGrowthException(string instance, string before, string after, string option)

@@ -1,6 +1,6 @@
 namespace Armadillo.Testing;
 
-/// <summary>The topology of a test could not be cleaned up after it. Later tests do not get this topology.</summary>
+/// <summary>The exception that is thrown when a topology cannot be cleaned up after a test. Later tests do not get this topology.</summary>
 public sealed class TestCleanupException : Exception
 {
     internal TestCleanupException(string topology, string message, Exception cause)

@@ -1,12 +1,14 @@
 namespace Armadillo.Testing;
 
-/// <summary>A test left something behind on the servers. It fails for that, even when its body passed.</summary>
+/// <summary>
+/// The exception that is thrown when a test leaves objects behind on the servers. The test fails even if its body passed.
+/// </summary>
 public sealed class TestLeftoversException : Exception
 {
     internal TestLeftoversException(string topology, IReadOnlyList<string> leftovers, IReadOnlyList<string> notRemoved)
         : base(Compose(topology, leftovers, notRemoved)) => Leftovers = leftovers;
 
-    /// <summary>What was left, for example <c>database orders</c>.</summary>
+    /// <summary>The objects that were left behind, for example <c>database orders</c>.</summary>
     public IReadOnlyList<string> Leftovers { get; }
 
     private static string Compose(string topology, IReadOnlyList<string> leftovers, IReadOnlyList<string> notRemoved) =>

@@ -3,12 +3,12 @@ namespace Armadillo.Testing;
 /// <summary>How the body of a test ended.</summary>
 public enum TestOutcome
 {
-    /// <summary>Without an exception.</summary>
+    /// <summary>The body completed without an exception.</summary>
     Passed,
 
-    /// <summary>With an exception.</summary>
+    /// <summary>The body threw an exception.</summary>
     Failed,
 
-    /// <summary>It was skipped.</summary>
+    /// <summary>The test was skipped.</summary>
     Skipped,
 }

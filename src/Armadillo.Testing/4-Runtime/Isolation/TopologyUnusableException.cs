@@ -1,6 +1,6 @@
 namespace Armadillo.Testing;
 
-/// <summary>The topology of a test became unusable in an earlier test.</summary>
+/// <summary>The exception that is thrown when an earlier test has made the topology unusable.</summary>
 public sealed class TopologyUnusableException : Exception
 {
     internal TopologyUnusableException(string topology, string reason)

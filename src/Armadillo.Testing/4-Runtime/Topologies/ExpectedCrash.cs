@@ -24,14 +24,14 @@ public sealed class ExpectedCrash : IDisposable
     /// <summary>Whether it did not run when the crash was expected, so that its start may fail.</summary>
     internal bool IsForStart { get; init; }
 
-    /// <summary>The report, once the process has ended; <see langword="null"/> before.</summary>
+    /// <summary>The report, once the process has ended, or <see langword="null"/> before.</summary>
     public CrashReport? Report => _report.Task.IsCompletedSuccessfully ? _report.Task.Result : null;
 
     /// <summary>Waits for the exit.</summary>
-    /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="timeout">The timeout. Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <returns>All that is known about the exit.</returns>
-    /// <exception cref="TimeoutException">The process still runs.</exception>
+    /// <returns>The report of the exit.</returns>
+    /// <exception cref="TimeoutException">The process is still running.</exception>
     /// <exception cref="InstanceCrashedException">Another instance crashed.</exception>
     public Task<CrashReport> WaitAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) => _owner.CancelOnCrashAsync(
         async token =>
@@ -49,7 +49,7 @@ public sealed class ExpectedCrash : IDisposable
         },
         cancellationToken);
 
-    /// <summary>Stops expecting it: a later exit counts as a crash.</summary>
+    /// <summary>Ends the expectation, so that a later exit counts as a crash.</summary>
     public void Dispose() => _owner.Forget(this);
 
     internal void SetReport(CrashReport report) => _report.TrySetResult(report);

@@ -1,7 +1,7 @@
 namespace Armadillo.Testing;
 
-/// <summary>The health of one server when it was asked for.</summary>
-/// <param name="Instance">Name of the server.</param>
+/// <summary>The result of a health check of one server.</summary>
+/// <param name="Instance">The name of the server.</param>
 /// <param name="Health">Healthy or unhealthy.</param>
-/// <param name="Detail">What was seen.</param>
+/// <param name="Detail">A description of what was observed.</param>
 public sealed record HealthResult(string Instance, InstanceHealth Health, string Detail);

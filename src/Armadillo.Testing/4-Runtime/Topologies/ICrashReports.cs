@@ -14,21 +14,22 @@ public interface ICrashReports
     IReadOnlyList<CrashReport> ForCurrentTest { get; }
 
     /// <summary>
-    /// The first crash that nobody expected or accepted; <see langword="null"/> when there is none. Until it is accepted, every wait fails with it. Crashes
-    /// after which the restart policy started the server again are only in <see cref="All"/>.
+    /// The first crash that was neither expected nor accepted, or <see langword="null"/> if there is none. Every wait fails with this crash
+    /// until it is accepted. Crashes after which the restart policy restarted the server appear only in <see cref="All"/>.
     /// </summary>
     CrashReport? FirstUnaccepted { get; }
 
     /// <summary>
-    /// Expects an exit of an instance that neither a test nor the library causes, also one with exit code 0 as after a soft shutdown. When it is stopped, its next
-    /// start may fail: that throws <see cref="InstanceCrashedException"/>, but fails no test. Dispose the result to stop expecting it.
+    /// Expects an exit that neither the test nor the library causes directly, including one with exit code 0. If the instance is stopped,
+    /// its next start may fail: that throws <see cref="InstanceCrashedException"/>, but does not fail the test. Dispose the result to end
+    /// the expectation.
     /// </summary>
     /// <param name="instance">The instance.</param>
-    /// <exception cref="InstanceStateException">It is external.</exception>
+    /// <exception cref="InstanceStateException">The instance is external.</exception>
     ExpectedCrash Expect(Instance instance);
 
     /// <summary>Adds lines to every later report, for example the failure points that are set.</summary>
-    /// <param name="getDetails">Gets the crashed instance; called while the report is made, with 2 s to return.</param>
+    /// <param name="getDetails">Receives the crashed instance while the report is created, and must return within 2 s.</param>
     void AddDetails(Func<Instance, IEnumerable<string>> getDetails);
 
     /// <summary>

@@ -7,8 +7,8 @@ using Armadillo.Testing.Topologies;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// Instances that start, live and stop as one. When an instance crashes, every pending wait ends at once with the crash.
-/// Disposing it stops all instances gracefully.
+/// A set of instances that start, run and stop together. When an instance crashes, every pending wait ends immediately with the crash.
+/// Disposing the topology stops all instances gracefully.
 /// </summary>
 public sealed class Topology : IAsyncDisposable
 {
@@ -31,13 +31,13 @@ public sealed class Topology : IAsyncDisposable
         Activity = new TopologyActivity(this);
     }
 
-    /// <summary>Name of the spec.</summary>
+    /// <summary>The name of the spec.</summary>
     public string Name => _parts.Name;
 
-    /// <summary>The plan from which it was started.</summary>
+    /// <summary>The plan from which the topology was started.</summary>
     public TopologyPlan Plan => _parts.Plan;
 
-    /// <summary>State.</summary>
+    /// <summary>The current state of the topology.</summary>
     public TopologyState State => _parts.State;
 
     /// <summary>The instances in the order of the spec, then those that were added.</summary>
@@ -49,22 +49,22 @@ public sealed class Topology : IAsyncDisposable
     /// <summary>The topology's directory.</summary>
     public Workspace Workspace => _parts.Workspace;
 
-    /// <summary>Reports of all crashes, and how a test expects one.</summary>
+    /// <summary>The crash reports of the topology, and the means to expect a crash.</summary>
     public ICrashReports CrashReports => _parts.Crashes;
 
-    /// <summary>Faults of the instances and of the links between them.</summary>
+    /// <summary>Injects faults into the instances and the links between them.</summary>
     public IFaults Faults => _parts.Faults;
 
-    /// <summary>What sanitizers and valgrind found in the instances so far, oldest first.</summary>
+    /// <summary>The errors that sanitizers and valgrind have found in the instances so far, oldest first.</summary>
     public IReadOnlyList<SanitizerReport> SanitizerReports => _parts.Sanitizers.All;
 
-    /// <summary>Which server runs, for reports.</summary>
+    /// <summary>A description of the running server, for reports.</summary>
     public string ServerDescription => _parts.ServerDescription;
 
-    /// <summary>Factor for every timeout: the option of this name, or a thousand while the option PauseForDebugger is used.</summary>
+    /// <summary>The factor applied to every timeout: the option of the same name, or 1,000 with the option PauseForDebugger.</summary>
     public double TimeoutMultiplier => _parts.Deadlines.Multiplier;
 
-    /// <summary>Deadline of the running test, which limits every wait of this topology. Default: none.</summary>
+    /// <summary>The deadline of the running test, which limits every wait of this topology. Default: none.</summary>
     public Deadline TestDeadline
     {
         get => _parts.Deadlines.Test;
@@ -80,12 +80,12 @@ public sealed class Topology : IAsyncDisposable
     /// <summary>Time by the clock of its events.</summary>
     internal DateTimeOffset Now => _parts.Services.Time.GetUtcNow();
 
-    /// <summary>The instance with this name.</summary>
-    /// <exception cref="KeyNotFoundException">There is none; the message lists the names.</exception>
+    /// <summary>Gets the instance with the given name.</summary>
+    /// <exception cref="KeyNotFoundException">No instance has this name. The message lists the names.</exception>
     public Instance this[string name] => _parts.Instances.FirstOrDefault(i => i.Name == name)
         ?? throw new KeyNotFoundException($"No instance is named '{name}'. There are: {string.Join(", ", _parts.Instances.Select(i => i.Name))}.");
 
-    /// <summary>The instances of a role, in the order of the spec; empty when there are none.</summary>
+    /// <summary>Returns the instances of a role in the order of the spec, or an empty list if there are none.</summary>
     public IReadOnlyList<Instance> GetInstancesByRole(string role) => [.. _parts.Instances.Where(i => i.Role == role)];
 
     /// <summary>The instances that refer to another one in their arguments, variables or files, as in <c>{db:connectionString}</c>.</summary>
@@ -110,12 +110,12 @@ public sealed class Topology : IAsyncDisposable
     }
 
     /// <summary>
-    /// Adds a file to the failure bundle of the running test, which must have the topology to itself. The page of the bundle shows an
-    /// HTML file in a frame. The file is copied unchanged, so pass its texts through <see cref="HideSecrets"/>.
+    /// Adds a file to the failure bundle of the running test, which must have exclusive access to the topology. The page of the bundle
+    /// shows an HTML file in a frame. The file is copied unchanged, so pass its texts through <see cref="HideSecrets"/>.
     /// </summary>
-    /// <param name="name">Its path in the bundle, for example <c>chaos-1/history.jsonl</c>.</param>
+    /// <param name="name">The file's path in the bundle, for example <c>chaos-1/history.jsonl</c>.</param>
     /// <param name="path">The file. It must exist until the test has ended.</param>
-    /// <returns>Whether it was added. Without a test adapter there is no bundle.</returns>
+    /// <returns>Whether the file was added. Without an adapter, there is no bundle.</returns>
     public bool AddToFailureBundle(string name, string path)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
@@ -136,7 +136,7 @@ public sealed class Topology : IAsyncDisposable
 
     /// <summary>Waits for a condition about the topology as a whole.</summary>
     /// <param name="condition">The condition; it sees all instances.</param>
-    /// <param name="timeout">Multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="timeout">The timeout, multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="WaitTimeoutException">The condition was not met in time.</exception>
     /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
@@ -146,7 +146,7 @@ public sealed class Topology : IAsyncDisposable
     /// <summary>Waits for a condition about one instance.</summary>
     /// <param name="condition">The condition.</param>
     /// <param name="target">The instance.</param>
-    /// <param name="timeout">Multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="timeout">The timeout, multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="WaitTimeoutException">The condition was not met in time.</exception>
     /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
@@ -154,12 +154,12 @@ public sealed class Topology : IAsyncDisposable
         token => _parts.Waits.WaitAsync(condition, target, target is null ? $"wait of topology '{Name}'" : $"wait for {target.Name}", timeout, token),
         cancellationToken);
 
-    /// <summary>Calls a function again and again until it returns the expected value, and returns that value.</summary>
+    /// <summary>Calls a function repeatedly until it returns the expected value, and returns that value.</summary>
     /// <typeparam name="T">The type of the value.</typeparam>
-    /// <param name="description">What is waited for, in words, for example <c>the replica has the order</c>.</param>
+    /// <param name="description">A description of what is awaited, for example <c>the replica has the order</c>.</param>
     /// <param name="probe">Gets the value. An exception counts as "not yet". A call that hangs is cancelled and repeated.</param>
     /// <param name="until">Whether a value is the expected one. Default: it is neither null nor false.</param>
-    /// <param name="timeout">Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="timeout">The timeout. Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="WaitTimeoutException">There was no such value in time; the message has the last value or exception.</exception>
     /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
@@ -177,28 +177,31 @@ public sealed class Topology : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until the applications have finished their work: for a short time, the servers have seen no write, open transaction,
-    /// unacknowledged or deliverable message, new connection or new object, and no application has been computing.
+    /// Waits until the applications have finished their work. The system is idle when, for a short time, the servers have seen no write,
+    /// open transaction, pending message, new connection or new object, and no application has been using the CPU.
     /// </summary>
     /// <remarks>
-    /// It cannot see work that waits for a timer or for the next poll, nor a server without a kit. Heartbeats and empty polls do not count.
+    /// The wait cannot see work that waits for a timer or the next poll, or work on a server without a kit. Heartbeats and empty polls do
+    /// not count.
     /// </remarks>
     /// <param name="timeout">Default: <see cref="TestOptions.IdleTimeout"/>; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="WaitTimeoutException">The system did not become idle; the message names what kept moving.</exception>
+    /// <exception cref="WaitTimeoutException">The system did not become idle; the message names what was still active.</exception>
     /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
     /// <exception cref="InvalidOperationException">No server can be watched, or no fixture runs the topology.</exception>
     public Task WaitUntilIdleAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         Activity.WaitAsync(timeout, [], cancellationToken);
 
     /// <summary>
-    /// Waits until exactly one instance claims to lead, as its <see cref="InstanceSpec.Leader"/> says, and returns it. Instances that are
-    /// stopped or suspended are not asked.
+    /// Waits until exactly one instance meets its <see cref="InstanceSpec.Leader"/> condition, and returns that instance. Stopped and
+    /// suspended instances are not queried.
     /// </summary>
     /// <param name="among">The candidates. Default: all instances with a leader condition, which must then have the same role.</param>
-    /// <param name="timeout">Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="timeout">The timeout. Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="WaitTimeoutException">None or several claim it; the message has the response of each.</exception>
+    /// <exception cref="WaitTimeoutException">
+    /// No instance or several claim to be the leader. The message contains the response of each.
+    /// </exception>
     /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
     /// <exception cref="InvalidOperationException">No role has a leader condition, or several have one and none was chosen.</exception>
     /// <exception cref="ArgumentException">There is no candidate, or one has no leader condition or is of another topology.</exception>
@@ -207,24 +210,26 @@ public sealed class Topology : IAsyncDisposable
         ValueWaits.WaitForLeaderAsync(this, among, timeout, cancellationToken);
 
     /// <summary>
-    /// Waits until exactly one of the other instances of a role claims to lead, and returns it. The previous leader is not asked: when it
-    /// is cut off, it may not know that it was replaced.
+    /// Waits until exactly one other instance of the same role claims to be the leader, and returns that instance. The previous leader is
+    /// not queried, because an isolated leader may not know that it was replaced.
     /// </summary>
     /// <param name="previous">The previous leader.</param>
-    /// <param name="timeout">Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
+    /// <param name="timeout">The timeout. Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="WaitTimeoutException">None or several claim it; the message has the response of each.</exception>
+    /// <exception cref="WaitTimeoutException">
+    /// No instance or several claim to be the leader. The message contains the response of each.
+    /// </exception>
     /// <exception cref="InstanceCrashedException">An instance crashed.</exception>
-    /// <exception cref="ArgumentException">It has no leader condition, or no other instance of its role has one.</exception>
+    /// <exception cref="ArgumentException">The instance has no leader condition, or no other instance of its role has one.</exception>
     public Task<Instance> WaitForNewLeaderAsync(Instance previous, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(previous);
         return ValueWaits.WaitForNewLeaderAsync(this, previous, timeout, cancellationToken);
     }
 
-    /// <summary>Runs an operation that a crash of any instance ends at once, with the crash as its exception.</summary>
-    /// <param name="operation">Must observe its token; otherwise it is abandoned.</param>
-    /// <param name="cancellationToken">The caller's token; when it is cancelled, that wins over a crash.</param>
+    /// <summary>Runs an operation, and aborts it with an exception as soon as any instance crashes.</summary>
+    /// <param name="operation">The operation. If it does not observe its token, it is abandoned.</param>
+    /// <param name="cancellationToken">The caller's token. Its cancellation takes precedence over a crash.</param>
     /// <exception cref="InstanceCrashedException">An instance crashed, during the call or before.</exception>
     public Task<T> CancelOnCrashAsync<T>(Func<CancellationToken, Task<T>> operation, CancellationToken cancellationToken = default) =>
         _parts.Crashes.CancelOnCrashAsync(token => operation(token).WaitAsync(token), cancellationToken);
@@ -239,19 +244,22 @@ public sealed class Topology : IAsyncDisposable
         await Task.WhenAll(Instances.Select(instance => _parts.Monitors.CheckAsync(instance, cancellationToken))).ConfigureAwait(false);
 
     /// <summary>
-    /// Reads the stacks of all running instances at once, for a test that wants to know why a server hangs. The processes are paused
-    /// meanwhile, usually for less than a second.
+    /// Reads the stacks of all running instances, to find out why a server hangs. The processes are paused meanwhile, usually for less than
+    /// a second.
     /// </summary>
     public Task<IReadOnlyList<InstanceStacks>> ReadStacksAsync(CancellationToken cancellationToken = default) =>
         _parts.Hangs.ReadAllStacksAsync().WaitAsync(cancellationToken);
 
-    /// <summary>Starts one more server in the running topology and waits until it is ready. After a test, what it has added is removed.</summary>
-    /// <param name="spec">The server. Its name must be new; what it depends on must run.</param>
+    /// <summary>
+    /// Starts an additional server in the running topology and waits until it is ready. A server that a test adds is removed after the
+    /// test.
+    /// </summary>
+    /// <param name="spec">The server. Its name must be new, and its dependencies must be running.</param>
     /// <param name="cancellationToken">Cancels the start; nothing remains.</param>
-    /// <exception cref="SpecException">The spec cannot be carried out.</exception>
+    /// <exception cref="SpecException">The spec is invalid, or cannot be run on this machine.</exception>
     /// <exception cref="InvalidOperationException">The topology does not run, or other tests use it at the same time.</exception>
     /// <exception cref="InstanceCrashedException">The server crashed during its start. Nothing else fails because of it.</exception>
-    /// <exception cref="TimeoutException">It did not become ready in time.</exception>
+    /// <exception cref="TimeoutException">The instance did not become ready in time.</exception>
     public Task<Instance> AddInstanceAsync(InstanceSpec spec, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(spec);
@@ -264,8 +272,8 @@ public sealed class Topology : IAsyncDisposable
     /// </summary>
     /// <param name="instance">The server.</param>
     /// <param name="cancellationToken">Cancels the stop; the server then remains.</param>
-    /// <returns>How it stopped.</returns>
-    /// <exception cref="ArgumentException">It belongs to another topology, or was removed.</exception>
+    /// <returns>How the server stopped.</returns>
+    /// <exception cref="ArgumentException">The instance belongs to another topology, or was removed.</exception>
     /// <exception cref="InvalidOperationException">The topology does not run, or other tests use it at the same time.</exception>
     public Task<InstanceStopResult> RemoveInstanceAsync(Instance instance, CancellationToken cancellationToken = default)
     {
@@ -274,13 +282,19 @@ public sealed class Topology : IAsyncDisposable
     }
 
     /// <summary>
-    /// Records the network traffic of servers with <c>tcpdump</c>, which needs the right to do so, usually root. After 250 MB the oldest traffic is overwritten.
+    /// Records the network traffic of servers with <c>tcpdump</c>, which usually requires root. After 250 MB the oldest traffic is
+    /// overwritten.
     /// </summary>
     /// <param name="instances">The servers. Default: all.</param>
     /// <param name="cancellationToken">Cancels the start of the recording.</param>
-    /// <returns>The recording program. Remove it to end the recording; otherwise it ends with the test. Its files <c>traffic.pcap*</c> are in its data directory.</returns>
+    /// <returns>
+    /// The instance that runs the capture. Remove it to end the capture; otherwise the capture ends with the test. The files
+    /// <c>traffic.pcap*</c> are in its data directory.
+    /// </returns>
     /// <exception cref="SpecException"><c>tcpdump</c> is not installed.</exception>
-    /// <exception cref="InstanceCrashedException">It is not allowed to record; the message has what it printed.</exception>
+    /// <exception cref="InstanceCrashedException">
+    /// The capture is not permitted. The message contains the output of <c>tcpdump</c>.
+    /// </exception>
     public Task<Instance> CaptureTrafficAsync(IReadOnlyCollection<Instance>? instances = null, CancellationToken cancellationToken = default)
     {
         var ports = (instances ?? [.. _parts.Instances]).SelectMany(instance => TrafficRecorder.GetPorts(instance.Plan.Allocation)).Distinct().ToList();

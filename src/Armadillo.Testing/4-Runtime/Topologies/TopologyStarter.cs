@@ -12,20 +12,22 @@ namespace Armadillo.Testing;
 public interface ITopologyStarter
 {
     /// <summary>Creates the plan without starting a server. Dispose the plan to release its ports and its directory.</summary>
-    /// <exception cref="SpecException">The spec cannot be carried out.</exception>
+    /// <exception cref="SpecException">The spec is invalid, or cannot be run on this machine.</exception>
     Task<TopologyPlan> PlanAsync(TopologySpec spec, CancellationToken cancellationToken = default);
 
-    /// <summary>Starts the topology and returns it running. Stop it by disposing it.</summary>
-    /// <exception cref="SpecException">The spec cannot be carried out.</exception>
-    /// <exception cref="TopologyStartException">The start failed; nothing runs, the logs are kept.</exception>
+    /// <summary>Starts a topology and returns it when it is ready. Dispose the topology to stop it.</summary>
+    /// <exception cref="SpecException">The spec is invalid, or cannot be run on this machine.</exception>
+    /// <exception cref="TopologyStartException">The start failed; nothing is left running, and the logs are kept.</exception>
     Task<Topology> StartAsync(TopologySpec spec, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="StartAsync(TopologySpec, CancellationToken)"/>
     Task<Topology> StartAsync(ITopologySpec spec, CancellationToken cancellationToken = default);
 
-    /// <summary>Starts the topology; the callback gets it before its first process starts, to watch its events from the beginning.</summary>
-    /// <exception cref="SpecException">The spec cannot be carried out.</exception>
-    /// <exception cref="TopologyStartException">The start failed; nothing runs, the logs are kept.</exception>
+    /// <summary>
+    /// Starts a topology. The callback receives the topology before its first process starts, so it can observe all events.
+    /// </summary>
+    /// <exception cref="SpecException">The spec is invalid, or cannot be run on this machine.</exception>
+    /// <exception cref="TopologyStartException">The start failed; nothing is left running, and the logs are kept.</exception>
     /// <exception cref="OperationCanceledException">The start was cancelled; nothing runs, the logs are kept, the message says where.</exception>
     Task<Topology> StartAsync(TopologySpec spec, Action<Topology> onCreated, CancellationToken cancellationToken = default);
 }

@@ -1,9 +1,9 @@
 namespace Armadillo.Testing;
 
-/// <summary>State of a topology.</summary>
+/// <summary>The state of a topology.</summary>
 public enum TopologyState
 {
-    /// <summary>Planned.</summary>
+    /// <summary>The topology is planned but has not started.</summary>
     Created,
 
     /// <summary>Instances are being started.</summary>

@@ -1,6 +1,9 @@
 namespace Armadillo.Testing;
 
-/// <summary>A topology was stopped, but not every instance stopped gracefully. Nothing runs; the directory is kept.</summary>
+/// <summary>
+/// The exception that is thrown when some instances of a topology did not stop gracefully. Nothing is left running, and the directory is
+/// kept.
+/// </summary>
 public sealed class TopologyStopException(string topology, TopologyStopResult stop) : Exception(Compose(topology, stop))
 {
     /// <summary>The stop of each instance.</summary>

@@ -2,10 +2,10 @@ using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing;
 
-/// <summary>Result of the stop of a topology, with every instance.</summary>
+/// <summary>The result of the stop of a topology, with every instance.</summary>
 /// <param name="Instances">In the order in which they ended.</param>
 /// <param name="Problems">Errors during the stop.</param>
-/// <param name="KeptDirectory">The topology's directory when it was kept; <see langword="null"/> when it is deleted.</param>
+/// <param name="KeptDirectory">The topology's directory when it was kept, or <see langword="null"/> when it is deleted.</param>
 public sealed record TopologyStopResult(IReadOnlyList<InstanceStopResult> Instances, IReadOnlyList<Exception> Problems, string? KeptDirectory)
 {
     /// <summary>Whether every instance stopped gracefully.</summary>

@@ -12,8 +12,8 @@ public static class HostedServiceRestarts
     private const string WebServer = "Microsoft.AspNetCore.Hosting.GenericWebHostService";
 
     /// <summary>
-    /// Restarts one hosted service with each reset of a fixture. A service that was registered by its type is created anew, so it forgets
-    /// what it has in its fields, such as the position of a poller.
+    /// Restarts one hosted service at each reset of a fixture. A service that was registered by its type is recreated, which clears state
+    /// such as the position of a poller.
     /// </summary>
     /// <typeparam name="TService">The hosted service.</typeparam>
     /// <param name="services">The application's services, after it has registered the hosted service.</param>

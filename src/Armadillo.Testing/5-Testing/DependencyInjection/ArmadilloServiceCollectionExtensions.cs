@@ -21,9 +21,9 @@ public static class ArmadilloServiceCollectionExtensions
     /// Disposing the container, which must be done asynchronously, stops all topologies that it started.
     /// </summary>
     /// <remarks>
-    /// Options come from the file <c>armadillo.json</c> beside the test assembly, then from the variables <c>ARMADILLO_*</c>, then from
-    /// <paramref name="configure"/>; the last one wins. Settings that cannot be used cause a <see cref="ConfigurationException"/> when
-    /// <see cref="ITopologyStarter"/> is first resolved.
+    /// Options come from the file <c>armadillo.json</c> next to the test assembly, then from the environment variables <c>ARMADILLO_*</c>,
+    /// then from <paramref name="configure"/>; the last one wins. Settings that cannot be used cause a <see cref="ConfigurationException"/>
+    /// when <see cref="ITopologyStarter"/> is first resolved.
     /// </remarks>
     /// <param name="services">The collection.</param>
     /// <param name="configure">Changes the options. Default: none.</param>

@@ -1,8 +1,8 @@
 namespace Armadillo.Testing;
 
 /// <summary>
-/// Puts the data directory of each server of a fixture on a disk of its own, which <see cref="DiskFaultExtensions.FillDiskAsync"/> can
-/// fill. See <see cref="LifecycleOptions.AllowDiskFaults"/>.
+/// Puts the data directory of each server of a fixture on a separate disk, which <see cref="DiskFaultExtensions.FillDiskAsync"/> can fill.
+/// See <see cref="LifecycleOptions.AllowDiskFaults"/>.
 /// </summary>
 /// <example>
 /// <code>

@@ -5,8 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// A fixture that runs your own .NET application as a process, with the servers that it uses. Program, port, settings and readiness come from the project
-/// reference. The application keeps running between tests, and its data is restored after each of them.
+/// A fixture that runs your own .NET application as a process, with the servers that it uses. The executable, port, settings and readiness
+/// come from the project reference. The application keeps running between tests, and its data is restored after each of them.
 /// </summary>
 /// <example>
 /// <code>
@@ -30,11 +30,11 @@ public abstract class ApplicationFixture<TProgram> : TopologyFixture<DotnetAppli
     /// <summary>The running application: its log, exit and process.</summary>
     public Instance Application => Topology.Instances.Last(instance => instance.Role == "application");
 
-    /// <summary>Where tests reach it, for example <c>http://127.0.0.1:24017/</c>.</summary>
-    /// <exception cref="InvalidOperationException">It is not a web application.</exception>
+    /// <summary>The address at which tests reach the application, for example <c>http://127.0.0.1:24017/</c>.</summary>
+    /// <exception cref="InvalidOperationException">The application is not a web application.</exception>
     public Uri Address => WebApplication.ClientEndpoint!;
 
-    /// <summary>Sends requests to it; relative addresses such as <c>/orders</c> are enough.</summary>
+    /// <summary>A client for requests to the server, which accepts relative addresses such as <c>/orders</c>.</summary>
     public HttpClient HttpClient => WebApplication.HttpClient;
 
     private Instance WebApplication => Application is { Endpoint: not null } application

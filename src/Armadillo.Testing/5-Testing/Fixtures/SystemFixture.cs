@@ -4,8 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// A fixture that runs several servers as one system: databases, queues, your applications. Each finds the others by placeholders such as
-/// <c>{db:connectionString}</c>.
+/// A fixture that runs several servers as one system, such as databases, queues and your applications. The servers find each other through
+/// placeholders such as <c>{db:connectionString}</c>.
 /// </summary>
 /// <example>
 /// <code>
@@ -16,11 +16,11 @@ namespace Armadillo.Testing;
 /// public sealed class OrderTests(Shop shop) : IClassFixture&lt;Shop&gt;
 /// </code>
 /// </example>
-/// <param name="servers">The servers, each with a name of its own.</param>
+/// <param name="servers">The servers, each with a unique name.</param>
 [ExclusiveAccess]
 public abstract class SystemFixture(params IReadOnlyList<ITopologySpec> servers) : TopologyFixture<SystemSpec>
 {
-    /// <summary>A server by its name.</summary>
+    /// <summary>Gets the server with the given name.</summary>
     /// <exception cref="KeyNotFoundException">There is no such server; the message lists the names.</exception>
     public Instance this[string name] => Topology[name];
 

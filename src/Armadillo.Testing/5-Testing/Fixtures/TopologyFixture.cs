@@ -12,8 +12,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing;
 
 /// <summary>
-/// A fixture that runs a topology, for every test framework. An empty subclass is a complete fixture for a spec such as <c>ClusterSpec</c>. The
-/// topology is started before the first test that needs it, at the latest when it is first used, and stopped when the fixture is disposed.
+/// A fixture that runs a topology in any test framework. An empty subclass is a complete fixture for a spec such as <c>ClusterSpec</c>. The
+/// topology starts before the first test that needs it, or at its first use, and stops when the fixture is disposed.
 /// </summary>
 /// <typeparam name="TSpec">The spec.</typeparam>
 [FingerprintIgnore]
@@ -27,7 +27,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     private ITopologySpec? _initialSpec;
     private bool _isInitialSpecUnused;
 
-    /// <summary>Creates the fixture; the test framework does that. The first test that needs it starts its topology.</summary>
+    /// <summary>Creates the fixture. The topology starts with the first test that needs it.</summary>
     protected TopologyFixture()
     {
         ThreadPoolMinimum.Raise();
@@ -37,19 +37,21 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     /// <summary>
     /// The spec of a fixture that you create yourself, as in <c>new PostgresFixture { InitialSpec = new() { User = "clerk" } }</c>.
-    /// Configured settings apply to what it leaves out. Default: the configured spec.
+    /// Configured settings fill in the properties that the spec leaves unset. Default: the configured spec.
     /// </summary>
     public TSpec InitialSpec
     {
         init => (_initialSpec, _isInitialSpecUnused) = (value, true);
     }
 
-    /// <summary>The running topology: instances, events, crashes, directory. After a crash another one may take its place.</summary>
-    /// <exception cref="TopologyStartException">The start failed; nothing runs, the logs are kept.</exception>
+    /// <summary>
+    /// The running topology, with its instances, events, crashes and directory. After a crash, a fresh topology may replace it.
+    /// </summary>
+    /// <exception cref="TopologyStartException">The start failed; nothing is left running, and the logs are kept.</exception>
     public Topology Topology => _access.Use(usesServers: true).Topology;
 
     /// <summary>The service container of the topology.</summary>
-    /// <exception cref="TopologyStartException">The start failed; nothing runs, the logs are kept.</exception>
+    /// <exception cref="TopologyStartException">The start failed; nothing is left running, and the logs are kept.</exception>
     public IServiceProvider Services => _access.Use(usesServers: false).Services;
 
     TestBed? ITopologyFixture.TestBed => _access.Host.TestBed;
@@ -57,29 +59,31 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     bool ITopologyFixture.NeedsLease => _access.NeedsLease;
 
     /// <summary>
-    /// Starts the servers and waits until they are ready, for a fixture in a field of your own fixture or in a static field. They are
-    /// not shared with equal fixtures, and run until the fixture is disposed. A second call starts nothing.
+    /// Starts the servers and waits until they are ready. Call this for a fixture in a static field or in a field of your own fixture. The
+    /// servers are not shared with equal fixtures, and run until the fixture is disposed. A second call starts nothing.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait. Dispose the fixture afterwards.</param>
-    /// <exception cref="TopologyStartException">The start failed; nothing runs, the logs are kept.</exception>
+    /// <exception cref="TopologyStartException">The start failed; nothing is left running, and the logs are kept.</exception>
     public Task StartAsync(CancellationToken cancellationToken = default) =>
         FixtureStarts.Interceptor?.Invoke(this, cancellationToken) ?? _resets.StartAsync(cancellationToken);
 
     /// <summary>
-    /// Makes the present state of the servers the one that each reset returns to. Call it when an application in the test process has
-    /// run its migrations and seeds. Without it, <see cref="ResetAsync"/> returns to the state after <see cref="StartAsync"/>.
+    /// Captures the current state of the servers as the baseline that each reset restores. Call this method after an application in the
+    /// test process has run its migrations and seeds. Otherwise <see cref="ResetAsync"/> restores the state after <see cref="StartAsync"/>.
     /// </summary>
     /// <param name="cancellationToken">Cancels the capture.</param>
     public Task CaptureBaselineAsync(CancellationToken cancellationToken = default) => _resets.CaptureBaselineAsync(cancellationToken);
 
     /// <summary>
-    /// Returns the servers to the baseline, as an adapter does after each test: ends faults, starts stopped servers, and restores the
-    /// data. Call it before or after each test where no adapter does; no other test may use the servers meanwhile.
+    /// Returns the servers to the baseline: heals faults, starts stopped servers and restores the data. Without an adapter, call this
+    /// method before or after each test, while no other test uses the servers.
     /// </summary>
-    /// <param name="cancellationToken">Cancels the wait for tests that have the servers.</param>
+    /// <param name="cancellationToken">Cancels the wait for tests that are using the servers.</param>
     /// <exception cref="InvalidOperationException">The fixture was started by its first use, so it has no baseline.</exception>
     /// <exception cref="TestCleanupException">The reset failed.</exception>
-    /// <exception cref="TopologyUnusableException">A server has crashed, or only fresh servers would do and none can be used.</exception>
+    /// <exception cref="TopologyUnusableException">
+    /// A server has crashed, or the reset requires fresh servers and the topology cannot be replaced.
+    /// </exception>
     public async Task ResetAsync(CancellationToken cancellationToken = default)
     {
         if (_access.Host.State == FixtureState.Created)
@@ -94,10 +98,10 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     public Task WaitUntilIdleAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         Topology.WaitUntilIdleAsync(timeout, cancellationToken);
 
-    /// <summary>A server as the type of its kit, for example <c>Get&lt;PostgresServer&gt;()</c>.</summary>
+    /// <summary>Returns a server as the type that its kit defines, for example <c>GetServer&lt;PostgresServer&gt;()</c>.</summary>
     /// <typeparam name="TServer">The kit's type.</typeparam>
-    /// <param name="name">Name of the server. Default: the only one of this kind.</param>
-    /// <exception cref="InvalidOperationException">There is none, or more than one; the message names them.</exception>
+    /// <param name="name">The name of the server. Default: the only one of this kind.</param>
+    /// <exception cref="InvalidOperationException">There is no such server, or more than one. The message names the candidates.</exception>
     /// <exception cref="KeyNotFoundException">No server of this kind has the name.</exception>
     public TServer GetServer<TServer>(string? name = null)
         where TServer : class
@@ -112,7 +116,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     }
 
     /// <summary>Also writes the topology's events and important log lines to another output, until the result is disposed.</summary>
-    /// <param name="writeLine">For example <c>output.WriteLine</c> of the running test.</param>
+    /// <param name="writeLine">For example, <c>output.WriteLine</c> of the running test.</param>
     public IDisposable ForwardTo(Action<string> writeLine)
     {
         ArgumentNullException.ThrowIfNull(writeLine);
@@ -179,15 +183,18 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     object? ITopologyFixture.FindConstructorArgument(Type type) => FindConstructorArgument(type);
 
-    /// <summary>Override to change the spec. It comes with all configured values. Default: unchanged.</summary>
+    /// <summary>
+    /// Override this method to change the spec, which already contains the configured settings. The default implementation returns it
+    /// unchanged.
+    /// </summary>
     protected virtual TSpec Configure(TSpec spec) => spec;
 
-    /// <summary>Override to change options or to add services. Default: nothing.</summary>
+    /// <summary>Override this method to change options or add services. The default implementation does nothing.</summary>
     protected virtual void ConfigureServices(IServiceCollection services)
     {
     }
 
-    /// <summary>Creates the spec that <see cref="Configure"/> gets. For fixtures of kits.</summary>
+    /// <summary>Creates the spec that is passed to <see cref="Configure"/>. Kits override this method.</summary>
     protected virtual TSpec CreateSpec(IServiceProvider services)
     {
         _isInitialSpecUnused = false;
@@ -200,12 +207,15 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     }
 
     /// <summary>
-    /// Override to create what all tests of the fixture use. Called once for each topology, also for a new
-    /// one after a crash. Equal fixtures that share the topology get the values that it assigns to fields and properties. Default: nothing.
+    /// Override this method to create data that all tests of the fixture use. It is called once per topology, including a fresh one after a
+    /// crash. Equal fixtures that share the topology receive the values that the method assigns to fields and properties.
     /// </summary>
     protected virtual Task OnStartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Returns what a test class may ask for besides those in <see cref="Services"/>; <see langword="null"/> when there is nothing of this type.</summary>
+    /// <summary>
+    /// Returns a constructor argument for a test class that is not in <see cref="Services"/>, or <see langword="null"/> if there is none of
+    /// this type.
+    /// </summary>
     protected virtual object? FindConstructorArgument(Type type) => type == typeof(Topology) ? Topology
         : Services.GetServices<IKitServers>().FirstOrDefault(servers => servers.ServerType == type)?.OnlyServer;
 

@@ -13,7 +13,10 @@ public sealed class KitBuilder<TServer>
 
     internal KitBuilder(IServiceCollection services) => _services = services;
 
-    /// <summary>Gives each test whose class asks for <typeparamref name="TResource"/> in its constructor one of its own. Such tests run in parallel on the same server.</summary>
+    /// <summary>
+    /// Creates a separate <typeparamref name="TResource"/> for each test whose class asks for one in its constructor. Such tests run in
+    /// parallel on the same server.
+    /// </summary>
     /// <typeparam name="TResource">Something isolated on the server, for example a database.</typeparam>
     /// <param name="createAsync">Creates it for a test that is about to begin.</param>
     /// <param name="deleteAsync">Removes it after the test. Not called when an instance has crashed.</param>

@@ -17,7 +17,7 @@ public static class KitServerExtensions
     /// <param name="instance">The server.</param>
     /// <param name="command">Program and arguments.</param>
     /// <param name="sharedDirectory">A directory of the topology with the files that the command reads and writes. Default: none.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>The exit code, and standard output followed by standard error.</returns>
     /// <exception cref="InvalidOperationException">The server does not run in a container.</exception>
     public static async Task<(int ExitCode, string Output)> RunInContainerAsync(

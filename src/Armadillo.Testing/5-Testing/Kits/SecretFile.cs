@@ -15,7 +15,7 @@ public static class SecretFile
 
     /// <summary>Makes a password for a server that is being planned.</summary>
     /// <param name="plan">The server.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Letters and digits.</returns>
     public static async Task<string> CreatePasswordAsync(PlanContext plan, CancellationToken cancellationToken)
     {
@@ -47,7 +47,7 @@ public static class SecretFile
     /// </summary>
     /// <param name="path">The file, in a directory of the topology.</param>
     /// <param name="text">The secret, or lines that contain it.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public static async Task WriteAsync(string path, string text, CancellationToken cancellationToken)
     {
         var directory = Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!).FullName;

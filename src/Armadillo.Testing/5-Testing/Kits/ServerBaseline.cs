@@ -75,7 +75,7 @@ public abstract class ServerBaseline
     /// <summary>
     /// Records the current state where a test cannot reach it. Called before the first test that has the topology to itself.
     /// </summary>
-    /// <param name="cancellationToken">Cancels it; the test fails.</param>
+    /// <param name="cancellationToken">Cancels the operation, which fails the test.</param>
     public abstract Task CaptureAsync(CancellationToken cancellationToken);
 
     /// <summary>
@@ -94,14 +94,14 @@ public abstract class ServerBaseline
     /// <see cref="TryResetAsync"/> follows when they run again. After an exception, the next test gets a fresh topology. Default: kills
     /// the server, restores what <see cref="SaveDataDirectoryAsync"/> has saved, and starts the server.
     /// </summary>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public virtual Task RestoreAsync(CancellationToken cancellationToken) => _snapshot.RestoreAsync(cancellationToken);
 
     /// <summary>
     /// Returns the whole state as the server's own tools print it, for <see cref="TestOptions.VerifyReset"/> and the conformance suite.
     /// It must not share its idea of the state with the reset. Leave out only what the kit documents as not reset.
     /// </summary>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Lines that are compared in any order, so each must say what it belongs to.</returns>
     public abstract Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken);
 
@@ -154,7 +154,7 @@ public abstract class ServerBaseline
     /// connections, so the copy is what a kill would leave. Where no such copy can be made, the slow path is a fresh topology.
     /// </summary>
     /// <param name="excludedFiles">Paths below the data directory that are left out, for example a lock file.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     protected Task SaveDataDirectoryAsync(IReadOnlyList<string> excludedFiles, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(excludedFiles);
@@ -163,7 +163,7 @@ public abstract class ServerBaseline
     }
 
     /// <summary>Kills the server and starts it with an empty data directory, for a slow path that imports the baseline.</summary>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     protected Task RestartEmptyAsync(CancellationToken cancellationToken) => _snapshot.RestartEmptyAsync(cancellationToken);
 
     /// <summary>Adds something unusual that the reset did to the output of the test, for example <c>1 open transaction ended</c>.</summary>

@@ -16,16 +16,16 @@ public sealed class SqlMigration
 {
     private SqlMigration(string name) => Name = name;
 
-    /// <summary>Name for messages.</summary>
+    /// <summary>The name that messages use.</summary>
     public string Name { get; }
 
-    /// <summary>The statements; <see langword="null"/> for a file or code.</summary>
+    /// <summary>The statements, or <see langword="null"/> for a file or code.</summary>
     public string? Sql { get; private init; }
 
-    /// <summary>The file as it was given; <see langword="null"/> for statements or code.</summary>
+    /// <summary>The file as it was given, or <see langword="null"/> for statements or code.</summary>
     public string? FilePath { get; private init; }
 
-    /// <summary>The code, which gets the connection string of the database; <see langword="null"/> for statements or a file.</summary>
+    /// <summary>The code, which gets the connection string of the database, or <see langword="null"/> for statements or a file.</summary>
     public Func<string, CancellationToken, Task>? Code { get; private init; }
 
     /// <summary>Runs SQL statements.</summary>
@@ -48,13 +48,13 @@ public sealed class SqlMigration
     /// golang-migrate, Diesel, or by number.
     /// </summary>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
-    /// <exception cref="DirectoryNotFoundException">It does not exist.</exception>
-    /// <exception cref="SpecException">It has no migration.</exception>
+    /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
+    /// <exception cref="SpecException">The directory has no migration.</exception>
     public static IReadOnlyList<SqlMigration> FromDirectory(string path) => [.. MigrationFiles.Find(path).Select(FromFile)];
 
     /// <summary>Runs code, for example the migrations of Entity Framework Core.</summary>
-    /// <param name="name">Name for messages.</param>
-    /// <param name="migrateAsync">The code; gets the connection string of the database.</param>
+    /// <param name="name">The name that messages use.</param>
+    /// <param name="migrateAsync">The code, which receives the connection string of the database.</param>
     public static SqlMigration FromCode(string name, Func<string, CancellationToken, Task> migrateAsync)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);

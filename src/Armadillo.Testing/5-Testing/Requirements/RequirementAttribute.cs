@@ -14,6 +14,6 @@ public abstract class RequirementAttribute : Attribute
     /// <summary>Checks whether the requirement is met.</summary>
     /// <param name="context">The topologies of the test.</param>
     /// <param name="cancellationToken">Cancels the check.</param>
-    /// <returns>Why it is not met; <see langword="null"/> when it is.</returns>
+    /// <returns>The reason why the requirement is not met, or <see langword="null"/> if it is met.</returns>
     public abstract Task<string?> FindSkipReasonAsync(RequirementContext context, CancellationToken cancellationToken);
 }

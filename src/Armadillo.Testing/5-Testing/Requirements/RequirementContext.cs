@@ -6,7 +6,7 @@ namespace Armadillo.Testing;
 public sealed record RequirementContext(IReadOnlyList<Topology> Topologies, IReadOnlyList<IServiceProvider> Services)
 {
     /// <summary>
-    /// Whether the requirement stands on the assembly, and so also applies to tests that use other servers or none. A requirement on a
+    /// Whether the requirement is applied to the assembly, and so also applies to tests that use other servers or none. A requirement on a
     /// class or a method should throw when the test has no server that it could check.
     /// </summary>
     public bool IsForAssembly { get; init; }

@@ -2,11 +2,11 @@ using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing;
 
-/// <summary>The test needs a program, for example <c>gdb</c>.</summary>
-/// <param name="program">Name of a program on PATH, or its path.</param>
+/// <summary>Skips a test unless an executable, such as <c>gdb</c>, is installed.</summary>
+/// <param name="program">The name of an executable on PATH, or its path.</param>
 public sealed class RequiresToolAttribute(string program) : RequirementAttribute
 {
-    /// <summary>The program.</summary>
+    /// <summary>The executable.</summary>
     public string Program { get; } = program;
 
     /// <inheritdoc/>

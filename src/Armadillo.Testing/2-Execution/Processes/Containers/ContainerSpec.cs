@@ -6,44 +6,49 @@ namespace Armadillo.Testing;
 /// Runs an instance in a container instead of as a process of this machine. Needs the package Armadillo.Testing.Containers and Docker or Podman.
 /// </summary>
 /// <remarks>
-/// The instance's program replaces the entry point of the image; without a program, its arguments go to the image's own entry point. The
-/// container sees the topology's directory when a command line, variable or file of the instance refers to it: under the same path, except
-/// on Windows (see <see cref="InstanceAllocation.GetServerPath"/>).
+/// The instance's executable replaces the entry point of the image; without an executable, its arguments go to the image's own entry point.
+/// The container sees the topology's directory when a command line, variable or file of the instance refers to it: under the same path,
+/// except on Windows (see <see cref="InstanceAllocation.GetServerPath"/>).
 /// </remarks>
 public sealed record ContainerSpec
 {
     private const string MainPort = "main";
 
     /// <summary>Creates the spec.</summary>
-    /// <param name="image">Name of the image, with tag or digest, for example <c>redis:7</c>.</param>
-    /// <param name="port">Port on which the server listens in the container, unless its arguments contain <c>{port}</c>. Default: none.</param>
+    /// <param name="image">The name of the image, with tag or digest, for example <c>redis:7</c>.</param>
+    /// <param name="port">
+    /// The port on which the server listens in the container, unless its arguments contain <c>{port}</c>. Default: none.
+    /// </param>
     public ContainerSpec(string image, int? port = null)
     {
         Image = image;
         Ports = port is { } number ? new Dictionary<string, int> { [MainPort] = number } : new Dictionary<string, int>();
     }
 
-    /// <summary>Name of the image, with tag or digest. It is pulled when the engine does not have it.</summary>
+    /// <summary>The name of the image, with tag or digest. It is pulled when the engine does not have it.</summary>
     public string Image { get; init; }
 
-    /// <summary>Builds the image under that name, once in each test process. Default: it is not built.</summary>
+    /// <summary>Builds the image under the given name, once per test process. By default, the image is not built.</summary>
     public ImageBuild? Build { get; init; }
 
     /// <summary>
-    /// Path of a file written by <c>docker save</c>, from which the image is loaded when the engine does not have it. Default: it is pulled.
+    /// The path of a file written by <c>docker save</c>, from which the image is loaded when the engine does not have it. By default, the
+    /// image is pulled.
     /// </summary>
     public string? ImageFile { get; init; }
 
     /// <summary>
-    /// Ports on which the server listens in the container, by the names of the instance's ports. Each is published on the leased port; one whose
-    /// name ends with <c>/udp</c> is a port of UDP. Default: none; the server gets the leased ports in its arguments.
+    /// Ports on which the server listens in the container, by the names of the instance's ports. Each is published on the leased port; one
+    /// whose name ends with <c>/udp</c> is a UDP port. Default: none; the server gets the leased ports in its arguments.
     /// </summary>
     public IReadOnlyDictionary<string, int> Ports { get; init; }
 
     /// <summary>The network. Default: chosen by the engine and <see cref="Ports"/>.</summary>
     public ContainerNetwork Network { get; init; }
 
-    /// <summary>Further names by which other containers reach it on the topology's network. Default: only the name of the instance.</summary>
+    /// <summary>
+    /// Additional names by which other containers reach the server on the topology's network. Default: only the name of the instance.
+    /// </summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
     /// <summary>Labels added to those by which this library finds the container. Default: none.</summary>
@@ -52,13 +57,13 @@ public sealed record ContainerSpec
     /// <summary>Files, directories and volumes that the container sees, besides the topology's directory. Default: none.</summary>
     public IReadOnlyList<ContainerMount> Mounts { get; init; } = [];
 
-    /// <summary>Largest amount of memory in bytes. A server that needs more is killed. Default: no limit.</summary>
+    /// <summary>The memory limit in bytes. A server that exceeds the limit is killed. Default: no limit.</summary>
     public long? MemoryBytes { get; init; }
 
-    /// <summary>Number of processors, for example 0.5. Default: all.</summary>
+    /// <summary>The number of CPUs that the container may use, for example 0.5. Default: all.</summary>
     public double? Processors { get; init; }
 
-    /// <summary>Largest number of processes and threads. Default: the engine's.</summary>
+    /// <summary>The maximum number of processes and threads. Default: the engine's.</summary>
     public int? MaxProcesses { get; init; }
 
     /// <summary>Linux capabilities beyond those that the engine grants to every container, for example <c>NET_ADMIN</c>. Default: none.</summary>
@@ -67,7 +72,7 @@ public sealed record ContainerSpec
     /// <summary>Directories in the container that are kept in memory only, for example <c>/tmp</c> or <c>/tmp:size=64m</c>. Default: none.</summary>
     public IReadOnlyList<string> InMemoryDirectories { get; init; } = [];
 
-    /// <summary>Size of <c>/dev/shm</c>, which databases and browsers use. Default: what the engine gives, 64 MiB.</summary>
+    /// <summary>The size of <c>/dev/shm</c>, which databases and browsers use. Default: what the engine gives, 64 MiB.</summary>
     public long? SharedMemoryBytes { get; init; }
 
     /// <summary>
@@ -77,8 +82,8 @@ public sealed record ContainerSpec
     public string? User { get; init; }
 
     /// <summary>
-    /// Whether the program is process 1 of the container, as images with a supervisor such as s6 demand. Such a program ignores signals that it
-    /// does not handle. Default: no.
+    /// Whether the executable runs as PID 1 of the container, as images with a supervisor such as s6 require. PID 1 ignores signals that it
+    /// does not handle. Default: false.
     /// </summary>
     public bool RunsAsInitProcess { get; init; }
 
@@ -88,7 +93,7 @@ public sealed record ContainerSpec
     /// <summary>The image's name without registry, tag and digest, for example <c>redis</c>.</summary>
     internal string ShortName => Image[(Image.LastIndexOf('/') + 1)..].Split(':', '@')[0];
 
-    /// <summary>Whether both describe the same container.</summary>
+    /// <summary>Returns whether both specs describe the same container.</summary>
     public bool Equals(ContainerSpec? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>
@@ -104,7 +109,7 @@ public sealed record ContainerSpec
 /// which is deleted with it.
 /// </param>
 /// <param name="Target">Absolute path in the container.</param>
-/// <param name="IsReadOnly">Whether the container cannot write there. Default: no.</param>
+/// <param name="IsReadOnly">Whether the container cannot write there. Default: false.</param>
 public sealed record ContainerMount(string Source, string Target, bool IsReadOnly = false)
 {
     /// <summary>Further options as the engine knows them, for example <c>z</c> for a label of SELinux. Default: none.</summary>
@@ -115,12 +120,12 @@ public sealed record ContainerMount(string Source, string Target, bool IsReadOnl
 }
 
 /// <summary>How an image is built from a Dockerfile.</summary>
-/// <param name="Directory">The context: what the Dockerfile can copy from. The file <c>.dockerignore</c> in it is respected.</param>
+/// <param name="Directory">The build context, from which the Dockerfile can copy files. Its <c>.dockerignore</c> file is honored.</param>
 public sealed record ImageBuild(string Directory)
 {
     private static readonly string[] _remotePrefixes = ["http://", "https://", "git://", "ssh://", "git@", "github.com/"];
 
-    /// <summary>Path of the Dockerfile in the context. Default: <c>Dockerfile</c>.</summary>
+    /// <summary>The path of the Dockerfile in the context. Default: <c>Dockerfile</c>.</summary>
     public string Dockerfile { get; init; } = "Dockerfile";
 
     /// <summary>Values for the <c>ARG</c> instructions. Default: none.</summary>
@@ -139,7 +144,7 @@ public sealed record ImageBuild(string Directory)
     internal static bool IsRemote(string context) =>
         _remotePrefixes.Any(prefix => context.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Whether both describe the same build.</summary>
+    /// <summary>Returns whether both specs describe the same build.</summary>
     public bool Equals(ImageBuild? other) => Fingerprint.AreEqual(this, other);
 
     /// <inheritdoc/>

@@ -23,7 +23,7 @@ public sealed class CheckResult
     internal IReadOnlyList<int> Affected { get; private init; } = [];
 
     /// <summary>Creates the result for a correct history.</summary>
-    /// <param name="summary">What was checked, in a sentence.</param>
+    /// <param name="summary">A sentence that describes what was checked.</param>
     public static CheckResult Valid(string summary) => WithoutEvidence(Verdict.Valid, summary);
 
     /// <summary>Creates the result for a history that allows no verdict, which makes a chaos run inconclusive.</summary>
@@ -33,7 +33,7 @@ public sealed class CheckResult
     /// <summary>Creates the result for a wrong history.</summary>
     /// <typeparam name="TInput">The type of an operation's input.</typeparam>
     /// <typeparam name="TOutput">The type of an operation's output.</typeparam>
-    /// <param name="summary">What is wrong, in a sentence or two.</param>
+    /// <param name="summary">A short description of the violation.</param>
     /// <param name="history">The history that was checked.</param>
     /// <param name="evidence">The indexes of the operations that show the violation, with the wrong one last.</param>
     /// <exception cref="ArgumentOutOfRangeException">The history has no operation with one of the indexes.</exception>

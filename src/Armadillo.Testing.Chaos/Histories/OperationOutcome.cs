@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>What a client knows about an operation when it has ended.</summary>
+/// <summary>Specifies what a client knows about an operation that has ended.</summary>
 public enum OperationOutcome
 {
     /// <summary>The operation may have taken effect, may still take effect, or may never do so: for example after a timeout.</summary>

@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>What a checker has found out about a history.</summary>
+/// <summary>Specifies the result of checking a history.</summary>
 public enum Verdict
 {
     /// <summary>The checker could not decide, for example because it reached a limit.</summary>

@@ -1,6 +1,6 @@
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>What a <see cref="RegisterCommand"/> does.</summary>
+/// <summary>Specifies the action of a <see cref="RegisterCommand"/>.</summary>
 public enum RegisterAction
 {
     /// <summary>Returns the value.</summary>

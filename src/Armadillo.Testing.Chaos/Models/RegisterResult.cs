@@ -3,8 +3,8 @@ using Armadillo.Testing.Chaos.Histories;
 namespace Armadillo.Testing.Chaos;
 
 /// <summary>The output of <see cref="Model.Register"/>.</summary>
-/// <param name="Value">What a read has found.</param>
-/// <param name="IsApplied">Whether a write or compare-and-set has replaced the value, or <see langword="null"/> for a read.</param>
+/// <param name="Value">The value that a read found.</param>
+/// <param name="IsApplied">Whether a write or compare-and-set replaced the value. It is <see langword="null"/> for a read.</param>
 public readonly record struct RegisterResult(string? Value, bool? IsApplied)
 {
     /// <summary>The value was replaced.</summary>

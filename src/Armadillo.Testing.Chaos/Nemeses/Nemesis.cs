@@ -43,7 +43,9 @@ public sealed partial class Nemesis
     /// <summary>Applies any fault of <see cref="IFaults"/> to each server of a target.</summary>
     /// <param name="name">A description of the fault, for example <c>dropped responses</c>.</param>
     /// <param name="target">The servers.</param>
-    /// <param name="applyAsync">For example, <c>(faults, server) => faults.DropResponsesAsync(server)</c>.</param>
+    /// <param name="applyAsync">
+    /// Applies the fault to one server, for example <c>(faults, server) => faults.DropResponsesAsync(server)</c>.
+    /// </param>
     public static Nemesis Fault(string name, Target target, Func<IFaults, Instance, Task<Fault>> applyAsync)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);

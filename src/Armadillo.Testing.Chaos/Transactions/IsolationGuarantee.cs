@@ -1,7 +1,7 @@
 namespace Armadillo.Testing.Chaos;
 
 /// <summary>
-/// What transactions are promised, in the terms of Adya's thesis. A database's level of the same name may promise less: REPEATABLE READ is
+/// An isolation level, in the terms of Adya's thesis. A database's level of the same name may promise less: REPEATABLE READ is
 /// <see cref="SnapshotIsolation"/> in PostgreSQL, and only <see cref="ReadCommitted"/> in MySQL.
 /// </summary>
 public enum IsolationGuarantee

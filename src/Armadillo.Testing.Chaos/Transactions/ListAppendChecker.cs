@@ -12,7 +12,7 @@ public static class ListAppendChecker
 {
     /// <summary>Checks a history against an isolation level. It needs no servers.</summary>
     /// <param name="history">The transactions, in any order. An output has the steps of its input, with the values of each read.</param>
-    /// <param name="isolation">What the transactions were promised.</param>
+    /// <param name="isolation">The isolation level to check.</param>
     /// <param name="limits">The memory at which the verdict is <see cref="Verdict.Unknown"/>. The timeout does not apply.</param>
     /// <param name="cancellationToken">Cancels the check.</param>
     /// <exception cref="ArgumentException">A value is appended to a key twice, or an output does not match its input.</exception>

@@ -5,7 +5,9 @@ namespace Armadillo.Testing.Chaos;
 /// <summary>One step of a transaction: it appends a value to the list of a key, or reads that list.</summary>
 /// <param name="Key">The list.</param>
 /// <param name="Appended">The value that is appended, which must be unique for the key, or <see langword="null"/> for a read.</param>
-/// <param name="Values">What a read has found; <see langword="null"/> in the input of a transaction, and for an append.</param>
+/// <param name="Values">
+/// The values that a read found. They are <see langword="null"/> in the input of a transaction, and for an append.
+/// </param>
 public readonly record struct ListAppendStep(string Key, int? Appended, IReadOnlyList<int>? Values)
 {
     /// <summary>Creates a step that appends a value.</summary>

@@ -14,8 +14,8 @@ public sealed class ListAppendTransaction
     internal ListAppendStep[]? Results { get; private set; }
 
     /// <summary>Runs the steps one after another. Call it between the start of your database transaction and its commit.</summary>
-    /// <param name="append">Gets a key and a value. Appends the value to the key's list, which it creates if that is missing.</param>
-    /// <param name="read">Gets a key. Returns the values of its list in their order, or <see langword="null"/> if it is missing.</param>
+    /// <param name="append">Appends the given value to the list of the given key, and creates the list if it is missing.</param>
+    /// <param name="read">Returns the values of the given key's list in order, or <see langword="null"/> if the list is missing.</param>
     public async Task RunAsync(Func<string, int, Task> append, Func<string, Task<IEnumerable<int>?>> read)
     {
         ArgumentNullException.ThrowIfNull(append);

@@ -9,7 +9,7 @@ public sealed partial class Workload
     /// Publishes unique messages with some clients and consumes them with the others, also during the faults. At the end it drains the
     /// queue, and looks for lost, duplicated, invented and reordered messages.
     /// </summary>
-    /// <param name="guarantees">What the queue promises.</param>
+    /// <param name="guarantees">The guarantees of the queue.</param>
     /// <param name="publish">Publishes a message, and returns when the broker has acknowledged it.</param>
     /// <param name="receive">
     /// Takes the messages that are available, which may be none. It passes the ID of each to the action that it gets, at the point where
@@ -34,7 +34,7 @@ public sealed partial class Workload
     /// Publishes unique messages to a queue that your application consumes. At the end it reads what the application has processed, and
     /// looks for lost, duplicated, invented and reordered messages.
     /// </summary>
-    /// <param name="guarantees">What the queue and the application promise together.</param>
+    /// <param name="guarantees">The combined guarantees of the queue and the application.</param>
     /// <param name="publish">Publishes a message, and returns when the broker has acknowledged it.</param>
     /// <param name="read">
     /// Returns the IDs of the processed messages in the order of their processing, each as often as it has had an effect. Messages of

@@ -3,7 +3,7 @@ using Armadillo.Testing.Chaos.Workloads;
 
 namespace Armadillo.Testing.Chaos;
 
-/// <summary>What the clients of a chaos run do, and how their history is checked.</summary>
+/// <summary>Defines the operations of the clients in a chaos run, and how their history is checked.</summary>
 /// <remarks>An operation that returns has succeeded. One that throws or times out has an unknown outcome.</remarks>
 public sealed partial class Workload
 {
@@ -19,10 +19,10 @@ public sealed partial class Workload
     /// Reads and writes keys, and checks that each behaves as a linearizable register. Half of the clients only read. Keys are new for each
     /// run, and every value is written once.
     /// </summary>
-    /// <param name="read">Gets a key. Returns its value, or <see langword="null"/> when it is absent.</param>
-    /// <param name="write">Gets a key and a value.</param>
+    /// <param name="read">Returns the value of the given key, or <see langword="null"/> if the key is absent.</param>
+    /// <param name="write">Writes the given value to the given key.</param>
     /// <param name="compareAndSet">
-    /// Gets a key, the expected value and a new one. Returns whether it replaced the value. Default: none.
+    /// Receives a key, the expected value and a new value, and returns whether the value was replaced. Default: none.
     /// </param>
     /// <param name="keys">
     /// How many keys are in use at a time. A key is replaced by a new one after about 200 operations. Default: 1.
@@ -42,8 +42,8 @@ public sealed partial class Workload
     /// <summary>
     /// Adds unique values to a set. At the end every client reads it, and none may lack an acknowledged value or find an invented one.
     /// </summary>
-    /// <param name="add">Gets the name of the set, which is new for each run, and a value.</param>
-    /// <param name="read">Gets the name of the set. Returns all of its values.</param>
+    /// <param name="add">Adds the given value to the named set. The name is new for each run.</param>
+    /// <param name="read">Returns all values of the named set.</param>
     public static Workload Set(
         Func<ChaosClient, string, string, CancellationToken, Task> add,
         Func<ChaosClient, string, CancellationToken, Task<IEnumerable<string>>> read)
@@ -57,9 +57,9 @@ public sealed partial class Workload
     /// Adds unique values to a set. At the end each server is read, and none may lack an acknowledged value or have an invented one.
     /// </summary>
     /// <typeparam name="TServer">A server or a connection to one.</typeparam>
-    /// <param name="add">Gets the name of the set, which is new for each run, and a value.</param>
+    /// <param name="add">Adds the given value to the named set. The name is new for each run.</param>
     /// <param name="servers">The servers that must each have all values; at least one.</param>
-    /// <param name="read">Gets a server and the name of the set. Returns all values that this server has.</param>
+    /// <param name="read">Returns all values that the given server has in the named set.</param>
     public static Workload Set<TServer>(
         Func<ChaosClient, string, string, CancellationToken, Task> add,
         IReadOnlyList<TServer> servers,
@@ -76,7 +76,7 @@ public sealed partial class Workload
     }
 
     /// <summary>Changes and reads data, and checks an invariant for everything that is read, such as a constant total.</summary>
-    /// <typeparam name="TState">What a read returns.</typeparam>
+    /// <typeparam name="TState">The type of the data that a read returns.</typeparam>
     /// <param name="description">A description of the invariant, for example <c>the total is 100</c>.</param>
     /// <param name="change">Makes a random change, for example a transfer.</param>
     /// <param name="read">Reads the data. Its result must not change afterwards.</param>
@@ -98,7 +98,7 @@ public sealed partial class Workload
     /// Runs concurrent transactions that append unique values to lists and read those lists. It checks that they have no anomaly which an
     /// isolation level forbids, and that no acknowledged append is lost.
     /// </summary>
-    /// <param name="isolation">What the transactions are promised.</param>
+    /// <param name="isolation">The isolation level to check.</param>
     /// <param name="execute">Begins a database transaction, calls <see cref="ListAppendTransaction.RunAsync"/>, and commits.</param>
     /// <param name="keys">
     /// How many lists are in use at a time; fewer cause more conflicts. Keys are new for each run, and one is replaced after 32 appends.

@@ -63,7 +63,7 @@ public sealed class MongoDbServer
     }
 
     /// <summary>Sets the failure point <c>failCommand</c> on the primary.</summary>
-    /// <param name="fail">For example, <c>CommandFailure.CloseConnection("insert").Once()</c>.</param>
+    /// <param name="fail">The failure, for example <c>CommandFailure.CloseConnection("insert").Once()</c>.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task<ActiveFailurePoint> FailCommandAsync(Fail fail, CancellationToken cancellationToken = default)
     {

@@ -113,5 +113,5 @@ public sealed class PostgresInstances
 /// <param name="Instance">The database.</param>
 /// <param name="Size">The size of the database in bytes.</param>
 /// <param name="Sessions">The number of open connections, those of PgBouncer included.</param>
-/// <param name="Application">The state of the application that runs on it, or <see langword="null"/> when it has none.</param>
+/// <param name="Application">The state of the application that uses the database, or <see langword="null"/> if there is none.</param>
 public sealed record PostgresInstanceStatus(PostgresInstance Instance, long Size, int Sessions, ApplicationState? Application);

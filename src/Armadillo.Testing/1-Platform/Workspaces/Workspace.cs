@@ -137,7 +137,7 @@ public sealed record InstanceDirectories(string Root)
     internal string Disk => Path.Combine(Root, ".disk");
 }
 
-/// <summary>What happens to a topology's directory after the stop.</summary>
+/// <summary>Specifies what happens to a topology's directory after the topology stops.</summary>
 public enum Retention
 {
     /// <summary>

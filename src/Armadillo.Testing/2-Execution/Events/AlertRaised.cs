@@ -9,7 +9,7 @@ public sealed record AlertRaised(AlertKind Alert, string Text) : LifecycleEvent
     public override string Describe() => $"ALERT {Text}";
 }
 
-/// <summary>What an alert is about.</summary>
+/// <summary>Specifies the kind of an alert.</summary>
 public enum AlertKind
 {
     /// <summary>An instance was not ready in time.</summary>

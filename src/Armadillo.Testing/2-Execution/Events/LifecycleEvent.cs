@@ -32,7 +32,7 @@ public abstract record LifecycleEvent
     [JsonPropertyOrder(-4)]
     public long Sequence { get; init; }
 
-    /// <summary>When it happened (UTC).</summary>
+    /// <summary>The time of the event (UTC).</summary>
     [JsonPropertyOrder(-3)]
     public DateTimeOffset Time { get; init; }
 

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Armadillo.Testing;
 
 /// <summary>The state of the topology changed.</summary>
-/// <param name="From">The state before, by name.</param>
-/// <param name="To">The state after, by name.</param>
+/// <param name="From">The name of the previous state.</param>
+/// <param name="To">The name of the new state.</param>
 public sealed record TopologyStateChanged(string From, string To) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -21,8 +21,8 @@ public sealed record InstancePlanned(string Endpoint, string Directory) : Lifecy
 }
 
 /// <summary>The state of an instance changed.</summary>
-/// <param name="From">The state before, by name.</param>
-/// <param name="To">The state after, by name.</param>
+/// <param name="From">The name of the previous state.</param>
+/// <param name="To">The name of the new state.</param>
 /// <param name="Reason">The reason, when the state alone does not explain it.</param>
 public sealed record InstanceStateChanged(string From, string To, string? Reason) : LifecycleEvent
 {
@@ -79,7 +79,7 @@ public sealed record ConditionMet(string Condition, string Observation, TimeSpan
 }
 
 /// <summary>An instance was disturbed on purpose, or resumed.</summary>
-/// <param name="Fault">What, for example <c>kill</c> or <c>suspend</c>.</param>
+/// <param name="Fault">The action, for example <c>kill</c> or <c>suspend</c>.</param>
 public sealed record FaultChanged(string Fault) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -134,7 +134,7 @@ public sealed record Note(string Text) : LifecycleEvent
 /// <param name="Number">The number of the attempt, from 1.</param>
 /// <param name="Limit">The maximum number of restarts.</param>
 /// <param name="Pause">The pause before the next attempt.</param>
-/// <param name="Reason">What failed, in one line.</param>
+/// <param name="Reason">A one-line description of the failure.</param>
 public sealed record InstanceRetried(string Operation, int Number, int Limit, TimeSpan Pause, string Reason) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -143,8 +143,8 @@ public sealed record InstanceRetried(string Operation, int Number, int Limit, Ti
 }
 
 /// <summary>The health of an instance changed.</summary>
-/// <param name="From">The health before, by name.</param>
-/// <param name="To">The health after, by name.</param>
+/// <param name="From">The name of the previous health state.</param>
+/// <param name="To">The name of the new health state.</param>
 /// <param name="Detail">The result of the last check.</param>
 public sealed record HealthChanged(string From, string To, string Detail) : LifecycleEvent
 {

@@ -1,7 +1,7 @@
 namespace Armadillo.Testing;
 
 /// <summary>A message that a process wrote about its failure: a failed assertion, an unhandled exception or a fatal log line.</summary>
-/// <param name="Kind">What kind of message, for example <c>assertion</c>.</param>
+/// <param name="Kind">The kind of message, for example <c>assertion</c>.</param>
 /// <param name="Lines">The message as it was written, all of its lines.</param>
 /// <param name="Function">The function that the message names.</param>
 /// <param name="File">The source file that the message names.</param>

@@ -6,9 +6,7 @@ namespace Armadillo.Testing;
 
 /// <summary>How a process ended. At most one of <see cref="ExitCode"/> and <see cref="Signal"/> is set; neither when the exit code
 /// is unknown, for example because only the parent of the process gets it.</summary>
-/// <param name="ExitCode">
-/// Code given to exit(2), 0 to 255, on Windows any, or <see langword="null"/> when a signal ended the process.
-/// </param>
+/// <param name="ExitCode">The exit code, from 0 to 255 except on Windows, or <see langword="null"/> if a signal ended the process.</param>
 /// <param name="Signal">The signal that ended the process, or <see langword="null"/> when it exited by itself.</param>
 /// <param name="CoreDumped">Whether the kernel wrote a core file.</param>
 /// <param name="Time">When the exit was noticed (UTC).</param>

@@ -1,6 +1,6 @@
 namespace Armadillo.Testing;
 
-/// <summary>What the threads of a running instance are doing.</summary>
+/// <summary>The stacks of the threads of a running instance.</summary>
 /// <param name="Instance">The name of the instance.</param>
 /// <param name="Stacks">The stacks.</param>
 public sealed record InstanceStacks(string Instance, ProcessStacks Stacks)

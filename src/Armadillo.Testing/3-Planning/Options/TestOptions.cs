@@ -31,7 +31,9 @@ public sealed class TestOptions
     /// </summary>
     public string? BundleDirectory { get; set; }
 
-    /// <summary>What happens when a test leaves something behind that it created without this library's handles. Default: the test fails.</summary>
+    /// <summary>
+    /// The response to objects that a test created without this library's handles and did not remove. Default: the test fails.
+    /// </summary>
     public LeftoverMode Leftovers { get; set; } = LeftoverMode.Fail;
 
     /// <summary>
@@ -65,7 +67,7 @@ public sealed class TestOptions
     /// <summary>Whether the tests run on a CI machine, which has no next run and may wait for all processes to end.</summary>
     internal bool IsCi { get; set; } = Environment.GetEnvironmentVariable("CI") is { Length: > 0 };
 
-    /// <summary>What happens to the tests after a crash. Default: they fail at once with the cause in one line.</summary>
+    /// <summary>The behavior of the tests that follow a crash. By default, they fail immediately with the cause.</summary>
     public CrashBehavior AfterCrash { get; set; } = CrashBehavior.FailFast;
 
     /// <summary>
@@ -160,7 +162,7 @@ public enum LivePageMode
     PauseOnFailure,
 }
 
-/// <summary>What happens when a test leaves something behind.</summary>
+/// <summary>Specifies what happens when a test leaves objects behind.</summary>
 public enum LeftoverMode
 {
     /// <summary>The test fails with a list of what it left; the items are removed.</summary>
@@ -173,7 +175,7 @@ public enum LeftoverMode
     Ignore,
 }
 
-/// <summary>What happens to the tests after a crash.</summary>
+/// <summary>Specifies what happens to the tests that follow a crash.</summary>
 public enum CrashBehavior
 {
     /// <summary>The following tests fail immediately with the cause.</summary>

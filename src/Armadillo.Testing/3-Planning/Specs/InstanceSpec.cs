@@ -31,7 +31,7 @@ public sealed record InstanceSpec
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Func<IReadOnlyList<ProgramAnswer>, IReadOnlyList<ProgramQuestion>> Questions { get; init; } = static _ => [];
 
-    /// <summary>Runs the executable in a container. Default: it is a process of this machine.</summary>
+    /// <summary>Runs the executable in a container. By default, it runs as a local process.</summary>
     public ContainerSpec? Container { get; init; }
 
     /// <summary>The arguments, as a function of the plan. Default: none.</summary>
@@ -174,7 +174,7 @@ public sealed record InstanceSpec
     public Func<IInstanceInfo, CancellationToken, Task>? Reset { get; init; }
 
     /// <summary>
-    /// Whether its process runs without the rights of an administrator on Windows, for a server that refuses an elevated user. Processes on
+    /// Whether the process runs without the rights of an administrator on Windows, for a server that refuses an elevated user. Processes on
     /// other systems and containers keep their user. Default: false.
     /// </summary>
     public bool DropAdministratorRights { get; init; }
@@ -291,7 +291,7 @@ internal sealed record ExternalServer(Uri Endpoint, ProcessIdentity? Process = n
 /// </param>
 public sealed record DiagnosticCommand(string Program, params IReadOnlyList<string> Arguments)
 {
-    /// <summary>The heading of its output. Default: the command.</summary>
+    /// <summary>The heading of the command's output. Default: the command.</summary>
     public string? Title { get; init; }
 
     /// <summary>Returns whether both are the same command.</summary>

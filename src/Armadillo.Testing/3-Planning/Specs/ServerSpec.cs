@@ -46,7 +46,7 @@ public sealed record ServerSpec : ITopologySpec
     /// </summary>
     public string Program { get; init; } = "";
 
-    /// <summary>Runs the server in a container. Default: it is a process of this machine.</summary>
+    /// <summary>Runs the server in a container. By default, it runs as a local process.</summary>
     public ContainerSpec? Container { get; init; }
 
     /// <summary>The arguments, which are passed unchanged, without a shell or quoting. Default: none.</summary>

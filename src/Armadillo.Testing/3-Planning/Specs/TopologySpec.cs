@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Armadillo.Testing;
 
-/// <summary>An immutable description of instances that start, live and stop as one. Change it with <c>with</c>.</summary>
+/// <summary>An immutable description of instances that start, run and stop together. Change it with <c>with</c>.</summary>
 public sealed record TopologySpec
 {
     private readonly TimeSpan? _stopTimeout;

@@ -2,7 +2,7 @@ namespace Armadillo.Testing;
 
 /// <summary>The result of the stop of one instance.</summary>
 /// <param name="Name">The instance.</param>
-/// <param name="Exit">The exit of its process, or <see langword="null"/> if it was never launched.</param>
+/// <param name="Exit">The exit of the instance's process, or <see langword="null"/> if the instance was never launched.</param>
 /// <param name="IsClean">Whether the server stopped gracefully within the grace period.</param>
 /// <param name="WasForced">Whether the server was killed because it did not stop in time.</param>
 /// <param name="Duration">The time between the stop request and the exit.</param>

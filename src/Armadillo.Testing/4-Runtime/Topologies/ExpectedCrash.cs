@@ -24,7 +24,7 @@ public sealed class ExpectedCrash : IDisposable
     /// <summary>Whether it did not run when the crash was expected, so that its start may fail.</summary>
     internal bool IsForStart { get; init; }
 
-    /// <summary>The report, once the process has ended, or <see langword="null"/> before.</summary>
+    /// <summary>The crash report, or <see langword="null"/> until the process has exited.</summary>
     public CrashReport? Report => _report.Task.IsCompletedSuccessfully ? _report.Task.Result : null;
 
     /// <summary>Waits for the exit.</summary>

@@ -157,8 +157,10 @@ public sealed class Topology : IAsyncDisposable
     /// <summary>Calls a function repeatedly until it returns the expected value, and returns that value.</summary>
     /// <typeparam name="T">The type of the value.</typeparam>
     /// <param name="description">A description of what is awaited, for example <c>the replica has the order</c>.</param>
-    /// <param name="probe">Gets the value. An exception counts as "not yet". A call that hangs is cancelled and repeated.</param>
-    /// <param name="until">Whether a value is the expected one. Default: it is neither null nor false.</param>
+    /// <param name="probe">
+    /// Returns the current value. An exception counts as "not yet". A call that hangs is cancelled and repeated.
+    /// </param>
+    /// <param name="until">Returns whether a value is the expected one. By default, any value other than null and false is.</param>
     /// <param name="timeout">The timeout. Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="WaitTimeoutException">There was no such value in time; the message has the last value or exception.</exception>

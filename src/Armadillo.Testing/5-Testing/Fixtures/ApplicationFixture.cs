@@ -20,7 +20,7 @@ public abstract class ApplicationFixture<TProgram> : TopologyFixture<DotnetAppli
     private readonly IApplicationBackend? _backend;
 
     /// <summary>Creates the fixture; the test framework does that.</summary>
-    /// <param name="dependencies">What the application needs, for example migrations of its database. Default: nothing.</param>
+    /// <param name="dependencies">The application's dependencies, for example the migrations of its database. Default: none.</param>
     protected ApplicationFixture(params IReadOnlyList<IApplicationDependency> dependencies)
     {
         ArgumentNullException.ThrowIfNull(dependencies);

@@ -116,7 +116,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     }
 
     /// <summary>Also writes the topology's events and important log lines to another output, until the result is disposed.</summary>
-    /// <param name="writeLine">For example, <c>output.WriteLine</c> of the running test.</param>
+    /// <param name="writeLine">Writes a line, for example <c>output.WriteLine</c> of the running test.</param>
     public IDisposable ForwardTo(Action<string> writeLine)
     {
         ArgumentNullException.ThrowIfNull(writeLine);

@@ -25,7 +25,7 @@ public sealed class SqlMigration
     /// <summary>The file as it was given, or <see langword="null"/> for statements or code.</summary>
     public string? FilePath { get; private init; }
 
-    /// <summary>The code, which gets the connection string of the database, or <see langword="null"/> for statements or a file.</summary>
+    /// <summary>The code, which receives the database's connection string. It is <see langword="null"/> for statements or a file.</summary>
     public Func<string, CancellationToken, Task>? Code { get; private init; }
 
     /// <summary>Runs SQL statements.</summary>

@@ -32,14 +32,14 @@ public sealed class ServerFixtureTests : ServerTest
     {
         await using var nginx =
             await Starter.StartAsync(new ServerSpec(Prerequisites.Find("nginx")!, "-p", "{directory}", "-c", "nginx.conf", "-e", "stderr")
-        {
-            Files = new Dictionary<string, string>
             {
-                ["nginx.conf"] = "daemon off; pid nginx.pid; events { } http { access_log off; server { listen 127.0.0.1:{port}; include {directory}/conf/answer.conf; } }",
-                ["conf/answer.conf"] = "return 200 'written to {{data}}';",
-            },
-            Readiness = Condition.Http("/"),
-        });
+                Files = new Dictionary<string, string>
+                {
+                    ["nginx.conf"] = "daemon off; pid nginx.pid; events { } http { access_log off; server { listen 127.0.0.1:{port}; include {directory}/conf/answer.conf; } }",
+                    ["conf/answer.conf"] = "return 200 'written to {{data}}';",
+                },
+                Readiness = Condition.Http("/"),
+            });
 
         using var http = new HttpClient();
         Assert.Equal("written to {data}", await http.GetStringAsync(nginx.Instances[0].Endpoint));

@@ -81,7 +81,8 @@ internal static class ComposeTopology
                         case "driver" or "driver_opts" when reader.IsIgnored(key) || reader.IsIgnored(value.Text): break;
                         case "driver": driver.Name = reader.ReadString(value, key); break;
                         case "driver_opts" when value.Find("device") is { } device && value.Find("o")?.Text.Contains(
-                            "bind", StringComparison.Ordinal) == true: volumes[name] = reader.ReadPath(device); break;
+                            "bind", StringComparison.Ordinal) == true:
+                            volumes[name] = reader.ReadPath(device); break;
 
                         // A new volume of the engine is as good as one in memory.
                         case "driver_opts" when value.IsNull || value.Entries.Count == 0 || value.Find("type")?.Text == "tmpfs": break;

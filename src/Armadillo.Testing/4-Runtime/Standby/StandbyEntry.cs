@@ -65,7 +65,8 @@ internal sealed record StandbyEntry
                 try
                 {
                     var entry = JsonSerializer.Deserialize(
-                        File.ReadAllText(file), StandbyJson.Default.StandbyEntry)! with { Path = file[..^".json".Length] };
+                        File.ReadAllText(file), StandbyJson.Default.StandbyEntry)! with
+                    { Path = file[..^".json".Length] };
                     if (ProcessTable.IsRunning(entry.Guardian.Pid, entry.Guardian.StartTicks))
                     {
                         entries.Add(entry);

@@ -30,16 +30,16 @@ public sealed class ServerFixtureTests : ServerTest
     [Needs("nginx")]
     public async Task Placeholders_in_files_are_replaced_by_port_and_directories()
     {
-        await using var nginx =
-            await Starter.StartAsync(new ServerSpec(Prerequisites.Find("nginx")!, "-p", "{directory}", "-c", "nginx.conf", "-e", "stderr")
+        var executable = Prerequisites.GetPath("nginx");
+        await using var nginx = await Starter.StartAsync(new ServerSpec(executable, "-p", "{directory}", "-c", "nginx.conf", "-e", "stderr")
+        {
+            Files = new Dictionary<string, string>
             {
-                Files = new Dictionary<string, string>
-                {
-                    ["nginx.conf"] = "daemon off; pid nginx.pid; events { } http { access_log off; server { listen 127.0.0.1:{port}; include {directory}/conf/answer.conf; } }",
-                    ["conf/answer.conf"] = "return 200 'written to {{data}}';",
-                },
-                Readiness = Condition.Http("/"),
-            });
+                ["nginx.conf"] = "daemon off; pid nginx.pid; events { } http { access_log off; server { listen 127.0.0.1:{port}; include {directory}/conf/answer.conf; } }",
+                ["conf/answer.conf"] = "return 200 'written to {{data}}';",
+            },
+            Readiness = Condition.Http("/"),
+        });
 
         using var http = new HttpClient();
         Assert.Equal("written to {data}", await http.GetStringAsync(nginx.Instances[0].Endpoint));

@@ -172,8 +172,8 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
                 throw new NotSupportedException(obstacle);
             }
 
-            if (spec.Instances.Any(instance => instance.Container is not null) && !await Engine.CanKeepContainersAsync()
-                .ConfigureAwait(false))
+            if (spec.Instances.Any(instance => instance.Container is not null)
+                && !await Engine.CanKeepContainersAsync().ConfigureAwait(false))
             {
                 throw new NotSupportedException("the container engine does not run on this machine, or has a network of its own");
             }

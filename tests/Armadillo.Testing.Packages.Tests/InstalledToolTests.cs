@@ -22,6 +22,7 @@ public sealed class InstalledToolTests(Installation installation) : IAsyncLifeti
     }
 
     [Fact]
+    [Needs("postgres")]
     public async Task It_starts_PostgreSQL_with_migrations()
     {
         await File.WriteAllTextAsync(Path.Combine(_shell.Directory, "schema.sql"), "CREATE TABLE orders AS SELECT 'tea' AS product");
@@ -35,6 +36,7 @@ public sealed class InstalledToolTests(Installation installation) : IAsyncLifeti
     [InlineData("redis")]
     [InlineData("mariadb")]
     [InlineData("rabbitmq")]
+    [Needs("redis-server", "mariadbd", "rabbitmq-server")]
     public async Task It_starts_the_server_of_every_other_kit(string kit)
     {
         await UpAsync(kit);

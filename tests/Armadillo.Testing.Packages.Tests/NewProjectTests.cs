@@ -45,6 +45,7 @@ public sealed class NewProjectTests(Installation installation)
 
     [Theory]
     [MemberData(nameof(Frameworks))]
+    [Needs("postgres", "redis-server", "python3")]
     public async Task The_tests_of_the_template_pass_for_every_server(string framework)
     {
         var project = await installation.CreateProjectAsync(
@@ -60,6 +61,7 @@ public sealed class NewProjectTests(Installation installation)
     }
 
     [Fact]
+    [Needs("mariadbd", "mongod", "rabbitmq-server")]
     public async Task The_other_kits_work_when_their_packages_are_added() =>
         AssertPassed(3, await RunUserTestsAsync("KitTests", _kitsBeyondTemplate));
 
@@ -72,6 +74,7 @@ public sealed class NewProjectTests(Installation installation)
         AssertPassed(2, await RunUserTestsAsync("ContainerTests", Containers, Testcontainers));
 
     [Fact]
+    [Needs("redis-server")]
     public async Task The_oldest_versions_of_dependencies_work()
     {
         string[] packages = ["xunit=2.4.2", "Microsoft.Extensions.Configuration.Json=8.0.0", "Polly.Core=8.2.0"];

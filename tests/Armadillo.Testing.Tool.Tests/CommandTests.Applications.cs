@@ -40,6 +40,7 @@ public sealed partial class CommandTests
         """;
 
     [Fact]
+    [Needs("postgres", "node")]
     public async Task An_application_is_created_moved_rebuilt_and_deleted()
     {
         const string Account = "ann@example.org|Ann O'Neil|s3cret word";

@@ -150,6 +150,7 @@ public sealed partial class CommandTests : IAsyncLifetime
     [InlineData("rabbitmq", @"connectionString amqp://guest:[0-9a-f]{32}@127\.0\.0\.1:\d+/%2F")]
     [InlineData("single", @"user +root\s+password +\(empty\)", "--server", "emulator")]
     [InlineData("agency", @"tokenFile +/.+/superuser\.jwt", "--server", "emulator")]
+    [Needs("redis-server", "rabbitmq-server", "mariadbd", "postgres")]
     public async Task Every_kit_says_how_to_connect(string word, string expected, params string[] options)
     {
         var up = await RunAsync(["up", word, "--detach", .. options]);
@@ -160,6 +161,7 @@ public sealed partial class CommandTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("postgres")]
     public async Task Databases_are_created_backed_up_restored_rebuilt_and_deleted()
     {
         var (migration, backup) = (Path.Combine(_root, "schema.sql"), Path.Combine(_root, "shop.dump"));

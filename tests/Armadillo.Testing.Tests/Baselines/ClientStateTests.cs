@@ -17,6 +17,7 @@ public sealed class ClientStateTests
         """;
 
     [Fact]
+    [Needs("python3")]
     public async Task Each_test_begins_with_the_cookies_and_headers_of_the_fixture()
     {
         await using var tests = new TestSeries<Site>(() => new Site());
@@ -38,6 +39,7 @@ public sealed class ClientStateTests
     }
 
     [Fact]
+    [Needs("python3")]
     public async Task A_timeout_and_an_address_that_a_test_sets_do_not_reach_the_next_one()
     {
         await using var tests = new TestSeries<Unused>(() => new Unused());

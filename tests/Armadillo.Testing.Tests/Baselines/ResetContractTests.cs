@@ -89,6 +89,7 @@ public sealed class ResetContractTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("python3")]
     public async Task The_baseline_has_what_a_worker_without_a_readiness_condition_creates_while_it_starts()
     {
         const string Start = "import sys, time\nwhile time.process_time() < 0.5: pass\nopen(sys.argv[1] + '/row-0', 'w')\ntime.sleep(1000)";
@@ -100,6 +101,7 @@ public sealed class ResetContractTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("python3")]
     public async Task The_baseline_has_what_a_child_process_of_such_a_worker_creates()
     {
         const string Child = "import sys, time\nwhile time.process_time() < 1: pass\nopen(sys.argv[1] + '/row-0', 'w')";

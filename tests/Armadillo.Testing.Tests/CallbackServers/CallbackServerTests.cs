@@ -102,6 +102,7 @@ public sealed class CallbackServerTests
     }
 
     [Fact]
+    [Needs("python3")]
     public async Task Any_server_gets_a_reset_a_forbidden_text_and_a_condition_on_a_named_port()
     {
         var resets = new List<string>();

@@ -12,6 +12,7 @@ public sealed class DebuggerPauseTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
+    [Needs("gdb")]
     public async Task A_server_waits_for_the_debugger_before_its_first_instruction()
     {
         using var host = StartHost(nameof(DebuggerPause.BeforeStart));

@@ -14,6 +14,7 @@ public sealed class AttachedDebuggerTests : IAsyncLifetime
     [Theory]
     [InlineData("segfault", "write_to_null")]
     [InlineData("abort", "give_up")]
+    [Needs("g++", "gdb")]
     public async Task A_crash_is_reported_with_function_and_line(string mode, string function)
     {
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() => _container.Starter.StartAsync(Shells.Topology(CreateCrasher(mode, "never printed"))));

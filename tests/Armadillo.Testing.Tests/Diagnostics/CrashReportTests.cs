@@ -19,6 +19,7 @@ public sealed class CrashReportTests : IAsyncLifetime
     [InlineData("assert", "SIGABRT", "void check_size(int)")]
     [InlineData("terminate", "SIGABRT", "load_settings")]
     [InlineData("double-free", "SIGABRT", "free_twice")]
+    [Needs("g++", "gdb")]
     public async Task A_crash_is_reported_with_its_function_and_line(string mode, string signal, string function)
     {
         var report = await CrashAsync(mode);
@@ -30,6 +31,7 @@ public sealed class CrashReportTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++", "gdb")]
     public async Task The_crashed_thread_is_identified_among_many()
     {
         var report = await CrashAsync("segfault");
@@ -42,6 +44,7 @@ public sealed class CrashReportTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++", "gdb")]
     public async Task A_stack_overflow_is_explained()
     {
         var report = await CrashAsync("stack-overflow");
@@ -52,6 +55,7 @@ public sealed class CrashReportTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++", "gdb")]
     public async Task A_report_can_be_written_as_JSON()
     {
         var report = await CrashAsync("abort");
@@ -72,6 +76,7 @@ public sealed class CrashReportTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++", "gdb")]
     public async Task A_crashed_child_process_explains_the_exit_of_its_parent()
     {
         var report = await CrashAsync("", spec => spec with { Program = "/bin/sh", Arguments = _ => ["-c", $"{Crasher.Build()} abort; exit 1"] });

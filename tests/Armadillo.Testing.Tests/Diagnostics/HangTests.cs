@@ -16,6 +16,7 @@ public sealed class HangTests : IAsyncLifetime
     public Task DisposeAsync() => _container.DisposeAsync().AsTask();
 
     [Fact]
+    [Needs("g++", "gdb")]
     public async Task A_server_that_does_not_stop_is_killed_and_its_current_line_reported()
     {
         await using var topology = await _container.Starter.StartAsync(Shells.Topology(CreateCrasher("stubborn", "refuse-stop", "refusing")));
@@ -53,6 +54,7 @@ public sealed class HangTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("gdb")]
     public async Task A_server_that_does_not_stop_leaves_a_core_file_when_asked_for()
     {
         await using var container = new TestServiceContainer(options => options.Crashes.CoreBeforeKill = true);
@@ -95,6 +97,7 @@ public sealed class HangTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++", "gdb")]
     public async Task Both_threads_of_a_deadlock_are_reported()
     {
         await using var topology = await _container.Starter.StartAsync(Shells.Topology(CreateCrasher("stuck", "deadlock", "deadlock in"), CreateCrasher("other", "refuse-stop", "refusing")));
@@ -111,6 +114,7 @@ public sealed class HangTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("dotnet-dump")]
     public async Task Stacks_of_a_dotnet_program_show_its_methods()
     {
         await using var container = new TestServiceContainer(options => options.Crashes.StackTimeout = TimeSpan.FromMinutes(1));
@@ -130,6 +134,7 @@ public sealed class HangTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("gdb")]
     public async Task A_server_keeps_running_after_a_core_dump()
     {
         await using var topology = await _container.Starter.StartAsync(Shells.Topology(CreateCrasher("stubborn", "refuse-stop", "refusing")));

@@ -91,6 +91,7 @@ public sealed class FullDiskTests
     }
 
     [Fact]
+    [Needs("gdb")]
     public async Task The_stacks_of_a_server_with_a_disk_have_names()
     {
         // Debuggers are slow on a busy machine.

@@ -18,6 +18,7 @@ public sealed class FailureReportTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
+    [Needs("node")]
     public async Task It_shows_the_request_and_the_data_of_the_test_and_not_those_of_the_library()
     {
         await using var run = new AssemblyRun(static _ => { });

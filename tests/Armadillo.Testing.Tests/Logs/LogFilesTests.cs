@@ -46,6 +46,7 @@ public sealed class LogFilesTests
     }
 
     [Fact]
+    [Needs("nginx")]
     public async Task Lines_of_rotated_files_are_read_once_and_in_order()
     {
         await using var container = new TestServiceContainer();

@@ -20,7 +20,7 @@ internal static class Crasher
         Array.FindIndex(File.ReadAllLines(SourcePath()), line => line.EndsWith($"// <- {marker}", StringComparison.Ordinal)) + 1;
 
     private static string SourcePath([CallerFilePath] string here = "") =>
-        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "../../programs/crasher/crasher.cpp"));
+        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "../../apps/crasher/crasher.cpp"));
 
     private static string Compile(string name)
     {

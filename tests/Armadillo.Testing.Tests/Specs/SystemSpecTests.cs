@@ -11,6 +11,7 @@ public sealed class SystemSpecTests : IAsyncLifetime
     public Task DisposeAsync() => _container.DisposeAsync().AsTask();
 
     [Fact]
+    [Needs("python3")]
     public async Task A_server_gets_the_values_of_others_and_starts_after_them()
     {
         var reader = Shell("echo \"$URL\" {files:host} {port:extra}; cat settings; exec sleep 1000") with
@@ -29,6 +30,7 @@ public sealed class SystemSpecTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("python3")]
     public async Task Links_between_the_servers_can_be_cut()
     {
         var reader = Shell("while :; do python3 -c 'import sys, urllib.request; urllib.request.urlopen(sys.argv[1], timeout=0.3)' {files:url} 2>/dev/null && echo connected || echo cut; done");
@@ -46,6 +48,7 @@ public sealed class SystemSpecTests : IAsyncLifetime
     [Theory]
     [InlineData("{file:url}", "Server 'reader' refers to {file:url}, but no server is named 'file'. There are: reader, files. For the text itself, write {{file:url}}.")]
     [InlineData("{files:password}", "{files:password}: 'files' offers no 'password'. It offers: host, port, address, url.")]
+    [Needs("python3")]
     public async Task A_reference_that_leads_nowhere_is_an_error(string text, string expected)
     {
         var problem = await Assert.ThrowsAsync<SpecException>(() => _container.Starter.PlanAsync(new SystemSpec(Shell($"echo {text}"), _files).ToTopologySpec()));
@@ -59,6 +62,7 @@ public sealed class SystemSpecTests : IAsyncLifetime
     [InlineData("Db", "{db:port}")]
     [InlineData("2nd.db_A", "{2ND.db_a:port}")]
     [InlineData("_db", "{_db:port}")]
+    [Needs("python3")]
     public async Task A_placeholder_finds_its_server_in_any_letter_case(string name, string placeholder)
     {
         var reader = Shell($"{placeholder} {{{placeholder}}} {{{{Level:u3}}}} {{\"a\":true}} ${{DB:-none}}");
@@ -73,6 +77,7 @@ public sealed class SystemSpecTests : IAsyncLifetime
     [Theory]
     [InlineData("{DB:url}", "It may mean db or Db.")]
     [InlineData("{Db:a.b}", "'Db' offers no 'a.b'.")]
+    [Needs("python3")]
     public async Task A_placeholder_that_names_a_server_is_never_left_as_text(string placeholder, string expected)
     {
         var system = new SystemSpec(Shell(placeholder), _files with { Name = "db" }, _files with { Name = "Db" });

@@ -14,6 +14,7 @@ public sealed class CoreFileTests : IAsyncLifetime
     public Task DisposeAsync() => _bench.CloseAsync();
 
     [Fact]
+    [Needs("gdb")]
     public async Task Holes_in_core_files_do_not_count_toward_the_size_limit()
     {
         var older = await WriteCoreDumpAsync("older", ManyGigabytes);

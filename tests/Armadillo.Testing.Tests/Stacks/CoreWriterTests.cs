@@ -35,6 +35,7 @@ public sealed class CoreWriterTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("gdb")]
     public async Task A_full_disk_is_reported_and_leaves_no_partial_file()
     {
         // A file size limit simulates the full disk: gdb gets the same kind of error from the same call.
@@ -49,6 +50,7 @@ public sealed class CoreWriterTests : IAsyncLifetime
     [Theory]
     [InlineData("zstd", ".zst")]
     [InlineData("xz", ".xz")]
+    [Needs("gdb", "xz", "zstd")]
     public async Task Compressed_core_files_of_systemd_are_read(string program, string ending)
     {
         var core = await WriteAsync("gdb", TimeSpan.FromMinutes(1));

@@ -22,6 +22,7 @@ public sealed class StackReaderTests : IAsyncLifetime
     [Theory]
     [InlineData("gdb")]
     [InlineData("eu-stack")]
+    [Needs("g++", "gdb", "eu-stack")]
     public async Task A_process_keeps_running_after_its_stacks_were_read(string name)
     {
         var process = await _bench.StartAsync(Crasher.Build(), "refuse-stop");
@@ -65,6 +66,7 @@ public sealed class StackReaderTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++", "gdb", "eu-stack")]
     public async Task Another_attached_debugger_is_reported()
     {
         var process = await _bench.StartAsync("/bin/sleep", "1000");
@@ -80,6 +82,7 @@ public sealed class StackReaderTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++", "gdb", "eu-stack")]
     public async Task Stacks_are_read_even_when_the_disk_is_full()
     {
         var process = await _bench.StartAsync(Crasher.Build(), "refuse-stop");

@@ -4,6 +4,7 @@ namespace Armadillo.Testing.Tests.Topologies;
 public sealed class LifecycleSettingsTests
 {
     [Fact]
+    [Needs("valgrind")]
     public async Task Chosen_servers_run_under_valgrind()
     {
         await using var container = new TestServiceContainer(options => (options.Lifecycle.Wrapper, options.Lifecycle.WrappedServers) = (ServerWrapper.Valgrind, "other, chosen"));
@@ -16,6 +17,7 @@ public sealed class LifecycleSettingsTests
 
     [Fact]
     [Needs("root")]
+    [Needs("node", "tcpdump")]
     public async Task Traffic_is_recorded_from_the_first_packet_on()
     {
         await using var container = new TestServiceContainer(options => options.Lifecycle.CaptureTraffic = true);

@@ -139,6 +139,7 @@ public sealed class ValueWaitsTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("python3")]
     public async Task A_missing_text_in_a_body_shows_the_closest_line()
     {
         await using var topology = await _container.Starter.StartAsync(

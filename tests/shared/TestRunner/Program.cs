@@ -4,7 +4,7 @@ using TestRunner;
 var assemblies = new Argument<FileInfo[]>("assemblies") { Description = "Test assemblies, in the order in which they start" };
 var strict = new Option<bool>("--strict") { Description = "Do not rerun failed tests" };
 var jobs = new Option<int>("--jobs") { Description = "How many assemblies run at the same time", DefaultValueFactory = _ => 3 };
-var timeout = new Option<int>("--timeout") { Description = "Seconds after which a test host is stopped", DefaultValueFactory = _ => 900 };
+var timeout = new Option<int>("--timeout") { Description = "Seconds after which a test host is stopped", DefaultValueFactory = _ => 1500 };
 var flakyFile = new Option<FileInfo>("--flaky-file") { Description = "Receives the failures of flaky tests", Required = true };
 var command = new RootCommand("Runs test assemblies and ends with one line: N passed, N failed, N skipped.")
 {

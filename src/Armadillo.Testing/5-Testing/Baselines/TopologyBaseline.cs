@@ -73,7 +73,7 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         var lines = new List<string>();
         if (missing.Count > 0)
         {
-            lines.AddRange(await topology.Activity.WaitForStartupAsync(cancellationToken).ConfigureAwait(false));
+            lines.AddRange(await topology.Activity.WaitForBaselineAsync(cancellationToken).ConfigureAwait(false));
         }
 
         missing.ForEach(server => server.BeginCapture());

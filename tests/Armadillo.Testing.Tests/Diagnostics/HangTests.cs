@@ -84,6 +84,7 @@ public sealed class HangTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("node")]
     public async Task A_port_conflict_report_names_the_process_that_holds_the_port()
     {
         using var taken = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);

@@ -1,22 +1,9 @@
 using Armadillo.Testing.Conformance;
-using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
 using Xunit.Abstractions;
 
 namespace Armadillo.Testing.MariaDb.Tests;
-
-/// <summary>MySQL takes seconds to start, so the tests share a server. It starts with the first test that is not skipped.</summary>
-public sealed class SharedMySql : IAsyncLifetime
-{
-    private TestSeries<FurnishedMySql>? _tests;
-
-    internal TestSeries<FurnishedMySql> Tests => _tests ??= new(static () => new FurnishedMySql());
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public Task DisposeAsync() => _tests?.DisposeAsync().AsTask() ?? Task.CompletedTask;
-}
 
 public sealed class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schema), SqlMigration.FromSql(ExistingServerChecks.ForeignData))
 {
@@ -43,12 +30,12 @@ public sealed class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schem
         spec with { Executable = Prerequisites.MySqlServer, User = "admin", Password = MariaDbSpecTests.OddPassword, Superuser = true };
 }
 
-public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : IClassFixture<SharedMySql>
+[Needs("mysql")]
+public sealed class MySqlTests(FurnishedMySql fixture, ITestOutputHelper output) : IClassFixture<FurnishedMySql>
 {
-    private FurnishedMySql MySql => shared.Tests.Fixture;
+    private FurnishedMySql MySql => fixture;
 
     [Fact]
-    [Needs("mysql")]
     public async Task A_test_database_is_a_copy_for_both_drivers()
     {
         const string Row =
@@ -63,7 +50,6 @@ public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : I
     }
 
     [Fact]
-    [Needs("mysql")]
     public async Task It_serves_as_an_existing_server()
     {
         var checks = new ExistingServerChecks(MySql.Server, $"{Prerequisites.MySqlServer}ump", Prerequisites.MySqlServer);
@@ -76,7 +62,6 @@ public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : I
     }
 
     [Fact]
-    [Needs("mysql")]
     public async Task The_client_programs_of_MariaDB_are_refused()
     {
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
@@ -88,18 +73,16 @@ public sealed class MySqlTests(SharedMySql shared, ITestOutputHelper output) : I
     }
 
     [Fact]
-    [Needs("mysql")]
-    public Task Committed_rows_survive_a_kill() => shared.Tests.RunAsync(async () =>
+    public async Task Committed_rows_survive_a_kill()
     {
         await MariaDbQuery.RunAsync(MySql.ConnectionString, "INSERT INTO unused VALUES (42)");
         await MySql.Server.Instance.KillAsync();
         await MySql.Server.Instance.RestartAsync();
 
         Assert.Equal("42", await MariaDbQuery.RunWithBothDriversAsync(MySql.ConnectionString, "SELECT id FROM unused"));
-    });
+    }
 
     [Fact]
-    [Needs("mysql")]
     public async Task Changes_are_reset()
     {
         await using var abandoned = new MySqlConnection();

@@ -10,6 +10,7 @@ public sealed class Nats() : SystemFixture(
     {
         Name = "nats",
         Readiness = Condition.LogLine("Server is ready"),
+        Stop = new StopSpec { Signal = ProcessSignal.Interrupt },
         ResetDataDirectory = true,
     });
 

@@ -66,8 +66,9 @@ public sealed record RabbitMqSpec : ITopologySpec
     [ListSetting]
     public IReadOnlyList<string> ExcludeFromReset { get; init => field = _assigned.Add(value); } = [];
 
-    /// <summary>The time limit for the whole start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
-    public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromSeconds(60);
+    /// <summary>The time limit for the whole start. Default: 3 minutes; multiplied by the option TimeoutMultiplier.</summary>
+    /// <remarks>RabbitMQ needs about 10 s of CPU time to start, which takes over a minute on a small, busy machine.</remarks>
+    public TimeSpan StartTimeout { get; init => field = _assigned.Add(value); } = TimeSpan.FromMinutes(3);
 
     /// <summary>
     /// Changes the resulting topology, for example with <see cref="TopologySpec.ReplaceInstances"/>. Use this for health checks, limits,

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.RabbitMq;
@@ -33,6 +34,23 @@ public sealed class ExistingServerFaultTests
 
         await ConnectAsync(kit, server.Access["connectionString"]);
         Assert.NotEqual(server.Endpoint, server.ClientEndpoint);
+    }
+
+    [Theory]
+    [InlineData("postgres")]
+    [InlineData("mariadb")]
+    public async Task A_fault_on_an_existing_server_also_reaches_the_database_of_a_single_test(string kit)
+    {
+        await using var owner = new TestSystem(CreateSpec(kit, existingServer: null));
+        await using var guest = new LinkedSystem(CreateSpec(kit, owner.ConnectionString));
+        var connectionString = kit == "postgres"
+            ? (await guest.GetServer<PostgresServer>().CreateDatabaseAsync()).ConnectionString
+            : (await guest.GetServer<MariaDbServer>().CreateDatabaseAsync()).ConnectionString;
+        await ConnectAsync(kit, connectionString);
+
+        await using var fault = await guest.Topology.Faults.RefuseConnectionsAsync(guest.Topology.Instances[0].Connections);
+
+        await Assert.ThrowsAnyAsync<DbException>(() => ConnectAsync(kit, connectionString));
     }
 
     private static ITopologySpec CreateSpec(string kit, string? existingServer) => kit switch

@@ -37,6 +37,23 @@ internal sealed class ExistingServerChecks(MariaDbServer host, string dumpTool, 
         Assert.Equal(before, await DumpAsync());
     }
 
+    public async Task AssertWaitsForOpenTransactionAsync()
+    {
+        await using var guest = new Guest(Spec);
+        await guest.StartAsync();
+        await using var reader = new MySqlConnection($"{guest.ConnectionString};Pooling=false");
+        await using var writer = new MySqlConnection($"{guest.ConnectionString};Pooling=false");
+        await Task.WhenAll(reader.OpenAsync(), writer.OpenAsync());
+        await MariaDbQuery.RunAsync(reader, "BEGIN; SELECT count(*) FROM items");
+        await MariaDbQuery.RunAsync(writer, "BEGIN; DELETE FROM items");
+
+        var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => guest.WaitUntilIdleAsync(TimeSpan.FromSeconds(3)));
+
+        Assert.Contains("a transaction is open", error.Message, StringComparison.Ordinal);
+        await MariaDbQuery.RunAsync(writer, "COMMIT");
+        await guest.WaitUntilIdleAsync(TimeSpan.FromMinutes(1));
+    }
+
     public Task AssertResetsAndCopiesAsync(MariaDbSpec spec) => AssertLeavesNoTraceAsync(async () =>
     {
         await using var tests = new TestSeries<Guest>(() => new Guest(spec));

@@ -19,6 +19,9 @@ public sealed class MariaDbExistingServerTests(MariaDbServer host) : IClassFixtu
     });
 
     [Fact]
+    public Task A_wait_for_an_idle_system_lasts_while_a_transaction_has_written() => _checks.AssertWaitsForOpenTransactionAsync();
+
+    [Fact]
     public Task The_next_run_removes_only_what_is_abandoned() => _checks.AssertRemovesOnlyAbandonedAsync();
 
     [Theory]

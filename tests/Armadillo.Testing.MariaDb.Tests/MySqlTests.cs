@@ -55,6 +55,7 @@ public sealed class MySqlTests(FurnishedMySql fixture, ITestOutputHelper output)
         var checks = new ExistingServerChecks(MySql.Server, $"{Prerequisites.MySqlServer}ump", Prerequisites.MySqlServer);
 
         await checks.AssertResetsAndCopiesAsync(checks.Spec);
+        await checks.AssertWaitsForOpenTransactionAsync();
         await checks.AssertRemovesOnlyAbandonedAsync();
         await checks.AssertConfinesSuperuserAsync();
         var developer = new DeveloperServer(MySql.Server, Prerequisites.MySqlServer[..^1]);

@@ -45,4 +45,14 @@ public sealed class TestDatabaseTests(Shop shop, TestDatabase database) : IClass
 
         Assert.Contains(shop.Topology.Parts.Requests.Requests, request => request is { Text: "SELECT * FROM cupboards", Result: "42P01", HasFailed: true });
     }
+
+    [Fact]
+    public async Task The_polls_of_a_wait_for_an_idle_system_are_not_on_the_timeline()
+    {
+        await using var system = new Shop();
+
+        await system.WaitUntilIdleAsync(TimeSpan.FromMinutes(1));
+
+        Assert.DoesNotContain(system.Topology.Parts.Requests.Requests, request => request.Text == "SELECT pg_current_snapshot()::text");
+    }
 }

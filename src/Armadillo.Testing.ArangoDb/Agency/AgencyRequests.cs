@@ -28,7 +28,7 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
     /// <param name="route">Last part of the path.</param>
     /// <param name="body">The body.</param>
     /// <param name="parse">Reads the answer. Throws <see cref="FormatException"/> or <see cref="InvalidOperationException"/> when its format differs.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="AgencyException">The agency did not answer in time, refused, or gave an unexpected answer.</exception>
     public async Task<T> PostAsync<T>(string route, JsonNode body, Func<JsonNode, T> parse, CancellationToken cancellationToken)
     {
@@ -66,7 +66,7 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
     /// <param name="request">The request in words.</param>
     /// <param name="attemptAsync">Sends it once.</param>
     /// <param name="getUnconfirmedWriteId">Returns the id of a write whose result is unknown.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="AgencyException">There was no answer in time.</exception>
     public async Task<ArangoResponse> RetryAsync(
         string request, Func<CancellationToken, Task<AgencyAttempt>> attemptAsync, Func<string?>? getUnconfirmedWriteId, CancellationToken cancellationToken)

@@ -11,7 +11,7 @@ internal static class AgencyDumpFiles
     /// <param name="instances">Instances; only the agents among them are used. A crash of the topology does not end the requests.</param>
     /// <param name="token">The superuser token; null without authentication.</param>
     /// <param name="directory">Directory for the files; created when it does not exist.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public static async Task WriteAsync(IEnumerable<IInstanceInfo> instances, string? token, string directory, CancellationToken cancellationToken)
     {
         using var client = LoopbackHttp.CreateClient();

@@ -17,7 +17,7 @@ internal static class Shrinker
     /// <param name="runAsync">Makes another one.</param>
     /// <param name="canRestore">Whether the test restores the system before each run.</param>
     /// <param name="deadline">When it gives up.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>The run with the fewest faults that has failed in the same way, with a remark about the shrinking.</returns>
     public static async Task<RunResult> ShrinkAsync(
         RunResult failed,

@@ -91,7 +91,7 @@ internal sealed class SavedRows(
     /// <param name="session">The connection of the reset.</param>
     /// <param name="candidates">The tables to compare.</param>
     /// <param name="changed">Gets those that differ.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why that is impossible; <see langword="null"/> when it is done.</returns>
     public async Task<string?> RestoreAsync(
         SqlSession session, List<SavedTable> candidates, HashSet<TableName> changed, CancellationToken cancellationToken)

@@ -65,7 +65,7 @@ internal sealed partial class DatabaseTemplate(ServerContext server, string? pat
 
     /// <summary>Creates a copy.</summary>
     /// <param name="name">Name of the new database.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task CopyAsync(string name, CancellationToken cancellationToken)
     {
         var script = Encoding.Latin1.GetString(await File.ReadAllBytesAsync(FilePath, cancellationToken).ConfigureAwait(false));

@@ -15,14 +15,6 @@ internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
     /// <summary>A statement or transaction that ends within fewer samples shows by its effects, if it has any.</summary>
     private const int SamplesUntilPending = 3;
 
-    private const string MariaDbWriters =
-        "SELECT DISTINCT thread_id FROM information_schema.metadata_lock_info WHERE lock_mode = 'MDL_SHARED_WRITE'";
-
-    private const string MySqlWriters = """
-        SELECT DISTINCT processlist_id FROM performance_schema.metadata_locks JOIN performance_schema.threads ON thread_id = owner_thread_id
-        WHERE lock_type = 'SHARED_WRITE'
-        """;
-
     private static readonly string[] _rowStatements = ["insert", "update", "delete", "replace", "load", "truncate", "commit", "rollback"];
     private static readonly string[] _schemaStatements = ["create", "alter", "drop", "rename"];
 
@@ -71,7 +63,7 @@ internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
         }
 
         var clients = await session.QueryAsync(query, cancellationToken).ConfigureAwait(false);
-        var writers = await ReadWritersAsync(session, cancellationToken).ConfigureAwait(false);
+        var writers = await OpenTransactions.ReadWritersAsync(server, session, cancellationToken).ConfigureAwait(false);
         sample.HasClients = clients.Count > 0;
         sample.AddWrites("the connections", string.Join(' ', clients.Select(client => client[0]).Order(StringComparer.Ordinal)));
         var samplesByWork = new Dictionary<string, int>();
@@ -94,18 +86,6 @@ internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
         }
 
         _samplesByWork = samplesByWork;
-    }
-
-    /// <summary>Returns the connections whose transaction has written. An existing server may lack the views of locks.</summary>
-    private async Task<HashSet<string>> ReadWritersAsync(SqlSession session, CancellationToken cancellationToken)
-    {
-        if (server.IsExisting)
-        {
-            return [];
-        }
-
-        var query = session.Product.IsMySql ? MySqlWriters : MariaDbWriters;
-        return [.. (await session.QueryAsync(query, cancellationToken).ConfigureAwait(false)).Select(row => row[0])];
     }
 
     private async Task ReadTablesAsync(SqlSession session, ActivitySample sample, CancellationToken cancellationToken)

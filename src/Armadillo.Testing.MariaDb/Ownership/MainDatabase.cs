@@ -45,7 +45,7 @@ internal sealed class MainDatabase(ServerContext server)
 
     /// <summary>Runs a migration, unless the database may be somebody else's.</summary>
     /// <param name="migrateAsync">Runs it, and returns whether it has dropped and created the database itself.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task MigrateAsync(Func<Task<bool>> migrateAsync, CancellationToken cancellationToken)
     {
         var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);

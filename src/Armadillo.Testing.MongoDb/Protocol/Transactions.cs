@@ -24,7 +24,7 @@ internal static class Transactions
 
     /// <param name="primary">The primary.</param>
     /// <param name="database">Only those that hold a lock in this database are aborted.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>How many there were.</returns>
     public static async Task<int> AbortAsync(MongoConnection primary, string database, CancellationToken cancellationToken)
     {

@@ -81,7 +81,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
     /// <param name="wal">The reader; it has read the log after the test.</param>
     /// <param name="resetConnection">The connection to this database.</param>
     /// <param name="note">Gets what the output of the test should say.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
     public async Task<string?> TryResetAsync(
         WalReader wal, ResetConnection resetConnection, Action<string> note, CancellationToken cancellationToken)

@@ -130,7 +130,7 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
     /// <param name="source">The database to copy.</param>
     /// <param name="copy">Name of the copy.</param>
     /// <param name="options">Options of CREATE DATABASE.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <param name="replaces">Whether a database of that name is dropped first. It must be provably one of the topology.</param>
     private Task CopyAsync(string source, string copy, string options, CancellationToken cancellationToken, bool replaces = true) =>
         Client.ExecuteAsync(

@@ -32,7 +32,7 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
     /// <param name="databases">The OIDs of the databases that are reset.</param>
     /// <param name="sharesPools">Whether tests can borrow connections from the pool of an application in the test process.</param>
     /// <param name="note">Gets what the output of the test should say.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
     public async Task<string?> SettleAsync(
         IEnumerable<uint> databases, bool sharesPools, Action<string> note, CancellationToken cancellationToken)

@@ -14,7 +14,7 @@ internal static partial class PostgresDump
     /// <param name="replica">The replica to dump instead; null for the server itself.</param>
     /// <param name="testDatabaseQuery">Selects the names of the databases that belong to single tests.</param>
     /// <param name="file">A file that may be written and deleted.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public static async Task<IReadOnlyList<string>> ReadAsync(
         PostgresServer server, PostgresReplica? replica, string testDatabaseQuery, string file, CancellationToken cancellationToken)
     {

@@ -33,7 +33,7 @@ internal sealed class StoredRows(string directory)
     /// <param name="connection">The database.</param>
     /// <param name="firstStatement">Runs before that, without a round trip of its own.</param>
     /// <param name="tables">The tables.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task RestoreAsync(
         NpgsqlConnection connection, string firstStatement, IReadOnlyList<Relation> tables, CancellationToken cancellationToken)
     {

@@ -71,7 +71,7 @@ internal sealed class SystemCatalogs
     /// <summary>Returns the checksums of the catalogs that all databases share, by their names.</summary>
     /// <param name="client">The server.</param>
     /// <param name="ignoredObjects">A query for the OIDs of objects whose rows are left out.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task<Dictionary<string, string>> HashSharedAsync(
         SuperuserClient client, string ignoredObjects, CancellationToken cancellationToken) =>
         (await client.QueryAsync(BuildQuery(_catalogs.Where(catalog => catalog.IsShared), ignoredObjects), Read, cancellationToken)

@@ -81,7 +81,7 @@ internal static partial class TemplateDatabase
     /// <param name="access">The server.</param>
     /// <param name="grantedRoles">A condition on <c>pg_roles</c> that holds for those that the migrations have created.</param>
     /// <param name="strategy">How the template is copied.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public static async Task CompleteAsync(PostgresAccess access, string grantedRoles, string strategy, CancellationToken cancellationToken)
     {
         var (template, user) = (access.Names.Template, SqlText.Literal(access.Names.User));

@@ -20,7 +20,7 @@ internal sealed class ClientPrograms(PostgresInstallation? installation, Instanc
     /// <param name="database">The database.</param>
     /// <param name="file">The file that it reads or writes.</param>
     /// <param name="writesFile">Whether it writes the file.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <param name="workingDirectory">Where a program of this machine runs. Default: the current directory.</param>
     public async Task<(int ExitCode, string Output)> RunAsync(string program, Func<string, string, string[]> getArguments, PostgresDatabase database, string file, bool writesFile, CancellationToken cancellationToken, string workingDirectory = "")
     {

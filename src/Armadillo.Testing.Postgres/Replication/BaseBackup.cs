@@ -44,7 +44,7 @@ internal static class BaseBackup
     /// <param name="installation">The programs; null for a container, which makes the copy when it finds its directory empty.</param>
     /// <param name="primary">The primary.</param>
     /// <param name="replica">The replica.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="IOException">The copy failed.</exception>
     public static async Task ReplaceAsync(
         PostgresInstallation? installation, Instance primary, Instance replica, CancellationToken cancellationToken)

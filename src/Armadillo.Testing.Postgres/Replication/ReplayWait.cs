@@ -19,7 +19,7 @@ internal static class ReplayWait
     /// <param name="replicas">The replicas.</param>
     /// <param name="isExcused">Whether a replica in this state need not catch up.</param>
     /// <param name="timeout">Limit for the wait.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <exception cref="WaitTimeoutException">A replica is still behind; the message says why.</exception>
     public static Task RunAsync(
         Topology topology,

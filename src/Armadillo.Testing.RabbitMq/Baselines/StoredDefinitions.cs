@@ -16,7 +16,7 @@ internal sealed class StoredDefinitions(ManagementApi api, List<Definition> base
     /// <param name="queues">The queues that exist now.</param>
     /// <param name="keptQueues">New queues that applications use. They stay, with the bindings and new exchanges that feed them.</param>
     /// <param name="hasApplication">Whether all new queues and exchanges stay. An application declares each only once.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>An object that still differs; null when none does.</returns>
     public async Task<Definition?> RestoreAsync(
         IReadOnlyList<QueueStatus> queues, IReadOnlyList<Address> keptQueues, bool hasApplication, CancellationToken cancellationToken)

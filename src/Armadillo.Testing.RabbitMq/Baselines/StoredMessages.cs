@@ -38,7 +38,7 @@ internal sealed class StoredMessages(Instance server, ManagementApi api, ResetEx
 
     /// <summary>Empties all queues except streams, and publishes the stored messages.</summary>
     /// <param name="timeout">How long consumers may hold messages.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
     public async Task<string?> RestoreAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {

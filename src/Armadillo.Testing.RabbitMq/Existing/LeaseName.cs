@@ -41,7 +41,7 @@ internal sealed partial record LeaseName(string Text)
     /// <param name="api">The server.</param>
     /// <param name="section"><c>vhosts</c> or <c>users</c>.</param>
     /// <param name="name">The name.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task<bool> OwnsAsync(ManagementApi api, string section, string name, CancellationToken cancellationToken) =>
         await api.FindAsync([section, name], cancellationToken).ConfigureAwait(false) is { } item && HasMark(item);
 

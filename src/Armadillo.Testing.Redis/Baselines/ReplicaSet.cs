@@ -53,7 +53,7 @@ internal sealed class ReplicaSet(Topology topology, Instance primary, Func<Insta
 
     /// <summary>Waits until the replicas have the keys of the primary.</summary>
     /// <param name="flushesAll">Whether the reset of the primary has deleted all keys, and not only those that it had.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
     public async Task<string?> FinishResetAsync(bool flushesAll, CancellationToken cancellationToken)
     {

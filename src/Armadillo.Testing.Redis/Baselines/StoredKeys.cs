@@ -58,7 +58,7 @@ internal sealed class StoredKeys
     /// <param name="connection">The server.</param>
     /// <param name="info">Its current state.</param>
     /// <param name="keepsIndexes">Whether there are search indexes, which FLUSHALL would drop.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task RestoreAsync(RedisConnection connection, ServerInfo info, bool keepsIndexes, CancellationToken cancellationToken)
     {
         // Keys that expire get their whole time to live again.

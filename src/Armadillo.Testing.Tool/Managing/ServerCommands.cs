@@ -24,7 +24,7 @@ internal static class ServerCommands
     /// <param name="kit">The kit whose spec was started; <see langword="null"/> for servers without one.</param>
     /// <param name="services">The container of the running topology.</param>
     /// <param name="words">The names of group and command, then the arguments.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>What to print.</returns>
     public static Task<string> RunAsync(UpCommandAttribute? kit, IServiceProvider services, IReadOnlyList<string> words, CancellationToken cancellationToken) =>
         kit?.CommandGroups.FirstOrDefault(group => group.Name == words[0])?.Commands.FirstOrDefault(command => command.Name == words[1])

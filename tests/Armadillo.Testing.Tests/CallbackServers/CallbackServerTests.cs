@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.Network;
 using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Tests.CallbackServers;
 
@@ -121,6 +122,18 @@ public sealed class CallbackServerTests
         Assert.Equal(["404"], web.ToInstanceSpec().ForbiddenLogTexts);
     }
 
+    [Fact]
+    public async Task Verification_says_once_that_it_cannot_check_a_server_that_a_callback_resets()
+    {
+        await using var tests = new TestSeries<VerifiedServers>(() => new VerifiedServers(new Stub().Spec));
+
+        var first = await tests.RunAsync(() => { });
+        var second = await tests.RunAsync(() => { });
+
+        Assert.Contains("stub: Tests:VerifyReset does not check this server", first, StringComparison.Ordinal);
+        Assert.Equal("", second);
+    }
+
     private static async Task<string?> AskAsync(Uri endpoint)
     {
         using var client = new TcpClient();
@@ -130,6 +143,12 @@ public sealed class CallbackServerTests
     }
 
     private sealed class Servers(params ITopologySpec[] servers) : SystemFixture(servers);
+
+    private sealed class VerifiedServers(ITopologySpec server) : SystemFixture(server)
+    {
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(options => options.VerifyReset = true);
+    }
 
     /// <summary>Listens on another port each time, and tells each client the number of its run.</summary>
     private sealed class Stub

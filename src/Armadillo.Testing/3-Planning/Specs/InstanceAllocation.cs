@@ -129,7 +129,7 @@ public sealed record InstanceAllocation
 /// <param name="Directory">The directory of the topology.</param>
 public sealed record PlanContext(InstanceAllocation Self, IReadOnlyList<InstanceAllocation> Instances, string Directory)
 {
-    /// <summary>What the program answered to <see cref="InstanceSpec.Questions"/>, in their order.</summary>
+    /// <summary>The results of <see cref="InstanceSpec.Questions"/>, in their order.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyList<ProgramAnswer> Answers { get; init; } = [];
 

@@ -25,8 +25,8 @@ public sealed record InstanceSpec
     public required string Program { get; init; }
 
     /// <summary>
-    /// What the kit asks the program before the plan is made. Gets the answers so far and returns the next questions, none at the end; the plan has
-    /// the answers in <see cref="PlanContext.Answers"/>. Default: nothing.
+    /// Returns the commands that a kit runs with the executable before the plan is made. It gets the results so far and returns the next
+    /// commands, or none at the end. The results are in <see cref="PlanContext.Answers"/>. Default: no commands.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Func<IReadOnlyList<ProgramAnswer>, IReadOnlyList<ProgramQuestion>> Questions { get; init; } = static _ => [];

@@ -5,12 +5,13 @@ namespace Armadillo.Testing.Idle;
 /// <summary>Decides from the samples of one wait whether the system is idle, and tells heartbeats from work.</summary>
 /// <param name="quietPeriod">How long nothing may happen.</param>
 /// <param name="heartbeats">What earlier waits of the topology have recognized as heartbeats. This wait adds to it.</param>
-internal sealed class ActivityHistory(TimeSpan quietPeriod, ConcurrentDictionary<string, bool> heartbeats)
+/// <param name="loadFactor">How many times longer computing takes than on an idle machine.</param>
+internal sealed class ActivityHistory(TimeSpan quietPeriod, ConcurrentDictionary<string, bool> heartbeats, double loadFactor)
 {
     /// <summary>How long writes must go on without progress until they count as a heartbeat.</summary>
     private static readonly TimeSpan _writesPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>The same for the use of the CPU. An ORM can take many seconds to build its model on a loaded machine.</summary>
+    /// <summary>The same for the use of the CPU. An ORM can take seconds to build its model.</summary>
     private static readonly TimeSpan _computingPatience = TimeSpan.FromSeconds(10);
 
     /// <summary>A stalled test process takes few samples, and must not mistake its own pause for that of the system.</summary>
@@ -47,7 +48,7 @@ internal sealed class ActivityHistory(TimeSpan quietPeriod, ConcurrentDictionary
         {
             if (mark.Kind == ActivityMarkKind.Computing)
             {
-                RecordRepetition(mark.Name, _computingPatience, now);
+                RecordRepetition(mark.Name, _computingPatience * loadFactor, now);
                 continue;
             }
 

@@ -26,8 +26,8 @@ internal sealed class IdleWatch
     public async Task<IdleResult> WaitAsync(IdleRequest request, CancellationToken cancellationToken)
     {
         ApplicationThreads.Leave();
-        LibraryWork.Enter();
-        var history = new ActivityHistory(request.QuietPeriod, _heartbeats);
+        LibraryWork.EnterPolling();
+        var history = new ActivityHistory(request.QuietPeriod, _heartbeats, request.LoadFactor);
         var clock = Stopwatch.StartNew();
         try
         {
@@ -107,6 +107,9 @@ internal sealed record IdleRequest(IReadOnlyList<WatchedProbe> Sources, TimeSpan
 {
     /// <summary>Whether the wait ends at once when no source has a client.</summary>
     public bool NeedsClients { get; init; }
+
+    /// <summary>How many times longer computing takes than on an idle machine.</summary>
+    public double LoadFactor { get; init; } = 1;
 }
 
 /// <summary>How a wait for an idle system ended.</summary>

@@ -3,7 +3,7 @@ using Armadillo.Testing.Native;
 
 namespace Armadillo.Testing.Idle;
 
-/// <summary>Says how much longer than usual a pause between two steps of an application may be.</summary>
+/// <summary>Says how much longer than usual the steps of an application, and the pauses between them, may be.</summary>
 internal static class MachineLoad
 {
     private const double MaxFactor = 8;

@@ -147,10 +147,10 @@ public sealed class Instance : IInstanceInfo
     /// <returns>The usage, or <see langword="null"/> if the instance is external or not running.</returns>
     public Task<ProcessUsage?> MeasureAsync(CancellationToken cancellationToken = default) => MeasureAsync(withSockets: true, cancellationToken);
 
-    /// <summary>Asks the program of another spec for this instance, as the plan of a start does.</summary>
+    /// <summary>Runs the <see cref="InstanceSpec.Questions"/> of another spec for this instance, as a start does.</summary>
     /// <param name="spec">The spec with the <see cref="InstanceSpec.Questions"/>.</param>
-    /// <param name="cancellationToken">Ends the program.</param>
-    /// <exception cref="ProcessLaunchException">The program cannot be started.</exception>
+    /// <param name="cancellationToken">A token that ends the command.</param>
+    /// <exception cref="ProcessLaunchException">The executable cannot be started.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<IReadOnlyList<ProgramAnswer>> AskProgramAsync(InstanceSpec spec, CancellationToken cancellationToken)
     {

@@ -38,7 +38,7 @@ internal abstract class StandbyTopology
     /// <summary>Continues with the servers that the last run has left.</summary>
     /// <param name="spec">What the fixture asks for.</param>
     /// <param name="onCreated">Gets the topology before it is ready.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>The topology; null when there are no such servers.</returns>
     public abstract Task<Topology?> TakeOverAsync(TopologySpec spec, Action<Topology> onCreated, CancellationToken cancellationToken);
 

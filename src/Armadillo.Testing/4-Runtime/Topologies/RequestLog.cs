@@ -37,6 +37,11 @@ internal sealed class RequestLog(IReadOnlyList<Instance> instances) : IDisposabl
 
     private void Add(Activity activity)
     {
+        if (LibraryWork.IsPolling)
+        {
+            return;
+        }
+
         // Npgsql 8 and 9 use other names than version 10.
         if ((activity.GetTagItem("server.port") ?? activity.GetTagItem("net.peer.port")) is not int port
             || (activity.GetTagItem("server.address") ?? activity.GetTagItem("net.peer.ip")) is not string host

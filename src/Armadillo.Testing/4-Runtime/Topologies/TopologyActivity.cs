@@ -62,25 +62,29 @@ internal sealed class TopologyActivity(Topology topology)
     /// <summary>Waits for applications to finish their start. Without any application or client, it returns at once.</summary>
     /// <returns>What the output of the test should say.</returns>
     public Task<List<string>> WaitForStartupAsync(CancellationToken cancellationToken) =>
-        WaitForStartupAsync(Options.QuietPeriod, cancellationToken);
+        WaitForStartupAsync(Options.QuietPeriod, loadFactor: 1, cancellationToken);
 
     /// <summary>Waits before the baseline is captured. What an application creates after that is lost at the first reset.</summary>
     /// <returns>What the output of the test should say.</returns>
     public Task<List<string>> WaitForBaselineAsync(CancellationToken cancellationToken)
     {
+        // On an overloaded machine, one second of computing can take ten, and must not be mistaken for a start that never ends.
+        var loadFactor = MachineLoad.ReadFactor();
+
         // A host in the test process also waits for the locks, the compiler and the thread pool that it shares with other tests. That
-        // looks like silence, and lasts longer on an overloaded machine.
-        var factor = Hosts.Any() ? MachineLoad.ReadFactor() : 1;
-        return WaitForStartupAsync(Options.QuietPeriod * factor, cancellationToken);
+        // looks like silence, and lasts longer under load, too.
+        var quietPeriod = Hosts.Any() ? Options.QuietPeriod * loadFactor : Options.QuietPeriod;
+        return WaitForStartupAsync(quietPeriod, loadFactor, cancellationToken);
     }
 
-    private async Task<List<string>> WaitForStartupAsync(TimeSpan quietPeriod, CancellationToken cancellationToken)
+    private async Task<List<string>> WaitForStartupAsync(TimeSpan quietPeriod, double loadFactor, CancellationToken cancellationToken)
     {
-        var deadline = Deadline.After(topology.Parts.Deadlines.Scale(Options.IdleTimeout), TimeProvider.System);
+        var deadline = Deadline.After(topology.Parts.Deadlines.Scale(Options.IdleTimeout) * loadFactor, TimeProvider.System);
         var request = CreateRequest(_isNeverIdle ? [] : CreateServerSources(), deadline) with
         {
             NeedsClients = true,
             QuietPeriod = quietPeriod,
+            LoadFactor = loadFactor,
         };
         var result = await RunAsync(request, cancellationToken).ConfigureAwait(false);
         var lines = new List<string>();

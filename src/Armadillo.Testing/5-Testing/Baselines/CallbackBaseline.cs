@@ -31,9 +31,12 @@ internal sealed class CallbackBaseline(Topology topology, Instance instance) : S
         }
     }
 
-    /// <summary>Nothing is known about the server's data, so there is nothing to compare.</summary>
-    public override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<string>>([]);
+    /// <summary>Nothing is known about the server's data, so there is nothing to compare. The output of the first test says so.</summary>
+    public override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
+    {
+        Warn($"Tests:{nameof(TestOptions.VerifyReset)} does not check this server, because a callback resets it and no kit can dump it");
+        return Task.FromResult<IReadOnlyList<string>>([]);
+    }
 
     private Task ResetAsync(CancellationToken cancellationToken) =>
         Instance.Plan.Spec.Reset?.Invoke(Instance, cancellationToken)

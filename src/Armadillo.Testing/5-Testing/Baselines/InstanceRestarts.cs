@@ -24,7 +24,7 @@ internal sealed class InstanceRestarts(Topology topology)
 
     /// <summary>Starts the stopped instances, and restores servers before their dependents start.</summary>
     /// <param name="restored">The servers that take the slow path.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task StartAsync(IReadOnlyCollection<ServerBaseline> restored, CancellationToken cancellationToken)
     {
         foreach (var level in GetLevels([.. _stopped.Union(restored.Select(server => server.Instance))]))

@@ -95,7 +95,7 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
     /// <summary>Returns to the baseline.</summary>
     /// <param name="running">The instances that ran when the test began.</param>
     /// <param name="fastPathTimeout">Limit for the fast path.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task<ResetReport> ResetAsync(
         IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
     {

@@ -3,13 +3,13 @@ using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.Kits;
 
-/// <summary>Finds the program of a server where distributions install it.</summary>
+/// <summary>Finds the executable of a server where distributions install it.</summary>
 public static class InstalledProgram
 {
     private static readonly string[] _directories = ["/usr/sbin", "/usr/libexec", "/usr/local/sbin", "/usr/local/bin", "/opt/homebrew/bin"];
 
-    /// <summary>Returns the full path of a program: on PATH, or in one of the directories that only the PATH of administrators has.</summary>
-    /// <param name="name">Name of the program.</param>
+    /// <summary>Returns the full path of an executable on PATH, or in a directory that is only on the PATH of administrators.</summary>
+    /// <param name="name">The name of the executable.</param>
     /// <param name="package">The package that contains it in Debian and Ubuntu, for the message.</param>
     /// <exception cref="SpecException">It is not installed. The message says how to install it.</exception>
     public static string Find(string name, string package) =>

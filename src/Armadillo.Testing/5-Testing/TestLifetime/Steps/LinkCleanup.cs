@@ -12,7 +12,7 @@ internal static class LinkCleanup
 
     /// <param name="lease">The test.</param>
     /// <param name="faultsToKeep">The faults that the test has found.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>What was done, for the output of the test.</returns>
     public static async Task<List<string>> RunAsync(
         TopologyLease lease, IReadOnlyCollection<Fault> faultsToKeep, CancellationToken cancellationToken)

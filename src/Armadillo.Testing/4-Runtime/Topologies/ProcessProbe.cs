@@ -1,7 +1,8 @@
 using System.Diagnostics;
+using Armadillo.Testing.Idle;
 using Armadillo.Testing.Instances;
 
-namespace Armadillo.Testing.Idle;
+namespace Armadillo.Testing.Topologies;
 
 /// <summary>Watches an application that runs as a process or in a container. It may compute for long before it touches a server.</summary>
 internal sealed class ProcessProbe(Instance application) : ActivityProbe

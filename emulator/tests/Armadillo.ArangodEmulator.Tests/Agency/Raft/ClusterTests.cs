@@ -80,8 +80,10 @@ public sealed class ClusterTests
         await WriteAsync(network, 20, 40);
         network.Start(follower);
         await Eventually.Async(async () => (await network.GetAsync(follower, "state")).At("agency/n") == "39");
+
+        // The leader's entries can arrive before the peers have responded to the greeting.
+        await Eventually.True(() => network.Log.Ids.Contains("79fd7"));
         Assert.Contains("d7476", network.Log.Ids);
-        Assert.Contains("79fd7", network.Log.Ids);
         Assert.Equal("\"persistence\"", (await network.GetAsync(follower, "config")).At("configuration/startup"));
         var (one, two) = ((await network.GetAsync(await network.LeaderAsync(), "state")).At("agency"), (await network.GetAsync(follower, "state")).At("agency"));
         Assert.Equal(one, two);

@@ -101,6 +101,17 @@ public sealed class SweepLimitTests(Stores stores, RedisServer cache) : IClassFi
         var failure = await Assert.ThrowsAsync<InvalidOperationException>(
             () => plain.SweepLostResponsesAsync(_ => Task.CompletedTask, _ => Task.CompletedTask));
 
-        Assert.EndsWith("Put [ObserveConnections] on the class of the fixture.", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("Put [ObserveConnections] on RedisFixture, or on a class derived", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_failed_assertion_is_quoted_on_one_line()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
+            _ => Task.CompletedTask,
+            async _ => Assert.Equal("PING", await cache.ExecuteAsync("PING")),
+            new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+
+        Assert.EndsWith("Strings differ Expected: \"PING\" Actual:   \"PONG\"", failure.Message, StringComparison.Ordinal);
     }
 }

@@ -146,6 +146,17 @@ public sealed class ConnectionFaultTests : IAsyncLifetime
     });
 
     [Fact]
+    public Task A_refusal_without_an_effect_points_to_pooled_connections() => _series.RunAsync(async () =>
+    {
+        var fault = (await Faults.RefuseConnectionsAsync(Echo)).AllowNoEffect();
+        await fault.HealAsync();
+
+        var failure = await Assert.ThrowsAsync<IneffectiveFaultException>(() => fault.WaitForEffectAsync());
+
+        Assert.Contains("are not affected; ResetConnectionsAsync ends them", failure.Message, StringComparison.Ordinal);
+    });
+
+    [Fact]
     public Task A_text_that_is_never_sent_is_named_as_a_reason_for_no_effect() => _series.RunAsync(async () =>
     {
         var fault = (await Faults.DropAsync(Echo.Connections.StartingAt("X"))).AllowNoEffect();

@@ -49,6 +49,9 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
 
     public bool NeedsCaller => Caller is null && _gate is not null && _gate.NeedsCaller(target);
 
+    /// <summary>Whether the server has accepted the connection. The link accepts it even while the server is down.</summary>
+    public bool HasReachedServer { get; set; }
+
     /// <summary>Why the connection cannot be read; null while it can.</summary>
     public string? UnreadableReason { get; private set; }
 

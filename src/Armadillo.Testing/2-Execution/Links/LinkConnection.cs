@@ -342,6 +342,7 @@ internal sealed class LinkConnection : ITapOwner
     {
         if (_phase == Phase.Forwarding && ConnectedServer is { } server)
         {
+            Tap?.HasReachedServer = true;
             _requests.Deliver(server);
             _responses.Deliver(_client);
             FollowEndings(server);

@@ -23,11 +23,25 @@ internal sealed class AppliedLinkFault(LinkFault fault, TopologyLinks links, Byp
 
     public override string? Bypass => fault.Bypass;
 
-    public override string NoEffectHint => IsBetweenInstances
-        ? "The instances sent nothing to each other meanwhile; WaitForEffectAsync waits until they do."
-        : "Check that the code under test uses the server while the fault lasts, and that it connects with the server's connection "
-            + "string, Address, HttpClient or ClientEndpoint. Endpoint goes around the link."
-            + (fault.Scope.RequestText.IsEmpty ? "" : " The text of StartingAt is case-sensitive, and is not found with TLS.");
+    public override string NoEffectHint
+    {
+        get
+        {
+            if (IsBetweenInstances)
+            {
+                return "The instances sent nothing to each other meanwhile; WaitForEffectAsync waits until they do.";
+            }
+
+            var hint = "Check that the code under test uses the server while the fault lasts, and that it connects with the server's "
+                + "connection string, Address, HttpClient or ClientEndpoint. Endpoint goes around the link.";
+            if (fault.Refuses || fault.Scope.IsForNewConnections)
+            {
+                hint = $"Open connections, such as those in a pool, are not affected; ResetConnectionsAsync ends them. {hint}";
+            }
+
+            return fault.Scope.RequestText.IsEmpty ? hint : $"{hint} The text of StartingAt is case-sensitive, and is not found with TLS.";
+        }
+    }
 
     public override (int Connections, long Bytes) CountAffected() => (fault.AffectedConnections, fault.AffectedBytes);
 

@@ -54,7 +54,8 @@ internal sealed class TopologyActivity(Topology topology)
             var moves = Describe(result.Moves);
             throw new WaitTimeoutException(
                 $"'{topology.Name}' did not become idle within {seconds} s. Still moving: {moves}. "
-                + "If that is housekeeping, add its table, queue or key to ExcludeFromReset in the server's spec.",
+                + "If that is housekeeping, add its table, queue or key to ExcludeFromReset in the server's spec. "
+                + $"If it is slow work or the machine is busy, allow more time with Tests:{nameof(TestOptions.IdleTimeout)}.",
                 new Observation("the system is idle", IsMet: false, moves));
         }
     }

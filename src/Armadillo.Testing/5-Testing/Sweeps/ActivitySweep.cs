@@ -40,7 +40,7 @@ internal sealed class ActivitySweep(SweepHost host, Instance application, Func<C
         var broken = new List<(Point Point, Exception Failure)>();
         foreach (var (index, point) in points.Index())
         {
-            host.ShowProgress($"sweep: point {index + 1} of {points.Count}, {point.Id}");
+            host.ShowProgress("sweep", $"point {index + 1} of {points.Count}, {point.Id}");
             if (await TryAsync(point).ConfigureAwait(false) is { } failure)
             {
                 broken.Add((point, failure));

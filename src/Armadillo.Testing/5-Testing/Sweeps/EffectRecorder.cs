@@ -123,7 +123,7 @@ internal sealed class EffectRecorder(
 
     private async Task<List<RecordedEffect>> RecordOnceAsync(List<RecordedEffect> toHold, bool isCrash)
     {
-        host.ShowProgress("sweep: recording the action");
+        host.ShowProgress("sweep", "recording the action");
         var run = new Recording(session, application?.Name, toHold);
         Wire.Invoke(() => Wire.Run = run);
         application?.FailurePoints.Passed += OnPassed;

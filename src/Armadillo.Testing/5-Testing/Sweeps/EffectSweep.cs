@@ -60,7 +60,7 @@ internal sealed class EffectSweep
 
         foreach (var (index, point) in points.Index())
         {
-            _host.ShowProgress($"sweep: point {index + 1} of {points.Count}, {point.Id}");
+            _host.ShowProgress("sweep", $"point {index + 1} of {points.Count}, {point.Id}");
             var outcome = await TryAsync(point, effects).ConfigureAwait(false);
             report.Add(point, outcome);
             if (outcome?.Failure is not null && _request.Options.StopAtFirstFailure)

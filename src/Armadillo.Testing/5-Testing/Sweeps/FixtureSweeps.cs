@@ -24,8 +24,8 @@ internal static class FixtureSweeps
         var spec = application.Plan.Spec;
         if (!host.Topology.Plan.Spec.ObservesConnections && !spec.HasFailurePoints)
         {
-            throw new InvalidOperationException($"{application.Name} has no failure points, and its connections are not observed. "
-                + "Put [ObserveConnections] on the class of the fixture.");
+            throw new InvalidOperationException(
+                $"{application.Name} has no failure points, and its connections are not observed. {host.AdviceOnObserving}");
         }
 
         if (!host.Topology.Plan.Spec.ObservesConnections || options.Throw || (spec.ObservesActivities && NamesActivity(options.Only)))
@@ -72,6 +72,8 @@ internal static class FixtureSweeps
         var write = output ?? ((ITopologyFixture)fixture).TestBed!.Reports.WriteToTests;
         return new SweepHost(topology, fixture.ResetAsync, write, cancellationToken)
         {
+            AdviceOnObserving = $"Put [ObserveConnections] on {fixture.GetType().Name}, or on a class derived from it. "
+                + "It has no effect on a class that only holds a fixture, such as a WebApplicationFactory.",
             Invariant = invariant,
             Arrange = arrange,
             WriteProgress = output,

@@ -39,6 +39,7 @@ internal sealed record SequenceRow(string From, string? To, string Text, string 
         var (outcome, style) = exchange switch
         {
             { IsDelivered: false } => ("never arrived", RowStyle.Lost),
+            { Connection.HasReachedServer: false } => ($"never arrived, {exchange.Connection.Target.Server} was down", RowStyle.Lost),
             { Request.HasResponse: false } => ("", exchange.HasEffect ? RowStyle.Effect : RowStyle.Plain),
             { Response: null } => ("no response", RowStyle.Lost),
             { IsForwarded: false } => ($"{exchange.Response.Text}, response lost", RowStyle.Lost),

@@ -26,6 +26,12 @@ internal sealed class SweepHost(
 
     public Deadlines Deadlines => topology.Parts.Deadlines;
 
+    /// <summary>Says how the fixture comes to observe its connections.</summary>
+    public required string AdviceOnObserving { get; init; }
+
+    /// <summary>What the sweep is doing, as its last line of progress says.</summary>
+    public string Step { get; private set; } = "the start of the sweep";
+
     public required Func<CancellationToken, Task> Invariant { get; init; }
 
     public required Func<CancellationToken, Task>? Arrange { get; init; }
@@ -89,9 +95,10 @@ internal sealed class SweepHost(
 
     public Task<Exception?> CheckInvariantAsync() => TryCallAsync("The invariant", Invariant);
 
-    public void ShowProgress(string text)
+    public void ShowProgress(string sweep, string step)
     {
-        var line = Mask(text);
+        Step = step;
+        var line = Mask($"{sweep}: {step}");
         topology.Events.Append(new Note(line));
         if (WriteProgress is not null)
         {
@@ -106,7 +113,12 @@ internal sealed class SweepHost(
 
     public void Write(string text) => write(Mask(text));
 
-    public string Describe(Exception failure) => Mask(failure.Message.ReplaceLineEndings(" "));
+    /// <summary>Returns the message on one line, without the arrows with which assertions point at a position in another line.</summary>
+    public string Describe(Exception failure)
+    {
+        var lines = Mask(failure.Message).Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        return string.Join(' ', lines.Where(line => line[0] is not ('↓' or '↑')));
+    }
 
     public string Mask(string text) => topology.Parts.Secrets.ApplyWithNewFiles(text);
 }

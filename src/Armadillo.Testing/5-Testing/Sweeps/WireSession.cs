@@ -33,7 +33,7 @@ internal sealed class WireSession : IAsyncDisposable
         if (!topology.Plan.Spec.ObservesConnections || topology.Parts.Links is not { } links)
         {
             throw new InvalidOperationException(
-                $"The connections of topology '{topology.Name}' are not observed. Put [ObserveConnections] on the class of the fixture.");
+                $"The connections of topology '{topology.Name}' are not observed. {host.AdviceOnObserving}");
         }
 
         var session = new WireSession(host, links, new WireWatch(links, needsCaller) { AllowsOvertaking = allowsOvertaking });
@@ -112,7 +112,7 @@ internal sealed class WireSession : IAsyncDisposable
         catch (WaitTimeoutException e)
         {
             // A message that is redelivered forever, or a transaction that stays open, may be the very defect that the invariant finds.
-            AddGap($"what happened after a wait had ended: {e.Message}");
+            AddGap($"what happened after a wait had ended ({_host.Step}): {e.Message}");
         }
     }
 

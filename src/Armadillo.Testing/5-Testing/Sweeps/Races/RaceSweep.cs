@@ -83,7 +83,7 @@ internal sealed class RaceSweep
     /// <summary>Runs a serial order without holding anything. That also warms the application up.</summary>
     private async Task RunFreelyAsync(RaceAction earlier, RaceAction later)
     {
-        _host.ShowProgress($"race sweep: {earlier.Name}, then {later.Name}");
+        _host.ShowProgress("race sweep", $"{earlier.Name}, then {later.Name}");
         await _host.PrepareAsync().ConfigureAwait(false);
         Wire.Invoke(() => Wire.Run = new FreeRun());
         foreach (var action in new[] { earlier, later })
@@ -107,7 +107,7 @@ internal sealed class RaceSweep
     /// <exception cref="SweepException">The order breaks the invariant.</exception>
     private async Task TryAsync(IReadOnlyList<RaceStep> plan)
     {
-        _host.ShowProgress($"race sweep: order {_report.PlanCount + 1}, which begins with {RaceStep.Format(plan)}");
+        _host.ShowProgress("race sweep", $"order {_report.PlanCount + 1}, which begins with {RaceStep.Format(plan)}");
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
             var run = new RaceRun(_context, plan);

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Bundles;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Logs;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
@@ -6,8 +7,8 @@ namespace Armadillo.Testing.TestLifetime.Steps;
 /// <summary>Shows what the servers did during a failed test: in its output, and in a failure bundle with everything that is known.</summary>
 internal sealed class FailureReport(TopologyLease lease) : TestStep
 {
-    /// <summary>The crash report names the cause, and the bundle has all that the other servers say about the consequences.</summary>
-    private const int MaxLogCharactersAfterCrash = 1000;
+    /// <summary>A crash report or a sweep names the cause, and the bundle has all that the servers say about the consequences.</summary>
+    private const int MaxBriefLogCharacters = 1000;
 
     private static readonly TimeSpan _holdTimeout = TimeSpan.FromHours(1);
 
@@ -82,12 +83,13 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         }
     }
 
-    /// <summary>Without a crash, the logs may be all that names the cause, so they keep their full limit.</summary>
+    /// <summary>Without an explanation, the logs may be all that names the cause, so they keep their full limit.</summary>
     private string? DescribeLogsOfFailure(TestEnd end)
     {
-        var isBrief = Options.FailureBundles && lease.Crash is not null;
+        var isExplained = lease.Crash is not null || end.FailureChain.Any(failure => failure is IExplainedFailure { IsExplained: true });
+        var isBrief = Options.FailureBundles && isExplained;
         var quoted = new QuotedLines(Topology, [.. end.FailureChain, .. end.Problems.All]);
-        return _logs?.ToText(isBrief ? MaxLogCharactersAfterCrash : Options.MaxLogCharacters, quoted);
+        return _logs?.ToText(isBrief ? MaxBriefLogCharacters : Options.MaxLogCharacters, quoted);
     }
 
     private async Task<string?> DescribeUsageAsync() => _usage is null ? null : await _usage.DescribeAsync().ConfigureAwait(false);

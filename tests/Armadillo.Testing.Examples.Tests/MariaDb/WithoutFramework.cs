@@ -10,11 +10,8 @@ public sealed class StartTests
     [Fact]
     public async Task The_connection_string_reaches_the_database()
     {
-        #region docs/mariadb.md
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
         await using var topology = await services.GetRequiredService<ITopologyStarter>().StartAsync(new MariaDbSpec { Database = "shop" });
-        Console.WriteLine(topology["mariadb"].Access["connectionString"]);
-        #endregion
 
         await using var connection = new MySqlConnection(topology["mariadb"].Access["connectionString"]);
         await connection.OpenAsync();

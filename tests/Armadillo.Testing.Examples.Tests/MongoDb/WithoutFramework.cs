@@ -11,11 +11,8 @@ public sealed class StartTests
     [Fact]
     public async Task The_connection_string_reaches_the_server()
     {
-        #region docs/mongodb.md
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
         await using var topology = await services.GetRequiredService<ITopologyStarter>().StartAsync(new MongoDbSpec());
-        Console.WriteLine(topology["mongodb"].Access["connectionString"]);
-        #endregion
 
         using var client = new MongoClient(topology["mongodb"].Access["connectionString"]);
         var hello = await client.GetDatabase("admin").RunCommandAsync<BsonDocument>("{ hello: 1 }");

@@ -10,11 +10,8 @@ public sealed class StartTests
     [Fact]
     public async Task The_connection_string_reaches_the_server()
     {
-        #region docs/rabbitmq.md
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
         await using var topology = await services.GetRequiredService<ITopologyStarter>().StartAsync(new RabbitMqSpec());
-        Console.WriteLine(topology["rabbitmq"].Access["connectionString"]);
-        #endregion
 
         var factory = new ConnectionFactory { Uri = new(topology["rabbitmq"].Access["connectionString"]) };
         await using var connection = await factory.CreateConnectionAsync();

@@ -1,15 +1,9 @@
 namespace Armadillo.Testing.Tool.Tests.Documentation;
 
-/// <summary>The pages of the kits have the outline of the page for PostgreSQL.</summary>
+/// <summary>The pages of the kits begin alike, and the headings that they share have the same order.</summary>
 public sealed class KitOutlineTests
 {
-    private const string WithoutInstallation = "Without an installed";
-
-    private static readonly string[] _requiredHeadings =
-    [
-        "Your application", "NUnit", "Names and privileges", WithoutInstallation,
-        "An existing server", "Parallel tests", "Applications in any language", "Without a test framework",
-    ];
+    private static readonly string[] _requiredHeadings = ["First test", "Settings"];
 
     public static TheoryData<string> Pages => [.. Page.KitNames];
 
@@ -17,10 +11,10 @@ public sealed class KitOutlineTests
     [MemberData(nameof(Pages))]
     public void A_page_has_the_common_headings_in_the_same_order(string page)
     {
-        var (model, headings) = (GetHeadings("docs/postgres.md"), GetHeadings(page));
+        var headings = GetHeadings(page);
 
         Assert.Empty(_requiredHeadings.Except(headings));
-        Assert.Equal(model.Intersect(headings), headings.Intersect(model));
+        Assert.All(Page.KitNames.Select(GetHeadings), other => Assert.Equal(other.Intersect(headings), headings.Intersect(other)));
     }
 
     [Theory]
@@ -35,8 +29,5 @@ public sealed class KitOutlineTests
     }
 
     private static List<string> GetHeadings(string page) =>
-    [
-        .. Page.Read(page).Text.Split('\n').Where(line => line.StartsWith("## ", StringComparison.Ordinal)).Select(line => line[3..])
-            .Select(heading => heading.StartsWith(WithoutInstallation, StringComparison.Ordinal) ? WithoutInstallation : heading),
-    ];
+        [.. Page.Read(page).Text.Split('\n').Where(line => line.StartsWith("## ", StringComparison.Ordinal)).Select(line => line[3..])];
 }

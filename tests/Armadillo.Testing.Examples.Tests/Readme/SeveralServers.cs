@@ -30,7 +30,7 @@ public sealed class OrderTests(Shop shop) : IClassFixture<Shop>
 }
 #endregion
 
-#region README.md
+#region docs/failure-points.md
 public sealed class CrashTests(Shop shop) : IClassFixture<Shop>
 {
     [Fact]

@@ -20,6 +20,7 @@ public abstract class ShopHost(params ITopologySpec[] servers) : WebApplicationF
 
     protected override void ConfigureWebHost(IWebHostBuilder builder)
     {
+        builder.ConfigureLogging(logging => logging.AddTestOutput(Servers));
         foreach (var server in Servers.Topology.Instances)
         {
             builder.UseSetting($"ConnectionStrings:{server.Name}", server.Access["connectionString"]);

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Misbehaver;
 using static Armadillo.Testing.Tests.Shells;
 
@@ -207,6 +208,25 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
         await fresh.StopAsync();
         await different.StopAsync();
         Assert.Equal(TopologyState.Running, running.State);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_failure_that_explains_itself_comes_with_few_log_lines(bool isExplained)
+    {
+        using var entered = _run.Enter();
+        const string Script = "trap 'seq -f \"line %g of many\" 200; echo done' USR1; echo up; while :; do sleep 0.02; done";
+        var fixture = await StartAsync(Shell("talker", Script) with { Readiness = Condition.LogLine("^up$") });
+        var test = new FakeTest("sweeps");
+        var scope = await _run.BeginAsync(test, typeof(object), [fixture], []);
+        await fixture.Topology["talker"].SignalAsync(ProcessSignal.Parse("SIGUSR1"));
+        await fixture.Topology.WaitAsync(Condition.LogLine("^done$"), fixture.Topology["talker"], TimeSpan.FromMinutes(1));
+
+        await scope.EndAsync(TestOutcome.Failed, new SweepException("broken", isExplained ? ["after COMMIT"] : []));
+
+        Assert.Contains("| line 200 of many", test.Output, StringComparison.Ordinal);
+        Assert.Equal(!isExplained, test.Output.Contains("| line 100 of many", StringComparison.Ordinal));
     }
 
     [Fact]

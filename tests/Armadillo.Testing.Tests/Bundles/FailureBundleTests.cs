@@ -62,6 +62,7 @@ public sealed class FailureBundleTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("gdb")]
     public async Task The_bundle_of_a_test_that_timed_out_contains_server_stacks()
     {
         await RunAsync(new FakeTest("waits"), TestOutcome.Failed, new InvalidOperationException("no order", new TimeoutException()));
@@ -71,6 +72,7 @@ public sealed class FailureBundleTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("dotnet-dump")]
     public async Task The_bundle_of_a_test_that_hangs_says_where_it_does()
     {
         var end = new TaskCompletionSource();

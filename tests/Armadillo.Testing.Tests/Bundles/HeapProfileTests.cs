@@ -13,6 +13,7 @@ public sealed class HeapProfileTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
+    [Needs("g++", "valgrind")]
     public async Task A_setting_adds_heap_profiles_to_failure_bundles()
     {
         await using var run = new AssemblyRun(static _ => { });

@@ -26,6 +26,7 @@ public sealed class AttachedDebuggerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++", "gdb")]
     public async Task A_server_stops_cleanly_but_cannot_be_suspended()
     {
         await using var topology = await _container.Starter.StartAsync(Shells.Topology(CreateCrasher("serve", "serving")));

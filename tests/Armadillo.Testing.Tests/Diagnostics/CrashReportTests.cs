@@ -66,6 +66,7 @@ public sealed class CrashReportTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++")]
     public async Task The_restart_command_contains_no_secrets()
     {
         var report = await CrashAsync("abort", spec => spec with { Environment = _ => [new("DB_PASSWORD", "hunter2"), new("COLOUR", "dark red")] });
@@ -87,6 +88,7 @@ public sealed class CrashReportTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++")]
     public async Task Without_a_core_file_the_report_does_not_wait_for_a_debugger()
     {
         var report = await CrashAsync("segfault", spec => spec with { Limits = spec.Limits with { CoreBytes = 0 } });

@@ -94,6 +94,7 @@ public sealed class FailureOutputTests : IAsyncLifetime
     [InlineData("#1  0x000055e2387a9718 in write_to_null (index=7)", 0)]
     [InlineData("./server(write_to_null+0x1d)[0x55e2387a9718]", 0)]
     [InlineData(" 1: 0xb78db3 write_to_null_later(int) [/usr/bin/server]", 1)]
+    [Needs("g++")]
     public async Task A_native_stack_in_the_log_is_left_out_if_it_is_that_of_the_crashed_thread(string frame, int count)
     {
         var script = $"echo storing order 7; echo '{frame}'; echo done; exec {Crasher.Build()} segfault";

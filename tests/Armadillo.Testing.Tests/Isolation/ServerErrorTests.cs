@@ -45,6 +45,7 @@ public sealed class ServerErrorTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++")]
     public async Task A_sanitizer_report_fails_its_test()
     {
         using var entered = _run.Enter();
@@ -61,6 +62,7 @@ public sealed class ServerErrorTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++")]
     public async Task With_FailAtStop_a_sanitizer_report_fails_the_stop_of_the_topology()
     {
         using var entered = _run.Enter();
@@ -76,6 +78,7 @@ public sealed class ServerErrorTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++")]
     public async Task A_leak_in_a_replaced_topology_fails_the_stop_of_the_fixture()
     {
         using var entered = _run.Enter();

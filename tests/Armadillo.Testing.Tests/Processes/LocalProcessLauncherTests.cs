@@ -13,6 +13,7 @@ public abstract class LocalProcessLauncherTests(ProcessLauncherKind kind) : Proc
     protected virtual bool StartsClean => true;
 
     [Fact]
+    [Needs("ps")]
     public async Task Suspending_a_server_suspends_its_descendants()
     {
         var process = await Bench.StartAsync("sh", "-c", "sh -c 'sleep 1000 & echo $!; wait' & wait");

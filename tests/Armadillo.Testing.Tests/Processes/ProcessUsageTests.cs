@@ -7,6 +7,7 @@ namespace Armadillo.Testing.Tests.Processes;
 public sealed class ProcessUsageTests
 {
     [Fact]
+    [Needs("node")]
     public async Task A_running_server_is_measured_and_a_stopped_one_is_not()
     {
         await using var container = new TestServiceContainer();
@@ -47,6 +48,7 @@ public sealed class ProcessUsageTests
     }
 
     [Fact]
+    [Needs("node")]
     public async Task A_test_after_which_a_server_uses_much_more_memory_fails()
     {
         await using var run = new AssemblyRun(static _ => { });

@@ -16,6 +16,7 @@ public sealed class SanitizerTests : IAsyncLifetime
     [InlineData("address", "double-free", "AddressSanitizer: double-free in free_twice")]
     [InlineData("address", "leak", "LeakSanitizer: leak of 1234 bytes in forget_block")]
     [InlineData("thread", "race", "ThreadSanitizer: data race in count_unlocked")]
+    [Needs("g++")]
     public async Task A_report_is_part_of_the_crash_report(string sanitizer, string mode, string expected)
     {
         var crasher = CreateCrasher(sanitizer, mode) with { Readiness = Condition.LogLine("never printed") };
@@ -29,6 +30,7 @@ public sealed class SanitizerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++")]
     public async Task A_sanitizer_error_makes_the_stop_unclean()
     {
         await using var topology = await _container.Starter.StartAsync(Shells.Topology(CreateCrasher("undefined", "overflow", "serve")));
@@ -43,6 +45,7 @@ public sealed class SanitizerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++", "valgrind")]
     public async Task Valgrind_finds_a_leak_of_a_server()
     {
         await using var topology = await _container.Starter.StartAsync(Shells.Topology(CreateCrasher(null, "leak", "serve").WithWrapper(LaunchWrapper.Valgrind())));
@@ -53,6 +56,7 @@ public sealed class SanitizerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++")]
     public async Task A_missing_wrapper_is_reported()
     {
         var failure = await Assert.ThrowsAsync<SpecException>(() =>

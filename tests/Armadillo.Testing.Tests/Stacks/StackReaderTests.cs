@@ -106,6 +106,7 @@ public sealed class StackReaderTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++", "gdb")]
     public async Task A_truncated_core_file_is_reported()
     {
         var process = await _bench.Launcher.LaunchAsync(_bench.CreateLaunch(Crasher.Build(), "abort") with { Limits = new ProcessLimits { CoreBytes = 64 * 1024 } }, Workbench.TimeoutToken);

@@ -81,6 +81,7 @@ public sealed class ForeignFilesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++")]
     public async Task The_limit_for_core_files_applies_only_to_those_of_topologies()
     {
         var own = await CrashAsync(Shells.Shell("crasher", "") with { Program = Crasher.Build(), Arguments = _ => ["abort"] });
@@ -95,6 +96,7 @@ public sealed class ForeignFilesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("g++")]
     public async Task A_core_file_that_may_be_of_another_process_stays_in_a_working_directory_of_the_user()
     {
         var project = Path.GetDirectoryName(WriteForeign("project/notes"))!;

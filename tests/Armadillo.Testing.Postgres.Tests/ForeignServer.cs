@@ -20,7 +20,12 @@ public sealed partial class ForeignServer : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await _server.DisposeAsync();
+        // xUnit also disposes a fixture that could not start because the server is not installed.
+        if (_server is not null)
+        {
+            await _server.DisposeAsync();
+        }
+
         await _services.DisposeAsync();
     }
 

@@ -132,8 +132,16 @@ public sealed partial class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignS
 
         public async Task DisposeAsync()
         {
-            await _connection.DisposeAsync();
-            await _topology.DisposeAsync();
+            // xUnit also disposes a fixture that could not start because the server is not installed.
+            if (_connection is not null)
+            {
+                await _connection.DisposeAsync();
+            }
+
+            if (_topology is not null)
+            {
+                await _topology.DisposeAsync();
+            }
         }
 
         public async Task<JsonNode> GetAsync(string path) => JsonNode.Parse(await Server.RequestAsync($"GET {path}?disable_stats=true"))!;

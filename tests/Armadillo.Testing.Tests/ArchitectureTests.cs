@@ -9,6 +9,9 @@ public sealed partial class ArchitectureTests
 {
     private static readonly string _sources = Path.GetFullPath(Path.Combine(GetThisFilePath(), "../../../src"));
 
+    /// <summary>The layers of the core, from the bottom.</summary>
+    private static readonly string[] _layers = ["Platform", "Execution", "Planning", "Runtime", "Testing", "Sweeps"];
+
     [Fact]
     public void Adapters_and_kits_reference_the_core_only()
     {
@@ -81,11 +84,11 @@ public sealed partial class ArchitectureTests
     {
         var uses = FindUses(Path.Combine(_sources, "Armadillo.Testing"));
 
-        Assert.All(uses.Keys, folder => Assert.Matches(@"^\d-\w+/\w+$", folder));
+        Assert.All(uses.Keys, folder => Assert.InRange(GetLayer(folder), 0, _layers.Length - 1));
         Assert.Empty(
             from user in uses
             from used in user.Value
-            where used.Key[0] > user.Key[0]
+            where GetLayer(used.Key) > GetLayer(user.Key)
             select $"{user.Key} uses {used.Key}: {used.Value}");
     }
 
@@ -176,13 +179,15 @@ public sealed partial class ArchitectureTests
         return uses;
     }
 
-    /// <summary>The core has its folders in numbered layers, so the layer is part of their names.</summary>
+    /// <summary>The core has its folders in layers, so the layer is part of their names.</summary>
     private static string GetFolder(string[] segments) => segments switch
     {
-        [var layer, var folder, _, ..] when char.IsAsciiDigit(layer[0]) => $"{layer}/{folder}",
+        [var layer, var folder, _, ..] when _layers.Contains(layer) => $"{layer}/{folder}",
         [var folder, _, ..] => folder,
         _ => "",
     };
+
+    private static int GetLayer(string folder) => Array.IndexOf(_layers, folder.Split('/')[0]);
 
     private static IEnumerable<string> FindFiles(string project) => Directory.EnumerateFiles(project, "*.cs", SearchOption.AllDirectories)
         .Where(path => Path.GetRelativePath(project, path).Split(Path.DirectorySeparatorChar)[0] is not ("bin" or "obj"));

@@ -52,6 +52,8 @@ internal static class StartupHook
                 ? $"{activity.GetTagItem("http.request.method")} {url.AbsolutePath}"
                 : activity.DisplayName);
         text = string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
-        return text.Length > MaxTextLength ? text[..MaxTextLength] : text;
+
+        // By the ellipsis, the test host recognizes a secret that was cut.
+        return text.Length > MaxTextLength ? text[..MaxTextLength] + "…" : text;
     }
 }

@@ -112,7 +112,11 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
         }
         catch (Exception e) when (e is JsonException or FormatException or InvalidOperationException)
         {
-            throw new AgencyException($"{request}: the answer cannot be read ({e.Message}). It begins with: {response.Body[..Math.Min(200, response.Body.Length)]}", e) { Response = response };
+            var beginning = response.Body.Length > 200 ? $"{response.Body[..200]}…" : response.Body;
+            throw new AgencyException($"{request}: the answer cannot be read ({e.Message}). It begins with: {beginning}", e)
+            {
+                Response = response,
+            };
         }
     }
 

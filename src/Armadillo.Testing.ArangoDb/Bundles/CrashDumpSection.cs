@@ -42,5 +42,6 @@ internal sealed class CrashDumpSection(KitServers<ArangoTopology> topologies) : 
             ? response.Json?["result"]
             : null;
 
-    private static string Shorten(string text) => text.Length <= MaxFileCharacters ? text : $"{text[..MaxFileCharacters]}\n[{text.Length - MaxFileCharacters} more characters]";
+    private static string Shorten(string text) =>
+        text.Length <= MaxFileCharacters ? text : $"{text[..MaxFileCharacters]}…\n[{text.Length - MaxFileCharacters} more characters]";
 }

@@ -135,6 +135,11 @@ public sealed class SecretMaskTests : IAsyncLifetime
 
     [Theory]
     [InlineData("--requirepass s3cret", "s3cret, s3crets", "***, s3crets")]
+    [InlineData("--password=postgres", "postgres in /var/run/postgresql/", "*** in /var/run/postgresql/")]
+    [InlineData("--password=s3cret-99", "mysql -ps3cret-99", "mysql -p***")]
+    [InlineData("--password=s3cret-99", "SET a s3cret… and s3cre..., but s3cret", "SET a ***… and ***..., but s3cret")]
+    [InlineData("", "ALTER ROLE app PASSWORD 'unkno…", "ALTER ROLE app PASSWORD '***…")]
+    [InlineData("", "bearer eyJhbGciOiJIUzI1NiJ9.eyJzdWIi…", "bearer ***…")]
     [InlineData("--db.password=s3cret", "s3cret", "***")]
     [InlineData("amqp://app:p%40ss%2Fword@127.0.0.1", "p@ss/word p%40ss%2Fword", "*** ***")]
     [InlineData("Host=a;Password='it''s-secret'", "it's-secret", "***")]

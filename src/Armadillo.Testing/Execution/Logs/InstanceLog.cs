@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Logs;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing;
 
@@ -161,7 +162,9 @@ public sealed class InstanceLog
         ImmutableArray<Action<LogLine>> listeners;
         lock (_lock)
         {
-            _ring.Enqueue(line.Text.Length <= MaxLineLengthInMemory ? line : line with { Text = line.Text[..MaxLineLengthInMemory] });
+            _ring.Enqueue(line.Text.Length <= MaxLineLengthInMemory
+                ? line
+                : line with { Text = line.Text[..(MaxLineLengthInMemory - 1)] + SecretMask.CutMark });
             _lineCountSinceLaunch++;
             if (_ring.Count > _capacity)
             {

@@ -12,11 +12,21 @@ namespace Armadillo.Testing.Secrets;
 /// <param name="directory">Directory of the topology, with its secret files.</param>
 internal sealed class SecretMask(string directory)
 {
+    /// <summary>
+    /// Ends a text that was cut. Code that has to cut without a mask at hand appends it, so that the rest of a secret is recognized later.
+    /// </summary>
+    public const string CutMark = "…";
+
     /// <summary>A shorter value is hidden only where its format shows what it is, because it also occurs in ordinary text.</summary>
     private const int MinLength = 4;
 
     /// <summary>A shorter value, such as <c>test</c>, is not hidden within a longer word.</summary>
     private const int MinLengthWithinWords = 8;
+
+    /// <summary>Nor is a shorter value that has only letters, such as <c>postgres</c>.</summary>
+    private const int MinLettersWithinWords = 16;
+
+    private static readonly string[] _cutMarks = [CutMark, "..."];
 
     private readonly Lock _lock = new();
     private readonly HashSet<string> _knownValues = new(StringComparer.Ordinal);
@@ -48,6 +58,42 @@ internal sealed class SecretMask(string directory)
         return Apply(text);
     }
 
+    /// <summary>Hides the secrets of a text, and then cuts it to a length, which includes the <see cref="CutMark"/>.</summary>
+    public string Shorten(string text, int maxLength)
+    {
+        text = Apply(text);
+        if (text.Length <= maxLength)
+        {
+            return text;
+        }
+
+        return text[..KeepPairTogether(text, Math.Max(0, maxLength - CutMark.Length))] + CutMark;
+    }
+
+    /// <summary>Hides the secrets of a text, and then breaks it into lines, at spaces where possible. Later lines are indented.</summary>
+    /// <param name="text">A text without line breaks.</param>
+    /// <param name="width">Maximum length of a line; at least 8.</param>
+    public IReadOnlyList<string> Wrap(string text, int width)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(width, 8);
+        var lines = new List<string>();
+        text = Apply(text);
+        while (text.Length > width)
+        {
+            var end = text.LastIndexOf(' ', width);
+            if (end <= width / 2)
+            {
+                end = KeepPairTogether(text, width);
+            }
+
+            lines.Add(text[..end]);
+            text = "  " + text[end..].TrimStart();
+        }
+
+        lines.Add(text);
+        return lines;
+    }
+
     /// <summary>Returns a text without the known secrets. Unlike <see cref="Apply"/>, it keeps the syntax of JSON intact.</summary>
     public string HideKnownValues(string text)
     {
@@ -60,7 +106,40 @@ internal sealed class SecretMask(string directory)
             }
         }
 
+        foreach (var mark in _cutMarks)
+        {
+            if (text.Contains(mark, StringComparison.Ordinal))
+            {
+                var pieces = text.Split(mark);
+                text = string.Join(mark, [.. pieces[..^1].Select(HideCutSecret), pieces[^1]]);
+            }
+        }
+
         return text;
+    }
+
+    private static int KeepPairTogether(string text, int end) => end > 0 && char.IsHighSurrogate(text[end - 1]) ? end - 1 : end;
+
+    private static bool IsShort(string secret) =>
+        secret.Length < MinLengthWithinWords || (secret.Length < MinLettersWithinWords && secret.All(char.IsLetter));
+
+    /// <summary>Hides the beginning of a secret at the end of a text.</summary>
+    private string HideCutSecret(string text)
+    {
+        var longest = 0;
+        foreach (var spelling in _spellings)
+        {
+            for (var length = Math.Min(spelling.Length - 1, text.Length); length >= MinLength && length > longest; length--)
+            {
+                var isWithinWord = length < text.Length && char.IsLetterOrDigit(text[^(length + 1)]);
+                if (text.AsSpan().EndsWith(spelling.AsSpan(0, length)) && !(isWithinWord && IsShort(spelling)))
+                {
+                    longest = length;
+                }
+            }
+        }
+
+        return longest == 0 ? text : text[..^longest] + SecretText.Mask;
     }
 
     private static string Hide(string text, string secret)
@@ -73,7 +152,7 @@ internal sealed class SecretMask(string directory)
             var isWithinWord = (start > 0 && char.IsLetterOrDigit(text[start - 1]))
                 || (end < text.Length && char.IsLetterOrDigit(text[end]));
             result.Append(text, position, start - position);
-            result.Append(isWithinWord && secret.Length < MinLengthWithinWords ? secret : SecretText.Mask);
+            result.Append(isWithinWord && IsShort(secret) ? secret : SecretText.Mask);
             position = end;
         }
 

@@ -41,13 +41,14 @@ internal static partial class SecretText
         }
     }
 
-    [GeneratedRegex(@"eyJ[A-Za-z0-9_-]{8,}\.[A-Za-z0-9_-]{8,}\.[A-Za-z0-9_-]{8,}")]
+    [GeneratedRegex(@"eyJ[A-Za-z0-9_-]{8,}\.(?:[A-Za-z0-9_-]{8,}\.[A-Za-z0-9_-]{8,}|[A-Za-z0-9_.-]*(?=…))")]
     private static partial Regex Token();
 
     [GeneratedRegex(@"(://[^/\s:@""]{0,100}:)[^/\s@""]{1,200}(@)")]
     private static partial Regex PasswordInAddress();
 
-    [GeneratedRegex(@"(\b(?:password|identified\s{1,9}(?:with\s{1,9}\w{1,64}\s{1,9})?by)\s{1,9}')(?:[^']|'')*(')", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        @"(\b(?:password|identified\s{1,9}(?:with\s{1,9}\w{1,64}\s{1,9})?by)\s{1,9}')(?:[^']|'')*('|…)", RegexOptions.IgnoreCase)]
     private static partial Regex SqlPassword();
 
     [GeneratedRegex(

@@ -6,7 +6,8 @@ using Npgsql;
 namespace Armadillo.Testing.Applications.Tests;
 
 /// <summary>The quiet period is long, so that a stalled test machine does not look like a finished worker.</summary>
-public sealed class IdleSystem() : SystemFixture(new PostgresSpec { Name = "db" }, new RedisSpec { Name = "cache" })
+public sealed class IdleSystem() : SystemFixture(
+    new PostgresSpec { Name = "db", ExcludeFromReset = ["leases"] }, new RedisSpec { Name = "cache", ExcludeFromReset = ["lease"] })
 {
     protected override void ConfigureServices(IServiceCollection services) =>
         services.Configure<TestOptions>(options => options.QuietPeriod = TimeSpan.FromSeconds(1));
@@ -16,6 +17,7 @@ public sealed class IdleSystem() : SystemFixture(new PostgresSpec { Name = "db" 
         await using var database = NpgsqlDataSource.Create(this["db"].Access["connectionString"]);
         await database.CreateCommand("""
             CREATE TABLE jobs AS SELECT generate_series(0, 149) AS id, false AS done;
+            CREATE TABLE states (id int PRIMARY KEY, step int); INSERT INTO states VALUES (1, 0), (2, 0);
             CREATE TABLE leases AS SELECT now() AS renewed; CREATE TABLE log (id int)
             """).ExecuteNonQueryAsync(cancellationToken);
     }
@@ -31,7 +33,7 @@ public sealed class IdleTests(IdleSystem shop) : IClassFixture<IdleSystem>, IDis
     public void Dispose() => _database.Dispose();
 
     [Fact]
-    public async Task A_wait_outlasts_a_backlog_of_updates_but_not_a_heartbeat_or_an_empty_poll()
+    public async Task A_wait_outlasts_a_backlog_of_updates_but_not_an_excluded_table_or_an_empty_poll()
     {
         await using var heartbeat = new BackgroundLoop(_ => RunAsync("UPDATE leases SET renewed = now(); DELETE FROM log"));
         await using var worker = new BackgroundLoop(id => RunAsync($"UPDATE jobs SET done = true WHERE id = {id}"), count: 150);
@@ -42,7 +44,7 @@ public sealed class IdleTests(IdleSystem shop) : IClassFixture<IdleSystem>, IDis
     }
 
     [Fact]
-    public async Task A_wait_outlasts_a_list_that_is_drained_but_not_a_renewed_key()
+    public async Task A_wait_outlasts_a_list_that_is_drained_but_not_an_excluded_key()
     {
         await _cache.ExecuteAsync(["RPUSH", "jobs", .. Enumerable.Repeat("job", 150)]);
         await using var heartbeat = new BackgroundLoop(beat => _cache.ExecuteAsync("SET", "lease", $"{beat}"));
@@ -51,6 +53,58 @@ public sealed class IdleTests(IdleSystem shop) : IClassFixture<IdleSystem>, IDis
         await shop.WaitUntilIdleAsync(_patience);
 
         Assert.Equal("0", await _cache.ExecuteAsync("LLEN", "jobs"));
+    }
+
+    [Fact]
+    public async Task A_heartbeat_from_before_the_baseline_hides_no_work_on_other_rows_and_keys()
+    {
+        await using var system = new IdleSystem();
+        await system.StartAsync();
+        await using var database = NpgsqlDataSource.Create(system["db"].Access["connectionString"]);
+        var cache = system.GetServer<RedisServer>();
+        await Task.WhenAll(SetStepAsync(id: 1, step: 0), cache.ExecuteAsync("SET", "alive", "0"));
+        await using var rowHeartbeat = new BackgroundLoop(beat => SetStepAsync(id: 1, beat));
+        await using var keyHeartbeat = new BackgroundLoop(beat => cache.ExecuteAsync("SET", "alive", $"{beat}"));
+        await system.CaptureBaselineAsync();
+
+        await using var rowJob = new BackgroundLoop(step => SetStepAsync(id: 2, step), count: 150);
+        await system.WaitUntilIdleAsync(_patience);
+        Assert.Equal(149, await database.CreateCommand("SELECT step FROM states WHERE id = 2").ExecuteScalarAsync());
+
+        await using var keyJob = new BackgroundLoop(step => cache.ExecuteAsync("SET", "job", $"{step}"), count: 150);
+        await system.WaitUntilIdleAsync(_patience);
+        Assert.Equal("149", await cache.ExecuteAsync("GET", "job"));
+
+        Task SetStepAsync(int id, int step) =>
+            database.CreateCommand($"UPDATE states SET step = {step} WHERE id = {id}").ExecuteNonQueryAsync();
+    }
+
+    [Fact]
+    public async Task A_leader_election_does_not_block_the_wait()
+    {
+        await using var leader = await _database.OpenConnectionAsync();
+        await using var election = new NpgsqlCommand("BEGIN; SELECT pg_advisory_xact_lock(1) FROM leases FOR UPDATE", leader);
+        await election.ExecuteNonQueryAsync();
+        var standby = RunAsync("SELECT pg_advisory_xact_lock(1)");
+
+        await shop.WaitUntilIdleAsync(_patience);
+
+        Assert.False(standby.IsCompleted);
+        await leader.CloseAsync();
+        await standby;
+    }
+
+    [Fact]
+    public async Task A_worker_that_locks_its_job_is_pending()
+    {
+        await using var worker = await _database.OpenConnectionAsync();
+        await using var claim = new NpgsqlCommand("BEGIN; SELECT FROM states WHERE id = 1 FOR UPDATE", worker);
+        await claim.ExecuteNonQueryAsync();
+
+        var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => shop.WaitUntilIdleAsync(TimeSpan.Zero));
+
+        Assert.Contains("""add ExcludeFromReset = ["states"]""", error.Message, StringComparison.Ordinal);
+        Assert.Contains("the timeout argument of WaitUntilIdleAsync", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -68,7 +122,7 @@ public sealed class IdleTests(IdleSystem shop) : IClassFixture<IdleSystem>, IDis
 
         var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => shop.WaitUntilIdleAsync(TimeSpan.FromSeconds(3)));
 
-        Assert.Contains("db: the rows of public.log in database", error.Message, StringComparison.Ordinal);
+        Assert.Contains("of public.log in database", error.Message, StringComparison.Ordinal);
         Assert.Matches(@"db: a transaction is open in database \w+ \(UPDATE jobs", error.Message);
         Assert.Contains("cache: stream events has entries that are not acknowledged", error.Message, StringComparison.Ordinal);
     }

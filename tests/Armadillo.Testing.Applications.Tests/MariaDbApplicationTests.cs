@@ -42,20 +42,39 @@ public sealed class MariaDbApplicationTests
     {
         await using var system = new PatientMariaDb();
         await system.StartAsync();
+        await using var connection = await OpenAsync(system);
         await using var heartbeat = new BackgroundLoop(_ => RunAsync(system, "UPDATE leases SET renewed = now(6); DELETE FROM log"));
+        await system.CaptureBaselineAsync();
         await using var worker = new BackgroundLoop(id => RunAsync(system, $"UPDATE jobs SET done = true WHERE id = {id}"), count: 150);
 
         await system.WaitUntilIdleAsync(TimeSpan.FromMinutes(1));
 
         Assert.Equal("0", await RunAsync(system, "SELECT count(*) FROM jobs WHERE NOT done"));
 
-        await using var connection = await OpenAsync(system);
         await using var update = new MySqlCommand("BEGIN; UPDATE jobs SET done = false", connection);
         await update.ExecuteNonQueryAsync();
 
         var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => system.WaitUntilIdleAsync(TimeSpan.FromSeconds(3)));
 
         Assert.Contains("mariadb: a transaction is open in database app", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_leader_election_on_an_excluded_table_does_not_block_the_wait()
+    {
+        await using var system = new TestSystem(
+            new MariaDbSpec { Migrations = [SqlMigration.FromSql(Schema)], ExcludeFromReset = ["leases"] });
+        await system.StartAsync();
+        await using var leader = await OpenAsync(system);
+        await using var election = new MySqlCommand("BEGIN; SELECT * FROM leases FOR UPDATE", leader);
+        await election.ExecuteNonQueryAsync();
+        var standby = RunAsync(system, "SELECT * FROM leases FOR UPDATE");
+
+        await system.WaitUntilIdleAsync(TimeSpan.FromMinutes(1));
+
+        Assert.False(standby.IsCompleted);
+        await leader.CloseAsync();
+        await standby;
     }
 
     private static async Task<MySqlConnection> OpenAsync(SystemFixture system)

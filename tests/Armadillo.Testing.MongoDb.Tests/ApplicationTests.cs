@@ -11,8 +11,9 @@ public sealed class WithApplication() : SystemFixture(
 {
     public IMongoDatabase Database => new MongoClient(this["mongodb"].Access["connectionString"]).GetDatabase("test");
 
+    /// <summary>The quiet period is long, so that a stalled test machine does not look like a finished worker.</summary>
     protected override void ConfigureServices(IServiceCollection services) =>
-        services.Configure<TestOptions>(options => options.VerifyReset = true);
+        services.Configure<TestOptions>(options => (options.VerifyReset, options.QuietPeriod) = (true, TimeSpan.FromSeconds(1)));
 
     protected override async Task OnStartedAsync(CancellationToken cancellationToken)
     {
@@ -81,7 +82,7 @@ public sealed class ApplicationTests(WithApplication system) : IClassFixture<Wit
 
     [Fact]
     [Needs("mongod")]
-    public async Task A_heartbeat_does_not_prevent_the_wait_and_is_undone()
+    public async Task A_heartbeat_that_a_test_began_fails_the_wait_and_is_undone()
     {
         var process = system["mongodb"].ProcessId;
         using var stop = new CancellationTokenSource();
@@ -94,13 +95,32 @@ public sealed class ApplicationTests(WithApplication system) : IClassFixture<Wit
         });
         await _customers.InsertOneAsync(new("number", -1));
 
-        await system.WaitUntilIdleAsync(TimeSpan.FromMinutes(1));
+        var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => system.WaitUntilIdleAsync(TimeSpan.Zero));
         await stop.CancelAsync();
         await heartbeat;
         await system.ResetAsync();
 
+        Assert.Contains("""ExcludeFromReset = ["customers"]""", error.Message, StringComparison.Ordinal);
         Assert.Equal(200, await _customers.CountDocumentsAsync("{}"));
         Assert.Equal(process, system["mongodb"].ProcessId);
+    }
+
+    [Fact]
+    [Needs("mongod")]
+    public async Task A_transaction_is_pending_until_its_connection_is_gone()
+    {
+        var settings = MongoClientSettings.FromConnectionString(system["mongodb"].Access["connectionString"]);
+        settings.ApplicationName = "killed";
+        var client = new MongoClient(settings);
+        var session = await client.StartSessionAsync();
+        session.StartTransaction();
+        await client.GetDatabase("test").GetCollection<BsonDocument>("customers").DeleteOneAsync(session, "{ _id: 1 }");
+
+        var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => system.WaitUntilIdleAsync(TimeSpan.Zero));
+        Assert.Contains("a transaction is open", error.Message, StringComparison.Ordinal);
+
+        ClusterRegistry.Instance.UnregisterAndDisposeCluster(client.Cluster);
+        await system.WaitUntilIdleAsync();
     }
 
     [Fact]

@@ -53,6 +53,8 @@ public sealed class TestDatabaseTests(Shop shop, TestDatabase database) : IClass
 
         await system.WaitUntilIdleAsync(TimeSpan.FromMinutes(1));
 
-        Assert.DoesNotContain(system.Topology.Parts.Requests.Requests, request => request.Text == "SELECT pg_current_snapshot()::text");
+        Assert.DoesNotContain(system.Topology.Parts.Requests.Requests, request => IsPoll(request.Text));
+
+        static bool IsPoll(string statement) => statement.Contains("pg_snapshot_xmax", StringComparison.Ordinal);
     }
 }

@@ -7,7 +7,7 @@ namespace Armadillo.Testing.ArangoDb.Idle;
 internal sealed class AgencyProbe(ArangoAgency arango) : ActivityProbe
 {
     private readonly AgencyKeys _keys = new(arango.Exclusions);
-    private readonly WrittenKeys _writtenKeys = new("the agency");
+    private readonly WrittenKeys _writtenKeys = new("the agency", exclusion: null);
 
     public override async Task ReadAsync(ActivitySample sample, CancellationToken cancellationToken)
     {

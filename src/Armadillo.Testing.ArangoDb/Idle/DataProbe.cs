@@ -21,7 +21,10 @@ internal sealed class DataProbe(ArangoTopology arango) : ActivityProbe
         {
             foreach (var id in await new OpenTransactions(server).ListAsync(cancellationToken).ConfigureAwait(false))
             {
-                sample.AddPending($"transaction {id} is open");
+                if (!arango.AbandonedTransactions.Contains(id))
+                {
+                    sample.AddPending($"transaction {id} is open");
+                }
             }
 
             var position = await WritePosition.ReadAsync(arango, server, cancellationToken).ConfigureAwait(false);
@@ -51,7 +54,7 @@ internal sealed class DataProbe(ArangoTopology arango) : ActivityProbe
                 var name = database.Qualify(collection);
                 var previous = before.GetValueOrDefault(name);
                 var checksum = await database.GetChecksumAsync(collection, cancellationToken).ConfigureAwait(false);
-                var keys = previous?.Keys ?? new WrittenKeys($"collection {name} on {server.Name}");
+                var keys = previous?.Keys ?? new WrittenKeys($"collection {name} on {server.Name}", collection);
 
                 // Most collections do not change during a wait, and their keys are never read.
                 if (previous is not null && checksum != previous.Checksum)

@@ -5,11 +5,12 @@ namespace Armadillo.Testing.ArangoDb.Idle;
 
 /// <summary>Tells work from a heartbeat: work changes ever new keys, and a heartbeat the same ones.</summary>
 /// <param name="name">What holds the keys, for example <c>collection shop.orders</c>.</param>
-internal sealed class WrittenKeys(string name)
+/// <param name="exclusion">Its name in <c>ExcludeFromReset</c>; null when the keys are excluded one by one.</param>
+internal sealed class WrittenKeys(string name, string? exclusion)
 {
     private readonly HashSet<string> _changedKeys = [];
+    private readonly List<string> _unreportedKeys = [];
     private Dictionary<string, string>? _versions;
-    private int _writeCount;
 
     /// <param name="versions">For each key, a value that changes with each write.</param>
     public void Update(Dictionary<string, string> versions)
@@ -20,7 +21,7 @@ internal sealed class WrittenKeys(string name)
                 .Where(key => versions.GetValueOrDefault(key) != before.GetValueOrDefault(key))
                 .ToList();
             _changedKeys.UnionWith(changed);
-            _writeCount += changed.Count;
+            _unreportedKeys.AddRange(changed);
         }
 
         _versions = versions;
@@ -30,6 +31,11 @@ internal sealed class WrittenKeys(string name)
     {
         sample.AddProgress(
             $"the keys of {name}", string.Create(CultureInfo.InvariantCulture, $"{_versions?.Count}, {_changedKeys.Count} written"));
-        sample.AddWrites($"the writes to {name}", _writeCount.ToString(CultureInfo.InvariantCulture));
+        foreach (var key in _unreportedKeys)
+        {
+            sample.AddRecurring($"key {key} of {name} was written", exclusion);
+        }
+
+        _unreportedKeys.Clear();
     }
 }

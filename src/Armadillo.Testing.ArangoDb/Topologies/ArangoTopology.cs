@@ -3,6 +3,7 @@ using Armadillo.Testing.ArangoDb.Deployments;
 using Armadillo.Testing.ArangoDb.Dumps;
 using Armadillo.Testing.ArangoDb.FailurePoints;
 using Armadillo.Testing.ArangoDb.Http;
+using Armadillo.Testing.ArangoDb.Idle;
 using Armadillo.Testing.ArangoDb.Servers;
 using Armadillo.Testing.ArangoDb.Topologies;
 using Armadillo.Testing.Kits;
@@ -28,6 +29,7 @@ public abstract partial class ArangoTopology : IAsyncDisposable
         Spec = spec;
         _servers = new ServerList(() => GetInstances(topology, spec), CreateServer);
         TopologyFailurePoints = new TopologyFailurePoints(topology, Servers);
+        AbandonedTransactions = new AbandonedTransactions(topology, Servers, spec.EntryPointRole);
         Changes = new TemporaryChanges(topology.Events);
         topology.CrashReports.AddDetails(_ => TopologyFailurePoints.Describe().Concat(Changes.Describe()).Concat(AgencyDumpFiles.StartWritingAfterCrash(topology, Servers, Token)));
 
@@ -52,6 +54,8 @@ public abstract partial class ArangoTopology : IAsyncDisposable
     public IFaults Faults => Topology.Faults;
 
     internal TopologyFailurePoints TopologyFailurePoints { get; }
+
+    internal AbandonedTransactions AbandonedTransactions { get; }
 
     internal TemporaryChanges Changes { get; }
 
@@ -86,6 +90,7 @@ public abstract partial class ArangoTopology : IAsyncDisposable
     /// <summary>Closes the connections of this object; the servers keep running.</summary>
     internal void CloseConnections()
     {
+        AbandonedTransactions.Dispose();
         _session?.Dispose();
         _connection.Dispose();
     }

@@ -7,16 +7,16 @@ using Armadillo.Testing.MariaDb.Tables;
 namespace Armadillo.Testing.MariaDb.Idle;
 
 /// <summary>
-/// Watches sessions and the counters of statements. Only when a statement may have written does it look at the tables, to find out whether
-/// that was work, a heartbeat or an empty poll.
+/// Watches sessions and the counters of statements. Only when a statement may have written does it look at the written tables, to find out
+/// whether that was work, a heartbeat or an empty poll.
 /// </summary>
 internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
 {
     /// <summary>A statement or transaction that ends within fewer samples shows by its effects, if it has any.</summary>
     private const int SamplesUntilPending = 3;
 
-    private static readonly string[] _rowStatements = ["insert", "update", "delete", "replace", "load", "truncate", "commit", "rollback"];
-    private static readonly string[] _schemaStatements = ["create", "alter", "drop", "rename"];
+    private static readonly string[] _rowStatements = ["insert", "update", "delete", "replace", "load", "commit", "rollback"];
+    private static readonly string[] _schemaStatements = ["create", "alter", "drop", "rename", "truncate"];
 
     private readonly HashSet<string> _databases = new(StringComparer.OrdinalIgnoreCase) { server.Database };
     private readonly Dictionary<TableName, TableSummary> _summaries = [];
@@ -24,6 +24,12 @@ internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
     private List<Table>? _tables;
     private (long Rows, long Schema)? _statementCounts;
     private SqlSession? _session;
+
+    /// <summary>The number of writes to each table when the wait began; null when they are not counted.</summary>
+    private Dictionary<TableName, string>? _firstWriteCounts;
+
+    /// <summary>The server counts a statement when it begins, so its rows may show only in the next sample.</summary>
+    private bool _hasJustCounted;
 
     public override async Task ReadAsync(ActivitySample sample, CancellationToken cancellationToken)
     {
@@ -55,23 +61,26 @@ internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
 
     private async Task ReadSessionsAsync(SqlSession session, ActivitySample sample, CancellationToken cancellationToken)
     {
-        // The kit's own connections select no database. A wait for GET_LOCK is how a standby worker spends its life.
-        var query = "SELECT id, db, if(state = 'User lock', NULL, left(info, 80)) FROM information_schema.processlist WHERE db IS NOT NULL";
+        // The kit's own connections select no database. A wait for a lock is how a standby worker spends its life.
+        var query = "SELECT id, db, left(info, 80), state = 'User lock' OR state LIKE 'Waiting for % lock' "
+            + "FROM information_schema.processlist WHERE db IS NOT NULL";
         if (server.IsExisting)
         {
             query += $" AND {SqlText.IsExactly("user", server.User)}";
         }
 
         var clients = await session.QueryAsync(query, cancellationToken).ConfigureAwait(false);
-        var writers = await OpenTransactions.ReadWritersAsync(server, session, cancellationToken).ConfigureAwait(false);
+        var transactions = await OpenTransactions.ReadAsync(server, session, cancellationToken).ConfigureAwait(false);
         sample.HasClients = clients.Count > 0;
-        sample.AddWrites("the connections", string.Join(' ', clients.Select(client => client[0]).Order(StringComparer.Ordinal)));
+        sample.AddConnections(string.Join(' ', clients.Select(client => client[0]).Order(StringComparer.Ordinal)));
+        _databases.UnionWith(clients.Select(client => client[1]));
         var samplesByWork = new Dictionary<string, int>();
-        foreach (var client in clients)
+        foreach (var client in clients.Where(client => client[3] != "1" && !transactions.Blocked.Contains(client[0])))
         {
             var (id, database, statement) = (client[0], client[1], client[2].ReplaceLineEndings(" "));
-            _databases.Add(database);
-            if (statement.Length == 0 && !writers.Contains(id))
+            var tables = transactions.Tables[id].Where(table => !server.IsExcluded(table.Database, table.Name)).ToList();
+            var hasWritten = transactions.Writers.Contains(id) && (tables.Count > 0 || server.IsExisting);
+            if (statement.Length == 0 && !hasWritten && tables.Count == 0)
             {
                 continue;
             }
@@ -79,9 +88,19 @@ internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
             var work = statement.Length == 0 ? "a transaction is open" : $"a statement runs ({statement})";
             var key = $"{id} {work}";
             samplesByWork[key] = _samplesByWork.GetValueOrDefault(key) + 1;
-            if (samplesByWork[key] >= SamplesUntilPending)
+            if (samplesByWork[key] < SamplesUntilPending)
+            {
+                continue;
+            }
+
+            if (statement.Length > 0 || hasWritten)
             {
                 sample.AddPending($"{work} in database {database}");
+            }
+            else
+            {
+                // A leader holds its lease like this, and so does a worker its job.
+                sample.AddRecurring($"{work} in database {database}, and locks rows of {tables[0].Name}", tables[0].Name);
             }
         }
 
@@ -92,25 +111,36 @@ internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
     {
         var counters = await session.QueryAsync(@"SHOW GLOBAL STATUS LIKE 'Com\_%'", cancellationToken).ConfigureAwait(false);
         var counts = (Rows: Count(counters, _rowStatements), Schema: Count(counters, _schemaStatements));
-        if (_statementCounts is { } before && before != counts)
+        if (_statementCounts is not { } before)
+        {
+            _firstWriteCounts = server.IsExisting ? null : await WriteCounts.ReadAsync(session, cancellationToken).ConfigureAwait(false);
+        }
+        else if (before != counts || _hasJustCounted)
         {
             if (_tables is null || before.Schema != counts.Schema)
             {
                 _tables = await TableCatalog.ReadAsync(session, cancellationToken).ConfigureAwait(false);
             }
 
-            await SummarizeAsync(session, _tables, cancellationToken).ConfigureAwait(false);
+            var tables = _tables;
+            if (before.Schema == counts.Schema && _firstWriteCounts is { } first
+                && await WriteCounts.ReadAsync(session, cancellationToken).ConfigureAwait(false) is { } current)
+            {
+                tables = tables.FindAll(table => current.GetValueOrDefault(table.Name) != first.GetValueOrDefault(table.Name));
+            }
+
+            await SummarizeAsync(session, tables, sample, cancellationToken).ConfigureAwait(false);
+            _hasJustCounted = before != counts;
         }
 
         _statementCounts = counts;
         foreach (var (name, summary) in _summaries)
         {
             sample.AddProgress($"the rows of {name}", summary.Progress);
-            sample.AddWrites($"the values in {name}", summary.Checksum);
         }
     }
 
-    private async Task SummarizeAsync(SqlSession session, List<Table> tables, CancellationToken cancellationToken)
+    private async Task SummarizeAsync(SqlSession session, List<Table> tables, ActivitySample sample, CancellationToken cancellationToken)
     {
         foreach (var table in tables)
         {
@@ -119,12 +149,11 @@ internal sealed class MariaDbProbe(ServerContext server) : ActivityProbe
                 continue;
             }
 
-            if (!_summaries.TryGetValue(table.Name, out var summary))
+            _summaries.TryAdd(table.Name, new TableSummary());
+            foreach (var row in await _summaries[table.Name].UpdateAsync(session, table, cancellationToken).ConfigureAwait(false))
             {
-                summary = _summaries[table.Name] = new TableSummary();
+                sample.AddRecurring($"{row} of {table.Name} was written", table.Name.Name);
             }
-
-            await summary.UpdateAsync(session, table, cancellationToken).ConfigureAwait(false);
         }
     }
 }

@@ -14,13 +14,14 @@ internal sealed class MongoDbProbe(MongoDbServer server) : ActivityProbe
           { $currentOp: { allUsers: true, idleSessions: true, idleConnections: true } },
           { $project: {
               connectionId: 1,
+              isSession: { $eq: ['$type', 'idleSession'] },
               isClient: { $and: ['$clientMetadata', { $not: { $regexMatch: {
                 input: { $ifNull: ['$clientMetadata.driver.name', ''] }, regex: '^(NetworkInterface|MongoDB Internal)' } } }] },
               isTransaction: { $gt: ['$transaction.timeOpenMicros', 50000] },
               index: '$command.createIndexes' } }] }
         """);
 
-    private readonly Dictionary<CollectionName, Writes> _writes = [];
+    private readonly Dictionary<CollectionName, HashSet<(string Kind, BsonValue Id)>> _writes = [];
     private MongoConnection? _primary;
     private BsonValue? _position;
 
@@ -50,16 +51,12 @@ internal sealed class MongoDbProbe(MongoDbServer server) : ActivityProbe
     private static async Task ReadOperationsAsync(MongoConnection primary, ActivitySample sample, CancellationToken cancellationToken)
     {
         var connections = new SortedSet<long>();
-        foreach (var operation in await primary.ReadAsync(MongoConnection.Admin, _operations, cancellationToken).ConfigureAwait(false))
+        var operations = await primary.ReadAsync(MongoConnection.Admin, _operations, cancellationToken).ConfigureAwait(false);
+        foreach (var operation in operations)
         {
-            if (operation["isClient"].AsBoolean && operation.TryGetValue("connectionId", out var id))
+            if (operation["isClient"].AsBoolean && !operation["isSession"].AsBoolean && operation.TryGetValue("connectionId", out var id))
             {
                 connections.Add(id.ToInt64());
-            }
-
-            if (operation["isTransaction"].AsBoolean)
-            {
-                sample.AddPending("a transaction is open");
             }
 
             if (operation.TryGetValue("index", out var collection))
@@ -68,8 +65,15 @@ internal sealed class MongoDbProbe(MongoDbServer server) : ActivityProbe
             }
         }
 
+        // The transaction of a killed process stays open for a minute, but the connection that it last used is gone.
+        var transactions = operations.Where(operation => operation["isTransaction"].AsBoolean);
+        if (transactions.Any(operation => !operation.TryGetValue("connectionId", out var id) || connections.Contains(id.ToInt64())))
+        {
+            sample.AddPending("a transaction is open");
+        }
+
         sample.HasClients = connections.Count > 0;
-        sample.AddWrites("the connections", string.Join(' ', connections));
+        sample.AddConnections(string.Join(' ', connections));
     }
 
     private async Task ReadOplogAsync(MongoConnection primary, ActivitySample sample, CancellationToken cancellationToken)
@@ -78,27 +82,20 @@ internal sealed class MongoDbProbe(MongoDbServer server) : ActivityProbe
         (var changes, _position) = await Oplog.ReadAsync(primary, _position, cancellationToken).ConfigureAwait(false);
         foreach (var change in changes.Where(change => !change.Collection.IsExcluded(server.Exclusions)))
         {
-            if (!_writes.TryGetValue(change.Collection, out var writes))
-            {
-                writes = _writes[change.Collection] = new Writes();
-            }
+            _writes.TryAdd(change.Collection, []);
+            var written = _writes[change.Collection];
 
             // A command has no document, and each one is progress.
-            writes.Count++;
-            writes.Documents.Add((change.Kind, change.Id ?? writes.Count));
+            written.Add((change.Kind, change.Id ?? new BsonDocument("command", written.Count)));
+            if (change.Id is { } id)
+            {
+                sample.AddRecurring($"document {id} of {change.Collection} was written", change.Collection.Name);
+            }
         }
 
-        foreach (var (collection, writes) in _writes)
+        foreach (var (collection, written) in _writes)
         {
-            sample.AddProgress($"the documents of {collection}", writes.Documents.Count.ToString(CultureInfo.InvariantCulture));
-            sample.AddWrites($"the writes to {collection}", writes.Count.ToString(CultureInfo.InvariantCulture));
+            sample.AddProgress($"the documents of {collection}", written.Count.ToString(CultureInfo.InvariantCulture));
         }
-    }
-
-    private sealed class Writes
-    {
-        public int Count { get; set; }
-
-        public HashSet<(string Kind, BsonValue Id)> Documents { get; } = [];
     }
 }

@@ -49,7 +49,7 @@ internal sealed class RabbitMqProbe(RabbitMqServer server) : ActivityProbe
         sample.HasClients = names.Count > 0;
 
         // The probe's own connections are in one list at most.
-        sample.AddWrites("the connections", string.Join(' ', names.Intersect(_connections ?? names).Order(StringComparer.Ordinal)));
+        sample.AddConnections(string.Join(' ', names.Intersect(_connections ?? names).Order(StringComparer.Ordinal)));
         _connections = names;
     }
 }

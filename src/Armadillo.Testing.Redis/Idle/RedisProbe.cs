@@ -1,41 +1,52 @@
 using System.Globalization;
+using System.Text;
 using Armadillo.Testing.Idle;
 using Armadillo.Testing.Redis.Protocol;
 
 namespace Armadillo.Testing.Redis.Idle;
 
 /// <summary>
-/// Watches the server's counter of changes. Only when that has moved does it look at the keys, to find out whether that was work or a
-/// heartbeat.
+/// Watches the keys that are written, and the entries of streams that lack an XACK. On an existing server, whose messages and counters
+/// also show the work of others, it compares the keys of its own database instead.
 /// </summary>
 internal sealed class RedisProbe(RedisServer server) : ActivityProbe
 {
-    /// <summary>Returns each key with its number of elements, a digest of its value, and the stream entries that lack an XACK.</summary>
+    /// <summary>
+    /// Returns each key that exists with its number of elements, its oldest pending entries, and a digest if ARGV[1] asks for one.
+    /// </summary>
     private const string KeyScript = """
         local lengths = { list = 'LLEN', set = 'SCARD', zset = 'ZCARD', hash = 'HLEN', stream = 'XLEN' }
         local keys = {}
-        for _, key in ipairs(redis.call('KEYS', '*')) do
+        for _, key in ipairs(ARGV[1] == 'all' and redis.call('KEYS', '*') or KEYS) do
             local kind = redis.call('TYPE', key).ok
-            local pending = 0
+            local pending = {}
             for _, group in ipairs(kind == 'stream' and redis.call('XINFO', 'GROUPS', key) or {}) do
-                pending = pending + group[6]
+                if group[6] > 0 then
+                    pending[#pending + 1] = group[6] .. ' since ' .. redis.call('XPENDING', key, group[2])[2]
+                end
             end
-            local length = lengths[kind] and redis.call(lengths[kind], key) or 1
-            keys[#keys + 1] = { key, length, redis.sha1hex(redis.call('DUMP', key) or ''), pending }
+            if kind ~= 'none' then
+                local length = lengths[kind] and redis.call(lengths[kind], key) or 1
+                local digest = ARGV[1] == 'all' and redis.sha1hex(redis.call('DUMP', key) or '') or ''
+                keys[#keys + 1] = { key, kind, length, table.concat(pending, ', '), digest }
+            end
         end
         return keys
         """;
 
-    private readonly HashSet<(int Database, string Name)> _changedKeys = [];
-    private Dictionary<(int Database, string Name), Key>? _keys;
-    private string? _changeCount;
+    private const int KeysPerScan = 10_000;
+
+    /// <summary>The length of each key that was written during the wait.</summary>
+    private readonly Dictionary<string, long> _lengths = [];
+    private List<Key>? _keys;
     private RedisConnection? _connection;
+    private KeyChanges? _changes;
 
     public override async Task ReadAsync(ActivitySample sample, CancellationToken cancellationToken)
     {
         try
         {
-            _connection ??= await RedisConnection.OpenAsync(server.Instance, cancellationToken).ConfigureAwait(false);
+            _connection ??= await ConnectAsync(cancellationToken).ConfigureAwait(false);
             await ReadAsync(_connection, sample, cancellationToken).ConfigureAwait(false);
         }
         catch
@@ -48,69 +59,121 @@ internal sealed class RedisProbe(RedisServer server) : ActivityProbe
     protected override ValueTask CloseAsync()
     {
         Interlocked.Exchange(ref _connection, null)?.Dispose();
+        Interlocked.Exchange(ref _changes, null)?.Dispose();
+        _keys = null;
         return ValueTask.CompletedTask;
+    }
+
+    private static async Task<List<byte[]>> FindStreamsAsync(
+        RedisConnection connection, List<int> databases, CancellationToken cancellationToken)
+    {
+        var names = new List<byte[]>();
+        foreach (var database in databases)
+        {
+            await connection.ExecuteAsync(new Command("SELECT", database), cancellationToken).ConfigureAwait(false);
+            var cursor = "0";
+            do
+            {
+                var command = new Command("SCAN", cursor, "COUNT", KeysPerScan, "TYPE", "stream");
+                var page = (await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)).Items!;
+                cursor = page[0].Text!;
+                names.AddRange(page[1].Items!.Select(name => name.Bytes!));
+            }
+            while (cursor != "0");
+        }
+
+        return names;
+    }
+
+    private async Task<RedisConnection> ConnectAsync(CancellationToken cancellationToken)
+    {
+        var connection = _connection = await RedisConnection.OpenAsync(server.Instance, cancellationToken).ConfigureAwait(false);
+        _changes = server.Lease is null ? await KeyChanges.TryStartAsync(server.Instance, cancellationToken).ConfigureAwait(false) : null;
+        if (_changes is not null
+            && await connection.SendAsync([_changes.TrackingCommand], cancellationToken).ConfigureAwait(false) is [{ Error: not null }])
+        {
+            Interlocked.Exchange(ref _changes, null)?.Dispose();
+        }
+
+        return connection;
     }
 
     private async Task ReadAsync(RedisConnection connection, ActivitySample sample, CancellationToken cancellationToken)
     {
-        if (server.Lease is { } lease)
+        var databases = await ReadServerAsync(connection, sample, cancellationToken).ConfigureAwait(false);
+        var written = await ReadWritesAsync(connection, databases, cancellationToken).ConfigureAwait(false);
+        var keys = _keys!.ToLookup(key => key.Name);
+        foreach (var name in written.Distinct().Where(name => !server.Exclusions.Contains(name)))
         {
-            // The counters of an existing server also count the work of others.
-            await ReadKeysAsync(connection, [lease.Database.Number], cancellationToken).ConfigureAwait(false);
-        }
-        else
-        {
-            var info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
-            var changeCount = info["rdb_changes_since_last_save"] ?? "";
-            sample.HasClients = info["connected_clients"] != "1";
-            sample.AddWrites("the connections", info["connected_clients"] ?? "");
-            sample.AddWrites("the counter of writes", changeCount);
-            if (changeCount != _changeCount && (sample.HasClients || _changeCount is not null))
-            {
-                await ReadKeysAsync(connection, info.Databases.Select(database => database.Number), cancellationToken)
-                    .ConfigureAwait(false);
-            }
-
-            _changeCount = changeCount;
+            _lengths[name] = keys[name].Sum(key => key.Length);
+            sample.AddRecurring($"key {name} was written", name);
         }
 
-        sample.AddProgress("the set of written keys", _changedKeys.Count.ToString(CultureInfo.InvariantCulture));
-        foreach (var id in _changedKeys)
+        sample.AddProgress("the set of written keys", _lengths.Count.ToString(CultureInfo.InvariantCulture));
+        foreach (var (name, length) in _lengths)
         {
-            var key = _keys?.GetValueOrDefault(id);
-            sample.AddProgress($"the length of key {id.Name}{DescribeDatabase(id.Database)}", key?.Length ?? "0");
-            sample.AddWrites($"the value of key {id.Name}{DescribeDatabase(id.Database)}", key?.Digest ?? "");
+            sample.AddProgress($"the length of key {name}", length.ToString(CultureInfo.InvariantCulture));
         }
 
-        foreach (var (id, _) in _keys?.Where(key => key.Value.HasPendingEntries) ?? [])
+        foreach (var key in _keys!.Where(key => key.PendingEntries.Length > 0 && !server.Exclusions.Contains(key.Name)))
         {
-            sample.AddPending($"stream {id.Name}{DescribeDatabase(id.Database)} has entries that are not acknowledged");
+            sample.AddRecurring($"stream {key.Name} has entries that are not acknowledged ({key.PendingEntries})", key.Name);
         }
     }
 
-    private static string DescribeDatabase(int number) =>
-        number == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $" in database {number}");
-
-    private async Task ReadKeysAsync(RedisConnection connection, IEnumerable<int> databases, CancellationToken cancellationToken)
+    /// <returns>The databases to watch.</returns>
+    private async Task<List<int>> ReadServerAsync(RedisConnection connection, ActivitySample sample, CancellationToken cancellationToken)
     {
-        var keys = new Dictionary<(int Database, string Name), Key>();
+        if (server.Lease is { } lease)
+        {
+            return [lease.Database.Number];
+        }
+
+        var info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
+        var clientCount = info["connected_clients"] ?? "";
+        sample.HasClients = clientCount != (_changes is null ? "1" : "2");
+        sample.AddConnections(clientCount);
+        return [.. info.Databases.Select(database => database.Number)];
+    }
+
+    /// <returns>The names of the keys that have been written since the last call.</returns>
+    private async Task<IEnumerable<string>> ReadWritesAsync(
+        RedisConnection connection, List<int> databases, CancellationToken cancellationToken)
+    {
+        var before = _keys;
+        if (_changes is null)
+        {
+            _keys = await ReadKeysAsync(connection, databases, new Command("EVAL", KeyScript, 0, "all"), cancellationToken)
+                .ConfigureAwait(false);
+            before ??= _keys;
+            return _keys.Except(before).Concat(before.Except(_keys)).Select(key => key.Name);
+        }
+
+        // Reading and acknowledging entries sends no message, so the streams are read each time.
+        var written = await _changes.TakeAsync(cancellationToken).ConfigureAwait(false);
+        var streams = before?.Where(key => key.Kind == "stream").Select(key => Convert.FromHexString(key.ExactName))
+            ?? await FindStreamsAsync(connection, databases, cancellationToken).ConfigureAwait(false);
+        List<byte[]> names = [.. written.Concat(streams).DistinctBy(Convert.ToHexString)];
+        var command = new Command(["EVAL", KeyScript, names.Count, .. names]);
+        _keys = await ReadKeysAsync(connection, names.Count > 0 ? databases : [], command, cancellationToken).ConfigureAwait(false);
+        return written.Select(Encoding.UTF8.GetString);
+    }
+
+    private static async Task<List<Key>> ReadKeysAsync(
+        RedisConnection connection, List<int> databases, Command script, CancellationToken cancellationToken)
+    {
+        var keys = new List<Key>();
         foreach (var database in databases)
         {
             await connection.ExecuteAsync(new Command("SELECT", database), cancellationToken).ConfigureAwait(false);
-            var reply = await connection.ExecuteAsync(new Command("EVAL", KeyScript, 0), cancellationToken).ConfigureAwait(false);
-            foreach (var parts in reply.Items!.Select(item => item.Items!).Where(parts => !server.Exclusions.Contains(parts[0].Text!)))
-            {
-                keys[(database, parts[0].Text!)] = new Key(parts[1].Text!, parts[2].Text!, parts[3].Number > 0);
-            }
+            var reply = await connection.ExecuteAsync(script, cancellationToken).ConfigureAwait(false);
+            keys.AddRange(reply.Items!.Select(item => item.Items!).Select(parts => new Key(
+                parts[0].Text!, Convert.ToHexString(parts[0].Bytes!), parts[1].Text!, parts[2].Number, parts[3].Text!, parts[4].Text!)));
         }
 
-        if (_keys is { } before)
-        {
-            _changedKeys.UnionWith(keys.Keys.Union(before.Keys).Where(id => keys.GetValueOrDefault(id) != before.GetValueOrDefault(id)));
-        }
-
-        _keys = keys;
+        return keys;
     }
 
-    private sealed record Key(string Length, string Digest, bool HasPendingEntries);
+    /// <summary>A key. Its name need not be valid UTF-8, so the exact name is in hexadecimal digits.</summary>
+    private sealed record Key(string Name, string ExactName, string Kind, long Length, string PendingEntries, string Digest);
 }

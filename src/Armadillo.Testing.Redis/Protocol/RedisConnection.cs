@@ -79,7 +79,8 @@ internal sealed class RedisConnection : IDisposable
         return replies;
     }
 
-    private async Task<Reply> ReadReplyAsync(CancellationToken cancellationToken)
+    /// <summary>Reads the next reply, or a message of a channel.</summary>
+    public async Task<Reply> ReadReplyAsync(CancellationToken cancellationToken)
     {
         var line = await ReadLineAsync(cancellationToken).ConfigureAwait(false);
         var (type, rest) = ((char)line[0], line[1..]);

@@ -179,6 +179,21 @@ public sealed class ResetTests
     }
 
     [Fact]
+    public async Task The_transaction_of_a_killed_application_does_not_block_the_wait()
+    {
+        await using var system = new WithApplication();
+        await system.StartAsync();
+        var arango = system.GetServer<ArangoTopology>();
+        await Shop.SeedAsync(arango);
+        await Shop.SendAsync(arango, """POST /_db/shop/_api/transaction/begin {"collections":{"write":"orders"}}""");
+        await Assert.ThrowsAsync<WaitTimeoutException>(() => system.WaitUntilIdleAsync(TimeSpan.Zero));
+
+        await system["web"].KillAsync();
+
+        await system.WaitUntilIdleAsync();
+    }
+
+    [Fact]
     public async Task The_probe_tells_new_documents_from_writes_to_the_same_one()
     {
         await using var lab = new Lab();
@@ -194,7 +209,8 @@ public sealed class ResetTests
         var excluded = await ReadAfterAsync("POST /_db/shop/_api/document/locks {}");
         var inserted = await ReadAfterAsync($"POST {Orders} {{}}");
 
-        Assert.Equal([ActivityMarkKind.Writes], renewed.Except(first).Select(mark => mark.Kind));
+        Assert.Equal(first, renewed);
+        Assert.Equal("orders", Assert.Single(renewed, mark => mark.Kind == ActivityMarkKind.Recurring).Exclusion);
         Assert.Empty(excluded.Except(renewed));
         Assert.Contains(inserted.Except(excluded), mark => mark.Kind == ActivityMarkKind.Progress);
 
@@ -233,6 +249,8 @@ public sealed class ResetTests
         var orders = await server.QueryAsync("FOR o IN orders SORT o._key RETURN [o._key, o.paid]", database: "shop");
         Assert.Equal("""[["1",null],["2",null],["3",null],["4",null]]""", orders.ToJsonString());
     }
+
+    private sealed class WithApplication() : SystemFixture(Lab.SingleServer, new ServerSpec("sleep", "1000") { Name = "web" });
 
     private sealed class Unverified : Shop.OnSingleServer
     {

@@ -29,6 +29,26 @@ internal static class ApplicationThreads
     /// <summary>Returns whether a thread is computing for the application at this moment.</summary>
     public static bool IsWorking(ApplicationHost host) => _threads.Exists(thread => thread.Host == host && thread.IsRunnable());
 
+    /// <summary>Returns whether a thread of the pool is waiting in the middle of the application's code.</summary>
+    public static bool HasBlockedPoolThread(ApplicationHost host) =>
+        _threads.Exists(thread => thread.Host == host && thread.IsOfPool && thread.IsAlive && !thread.IsRunnable());
+
+    /// <summary>Returns how long each thread of the applications has waited for a CPU, by its ID. Only Linux reports it.</summary>
+    public static Dictionary<int, TimeSpan> ReadCpuWaits(IReadOnlyCollection<ApplicationHost> hosts)
+    {
+        var waits = new Dictionary<int, TimeSpan>();
+        foreach (var id in _threads.Where(thread => hosts.Contains(thread.Host)).Select(thread => thread.SystemId).OfType<int>())
+        {
+            var text = FileErrors.ReadOr("", () => File.ReadAllText($"/proc/self/task/{id}/schedstat"));
+            if (text.Split(' ') is [_, var field, ..] && long.TryParse(field, CultureInfo.InvariantCulture, out var nanoseconds))
+            {
+                waits[id] = TimeSpan.FromTicks(nanoseconds / TimeSpan.NanosecondsPerTick);
+            }
+        }
+
+        return waits;
+    }
+
     /// <summary>The runtime ends the process when this handler throws.</summary>
     private static void OnSwitched(ApplicationHost? host)
     {
@@ -44,7 +64,6 @@ internal static class ApplicationThreads
     private sealed class KnownThread
     {
         private readonly Thread _thread = Thread.CurrentThread;
-        private readonly int? _systemId = ReadSystemId();
         private volatile ApplicationHost? _host;
 
         public ApplicationHost? Host
@@ -52,6 +71,10 @@ internal static class ApplicationThreads
             get => _host;
             set => _host = value;
         }
+
+        public int? SystemId { get; } = ReadSystemId();
+
+        public bool IsOfPool { get; } = Thread.CurrentThread.IsThreadPoolThread;
 
         public bool IsAlive => _thread.IsAlive;
 
@@ -63,7 +86,7 @@ internal static class ApplicationThreads
             }
 
             // The runtime does not know that a thread is blocked in native code, for example in a read from a socket.
-            if (HostPlatform.IsLinux && _systemId is { } id)
+            if (HostPlatform.IsLinux && SystemId is { } id)
             {
                 return ProcStat.TryRead(id, out var stat) && stat.State is 'R' or 'D';
             }

@@ -117,8 +117,8 @@ public sealed class TestOptions
     public TimeSpan QuietPeriod { get; set; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
-    /// The time limit for a wait for an idle system. After it, a test's wait fails, and the baseline is captured with a warning. Default:
-    /// 15 s; multiplied by the option TimeoutMultiplier.
+    /// How long a wait for an idle system may see activity, counted from the end of the first quiet period. After it, a test's wait fails,
+    /// and the baseline is captured with a warning. Default: 15 s; multiplied by the option TimeoutMultiplier.
     /// </summary>
     public TimeSpan IdleTimeout { get; set; } = TimeSpan.FromSeconds(15);
 

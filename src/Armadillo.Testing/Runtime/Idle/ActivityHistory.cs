@@ -1,35 +1,27 @@
-using System.Collections.Concurrent;
-
 namespace Armadillo.Testing.Idle;
 
-/// <summary>Decides from the samples of one wait whether the system is idle, and tells heartbeats from work.</summary>
-/// <param name="quietPeriod">How long nothing may happen.</param>
-/// <param name="heartbeats">What earlier waits of the topology have recognized as heartbeats. This wait adds to it.</param>
-/// <param name="loadFactor">How many times longer computing takes than on an idle machine.</param>
-internal sealed class ActivityHistory(TimeSpan quietPeriod, ConcurrentDictionary<string, bool> heartbeats, double loadFactor)
+/// <summary>Decides from the samples of one wait whether the system is idle. It reads no clock.</summary>
+/// <param name="rules">The rules of the wait.</param>
+internal sealed class ActivityHistory(IdleRules rules)
 {
-    /// <summary>How long writes must go on without progress until they count as a heartbeat.</summary>
-    private static readonly TimeSpan _writesPatience = TimeSpan.FromSeconds(2);
-
-    /// <summary>The same for the use of the CPU. An ORM can take seconds to build its model.</summary>
-    private static readonly TimeSpan _computingPatience = TimeSpan.FromSeconds(10);
-
-    /// <summary>A stalled test process takes few samples, and must not mistake its own pause for that of the system.</summary>
-    private const int MinQuietRounds = 3;
+    private const int MaxReportedMoves = 8;
 
     private readonly Dictionary<string, Dictionary<string, string>> _lastValues = [];
     private readonly HashSet<(string Name, string Value)> _seenValues = [];
-
-    /// <summary>When each mark or piece of pending work last kept the system from being idle.</summary>
-    private readonly Dictionary<string, TimeSpan> _lastMoves = [];
+    private readonly Dictionary<string, Move> _moves = [];
     private readonly Dictionary<string, Repetition> _repetitions = [];
+    private readonly HashSet<string> _newHeartbeats = [];
     private TimeSpan _lastProgress;
     private TimeSpan _lastMove;
     private int _quietRounds;
     private bool _hasRoundMoved;
 
+    /// <summary>How long the applications have waited for a CPU. That time does not count against a start.</summary>
+    private TimeSpan _cpuWait;
+    private TimeSpan _cpuWaitOfRound;
+
     /// <summary>The heartbeats that this wait has recognized.</summary>
-    public List<string> NewHeartbeats { get; } = [];
+    public IReadOnlyCollection<string> NewHeartbeats => _newHeartbeats;
 
     /// <summary>Adds the sample of one source.</summary>
     /// <param name="source">The name of the source.</param>
@@ -37,9 +29,14 @@ internal sealed class ActivityHistory(TimeSpan quietPeriod, ConcurrentDictionary
     /// <param name="now">The time since the wait began.</param>
     public void Add(string source, ActivitySample sample, TimeSpan now)
     {
+        if (rules.IsStartup && sample.CpuWait > _cpuWaitOfRound)
+        {
+            _cpuWaitOfRound = sample.CpuWait;
+        }
+
         foreach (var pending in sample.Pending)
         {
-            RecordProgress($"{source}: {pending}", now);
+            RecordProgress(new Move($"{source}: {pending}", now));
         }
 
         var previous = _lastValues.GetValueOrDefault(source);
@@ -48,87 +45,126 @@ internal sealed class ActivityHistory(TimeSpan quietPeriod, ConcurrentDictionary
         {
             if (mark.Kind == ActivityMarkKind.Computing)
             {
-                RecordRepetition(mark.Name, _computingPatience * loadFactor, now);
+                RecordRepetition(new Move(mark.Name, now) { IsComputing = true }, mark.Kind);
                 continue;
             }
 
-            var name = $"{source}: {mark.Name} changed";
-            current[name] = mark.Value;
-            var isNewValue = mark.Kind == ActivityMarkKind.Progress && _seenValues.Add((name, mark.Value));
-            if (previous is null || previous.GetValueOrDefault(name) == mark.Value)
+            if (mark.Kind == ActivityMarkKind.Recurring)
+            {
+                RecordRepetition(new Move($"{source}: {mark.Name}", now) { Exclusion = mark.Exclusion }, mark.Kind);
+                continue;
+            }
+
+            var move = new Move($"{source}: {mark.Name} changed", now);
+            current[move.Name] = mark.Value;
+            var isNewValue = mark.Kind == ActivityMarkKind.Progress && _seenValues.Add((move.Name, mark.Value));
+            if (previous is null || previous.GetValueOrDefault(move.Name) == mark.Value)
             {
                 continue;
             }
 
-            // A value that returns is no progress: a poller takes a lock and releases it, or connects and disconnects.
+            // A value that returns is no progress: a poller takes a lock and releases it.
             if (isNewValue)
             {
-                RecordProgress(name, now);
+                RecordProgress(move);
             }
             else
             {
-                RecordRepetition(name, _writesPatience, now);
+                RecordRepetition(move, mark.Kind);
             }
         }
 
         foreach (var name in previous?.Keys.Except(current.Keys) ?? [])
         {
-            RecordRepetition(name, _writesPatience, now);
+            RecordRepetition(new Move(name, now), ActivityMarkKind.Writes);
         }
     }
 
-    /// <summary>Ends a round in which every source was read, and returns whether the system is idle.</summary>
+    /// <summary>Ends a round in which every source was read.</summary>
     /// <param name="roundStart">When the first source of this round was read. Nothing is known about the time after that.</param>
-    public bool EndRound(TimeSpan roundStart)
+    public IdleVerdict EndRound(TimeSpan roundStart)
     {
-        _quietRounds = _hasRoundMoved ? 0 : _quietRounds + 1;
-        _hasRoundMoved = false;
-        return _quietRounds >= MinQuietRounds && roundStart - _lastMove >= quietPeriod;
+        var hasMoved = _hasRoundMoved;
+        if (_cpuWait < IdleRules.MaxCpuWait)
+        {
+            _cpuWait += _cpuWaitOfRound;
+        }
+
+        (_hasRoundMoved, _cpuWaitOfRound) = (false, TimeSpan.Zero);
+        if (hasMoved)
+        {
+            // Only activity makes a wait fail, so a quiet period that has begun in time may always end.
+            _quietRounds = 0;
+            return rules.IsTooLate(_lastMove - _cpuWait) ? IdleVerdict.TimedOut : IdleVerdict.Undecided;
+        }
+
+        _quietRounds++;
+        var isIdle = _quietRounds >= rules.MinQuietRounds && roundStart - _lastMove >= rules.QuietPeriod;
+        return isIdle ? IdleVerdict.Idle : IdleVerdict.Undecided;
     }
 
-    /// <summary>Returns what has moved most recently.</summary>
-    public List<string> ListRecentMoves(int count) =>
+    /// <summary>Returns what has moved most recently, with one move for each table, collection or key.</summary>
+    public List<Move> ListRecentMoves() =>
     [
-        .. _lastMoves.Where(move => _lastMove - move.Value <= quietPeriod)
-            .OrderByDescending(move => move.Value).Select(move => move.Key).Take(count),
+        .. _moves.Values.Where(move => _lastMove - move.Time <= rules.QuietPeriod)
+            .OrderByDescending(move => move.Time).DistinctBy(move => move.Exclusion ?? move.Name).Take(MaxReportedMoves),
     ];
 
-    private void RecordProgress(string name, TimeSpan now)
+    private void RecordProgress(Move move)
     {
-        _lastProgress = now;
-        RecordMove(name, now);
+        _lastProgress = move.Time - _cpuWait;
+        RecordMove(move);
     }
 
-    private void RecordRepetition(string name, TimeSpan patience, TimeSpan now)
+    private void RecordRepetition(Move move, ActivityMarkKind kind)
     {
-        if (heartbeats.ContainsKey(name))
+        if (rules.Heartbeats.Contains(move.Name) || _newHeartbeats.Contains(move.Name))
         {
             return;
         }
 
-        var since = now;
-        if (_repetitions.TryGetValue(name, out var earlier) && now - earlier.Last < _writesPatience)
+        var now = move.Time - _cpuWait;
+        var repetition = new Repetition(Since: now, Last: now, Count: 1);
+        if (_repetitions.TryGetValue(move.Name, out var earlier) && now - earlier.Last <= rules.LongestBeatInterval)
         {
-            since = earlier.Since;
+            repetition = new Repetition(earlier.Since, now, earlier.Count + 1);
         }
 
-        _repetitions[name] = new Repetition(since, now);
-        if (now - since >= patience && now - _lastProgress >= patience)
+        _repetitions[move.Name] = repetition;
+        if (rules.GetPatience(kind) is { } patience
+            && repetition.Count >= IdleRules.MinBeats && now - repetition.Since >= patience && now - _lastProgress >= patience)
         {
-            heartbeats[name] = true;
-            NewHeartbeats.Add(name);
+            _newHeartbeats.Add(move.Name);
             return;
         }
 
-        RecordMove(name, now);
+        RecordMove(move);
     }
 
-    private void RecordMove(string name, TimeSpan now)
+    private void RecordMove(Move move)
     {
-        _lastMoves[name] = now;
-        _lastMove = now;
+        _moves[move.Name] = move;
+        _lastMove = move.Time;
         _hasRoundMoved = true;
     }
 
-    private sealed record Repetition(TimeSpan Since, TimeSpan Last);
+    private sealed record Repetition(TimeSpan Since, TimeSpan Last, int Count);
+}
+
+internal enum IdleVerdict
+{
+    Undecided,
+    Idle,
+    TimedOut,
+}
+
+/// <summary>Something that has kept a system from being idle.</summary>
+/// <param name="Name">Describes and identifies it.</param>
+/// <param name="Time">When it was last seen.</param>
+internal sealed record Move(string Name, TimeSpan Time)
+{
+    /// <summary>The entry of <c>ExcludeFromReset</c> that would hide it; null when it is not known.</summary>
+    public string? Exclusion { get; init; }
+
+    public bool IsComputing { get; init; }
 }

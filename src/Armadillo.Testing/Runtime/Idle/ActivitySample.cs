@@ -19,6 +19,9 @@ public sealed class ActivitySample
 
     internal IReadOnlyList<ActivityMark> Marks => _marks;
 
+    /// <summary>How long an application has waited for a CPU since the previous sample.</summary>
+    internal TimeSpan CpuWait { get; set; }
+
     /// <summary>Adds work that has begun and not ended. The system is not idle while there is any.</summary>
     /// <param name="description">For example, <c>queue orders has 2 unacknowledged messages</c>.</param>
     public void AddPending(string description)
@@ -40,8 +43,8 @@ public sealed class ActivitySample
     }
 
     /// <summary>
-    /// Adds a value that also changes when the same data is written again. It restarts the quiet period too, until it has kept changing
-    /// for two seconds without any progress. From then on it counts as a heartbeat.
+    /// Adds a value that also changes when the same data is written again. It restarts the quiet period too, unless it kept changing
+    /// without any progress before the baseline, and so is a heartbeat. Prefer <see cref="AddRecurring"/>, which tells rows apart.
     /// </summary>
     /// <param name="name">What it describes, for example <c>the writes to table leases</c>.</param>
     /// <param name="value">For example, a counter of writes.</param>
@@ -52,6 +55,26 @@ public sealed class ActivitySample
         _marks.Add(new ActivityMark(name, value, ActivityMarkKind.Writes));
     }
 
+    /// <summary>
+    /// Adds something that has happened since the previous sample or is going on, and that an application may also do without being
+    /// asked. It restarts the quiet period, unless it kept recurring without any progress before the baseline, and so is a heartbeat.
+    /// </summary>
+    /// <param name="description">Identifies it as exactly as possible, for example <c>row (7) of table leases was written</c>.</param>
+    /// <param name="exclusion">The entry of <c>ExcludeFromReset</c> that a timeout should advise, for example <c>leases</c>.</param>
+    public void AddRecurring(string description, string? exclusion)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(description);
+        _marks.Add(new ActivityMark(description, "", ActivityMarkKind.Recurring) { Exclusion = exclusion });
+    }
+
+    /// <summary>Adds the connections of clients. Changes restart the quiet period until two seconds pass without progress.</summary>
+    /// <param name="value">For example, their sorted IDs.</param>
+    public void AddConnections(string value)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        _marks.Add(new ActivityMark("the connections", value, ActivityMarkKind.Connections));
+    }
+
     internal void AddComputing(string application) =>
         _marks.Add(new ActivityMark($"{application} uses the CPU", "", ActivityMarkKind.Computing));
 }
@@ -60,9 +83,16 @@ internal enum ActivityMarkKind
 {
     Progress,
     Writes,
+    Connections,
+
+    /// <summary>Has no value; it is in each sample that has seen it.</summary>
+    Recurring,
 
     /// <summary>Has no value; it is in a sample only while an application is busy.</summary>
     Computing,
 }
 
-internal sealed record ActivityMark(string Name, string Value, ActivityMarkKind Kind);
+internal sealed record ActivityMark(string Name, string Value, ActivityMarkKind Kind)
+{
+    public string? Exclusion { get; init; }
+}

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
@@ -9,25 +8,21 @@ namespace Armadillo.Testing.Idle;
 /// Waits until the servers and applications of one topology are idle. It uses the system's clock, because servers do not follow an
 /// injected one.
 /// </summary>
-internal sealed class IdleWatch
+internal static class IdleWatch
 {
-    private const int MaxReportedMoves = 5;
-
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(25);
 
     /// <summary>Limit for one read, so that a server that hangs is named in the result.</summary>
     private static readonly TimeSpan _readTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<string, bool> _heartbeats = [];
-
     /// <summary>Waits, and disposes the probes.</summary>
     /// <param name="request">What to watch, and for how long.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public async Task<IdleResult> WaitAsync(IdleRequest request, CancellationToken cancellationToken)
+    public static async Task<IdleResult> WaitAsync(IdleRequest request, CancellationToken cancellationToken)
     {
         ApplicationThreads.Leave();
         LibraryWork.EnterPolling();
-        var history = new ActivityHistory(request.QuietPeriod, _heartbeats, request.LoadFactor);
+        var history = new ActivityHistory(request.Rules);
         var clock = Stopwatch.StartNew();
         try
         {
@@ -36,9 +31,9 @@ internal sealed class IdleWatch
                 var roundStart = clock.Elapsed;
                 var samples = await Task.WhenAll(request.Sources.Select(source => ReadAsync(source, cancellationToken)))
                     .ConfigureAwait(false);
-                if (isFirstRound && request.NeedsClients && !Array.Exists(samples, sample => sample.HasClients))
+                if (isFirstRound && request.Rules.IsStartup && !Array.Exists(samples, sample => sample.HasClients))
                 {
-                    return new IdleResult(IsIdle: true, [], []);
+                    return new IdleResult(IdleVerdict.Idle, [], []);
                 }
 
                 foreach (var (source, sample) in request.Sources.Zip(samples))
@@ -46,15 +41,10 @@ internal sealed class IdleWatch
                     history.Add(source.Name, sample, clock.Elapsed);
                 }
 
-                if (history.EndRound(roundStart))
+                var verdict = history.EndRound(roundStart);
+                if (verdict != IdleVerdict.Undecided || request.Deadline.HasPassed)
                 {
-                    return new IdleResult(IsIdle: true, [], history.NewHeartbeats);
-                }
-
-                var moves = history.ListRecentMoves(MaxReportedMoves);
-                if (request.Deadline.HasPassed && moves.Count > 0)
-                {
-                    return new IdleResult(IsIdle: false, moves, history.NewHeartbeats);
+                    return new IdleResult(verdict, history.ListRecentMoves(), history.NewHeartbeats);
                 }
 
                 await Task.Delay(_pollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
@@ -99,21 +89,14 @@ internal sealed class IdleWatch
     }
 }
 
-/// <summary>One wait for an idle system.</summary>
+/// <summary>One wait for an idle system. The wait for a start ends at once when no source has a client.</summary>
 /// <param name="Sources">What is watched.</param>
-/// <param name="QuietPeriod">How long nothing may happen.</param>
-/// <param name="Deadline">When the wait gives up.</param>
-internal sealed record IdleRequest(IReadOnlyList<WatchedProbe> Sources, TimeSpan QuietPeriod, Deadline Deadline)
-{
-    /// <summary>Whether the wait ends at once when no source has a client.</summary>
-    public bool NeedsClients { get; init; }
-
-    /// <summary>How many times longer computing takes than on an idle machine.</summary>
-    public double LoadFactor { get; init; } = 1;
-}
+/// <param name="Rules">What counts as idle, and when the wait fails.</param>
+/// <param name="Deadline">The end of the test or the run.</param>
+internal sealed record IdleRequest(IReadOnlyList<WatchedProbe> Sources, IdleRules Rules, Deadline Deadline);
 
 /// <summary>How a wait for an idle system ended.</summary>
-/// <param name="IsIdle">False when the deadline has passed.</param>
-/// <param name="Moves">What kept moving.</param>
+/// <param name="Verdict">Undecided when the deadline has passed.</param>
+/// <param name="Moves">What moved last.</param>
 /// <param name="NewHeartbeats">What this wait has begun to ignore.</param>
-internal sealed record IdleResult(bool IsIdle, IReadOnlyList<string> Moves, IReadOnlyList<string> NewHeartbeats);
+internal sealed record IdleResult(IdleVerdict Verdict, IReadOnlyList<Move> Moves, IReadOnlyCollection<string> NewHeartbeats);

@@ -25,6 +25,11 @@ internal sealed class ProcessProbe(Instance application) : ActivityProbe
         if (_last is not null && current is not null && current.IsBusySince(_last))
         {
             sample.AddComputing(application.Name);
+            if (_last.Tree is { IsWorking: true } before && current.Tree is { IsWorking: true } after)
+            {
+                // It wanted a CPU at both ends of the interval.
+                sample.CpuWait = Stopwatch.GetElapsedTime(_lastTimestamp) - (after.ProcessorTime - before.ProcessorTime);
+            }
         }
 
         _last = current;

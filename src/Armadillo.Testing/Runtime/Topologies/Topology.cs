@@ -183,8 +183,8 @@ public sealed class Topology : IAsyncDisposable
     /// open transaction, pending message, new connection or new object, and no application has been using the CPU.
     /// </summary>
     /// <remarks>
-    /// The wait cannot see work that waits for a timer or the next poll, or work on a server without a kit. Heartbeats and empty polls do
-    /// not count.
+    /// The wait cannot see work that waits for a timer or the next poll, or work on a server without a kit. Empty polls do not count,
+    /// nor do excluded tables and the heartbeats that were running before the baseline.
     /// </remarks>
     /// <param name="timeout">Default: <see cref="TestOptions.IdleTimeout"/>; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Idle;
@@ -9,9 +10,16 @@ namespace Armadillo.Testing.Topologies;
 /// <summary>Finds everything that shows the activity of a topology, its applications included, and waits until it is idle.</summary>
 internal sealed class TopologyActivity(Topology topology)
 {
-    private readonly IdleWatch _watch = new();
+    /// <summary>
+    /// A host in the test process also waits for the thread pool that it shares with other tests, which looks like silence. The rounds of
+    /// the wait run on the same pool, so counting them lengthens the quiet period as much.
+    /// </summary>
+    private const int MinQuietRoundsOfHosts = 10;
 
-    /// <summary>Whether a start was not over in time. The servers of such a system are not watched again after each restart.</summary>
+    /// <summary>Only the wait before the baseline adds to them, so that no test changes the waits of a later one.</summary>
+    private ImmutableHashSet<string> _heartbeats = [];
+
+    /// <summary>Whether the first start was not over in time. The servers of such a system are not watched after restarts.</summary>
     private bool _isNeverIdle;
 
     /// <summary>The probes of the kits. Null unless a fixture runs the topology, because the kits' servers belong to it.</summary>
@@ -46,67 +54,93 @@ internal sealed class TopologyActivity(Topology topology)
         }
 
         var limit = timeout ?? Options.IdleTimeout;
-        var request = CreateRequest([.. servers, .. moreSources], topology.Parts.Deadlines.Within(limit));
-        var result = await RunAsync(request, cancellationToken).ConfigureAwait(false);
-        if (!result.IsIdle)
+        if (limit != Timeout.InfiniteTimeSpan)
         {
-            var seconds = topology.Parts.Deadlines.Scale(limit).TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture);
-            var moves = Describe(result.Moves);
+            ArgumentOutOfRangeException.ThrowIfLessThan(limit, TimeSpan.Zero, nameof(timeout));
+        }
+
+        var rules = CreateRules(limit);
+        var deadline = topology.Parts.Deadlines.Within(Timeout.InfiniteTimeSpan);
+        var result = await RunAsync([.. servers, .. moreSources], rules, deadline, cancellationToken).ConfigureAwait(false);
+        if (result.Verdict != IdleVerdict.Idle)
+        {
+            var setting = timeout is null ? $"Tests:{nameof(TestOptions.IdleTimeout)}" : "the timeout argument of WaitUntilIdleAsync";
             throw new WaitTimeoutException(
-                $"'{topology.Name}' did not become idle within {seconds} s. Still moving: {moves}. "
-                + "If that is housekeeping, add its table, queue or key to ExcludeFromReset in the server's spec. "
-                + $"If it is slow work or the machine is busy, allow more time with Tests:{nameof(TestOptions.IdleTimeout)}.",
-                new Observation("the system is idle", IsMet: false, moves));
+                topology.HideSecrets(DescribeTimeout(result, rules, setting)),
+                new Observation("the system is idle", IsMet: false, Describe(result.Moves)));
         }
     }
 
     /// <summary>Waits for applications to finish their start. Without any application or client, it returns at once.</summary>
     /// <returns>What the output of the test should say.</returns>
-    public Task<List<string>> WaitForStartupAsync(CancellationToken cancellationToken) =>
-        WaitForStartupAsync(Options.QuietPeriod, loadFactor: 1, cancellationToken);
+    public async Task<List<string>> WaitForStartupAsync(CancellationToken cancellationToken) =>
+        DescribeUnfinishedStart(await WatchStartupAsync(cancellationToken).ConfigureAwait(false));
 
-    /// <summary>Waits before the baseline is captured. What an application creates after that is lost at the first reset.</summary>
+    /// <summary>Waits before the baseline is captured, and learns the heartbeats that all later waits ignore.</summary>
     /// <returns>What the output of the test should say.</returns>
-    public Task<List<string>> WaitForBaselineAsync(CancellationToken cancellationToken)
+    public async Task<List<string>> WaitForBaselineAsync(CancellationToken cancellationToken)
     {
-        // On an overloaded machine, one second of computing can take ten, and must not be mistaken for a start that never ends.
-        var loadFactor = MachineLoad.ReadFactor();
-
-        // A host in the test process also waits for the locks, the compiler and the thread pool that it shares with other tests. That
-        // looks like silence, and lasts longer under load, too.
-        var quietPeriod = Hosts.Any() ? Options.QuietPeriod * loadFactor : Options.QuietPeriod;
-        return WaitForStartupAsync(quietPeriod, loadFactor, cancellationToken);
-    }
-
-    private async Task<List<string>> WaitForStartupAsync(TimeSpan quietPeriod, double loadFactor, CancellationToken cancellationToken)
-    {
-        var deadline = Deadline.After(topology.Parts.Deadlines.Scale(Options.IdleTimeout) * loadFactor, TimeProvider.System);
-        var request = CreateRequest(_isNeverIdle ? [] : CreateServerSources(), deadline) with
-        {
-            NeedsClients = true,
-            QuietPeriod = quietPeriod,
-            LoadFactor = loadFactor,
-        };
-        var result = await RunAsync(request, cancellationToken).ConfigureAwait(false);
-        var lines = new List<string>();
+        var result = await WatchStartupAsync(cancellationToken).ConfigureAwait(false);
+        _isNeverIdle |= result.Verdict != IdleVerdict.Idle;
+        var lines = DescribeUnfinishedStart(result);
         if (result.NewHeartbeats.Count > 0)
         {
-            lines.Add($"counts as a heartbeat, which no wait for an idle system sees: {Describe(result.NewHeartbeats)}");
-        }
-
-        if (!result.IsIdle)
-        {
-            _isNeverIdle = true;
-            lines.Add($"the applications may not have finished their start, because the system is not idle: {Describe(result.Moves)}. "
-                + $"Add housekeeping to ExcludeFromReset, or raise Tests:{nameof(TestOptions.IdleTimeout)} for a long start");
+            _heartbeats = _heartbeats.Union(result.NewHeartbeats);
+            var names = topology.HideSecrets(string.Join("; ", result.NewHeartbeats));
+            lines.Add($"counts as a heartbeat, which no wait for an idle system sees: {names}");
         }
 
         return lines;
     }
 
+    private static string FormatSeconds(TimeSpan duration) => duration.TotalSeconds.ToString("0.### s", CultureInfo.InvariantCulture);
+
+    private Task<IdleResult> WatchStartupAsync(CancellationToken cancellationToken)
+    {
+        var rules = CreateRules(Options.IdleTimeout) with { IsStartup = true };
+        if (Hosts.Any())
+        {
+            rules = rules with { MinQuietRounds = MinQuietRoundsOfHosts };
+        }
+
+        return RunAsync(_isNeverIdle ? [] : CreateServerSources(), rules, Deadline.Never, cancellationToken);
+    }
+
+    private List<string> DescribeUnfinishedStart(IdleResult result)
+    {
+        if (result.Verdict == IdleVerdict.Idle)
+        {
+            return [];
+        }
+
+        return
+        [
+            $"the applications may not have finished their start, because the system is not idle: {Describe(result.Moves)}. "
+                + $"{topology.HideSecrets(IdleAdvice.For(result.Moves))} For a long start, raise Tests:{nameof(TestOptions.IdleTimeout)}",
+        ];
+    }
+
+    private string DescribeTimeout(IdleResult result, IdleRules rules, string setting)
+    {
+        var quietPeriod = $"a quiet period of {FormatSeconds(rules.QuietPeriod)} (Tests:{nameof(TestOptions.QuietPeriod)})";
+        if (result.Verdict == IdleVerdict.TimedOut)
+        {
+            return $"'{topology.Name}' did not become idle within {FormatSeconds(rules.Timeout)}, waiting for {quietPeriod}. "
+                + $"Still moving: {Describe(result.Moves)}. {IdleAdvice.For(result.Moves)} "
+                + $"If it is slow work or the machine is busy, allow more time with {setting}.";
+        }
+
+        var lastMoves = result.Moves.Count > 0 ? $" Last activity: {Describe(result.Moves)}." : "";
+        return $"'{topology.Name}' did not become idle before the timeout of the test, the start or the run, "
+            + $"waiting for {quietPeriod}.{lastMoves}";
+    }
+
+    private IdleRules CreateRules(TimeSpan timeout) =>
+        new(Options.QuietPeriod, topology.Parts.Deadlines.Scale(timeout)) { Heartbeats = _heartbeats };
+
     private List<WatchedProbe> CreateServerSources() => [.. (Kits ?? []).SelectMany(kit => kit.Create())];
 
-    private IdleRequest CreateRequest(List<WatchedProbe> sources, Deadline deadline)
+    private Task<IdleResult> RunAsync(List<WatchedProbe> sources, IdleRules rules, Deadline deadline, CancellationToken cancellationToken)
     {
         foreach (var instance in topology.Instances)
         {
@@ -117,25 +151,14 @@ internal sealed class TopologyActivity(Topology topology)
         }
 
         // A host of which nothing is known may have got its address in any way.
-        var hosts = new HostProbe(() => ApplicationHosts.Alive.Where(host => !host.HasKnownTopology || Uses(host)));
+        var hosts = new HostProbe(() => ApplicationHosts.Alive.Where(host => !host.HasKnownTopology || Uses(host)), rules.IsStartup);
         sources.Add(new WatchedProbe("the test process", Instance: null, hosts));
-        return new IdleRequest(sources, Options.QuietPeriod, deadline);
-    }
-
-    private async Task<IdleResult> RunAsync(IdleRequest request, CancellationToken cancellationToken)
-    {
-        var result = await topology.Parts.Crashes.CancelOnCrashAsync(token => _watch.WaitAsync(request, token), cancellationToken)
-            .ConfigureAwait(false);
-        if (result.NewHeartbeats.Count > 0)
-        {
-            topology.Events.Append(new Note($"counts as a heartbeat from now on: {Describe(result.NewHeartbeats)}"));
-        }
-
-        return result;
+        var request = new IdleRequest(sources, rules, deadline);
+        return topology.Parts.Crashes.CancelOnCrashAsync(token => IdleWatch.WaitAsync(request, token), cancellationToken);
     }
 
     private bool Uses(ApplicationHost host) =>
         host.Uses(Key, topology.Instances.SelectMany(instance => instance.Plan.Allocation.ClientPorts).Select(port => port.Value));
 
-    private string Describe(IEnumerable<string> moves) => topology.HideSecrets(string.Join("; ", moves));
+    private string Describe(IEnumerable<Move> moves) => topology.HideSecrets(string.Join("; ", moves.Select(move => move.Name)));
 }

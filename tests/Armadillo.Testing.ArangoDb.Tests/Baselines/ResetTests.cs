@@ -181,7 +181,7 @@ public sealed class ResetTests
     [Fact]
     public async Task The_transaction_of_a_killed_application_does_not_block_the_wait()
     {
-        await using var system = new WithApplication();
+        await using var system = new WithWorker();
         await system.StartAsync();
         var arango = system.GetServer<ArangoTopology>();
         await Shop.SeedAsync(arango);
@@ -250,7 +250,7 @@ public sealed class ResetTests
         Assert.Equal("""[["1",null],["2",null],["3",null],["4",null]]""", orders.ToJsonString());
     }
 
-    private sealed class WithApplication() : SystemFixture(Lab.SingleServer, new ServerSpec("sleep", "1000") { Name = "web" });
+    private sealed class WithWorker() : SystemFixture(Lab.SingleServer, new ServerSpec("sleep", "1000") { Name = "web" });
 
     private sealed class Unverified : Shop.OnSingleServer
     {

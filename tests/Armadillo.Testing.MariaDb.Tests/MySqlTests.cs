@@ -28,6 +28,10 @@ public sealed class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schem
 
     protected override MariaDbSpec Configure(MariaDbSpec spec) =>
         spec with { Executable = Prerequisites.MySqlServer, User = "admin", Password = MariaDbSpecTests.OddPassword, Superuser = true };
+
+    /// <summary>The quiet period is long, so that a stalled test machine does not look like a finished worker.</summary>
+    protected override void ConfigureServices(IServiceCollection services) =>
+        services.Configure<TestOptions>(options => options.QuietPeriod = TimeSpan.FromSeconds(1));
 }
 
 [Needs("mysql")]
@@ -47,6 +51,19 @@ public sealed class MySqlTests(FurnishedMySql fixture, ITestOutputHelper output)
         const string Orders = "SELECT concat(count(*), (SELECT count(*) FROM app.orders), (SELECT count(*) FROM names)) FROM orders";
         Assert.Equal("022", await MariaDbQuery.RunWithBothDriversAsync(copy.ConnectionString, Orders));
         Assert.Equal(await MariaDbQuery.RunAsync(MySql.ConnectionString, Row), await MariaDbQuery.RunAsync(copy.ConnectionString, Row));
+    }
+
+    [Fact]
+    public async Task A_wait_for_an_idle_system_sees_each_write_to_a_row()
+    {
+        var wait = MySql.WaitUntilIdleAsync(TimeSpan.FromSeconds(2));
+        for (var step = 0; !wait.IsCompleted; step++)
+        {
+            await MariaDbQuery.RunAsync(MySql.ConnectionString, $"UPDATE customers SET name = 'step {step}' WHERE id = 2");
+        }
+
+        var error = await Assert.ThrowsAsync<WaitTimeoutException>(() => wait);
+        Assert.Contains("""ExcludeFromReset = ["customers"]""", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

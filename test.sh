@@ -74,14 +74,14 @@ results=$(mktemp -d)
 mysql=
 if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects == *.MariaDb.Tests* || $projects == *.Sweeps.Tests* || $projects == *.Containers.Tests* ]]; then
   export MYSQL_SERVER_DIRECTORY=$PWD/artifacts/tools/mysql/bin
-  scripts/install-conda-package.sh mysql mysql-server mysql-client &
+  scripts/install-conda-package.sh mysql mysql-server=9.6.0 mysql-client=9.6.0 &
   mysql=$!
 fi
 
 # Nor has it MongoDB. Only mongod is put on PATH.
 mongodb=
 if ! command -v mongod >/dev/null && grep -qs MongoDB.Driver $(printf '%s/*.csproj ' $projects); then
-  { scripts/install-conda-package.sh mongodb mongodb && ln -sf mongodb/bin/mongod artifacts/tools/mongod; } &
+  { scripts/install-conda-package.sh mongodb mongodb=8.3.7 && ln -sf mongodb/bin/mongod artifacts/tools/mongod; } &
   mongodb=$!
 fi
 

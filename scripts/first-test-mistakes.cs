@@ -90,15 +90,11 @@ public sealed class WrongSettingTests(WrongSetting server)
 
 public sealed class Healthy : SingleServerFixture;
 
-public sealed class HealthyTests(Healthy server, IFailurePoints failurePoints)
+public sealed class HealthyTests(Healthy server)
 {
     // Says: 2000 *m
     [Fact(Timeout = 2000)]
     public Task Never_ends() => Task.Delay(Timeout.Infinite);
-
-    // Says: emulator.failure-tests=true
-    [Fact]
-    public Task Sets_a_failure_point_that_the_server_does_not_have() => failurePoints.SetAsync(server.Server, "Some::where");
 
     // Says: database forgotten
     [Fact]

@@ -114,7 +114,7 @@ for framework in "$@"; do
     unset ARMADILLO_ARANGOD
     grep "was ready after" with.log || { cat with.log; echo "The run does not say which server ran." >&2; exit 1; }
     tail -n 3 with.log
-    [ "$(wc -l < with.log)" -le 12 ] || { cat with.log; echo "The run of one test shows more than a few lines." >&2; exit 1; }
+    [ "$(wc -l < with.log)" -le 14 ] || { cat with.log; echo "The run of one test shows more than a few lines." >&2; exit 1; }
 
     case $framework in
         xunit | xunit4 | nunit)

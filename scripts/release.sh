@@ -2,7 +2,7 @@
 # Prepares a release: packs all packages with the version and the commit they were built from, checks them against the last release, records
 # what is new as released, and gives the changelog's section Unreleased the version. Review the changes, commit and tag them. Pushing the tag
 # makes the workflow publish the packages.
-# Usage: scripts/release.sh VERSION [FOLDER]     FOLDER gets the packages; default: artifacts/release.
+# Usage: scripts/release.sh VERSION [FOLDER]     VERSION is 0.2.0 or later. The packages are added to FOLDER; default: artifacts/release.
 set -euo pipefail
 [ $# = 1 ] || [ $# = 2 ] || { echo "Usage: scripts/release.sh VERSION [FOLDER]" >&2; exit 64; }
 version=$1
@@ -11,6 +11,8 @@ cd "$(dirname "$0")/.."
 
 fail() { echo "$1" >&2; exit 1; }
 [[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$ ]] || fail "'$version' is not a version such as 1.2.0 or 1.2.0-beta.1."
+[[ ! $version =~ ^0+\.0*[01]\. ]] || fail "Local builds have the version 0.1.TIME, so a release must be 0.2.0 or later."
+! compgen -G "$folder/Armadillo.*.$version.nupkg" >/dev/null || fail "$folder has packages of $version already. Remove them first."
 [ -z "$(git status --porcelain)" ] || fail "Commit or stash your changes first: the packages name the commit that they were built from."
 ! grep -qF "## [$version]" CHANGELOG.md || fail "CHANGELOG.md has a section for $version already."
 awk '/^## \[Unreleased\]/ { inside = 1; next } /^## / { inside = 0 } inside && /^- / { found = 1 } END { exit !found }' CHANGELOG.md ||
@@ -24,7 +26,6 @@ for project in src/Armadillo.Testing.{Xunit,XunitV3,NUnit,MSTest,TUnit}; do
     dotnet build "$project" -c Release --nologo -v quiet -clp:ErrorsOnly
 done
 
-rm -rf "$folder"
 scripts/pack.sh "$folder" "$version"
 
 for unshipped in src/*.Unshipped.txt src/*/PublicAPI.Unshipped.txt; do

@@ -9,6 +9,10 @@ on:
 permissions:
   contents: read
 
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
 env:
   DOTNET_NOLOGO: true
   DOTNET_CLI_TELEMETRY_OPTOUT: true
@@ -35,7 +39,34 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           dotnet-version: 10.0.x
-      - run: ./test.sh
+      - name: Install micromamba, with which test.sh installs MySQL and MongoDB
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - uses: actions/cache@v4
+        with:
+          path: ~/.nuget/packages
+          key: nuget-${{ hashFiles('Directory.Packages.props') }}
+      - name: Write core files where the container can read them, not to systemd-coredump on the host
+        run: echo core > /proc/sys/kernel/core_pattern
+      # As in https://github.com/moby/moby/blob/master/hack/dind. A group that has processes cannot pass its controllers on.
+      - name: Let the nested container engine limit memory and CPU
+        run: |
+          mkdir -p /sys/fs/cgroup/init
+          for attempt in 1 2 3 4 5; do
+            xargs -rn1 < /sys/fs/cgroup/cgroup.procs > /sys/fs/cgroup/init/cgroup.procs || true
+            sed 's/[^ ][^ ]*/+&/g' /sys/fs/cgroup/cgroup.controllers > /sys/fs/cgroup/cgroup.subtree_control && exit 0
+            echo "Attempt $attempt failed."
+          done
+          exit 1
+      - run: ./test.sh --strict
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: failure-bundles
+          path: "**/TestFailures"
+          if-no-files-found: ignore
 
   first-test:
     name: Tour and template on ${{ matrix.os }}
@@ -121,7 +152,7 @@ jobs:
   publish:
     name: Publish the packages
     if: startsWith(github.ref, 'refs/tags/v')
-    needs: [linux, first-test]
+    needs: [linux, first-test, arangod, conformance]
     runs-on: ubuntu-latest
     timeout-minutes: 45
     # The native executables need the C library of the system that builds them, so that must not be too new.
@@ -136,7 +167,9 @@ jobs:
         with:
           dotnet-version: 10.0.x
       - name: Check that scripts/release.sh has prepared this version
-        run: grep -F "<Version>${GITHUB_REF_NAME#v}</Version>" build.props
+        run: |
+          grep -F "<Version>${GITHUB_REF_NAME#v}</Version>" build.props
+          grep -F "## [${GITHUB_REF_NAME#v}] - " CHANGELOG.md
       - run: scripts/pack.sh artifacts/release "${GITHUB_REF_NAME#v}"
       - run: dotnet nuget push "artifacts/release/*.nupkg" --source "$NUGET_SOURCE" --api-key "$NUGET_API_KEY" --skip-duplicate
         env:

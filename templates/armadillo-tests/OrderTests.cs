@@ -12,7 +12,7 @@ using Microsoft.VisualStudio.TestTools.UnitTesting;
 
 namespace ServerTests1;
 
-public sealed class Shop() : PostgresFixture(Migration.FromSql("CREATE TABLE orders (product text)"));
+public sealed class Shop() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE orders (product text)"));
 
 /// <summary>Each test has a database of its own.</summary>
 #if (isXunit)

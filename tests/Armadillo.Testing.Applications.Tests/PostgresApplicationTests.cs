@@ -65,6 +65,36 @@ public sealed class PostgresApplicationTests
     }
 
     [Fact]
+    public async Task What_a_test_attaches_to_a_table_of_the_baseline_is_not_kept()
+    {
+        await using var system = new TestSystem(new PostgresSpec { KeepNewObjects = true });
+        await RunAsync(system, """
+            CREATE TABLE orders (id int PRIMARY KEY, total int) PARTITION BY LIST (id);
+            CREATE FUNCTION boom() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'disk full'; END $$
+            """);
+        await system.CaptureBaselineAsync();
+        (string Change, string Catalog)[] changes =
+        [
+            ("CREATE TRIGGER added BEFORE INSERT ON orders EXECUTE FUNCTION boom()", "pg_trigger WHERE tgname"),
+            ("CREATE RULE added AS ON INSERT TO orders DO INSTEAD NOTHING", "pg_rewrite WHERE rulename"),
+            ("CREATE POLICY added ON orders USING (false)", "pg_policy WHERE polname"),
+            ("CREATE INDEX added ON orders (total)", "pg_class WHERE relname"),
+        ];
+        foreach (var (change, catalog) in changes)
+        {
+            await RunAsync(system, change);
+            await system.ResetAsync();
+
+            Assert.Equal(0L, await RunAsync(system, $"SELECT count(*) FROM {catalog} = 'added'"));
+        }
+
+        await RunAsync(system, "CREATE TABLE part PARTITION OF orders DEFAULT; CREATE TABLE lines (id int REFERENCES orders)");
+        await system.ResetAsync();
+
+        Assert.Equal(2L, await RunAsync(system, "SELECT count(*) FROM pg_class WHERE relname IN ('part', 'lines')"));
+    }
+
+    [Fact]
     public async Task The_output_names_the_line_that_an_application_needs()
     {
         await using var system = new TestSystem(new PostgresSpec { ExcludeFromReset = ["typo_*"] });

@@ -36,6 +36,18 @@ public sealed class MariaDbSpecTests
     }
 
     [Fact]
+    public async Task Migrations_that_fill_only_another_database_fail_with_the_remedy()
+    {
+        var spec = new MariaDbSpec { Migrations = [SqlMigration.FromSql("CREATE DATABASE shop; USE shop; CREATE TABLE items (id int)")] };
+        await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(
+            () => services.GetRequiredService<ITopologyStarter>().StartAsync(spec.ToTopologySpec()));
+
+        Assert.Contains("would be empty. Set Database = \"shop\"", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_given_password_is_in_no_command_line_and_no_kept_file()
     {
         var root = Directory.CreateTempSubdirectory("armadillo-passwords-").FullName;

@@ -53,11 +53,16 @@ public sealed class NewProjectTests(Installation installation)
 
         var output = await project.CheckAsync("dotnet", framework == "tunit" ? "run" : "test");
 
-        AssertPassed(_templateServers.Length, output);
+        // ArangoDB has a second test, with a failure point.
+        AssertPassed(_templateServers.Length + 1, output);
         var restored = await File.ReadAllTextAsync(Path.Combine(project.Directory, "obj", "project.assets.json"));
         Assert.All(
             _packagesOfTemplate.Append(_adapters[framework]),
             package => Assert.Contains($"\"{package}/{installation.Version}\"", restored, StringComparison.Ordinal));
+        if (framework == "xunit")
+        {
+            await AssertFailurePointTestIsSkippedOnReleaseBuildAsync(project);
+        }
     }
 
     [Fact]
@@ -115,6 +120,16 @@ public sealed class NewProjectTests(Installation installation)
     /// <summary>Both test platforms also succeed when they find no test.</summary>
     private static void AssertPassed(int count, string output) =>
         Assert.True(Regex.IsMatch(output, $@"(Passed|succeeded): +{count}\b"), output);
+
+    private static async Task AssertFailurePointTestIsSkippedOnReleaseBuildAsync(Shell project)
+    {
+        var output = await project.CheckAsync(
+            "env", "ARMADILLO_ARANGODB__OPTIONS=emulator.failure-tests=false",
+            "dotnet", "test", "--no-build", "--filter", "FailurePointTests", "--logger", "console;verbosity=detailed");
+
+        Assert.Matches(@"Skipped: +1\b", output);
+        Assert.Contains("a build without failure points", output, StringComparison.Ordinal);
+    }
 
     private async Task<string> RunUserTestsAsync(string file, params string[] packages)
     {

@@ -39,6 +39,18 @@ public sealed class PackageContentTests(Installation installation)
         Assert.All(compiled, entry => Assert.True(HasNativeCode(entry)));
     }
 
+    [Fact]
+    public void The_page_of_a_package_has_no_relative_link_which_a_feed_could_not_follow()
+    {
+        using var package = ZipFile.OpenRead(installation.GetPackagePath("Armadillo.Testing.Redis"));
+        using var reader = new StreamReader(package.GetEntry("README.md")!.Open());
+
+        var page = reader.ReadToEnd();
+
+        Assert.Contains("dotnet new armadillo-tests", page, StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"\]\((?!https://)", page);
+    }
+
     private static List<string> ReadReferences(ZipArchiveEntry assembly)
     {
         using var file = Open(assembly);

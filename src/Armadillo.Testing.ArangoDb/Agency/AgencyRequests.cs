@@ -89,7 +89,13 @@ internal sealed class AgencyRequests(Topology topology, IReadOnlyList<ArangoServ
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new AgencyException($"{request}: no agent served it in time. The agents are: {string.Join(", ", agents)}. Last answer: {lastAttempt.Problem ?? "none"}", e) { UnconfirmedWriteId = getUnconfirmedWriteId?.Invoke() };
+            throw new AgencyException(
+                $"{request}: no agent served it in time (ArangoDb:AgencyTimeout). The agents are: {string.Join(", ", agents)}. "
+                    + $"Last answer: {lastAttempt.Problem ?? "none"}",
+                e)
+            {
+                UnconfirmedWriteId = getUnconfirmedWriteId?.Invoke(),
+            };
         }
     }
 

@@ -58,7 +58,10 @@ internal static class RetryPipelines
         }
         catch (TimeoutRejectedException e)
         {
-            throw new ArangoRequestException($"{request} got no answer within {e.Timeout.TotalSeconds:0.#} s. {describeState()}{lastError}", e);
+            throw new ArangoRequestException(
+                $"{request} got no answer within {e.Timeout.TotalSeconds:0.#} s. {describeState()} TimeoutMultiplier scales this limit."
+                    + lastError,
+                e);
         }
     }
 

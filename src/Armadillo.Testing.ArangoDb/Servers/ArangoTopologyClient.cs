@@ -66,7 +66,10 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
                 }
                 catch (OperationCanceledException e) when (!linkedToken.IsCancellationRequested)
                 {
-                    throw new ArangoRequestException($"{method} {path} at {server.Name} got no answer within {(timeout * TimeoutMultiplier).TotalSeconds:0.#} s. {DescribeState(server)}", e);
+                    throw new ArangoRequestException(
+                        $"{method} {path} at {server.Name} got no answer within {(timeout * TimeoutMultiplier).TotalSeconds:0.#} s. "
+                            + $"{DescribeState(server)} TimeoutMultiplier scales this limit.",
+                        e);
                 }
             },
             cancellationToken);

@@ -118,10 +118,19 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
         return keyFile is { } key ? options.With("rocksdb.encryption-keyfile", Path.GetFullPath(key)) : options;
     }
 
-    /// <summary>The emulator has replicated logs in every version.</summary>
-    private StartupOptions GetEmulatorOptions() => arangod.IsEmulator && spec.ReplicationVersion is { } version
-        ? StartupOptions.None.With(ReplicationVersionOption, version).With("emulator.replicated-logs", version == "2" ? "true" : "false")
-        : StartupOptions.None;
+    /// <summary>The emulator has failure points, and replicated logs in every version.</summary>
+    private StartupOptions GetEmulatorOptions()
+    {
+        if (!arangod.IsEmulator)
+        {
+            return StartupOptions.None;
+        }
+
+        var options = StartupOptions.None.With("emulator.failure-tests", "true");
+        return spec.ReplicationVersion is { } version
+            ? options.With(ReplicationVersionOption, version).With("emulator.replicated-logs", version == "2" ? "true" : "false")
+            : options;
+    }
 
     private StartupOptions GetUserOptions(ArangoRole role) => spec.Options.With(spec.GetRoleOptions(role));
 

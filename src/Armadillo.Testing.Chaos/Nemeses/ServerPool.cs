@@ -52,7 +52,7 @@ internal sealed class ServerPool(Topology topology, TimeSpan recoveryTimeout)
         catch (OperationCanceledException e) when (timeout.IsCancellationRequested)
         {
             call.Cancel();
-            throw new TimeoutException($"{name} did not return in time.", e);
+            throw new TimeoutException($"{name} did not return in time (ChaosOptions.RecoveryTimeout).", e);
         }
     }
 

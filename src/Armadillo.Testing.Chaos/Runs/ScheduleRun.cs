@@ -199,7 +199,8 @@ internal sealed class ScheduleRun
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new TimeoutException(
-                $"{when}, for {ValueText.Seconds(_workload.Elapsed - since)} {_workload.Progress.DescribeMissing(since)}.");
+                $"{when}, for {ValueText.Seconds(_workload.Elapsed - since)} {_workload.Progress.DescribeMissing(since)}. "
+                + "The limit is RecoveryTimeout.");
         }
     }
 }

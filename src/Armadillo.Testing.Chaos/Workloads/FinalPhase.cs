@@ -74,7 +74,8 @@ internal sealed class FinalPhase(
         var names = readers.Count == 0 ? "" : $" with {JoinNames(readers)}";
         var error = readers.Select(reader => reader.Error).FirstOrDefault(error => error is not null);
         return new TimeoutException(
-            $"After all faults, {goal} has not succeeded{names} for {elapsed}{(error is null ? "" : $" (last error: {error})")}.");
+            $"After all faults, {goal} has not succeeded{names} for {elapsed}{(error is null ? "" : $" (last error: {error})")}. "
+            + "The limit is RecoveryTimeout.");
     }
 
     /// <summary>Records who has read, and who was left out because not every client has to recover.</summary>

@@ -6,6 +6,7 @@ using Armadillo.Testing.MariaDb.Copies;
 using Armadillo.Testing.MariaDb.Existing;
 using Armadillo.Testing.MariaDb.Launch;
 using Armadillo.Testing.MariaDb.Ownership;
+using Armadillo.Testing.MariaDb.Scripts;
 using Microsoft.Extensions.DependencyInjection;
 
 [assembly: UpCommand<Armadillo.Testing.MariaDb.MariaDbSpec>("mariadb")]
@@ -110,6 +111,9 @@ public sealed record MariaDbSpec : ITopologySpec
         SeedStep[] privileges = existing is { IsSuperuser: true }
             ? [CreateStep("privileges", static (server, token) => new MainDatabase(server).PromoteUserAsync(token))]
             : [];
+        SeedStep[] result = existing is null && Migrations.Count > 0
+            ? [CreateStep("check of the migrations", MigrationResult.ThrowIfTablesAreElsewhereAsync)]
+            : [];
         var topology = new TopologySpec
         {
             Name = Name,
@@ -122,7 +126,7 @@ public sealed record MariaDbSpec : ITopologySpec
                 .. timeZones,
                 .. database,
                 .. Migrations.Select(migration => CreateStep($"migration '{migration.Name}'", migration.RunAsync)),
-                .. checksum, .. privileges,
+                .. result, .. checksum, .. privileges,
                 CreateStep("template", static (server, token) => new DatabaseTemplate(server).SaveAsync(token)),
             ],
         };

@@ -61,7 +61,11 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
     }
 
     /// <summary>Notes that the data directory is that of the baseline again.</summary>
-    public void OnRestored() => (_relations, _schema) = (_capturedRelations, _capturedSchema);
+    public void OnRestored()
+    {
+        (_relations, _schema) = (_capturedRelations, _capturedSchema);
+        _keptObjects.Clear();
+    }
 
     /// <summary>Notes that the server has started again. After a crash, sequences are ahead of the values that were handed out.</summary>
     public void OnRestarted(WalReader wal) => wal.Add(id, _relations.Where(IsSequence).Select(sequence => sequence.File));

@@ -33,12 +33,23 @@ internal static class GuardStatements
         """;
 
     /// <summary>Returns a statement that fails with the reason why another one does not run.</summary>
-    public static string BuildRefusal(string code)
+    public static string BuildRefusal(string code) =>
+        "DO " + SqlText.Literal($"BEGIN {BuildRaise(SqlText.Literal($"run: {Show(code)}"))}; END");
+
+    /// <summary>Returns a statement that fails with the reason why another one cannot run inside the check.</summary>
+    public static string BuildLimit(string code, string ability, string remedy)
     {
-        // Only ASCII, because the cut could split a character.
-        var shown = string.Concat(code.Take(MaxShownLength).Select(character => character is >= ' ' and <= '~' ? character : ' '));
-        return "DO " + SqlText.Literal($"BEGIN {BuildRaise(SqlText.Literal($"run: {shown}"))}; END");
+        var message = "on an existing server, a statement that may change roles or databases runs inside a check, "
+            + $"which cannot {ability}: {Show(code)}. {remedy}, or let the library start the server.";
+        return "DO " + SqlText.Literal($"BEGIN RAISE feature_not_supported USING MESSAGE = {SqlText.Literal(message)}; END");
     }
+
+    /// <summary>
+    /// Returns a query whose result fails a script of psql only if the script uses it: <c>\gexec</c> runs the failing statement, and
+    /// <c>\gset</c> reports the name of the column, which no variable can have.
+    /// </summary>
+    public static string BuildUnusableResult(string failingStatement) =>
+        $"SELECT {SqlText.Literal(failingStatement)} AS \"an existing server returns no result of what changes roles\"";
 
     /// <summary>
     /// Returns a statement that runs another one, and fails if that has changed a database, role or setting of others. Nobody has seen
@@ -135,6 +146,10 @@ internal static class GuardStatements
             END LOOP;
         END
         """;
+
+    /// <summary>Only ASCII, because the cut could split a character.</summary>
+    private static string Show(string code) =>
+        string.Concat(code.Take(MaxShownLength).Select(character => character is >= ' ' and <= '~' ? character : ' '));
 
     private static string BuildRaise(string action) =>
         $"RAISE insufficient_privilege USING MESSAGE = '{Refusal} ' || {action} || '. {Advice}'";

@@ -67,23 +67,9 @@ internal sealed class MigrationProxy : IAsyncDisposable
         }
     }
 
-    private static string? FindDatabase(WireMessage startup)
-    {
-        string? user = null, database = null;
-        foreach (var parameter in Encoding.UTF8.GetString(startup.Body.AsSpan(sizeof(int))).Split('\0').Chunk(2))
-        {
-            if (parameter is ["user", _])
-            {
-                user = parameter[1];
-            }
-            else if (parameter is ["database", _])
-            {
-                database = parameter[1];
-            }
-        }
-
-        return database ?? user;
-    }
+    private static string? FindParameter(WireMessage startup, string name) =>
+        Encoding.UTF8.GetString(startup.Body.AsSpan(sizeof(int))).Split('\0').Chunk(2)
+            .LastOrDefault(parameter => parameter.Length == 2 && parameter[0] == name)?[1];
 
     /// <summary>Passes the server's first response on. Any login other than SCRAM continues between the client and the server.</summary>
     private static async Task LogInAsync(Stream client, Stream server, CancellationToken cancellationToken)
@@ -139,7 +125,7 @@ internal sealed class MigrationProxy : IAsyncDisposable
     private async Task<WireMessage?> RunSessionAsync(Stream client, CancellationToken cancellationToken)
     {
         var startup = await ReadStartupAsync(client, cancellationToken).ConfigureAwait(false);
-        var database = startup.Code == CancelRequest ? OwnDatabase : FindDatabase(startup);
+        var database = startup.Code == CancelRequest ? OwnDatabase : FindParameter(startup, "database") ?? FindParameter(startup, "user");
         if (database == LookupDatabase)
         {
             startup = startup with { Body = [.. startup.Body.AsSpan(..^1), .. "default_transaction_read_only\0on\0\0"u8] };
@@ -159,7 +145,8 @@ internal sealed class MigrationProxy : IAsyncDisposable
                 await LogInAsync(client, server, cancellationToken).ConfigureAwait(false);
             }
 
-            await RelayAsync(client, server, database == OwnDatabase, cancellationToken).ConfigureAwait(false);
+            var isPsql = FindParameter(startup, "application_name") == "psql";
+            await RelayAsync(client, server, database == OwnDatabase, isPsql, cancellationToken).ConfigureAwait(false);
             return null;
         }
         catch (Exception e) when (e is IOException or SocketException or AuthenticationException or CryptographicException)
@@ -168,7 +155,7 @@ internal sealed class MigrationProxy : IAsyncDisposable
         }
     }
 
-    private async Task RelayAsync(Stream client, Stream server, bool isOwnDatabase, CancellationToken cancellationToken)
+    private async Task RelayAsync(Stream client, Stream server, bool isOwnDatabase, bool isPsql, CancellationToken cancellationToken)
     {
         using var endSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task[] directions = [server.CopyToAsync(client, endSource.Token), ForwardRequestsAsync(endSource.Token)];
@@ -183,13 +170,14 @@ internal sealed class MigrationProxy : IAsyncDisposable
             while (true)
             {
                 var request = await WireMessage.ReadAsync(requests, isFirst: false, token).ConfigureAwait(false);
-                request = await ApplyRulesAsync(request, isOwnDatabase, token).ConfigureAwait(false);
+                request = await ApplyRulesAsync(request, isOwnDatabase, isPsql, token).ConfigureAwait(false);
                 await request.WriteAsync(server, token).ConfigureAwait(false);
             }
         }
     }
 
-    private async Task<WireMessage> ApplyRulesAsync(WireMessage request, bool isOwnDatabase, CancellationToken cancellationToken)
+    private async Task<WireMessage> ApplyRulesAsync(
+        WireMessage request, bool isOwnDatabase, bool isPsql, CancellationToken cancellationToken)
     {
         if (request.Type is not ('Q' or 'P'))
         {
@@ -204,7 +192,7 @@ internal sealed class MigrationProxy : IAsyncDisposable
         var replacement = isOwnDatabase
             ? null
             : await TemplateRecreation.TryRunAsync(sql, _access, cancellationToken).ConfigureAwait(false);
-        replacement ??= _rules.Apply(sql, isOwnDatabase);
+        replacement ??= _rules.Apply(sql, isOwnDatabase, isPsql && request.Type == 'Q');
         return replacement == sql ? request : WireMessage.FromText(request.Type, body[..start] + replacement + body[end..]);
     }
 }

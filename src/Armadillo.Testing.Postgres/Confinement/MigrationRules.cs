@@ -11,10 +11,11 @@ internal sealed partial class MigrationRules(string run)
 {
     private readonly RoutineEffects _routines = new();
 
-    /// <summary>Returns what the server gets in place of a text. It has as many statements, so that the client's protocol holds.</summary>
+    /// <summary>Returns what the server gets in place of a text. Unless it is from psql, it has as many statements.</summary>
     /// <param name="sql">What the client has sent.</param>
     /// <param name="isOwnDatabase">Whether the session is in the migration's database. Elsewhere, it is read-only and must stay so.</param>
-    public string Apply(string sql, bool isOwnDatabase)
+    /// <param name="isPsql">Whether the client is psql, which discards results unless a script asks for them.</param>
+    public string Apply(string sql, bool isOwnDatabase, bool isPsql)
     {
         var parts = new List<string>();
         foreach (var statement in SqlStatement.Split(sql))
@@ -22,7 +23,7 @@ internal sealed partial class MigrationRules(string run)
             var mayRun = isOwnDatabase || (Reading().IsMatch(statement.Code) && !ReadOnlyChange().IsMatch(statement.Text));
             parts.Add((mayRun ? Classify(statement) : Treatment.Refuse) switch
             {
-                Treatment.Check => GuardStatements.BuildCheck(statement.Text, run, RoleWord().IsMatch(statement.Text)),
+                Treatment.Check => Check(statement, isPsql),
                 Treatment.Refuse => GuardStatements.BuildRefusal(statement.Code),
                 _ => statement.Text,
             });
@@ -50,13 +51,32 @@ internal sealed partial class MigrationRules(string run)
         }
 
         var treatment = Executing().IsMatch(code) ? _routines.ClassifyCalls(code) : Treatment.Pass;
-        if (treatment == Treatment.Pass && SharedObjects.IsChangedByStatement(code))
+        return treatment == Treatment.Pass && SharedObjects.IsChangedByStatement(code) ? Treatment.Check : treatment;
+    }
+
+    /// <summary>Returns the statement inside its check, or a failure if the check would change what the statement does.</summary>
+    private string Check(SqlStatement statement, bool isPsql)
+    {
+        var code = statement.Code;
+        if (Parameter().IsMatch(code))
         {
-            treatment = Treatment.Check;
+            return GuardStatements.BuildLimit(code, "pass parameters on", "Write the values into the statement");
         }
 
-        // The check cannot pass parameters on.
-        return treatment == Treatment.Check && Parameter().IsMatch(code) ? Treatment.Refuse : treatment;
+        if (_routines.EndsTransactions(statement))
+        {
+            return GuardStatements.BuildLimit(code, "commit or roll back", "Make such changes in a statement of their own");
+        }
+
+        var check = GuardStatements.BuildCheck(statement.Text, run, RoleWord().IsMatch(statement.Text));
+        var hasResult = Executing().IsMatch(code) && !code.StartsWith("CREATE", StringComparison.OrdinalIgnoreCase);
+        if (!hasResult || _routines.IsCallWithoutResult(code))
+        {
+            return check;
+        }
+
+        var failure = GuardStatements.BuildLimit(code, "return a result", "Run it in a DO block, with PERFORM in place of SELECT");
+        return isPsql ? $"{check};{GuardStatements.BuildUnusableResult(failure)}" : failure;
     }
 
     /// <summary>What tools send to find out whether their database exists, and what pools send when they take a connection back.</summary>

@@ -6,8 +6,7 @@ namespace Armadillo.Testing.Postgres.Confinement;
 internal static partial class SharedObjects
 {
     /// <summary>Whether the code of one statement may change them.</summary>
-    public static bool IsChangedByStatement(string code) =>
-        Change().Match(code) is { Success: true } change && (change.Index == 0 || NamesItsTargetLater().IsMatch(code));
+    public static bool IsChangedByStatement(string code) => Change().Match(code) is { Success: true, Index: 0 };
 
     /// <summary>Whether the code of a block or a routine may change them.</summary>
     public static bool IsChangedByBody(string code) => Change().IsMatch(code);
@@ -17,13 +16,11 @@ internal static partial class SharedObjects
         """
         \b( (CREATE|ALTER|DROP) \s+ (ROLE|USER|GROUP|DATABASE|TABLESPACE)\b
           | (DROP|REASSIGN) \s+ OWNED\b
-          | ON \s+ (ROLE|DATABASE|TABLESPACE|PARAMETER)\b
+          | (COMMENT | SECURITY\s+LABEL (\s+FOR\s+\S+)?) \s+ ON \s+ (ROLE|DATABASE|TABLESPACE)\b (?!\s*[.=])
+          | (GRANT|REVOKE)\b [^;]*? \bON \s+ (DATABASE|TABLESPACE|PARAMETER)\b
           | (GRANT|REVOKE)\b ((?!\sON\s)[^;])*? \b(TO|FROM)\b
           | (UPDATE|DELETE\s+FROM|INSERT\s+INTO) \s+ (ONLY\s+)? "?pg_ )
         """,
         SqlStatement.Options | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Change();
-
-    [GeneratedRegex(@"^(GRANT|REVOKE|COMMENT|SECURITY)\b", SqlStatement.Options)]
-    private static partial Regex NamesItsTargetLater();
 }

@@ -31,6 +31,11 @@ internal static partial class TemplateDatabase
             $"CREATE ROLE {user} LOGIN SUPERUSER CREATEDB PASSWORD '{access.TestPassword}'",
             $"CREATE DATABASE {access.Names.Template} OWNER {user}").ConfigureAwait(false);
         await MigrateAsync(plan, access, server, cancellationToken).ConfigureAwait(false);
+        if (plan.Migrations.Count > 0)
+        {
+            await NamedDatabases.ThrowIfTablesAreElsewhereAsync(access, cancellationToken).ConfigureAwait(false);
+        }
+
         await CompleteAsync(access, grantedRoles: "rolname !~ '^pg_'", "file_copy", cancellationToken).ConfigureAwait(false);
         if (!data.CanStore)
         {
@@ -135,11 +140,12 @@ internal static partial class TemplateDatabase
         }
         catch (PostgresException e)
         {
-            throw new MigrationException($"Migration '{migration}' failed: {e.MessageText} (SQLSTATE {e.SqlState})", e);
+            var hint = NamedDatabases.FindHint(e.MessageText);
+            throw new MigrationException($"Migration '{migration}' failed: {e.MessageText} (SQLSTATE {e.SqlState}){hint}", e);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            throw new MigrationException($"Migration '{migration}' failed: {e.Message}", e);
+            throw new MigrationException($"Migration '{migration}' failed: {e.Message}{NamedDatabases.FindHint(e.Message)}", e);
         }
     }
 
@@ -169,7 +175,7 @@ internal static partial class TemplateDatabase
             var errorLineIndex = Array.FindIndex(lines, line => line.Contains("ERROR: ", StringComparison.Ordinal) || line.Contains("FATAL: ", StringComparison.Ordinal));
             var cause = string.Join('\n', lines.Skip(Math.Max(0, errorLineIndex))).Replace(isTemporary ? $"psql:{file}:" : "\0", "line ", StringComparison.Ordinal).Replace("psql:", "", StringComparison.Ordinal);
             var hint = OwnerError().IsMatch(cause) ? " If this file is a dump, write it with: pg_dump --no-owner --no-privileges --no-comments" : "";
-            throw new MigrationException($"Migration '{migration}' failed: {cause}{hint}");
+            throw new MigrationException($"Migration '{migration}' failed: {cause}{hint}{NamedDatabases.FindHint(cause)}");
         }
     }
 

@@ -139,7 +139,8 @@ public sealed record PostgresSpec : ITopologySpec
 
     /// <summary>
     /// Whether the reset empties new tables and keeps them, with their indexes and functions, for an application that creates its schema at
-    /// first use. Default: false; a change of the schema takes the slow path, which removes them.
+    /// first use. A trigger, rule, policy or index that a test adds to an earlier table is never kept. Default: false; a change of the
+    /// schema takes the slow path, which removes them.
     /// </summary>
     public bool KeepNewObjects { get; init => field = _assigned.Add(value); }
 

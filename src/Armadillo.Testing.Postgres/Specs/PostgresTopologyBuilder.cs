@@ -122,7 +122,14 @@ internal static partial class PostgresTopologyBuilder
                 ? null
                 : $"ALTER DATABASE {names.GetCopy(1)} RENAME TO {PostgresAccess.Quote(names.MainDatabase)}",
         ];
-        await access.AdministerAsync(cancellationToken, [.. statements.OfType<string>()]).ConfigureAwait(false);
+        try
+        {
+            await access.AdministerAsync(cancellationToken, [.. statements.OfType<string>()]).ConfigureAwait(false);
+        }
+        catch (Npgsql.PostgresException e) when (e.SqlState == Npgsql.PostgresErrorCodes.DuplicateDatabase)
+        {
+            throw new MigrationException($"A migration has created the database {names.MainDatabase}. {NamedDatabases.Remedy}", e);
+        }
     }
 
     private static PostgresAccess GetAccess(PostgresSpec spec, InstanceAllocation server) =>

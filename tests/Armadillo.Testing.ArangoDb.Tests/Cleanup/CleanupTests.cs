@@ -208,7 +208,12 @@ public sealed class CleanupTests : IAsyncLifetime
 
         public Task EndAsync() => ((ITopologyFixture)this).StopAsync();
 
-        protected override ClusterSpec Configure(ClusterSpec spec) => Lab.Cluster with { Agents = 1, Coordinators = 2 };
+        protected override ClusterSpec Configure(ClusterSpec spec) => Lab.Cluster with
+        {
+            Agents = 1,
+            Coordinators = 2,
+            Options = Lab.TestedArangod.IsEmulator ? StartupOptions.None.With("emulator.failure-tests", "false") : StartupOptions.None,
+        };
 
         protected override void ConfigureServices(IServiceCollection services) => services.Configure<ArmadilloOptions>(o => o.RootDirectory = root);
     }

@@ -128,6 +128,81 @@ public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixtur
     }
 
     [Fact]
+    public async Task Ordinary_SQL_with_the_names_of_shared_objects_has_its_result()
+    {
+        var script = Migration.FromSql("""
+            CREATE TABLE role AS SELECT 1 AS id, 'admin' AS name; CREATE TABLE comment AS SELECT 1 AS id;
+            CREATE TABLE parameter AS SELECT 1 AS id; CREATE TABLE database AS SELECT 1 AS id; CREATE TABLE result (v text);
+            CREATE FUNCTION role_of(int) RETURNS text LANGUAGE sql AS $$
+                SELECT role.name FROM role JOIN comment ON role.id = comment.id JOIN parameter ON parameter.id = role.id
+                    JOIN database ON database.id = $1 $$;
+            CREATE PROCEDURE backfill() LANGUAGE plpgsql AS $$ BEGIN INSERT INTO result VALUES ('filled'); COMMIT; END $$;
+            DO $$ BEGIN EXECUTE 'ALTER TABLE role ADD x int'; CALL backfill(); END $$;
+            SELECT role_of(1) \gset
+            INSERT INTO result VALUES (:'role_of');
+            """);
+        var code = Migration.FromCode("code", async (database, token) =>
+        {
+            await using var command = database.DataSource.CreateCommand("SELECT role_of($1)");
+            command.Parameters.AddWithValue(1);
+            Assert.Equal("admin", await command.ExecuteScalarAsync(token));
+        });
+
+        await using var fixture = CreateFixture(script, code);
+        await fixture.StartAsync();
+
+        Assert.Equal("filled admin", await QueryAsync(fixture.ConnectionString, "SELECT string_agg(v, ' ') FROM result"));
+    }
+
+    [Fact]
+    public async Task A_statement_that_would_behave_differently_inside_the_check_fails_with_the_cause()
+    {
+        var routines = Migration.FromSql("""
+            CREATE FUNCTION add_role(name text) RETURNS text LANGUAGE plpgsql AS
+                $$ BEGIN EXECUTE format('CREATE ROLE %I', name); RETURN 'SELECT 1'; END $$;
+            CREATE FUNCTION add_quietly(name text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN PERFORM add_role(name); END $$;
+            CREATE PROCEDURE add_and_commit() LANGUAGE plpgsql AS $$ BEGIN CREATE ROLE committed; COMMIT; END $$;
+            SELECT add_role('result_is_not_used');
+            """);
+        (Migration Migration, string Cause)[] cases =
+        [
+            (Migration.FromSql("SELECT add_role('a') \\gexec"), "cannot return a result: SELECT add_role"),
+            (Migration.FromSql("SELECT add_role('a') \\gset"), "an existing server returns no result of what changes roles"),
+            (Migration.FromSql("CALL add_and_commit()"), "cannot commit or roll back: CALL add_and_commit"),
+            (Run("SELECT add_quietly(lower('A')); SELECT add_role('b')"), "cannot return a result: SELECT add_role"),
+        ];
+        foreach (var (migration, cause) in cases)
+        {
+            await using var fixture = CreateFixture(routines, migration);
+
+            var failure = await Assert.ThrowsAnyAsync<Exception>(() => fixture.StartAsync());
+
+            Assert.Contains(cause, failure.Message, StringComparison.Ordinal);
+        }
+
+        static Migration Run(string sql) => SqlMigration.FromCode("code", (connection, _) => QueryAsync(connection, sql));
+    }
+
+    [Theory]
+    [InlineData("ALTER DATABASE store SET work_mem = 99", true)]
+    [InlineData("\\c store", true)]
+    [InlineData("GRANT CONNECT ON DATABASE store TO PUBLIC", false)]
+    [InlineData("CREATE DATABASE chinook;\n\\c chinook\nCREATE TABLE albums ()", false)]
+    [InlineData("CREATE TABLE albums (); CREATE DATABASE store", false)]
+    public async Task A_migration_that_names_its_database_fails_with_the_remedy(string script, bool isExisting)
+    {
+        var spec = new PostgresSpec { Database = "store", Migrations = [Migration.FromSql(script)] };
+        await using var fixture = new PostgresFixture
+        {
+            InitialSpec = isExisting ? spec with { ExistingServer = foreign.ConnectionString } : spec,
+        };
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => fixture.StartAsync());
+
+        Assert.Contains("In place of its name, write :\"DBNAME\"", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_migration_may_drop_and_create_its_own_database()
     {
         await using var fixture = CreateFixture(Migration.FromCode("EF Core", async (database, token) =>

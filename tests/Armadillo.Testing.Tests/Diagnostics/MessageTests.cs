@@ -39,6 +39,7 @@ public sealed class MessageTests : IAsyncLifetime
                 late  Starting   -                pid <n>
               last log lines of late:
                 | still thinking
+              limit: the StartTimeout of late, times TimeoutMultiplier
               hint: on a slow machine or with a sanitizer build, raise the option TimeoutMultiplier; otherwise read the logs in the directory below.
               command line: /bin/sh -c 'echo still thinking; exec sleep 1000'
               artifacts: <dir>
@@ -123,6 +124,7 @@ public sealed class MessageTests : IAsyncLifetime
                 web  Suspended  127.0.0.1:<port>  pid <n>
               last log lines of web:
                 | listening on <port>
+              limit: the timeout of this wait, times TimeoutMultiplier
               hint: web is suspended; it answers again after ResumeAsync.
               artifacts: <dir>
             """,

@@ -12,7 +12,6 @@ public abstract class ScenarioServer : SingleServerFixture
     protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with
     {
         Arangod = Arangod.Emulator(),
-        Options = StartupOptions.None.With("emulator.failure-tests", "true"),
     };
 
     protected override void ConfigureServices(IServiceCollection services)

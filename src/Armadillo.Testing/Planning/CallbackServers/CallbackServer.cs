@@ -95,7 +95,8 @@ internal sealed class CallbackServer : IServerLease
     {
         try
         {
-            var started = await Callback.RunAsync("its callback", token => CallStartAsync(_start, token), deadline, cancellationToken)
+            var started = await Callback.RunAsync(
+                "its callback", token => CallStartAsync(_start, token), deadline, cancellationToken, nameof(InstanceSpec.StartTimeout))
                 .ConfigureAwait(false);
             _process = new CallbackProcess(Name, started);
             await upstream.MoveAsync(started.Endpoint, started.Values, cancellationToken).ConfigureAwait(false);

@@ -40,7 +40,8 @@ internal sealed class SpecCallbacks(string topology, Deadline deadline, Cancella
     {
         try
         {
-            return await Callback.RunAsync(name, code, deadline, cancellationToken).ConfigureAwait(false);
+            return await Callback.RunAsync(name, code, deadline, cancellationToken, nameof(TopologySpec.StartTimeout))
+                .ConfigureAwait(false);
         }
         catch (Exception e) when (e is not (SpecException or TestSkippedException) && !cancellationToken.IsCancellationRequested)
         {

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Armadillo.Testing.Callbacks;
 
 /// <summary>
@@ -10,9 +12,12 @@ internal static class Callback
     /// <param name="code">The code; its token is cancelled when the deadline passes.</param>
     /// <param name="deadline">When it must have returned.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
+    /// <param name="setting">What sets the deadline; null when no setting does.</param>
     /// <exception cref="TimeoutException">It did not return in time.</exception>
-    public static async Task<T> RunAsync<T>(string name, Func<CancellationToken, Task<T>> code, Deadline deadline, CancellationToken cancellationToken)
+    public static async Task<T> RunAsync<T>(
+        string name, Func<CancellationToken, Task<T>> code, Deadline deadline, CancellationToken cancellationToken, string? setting = null)
     {
+        var seconds = deadline.Remaining.TotalSeconds;
         using var timeoutSource = deadline.CreateTokenSource(cancellationToken);
         var token = timeoutSource.Token;
         try
@@ -21,15 +26,18 @@ internal static class Callback
         }
         catch (OperationCanceledException e) when (token.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"{name} did not return in time.", e);
+            var source = setting is null ? "" : $" ({setting})";
+            throw new TimeoutException(
+                string.Create(CultureInfo.InvariantCulture, $"{name} did not return within {seconds:0.#} s{source}."), e);
         }
     }
 
-    /// <inheritdoc cref="RunAsync{T}(string, Func{CancellationToken, Task{T}}, Deadline, CancellationToken)"/>
-    public static Task RunAsync(string name, Func<CancellationToken, Task> code, Deadline deadline, CancellationToken cancellationToken) =>
-        RunAsync(name, WithResult(code), deadline, cancellationToken);
+    /// <inheritdoc cref="RunAsync{T}(string, Func{CancellationToken, Task{T}}, Deadline, CancellationToken, string)"/>
+    public static Task RunAsync(
+        string name, Func<CancellationToken, Task> code, Deadline deadline, CancellationToken cancellationToken, string? setting = null) =>
+        RunAsync(name, WithResult(code), deadline, cancellationToken, setting);
 
-    /// <inheritdoc cref="RunAsync{T}(string, Func{CancellationToken, Task{T}}, Deadline, CancellationToken)"/>
+    /// <inheritdoc cref="RunAsync{T}(string, Func{CancellationToken, Task{T}}, Deadline, CancellationToken, string)"/>
     public static Task<T> RunAsync<T>(string name, Func<T> code, Deadline deadline, CancellationToken cancellationToken) =>
         RunAsync(name, _ => Task.FromResult(code()), deadline, cancellationToken);
 

@@ -7,6 +7,9 @@ namespace Armadillo.Testing.Time;
 /// <param name="isDebugging">Whether a person may hold up the servers, so that the timeout of a test means nothing.</param>
 internal sealed class Deadlines(TimeProvider time, double multiplier, Deadline run, bool isDebugging)
 {
+    /// <summary>What messages name for a timeout that has no setting of its own.</summary>
+    public const string Setting = "scaled by TimeoutMultiplier";
+
     public TimeProvider Time => time;
 
     public double Multiplier => multiplier;

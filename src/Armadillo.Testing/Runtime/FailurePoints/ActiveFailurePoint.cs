@@ -46,7 +46,7 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
         {
             var counts = string.Create(CultureInfo.InvariantCulture, $"{KnownHits} of {count} times");
-            throw new TimeoutException($"The {this} was hit {counts}. {ExplainMiss()}".TrimEnd(), e);
+            throw new TimeoutException($"The {this} was hit {counts} within the timeout of WaitForHitAsync. {ExplainMiss()}".TrimEnd(), e);
         }
     }
 

@@ -116,7 +116,8 @@ internal sealed class InstanceExit(InstanceParts parts)
         }
 
         var outcome = new ConditionOutcome(observation, TimeSpan.Zero, checkDuration);
-        var problem = await parts.Host.Waits.ExplainTimeoutAsync(parts.Instance, "health", outcome).ConfigureAwait(false);
+        var problem = await parts.Host.Waits.ExplainTimeoutAsync(parts.Instance, "health", "HealthSpec.Timeout", outcome)
+            .ConfigureAwait(false);
         await RestartAsync(run, problem, report: null).ConfigureAwait(false);
     }
 

@@ -47,7 +47,7 @@ internal interface IWaits
     ConditionWait Create(Condition condition, Instance? target);
 
     /// <summary>The exception for a wait of an instance that ended without success, which probably hangs.</summary>
-    Task<WaitTimeoutException> ExplainTimeoutAsync(Instance instance, string purpose, ConditionOutcome outcome);
+    Task<WaitTimeoutException> ExplainTimeoutAsync(Instance instance, string purpose, string setting, ConditionOutcome outcome);
 }
 
 /// <summary>Decides what the exit of a process means for the topology.</summary>

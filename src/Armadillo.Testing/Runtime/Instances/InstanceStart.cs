@@ -123,7 +123,7 @@ internal sealed class InstanceStart(InstanceParts parts)
         if (!outcome.LastObservation.IsMet)
         {
             parts.Alert(AlertKind.StartTimeout, $"{parts.Name} was not ready in time: {outcome.LastObservation.Summary}");
-            throw await parts.Host.Waits.ExplainTimeoutAsync(parts.Instance, "start", outcome).ConfigureAwait(false);
+            throw await parts.Host.Waits.ExplainTimeoutAsync(parts.Instance, "start", "StartTimeout", outcome).ConfigureAwait(false);
         }
 
         parts.Host.Events.Append(new ConditionMet(outcome.LastObservation.Condition, outcome.LastObservation.Summary, outcome.Duration) { Instance = parts.Name });
@@ -149,7 +149,7 @@ internal sealed class InstanceStart(InstanceParts parts)
         {
             var observation = new Observation("the program ends with exit code 0", false, "it still runs");
             var outcome = new ConditionOutcome(observation, TimeSpan.Zero, parts.Host.Time.GetElapsedTime(startTimestamp));
-            throw await parts.Host.Waits.ExplainTimeoutAsync(parts.Instance, "start", outcome).ConfigureAwait(false);
+            throw await parts.Host.Waits.ExplainTimeoutAsync(parts.Instance, "start", "StartTimeout", outcome).ConfigureAwait(false);
         }
 
         if (run.Crash is { } crash)

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Instances;
 
@@ -112,7 +113,8 @@ internal sealed class InstanceStop(InstanceParts parts)
         try
         {
             var deadline = parts.Host.Deadlines.After(_preparationTimeout);
-            await Callback.RunAsync("a command before the stop", run.Process.PrepareStopAsync, deadline, cancellationToken).ConfigureAwait(false);
+            await Callback.RunAsync(
+                "a command before the stop", run.Process.PrepareStopAsync, deadline, cancellationToken, Deadlines.Setting).ConfigureAwait(false);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
@@ -128,7 +130,8 @@ internal sealed class InstanceStop(InstanceParts parts)
             using var requestCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             var half = grace.Remaining / 2;
             var deadline = Deadline.After(parts.Host.Use.HasTestTimedOut && HangTimeout < half ? HangTimeout : half, parts.Host.Time);
-            var requestTask = Callback.RunAsync("it", token => request(parts.Instance, token), deadline, requestCancellation.Token);
+            var requestTask = Callback.RunAsync(
+                "it", token => request(parts.Instance, token), deadline, requestCancellation.Token, "half of StopSpec.GracePeriod");
             if (await Task.WhenAny(requestTask, run.Process.Exited).ConfigureAwait(false) != requestTask)
             {
                 await requestCancellation.CancelAsync().ConfigureAwait(false);
@@ -188,7 +191,7 @@ internal sealed class InstanceStop(InstanceParts parts)
         }
 
         parts.Alert(AlertKind.StopTimeout, $"{parts.Name} did not stop in time");
-        parts.Note($"still there after {gracePeriod.TotalSeconds:0.#} s of grace, killing it");
+        parts.Note($"still there after {gracePeriod.TotalSeconds:0.#} s of grace (StopSpec.GracePeriod), killing it");
         return false;
     }
 
@@ -229,7 +232,9 @@ internal sealed class InstanceStop(InstanceParts parts)
         try
         {
             var deadline = parts.Host.Deadlines.After(_diagnosisTimeout);
-            await Callback.RunAsync("it", token => diagnose(parts.Instance, run.Process.Identity.Pid, token), deadline, cancellationToken).ConfigureAwait(false);
+            await Callback.RunAsync(
+                "it", token => diagnose(parts.Instance, run.Process.Identity.Pid, token), deadline, cancellationToken, Deadlines.Setting)
+                .ConfigureAwait(false);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {

@@ -44,7 +44,9 @@ public sealed class ExpectedCrash : IDisposable
             }
             catch (OperationCanceledException e) when (!token.IsCancellationRequested)
             {
-                throw new TimeoutException($"{Instance.Name} was expected to crash within {_deadlines.Time.GetElapsedTime(startTimestamp).TotalSeconds:0.#} s and is {Instance.State}.", e);
+                var seconds = _deadlines.Time.GetElapsedTime(startTimestamp).TotalSeconds;
+                throw new TimeoutException(
+                    $"{Instance.Name} was expected to crash within {seconds:0.#} s (the timeout of WaitAsync) and is {Instance.State}.", e);
             }
         },
         cancellationToken);

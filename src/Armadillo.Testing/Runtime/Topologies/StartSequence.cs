@@ -190,7 +190,9 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
     }
 
     private Task WaitAsync(Condition condition, string purpose) =>
-        parts.Crashes.CancelOnCrashAsync(token => parts.Waits.WaitAsync(condition, target: null, purpose, StartTimeout, token), _abort.Token);
+        parts.Crashes.CancelOnCrashAsync(
+            token => parts.Waits.WaitAsync(condition, target: null, purpose, StartTimeout, token, "the topology's StartTimeout"),
+            _abort.Token);
 
     /// <summary>Servers that run already have their data.</summary>
     private IReadOnlyList<SeedStep> GetSeeds(IReadOnlyList<SeedStep> seeds) => parts.Plan.IsContinued ? [] : seeds;
@@ -229,7 +231,10 @@ internal sealed class StartSequence(TopologyParts parts, CancellationToken cance
                 {
                     var detail = parts.Instances.FirstOrDefault(instance => instance.Name == dependency.Name)?.Parts.Health.Detail;
                     throw new TimeoutException(
-                        $"{dependent} was not started in time, because {dependency} did not become {dependency.Condition.ToString().ToLowerInvariant()}{(detail is null ? "" : $": {detail}")}.", e);
+                        $"{dependent} was not started in time, because {dependency} did not become "
+                            + $"{dependency.Condition.ToString().ToLowerInvariant()}{(detail is null ? "" : $": {detail}")}. "
+                            + "The limit is the topology's StartTimeout.",
+                        e);
                 }
             }
         }

@@ -2,6 +2,7 @@ using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Sanitizers;
 using Armadillo.Testing.Specs;
+using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Topologies;
 
@@ -96,7 +97,8 @@ internal sealed class StopSequence(TopologyParts parts)
         {
             IReadOnlyList<IInstanceInfo> running = [.. parts.Instances.Where(instance => instance.State == InstanceState.Running)];
             await Callback.RunAsync(
-                nameof(TopologySpec.CollectDiagnostics), token => collect(parts.Workspace.Directory, running, token), parts.Deadlines.After(_collectTimeout), cancellationToken).ConfigureAwait(false);
+                nameof(TopologySpec.CollectDiagnostics), token => collect(parts.Workspace.Directory, running, token),
+                parts.Deadlines.After(_collectTimeout), cancellationToken, Deadlines.Setting).ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -138,7 +140,10 @@ internal sealed class StopSequence(TopologyParts parts)
             catch (OperationCanceledException e)
             {
                 var seconds = parts.Deadlines.Scale(StopTimeout).TotalSeconds;
-                _problems.Add(new TimeoutException($"{instance.Name} was killed: it still ran when the stop was cancelled, or after the topology's stop timeout of {seconds:0.#} s.", e));
+                _problems.Add(new TimeoutException(
+                    $"{instance.Name} was killed: it still ran when the stop was cancelled, "
+                        + $"or after the topology's stop timeout of {seconds:0.#} s (TopologySpec.StopTimeout).",
+                    e));
             }
             catch (Exception e)
             {

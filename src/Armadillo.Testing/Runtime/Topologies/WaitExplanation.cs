@@ -15,7 +15,8 @@ internal static class WaitExplanation
     private const int MaxLineLength = 300;
 
     public static string Compose(
-        string purpose, ConditionOutcome outcome, Instance? target, IReadOnlyList<Instance> instances, IReadOnlyList<string> linkFaults, InstanceStacks? stacks, string directory)
+        string purpose, string setting, ConditionOutcome outcome, Instance? target, IReadOnlyList<Instance> instances,
+        IReadOnlyList<string> linkFaults, InstanceStacks? stacks, string directory)
     {
         var text = new StringBuilder();
         text.AppendLine(CultureInfo.InvariantCulture, $"{purpose}: timed out after {outcome.Duration.TotalSeconds:0.0} s waiting for: {outcome.LastObservation.Condition}");
@@ -33,6 +34,7 @@ internal static class WaitExplanation
             text.AppendLine(CultureInfo.InvariantCulture, $"  at the timeout, {stacks}; all stacks are in hang.txt beside its logs");
         }
 
+        text.AppendLine(CultureInfo.InvariantCulture, $"  limit: {setting}, times TimeoutMultiplier");
         text.AppendLine(CultureInfo.InvariantCulture, $"  hint: {WaitHints.Find(target, instances, linkFaults, outcome.LastObservation)}");
         if (target?.State == InstanceState.Starting)
         {

@@ -13,14 +13,17 @@ internal sealed class Waits(TopologyParts parts) : IWaits
     /// <param name="purpose">What the wait is for, for its exception.</param>
     /// <param name="timeout">Multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <param name="setting">Where the timeout comes from, for the exception.</param>
     /// <exception cref="WaitTimeoutException">The condition was not met in time.</exception>
-    public async Task WaitAsync(Condition condition, Instance? target, string purpose, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task WaitAsync(
+        Condition condition, Instance? target, string purpose, TimeSpan timeout, CancellationToken cancellationToken,
+        string setting = "the timeout of this wait")
     {
         using var wait = Create(condition, target);
         var outcome = await wait.RunAsync(parts.Deadlines.Within(timeout), cancellationToken).ConfigureAwait(false);
         if (!outcome.LastObservation.IsMet)
         {
-            throw CreateException(purpose, target, outcome, stacks: null);
+            throw CreateException(purpose, setting, target, outcome, stacks: null);
         }
 
         parts.Events.Append(
@@ -45,10 +48,14 @@ internal sealed class Waits(TopologyParts parts) : IWaits
         LongestPause = parts.Services.LifecycleOptions.ReadinessInterval ?? PollSchedule.LongestPause,
     };
 
-    public async Task<WaitTimeoutException> ExplainTimeoutAsync(Instance instance, string purpose, ConditionOutcome outcome) =>
-        CreateException($"{purpose} of {instance.Name}", instance, outcome, await parts.Hangs.ReadStacksAsync(instance).ConfigureAwait(false));
+    public async Task<WaitTimeoutException> ExplainTimeoutAsync(Instance instance, string purpose, string setting, ConditionOutcome outcome)
+    {
+        var stacks = await parts.Hangs.ReadStacksAsync(instance).ConfigureAwait(false);
+        return CreateException($"{purpose} of {instance.Name}", $"the {setting} of {instance.Name}", instance, outcome, stacks);
+    }
 
-    private WaitTimeoutException CreateException(string purpose, Instance? target, ConditionOutcome outcome, InstanceStacks? stacks)
+    private WaitTimeoutException CreateException(
+        string purpose, string setting, Instance? target, ConditionOutcome outcome, InstanceStacks? stacks)
     {
         if (parts.State == TopologyState.Running && parts.Events.CurrentTest is null && !parts.Use.IsShared)
         {
@@ -59,7 +66,8 @@ internal sealed class Waits(TopologyParts parts) : IWaits
         // Before log lines are shortened, which could leave half of a secret that was written after the start.
         parts.Secrets.AddFiles();
         var linkFaults = parts.DescribeLinkFaults();
-        var message = WaitExplanation.Compose(purpose, outcome, target, parts.Instances, linkFaults, stacks, parts.Workspace.Directory);
+        var message = WaitExplanation.Compose(
+            purpose, setting, outcome, target, parts.Instances, linkFaults, stacks, parts.Workspace.Directory);
         return new WaitTimeoutException(parts.Secrets.Apply(message), outcome.LastObservation);
     }
 }

@@ -8,7 +8,7 @@ namespace Armadillo.Testing.TestLifetime;
 /// <remarks>It is created when the test has entered the test bed, which may have replaced the topology for it.</remarks>
 internal sealed class TopologyLease
 {
-    private Deadline? _cleanupDeadline;
+    private CleanupClock? _cleanupClock;
     private CrashReport? _crashDuringCleanup;
     private bool _hasCleanupFailed;
 
@@ -47,7 +47,7 @@ internal sealed class TopologyLease
     /// <summary>The crash that fails the test; null when there is none.</summary>
     public CrashReport? Crash => Topology.CrashReports.FirstUnaccepted ?? _crashDuringCleanup;
 
-    /// <summary>The time for all parts of the cleanup together.</summary>
+    /// <summary>The time for all parts of the cleanup together, without the starts of servers.</summary>
     public TimeSpan CleanupTimeout =>
         Topology.Parts.Deadlines.Scale(TestBed.Options.CleanupTimeout * Topology.Parts.SlowestInstanceMultiplier);
 
@@ -67,7 +67,7 @@ internal sealed class TopologyLease
         Topology.Parts.Use.ThrowIfShared("A reset");
         var end = new TestEnd(TestOutcome.Passed, failure: null);
         await TestSteps.RestoreAsync(this, end).ConfigureAwait(false);
-        _cleanupDeadline = null;
+        _cleanupClock = null;
         if (Crash is { } crash)
         {
             throw new InstanceCrashedException(crash);
@@ -80,27 +80,21 @@ internal sealed class TopologyLease
     /// Runs a part of the cleanup. After a crash, or when an earlier part has failed, the remaining parts are omitted, and the next test
     /// gets a fresh topology or none.
     /// </summary>
-    public async Task CleanUpAsync(TestEnd end, Func<CancellationToken, Task> cleanUpAsync)
+    public async Task CleanUpAsync(TestEnd end, string activity, Func<CancellationToken, Task> cleanUpAsync)
     {
         if (_hasCleanupFailed || Crash is not null)
         {
             return;
         }
 
-        var timeout = CleanupTimeout;
-        _cleanupDeadline ??= Deadline.After(timeout, Topology.Parts.Services.Time);
-        using var timeoutSource = _cleanupDeadline.Value.CreateTokenSource(CancellationToken.None);
+        _cleanupClock ??= new CleanupClock(Topology, CleanupTimeout);
         try
         {
-            await cleanUpAsync(timeoutSource.Token).ConfigureAwait(false);
+            await _cleanupClock.RunAsync(activity, cleanUpAsync).ConfigureAwait(false);
         }
         catch (InstanceCrashedException e)
         {
             _crashDuringCleanup = e.Report;
-        }
-        catch (OperationCanceledException e) when (timeoutSource.IsCancellationRequested)
-        {
-            OnCleanupFailed(end, new TimeoutException($"it took longer than {timeout.TotalSeconds:0.#} s.", e));
         }
         catch (Exception e)
         {

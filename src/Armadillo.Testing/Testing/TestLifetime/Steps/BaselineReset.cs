@@ -38,7 +38,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
     {
         if (_baseline is { } baseline && !lease.TestBed.NeedsReplacement)
         {
-            await lease.CleanUpAsync(end, token => ResetAsync(baseline, end, token)).ConfigureAwait(false);
+            await lease.CleanUpAsync(end, "the reset", token => ResetAsync(baseline, end, token)).ConfigureAwait(false);
         }
     }
 

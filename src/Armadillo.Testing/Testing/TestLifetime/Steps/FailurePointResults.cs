@@ -28,7 +28,8 @@ internal sealed class FailurePointResults(TopologyLease lease) : RestoringStep
                 continue;
             }
 
-            await lease.CleanUpAsync(end, token => ClearAsync(instance, points, token)).ConfigureAwait(false);
+            await lease.CleanUpAsync(end, $"clearing the failure points of {instance.Name}", token => ClearAsync(instance, points, token))
+                .ConfigureAwait(false);
             if (lease.Crash is null)
             {
                 Report(points, end);

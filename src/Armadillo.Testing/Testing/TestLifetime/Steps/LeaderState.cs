@@ -34,7 +34,9 @@ internal sealed class LeaderState(TopologyLease lease) : RestoringStep
     }
 
     public override Task RestoreAsync(TestEnd end) =>
-        _groups.Length == 0 || lease.TestBed.NeedsReplacement ? Task.CompletedTask : lease.CleanUpAsync(end, VerifyAsync);
+        _groups.Length == 0 || lease.TestBed.NeedsReplacement
+            ? Task.CompletedTask
+            : lease.CleanUpAsync(end, "the check of the leaders", VerifyAsync);
 
     /// <summary>Does not wait for a leader: it may be the test that initializes the cluster.</summary>
     private async Task<Group> RememberAsync(IReadOnlyList<Instance> members, CancellationToken cancellationToken)

@@ -18,7 +18,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
         }
     }
 
-    public override Task RestoreAsync(TestEnd end) => lease.CleanUpAsync(end, RemoveOnRequestAsync);
+    public override Task RestoreAsync(TestEnd end) => lease.CleanUpAsync(end, "the removal of leftovers", RemoveOnRequestAsync);
 
     public override async Task EndAsync(TestEnd end)
     {
@@ -27,7 +27,7 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
             return;
         }
 
-        await lease.CleanUpAsync(end, async cancellationToken =>
+        await lease.CleanUpAsync(end, "the search for leftovers", async cancellationToken =>
         {
             if (await FindAsync(cancellationToken).ConfigureAwait(false) is [_, ..] leftovers)
             {

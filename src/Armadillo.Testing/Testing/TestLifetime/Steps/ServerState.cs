@@ -35,7 +35,7 @@ internal sealed class ServerState(TopologyLease lease) : RestoringStep
             return;
         }
 
-        await lease.CleanUpAsync(end, RestoreServersAsync).ConfigureAwait(false);
+        await lease.CleanUpAsync(end, "the recovery of the servers", RestoreServersAsync).ConfigureAwait(false);
         if (_uncleanRemovals.Count > 0 && lease.Crash is null)
         {
             // The end of the fixture reports only the servers that are still there.

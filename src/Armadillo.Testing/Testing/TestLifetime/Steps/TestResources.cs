@@ -28,7 +28,8 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
             return;
         }
 
-        await lease.CleanUpAsync(end, token => ReleaseAsync(arguments, end).WaitAsync(token)).ConfigureAwait(false);
+        await lease.CleanUpAsync(end, "the removal of the test's resources", token => ReleaseAsync(arguments, end).WaitAsync(token))
+            .ConfigureAwait(false);
 
         // The cleanup is omitted after a crash, but services must always be disposed.
         await arguments.DisposeServicesAsync(lease.TestBed, end.Problems).ConfigureAwait(false);

@@ -1,0 +1,30 @@
+using Armadillo.Testing.MariaDb.Connections;
+using Armadillo.Testing.MariaDb.Sql;
+
+namespace Armadillo.Testing.MariaDb.Scripts;
+
+/// <summary>Notices migrations that switch to a database of their own, as many dumps do.</summary>
+internal static class MigrationResult
+{
+    /// <summary>Looks at a server that the library has started, after its migrations.</summary>
+    /// <exception cref="InvalidDataException">They have left the main database empty, and filled another one.</exception>
+    public static async Task ThrowIfTablesAreElsewhereAsync(ServerContext server, CancellationToken cancellationToken)
+    {
+        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        await using var disposesSession = session.ConfigureAwait(false);
+        var own = await session.GetStoredNameAsync(server.Database, cancellationToken).ConfigureAwait(false);
+        var rows = await session.QueryAsync(
+            """
+            SELECT DISTINCT table_schema FROM information_schema.tables
+            WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema') ORDER BY 1
+            """,
+            cancellationToken).ConfigureAwait(false);
+        var filled = rows.Select(row => row[0]).ToList();
+        if (filled.Count > 0 && !filled.Contains(own))
+        {
+            throw new InvalidDataException(
+                $"The migrations have created their tables in the database {filled[0]}, so the tests' database {server.Database} would be "
+                + $"empty. Set Database = \"{filled[0]}\" in the spec, or remove CREATE DATABASE and USE.");
+        }
+    }
+}

@@ -2,8 +2,9 @@
 # Builds everything and runs all tests. Installs the Debian packages that the tests need when run as root, otherwise names them.
 # Reruns each failed test alone, three times; up to three tests that then pass are reported as flaky and do not fail the run.
 # Ends with the names of failed and flaky tests and one line: N passed, N failed, N skipped. With CI set, a skipped test is a failure.
-# Usage: ./test.sh [--strict] [NAME | --changed [COMMIT]]
+# Usage: ./test.sh [--strict] [--quick | NAME | --changed [COMMIT]]
 #   --strict             Does not rerun failed tests.
+#   --quick              Builds and runs only the fast tests of the core, the kits, the sweeps and one adapter.
 #   NAME                 Builds and runs only the test projects with NAME in their name.
 #   --changed [COMMIT]   Builds and runs only those that a change since COMMIT (default: the last commit) can affect.
 set -uo pipefail
@@ -54,6 +55,9 @@ longest="emulator/tests/Armadillo.ArangodEmulator.Tests $(printf 'tests/Armadill
 projects="$longest $(printf '%s\n' tests/*.Tests $(grep -rl --include='*.csproj' Microsoft.NET.Test.Sdk samples | xargs -n 1 dirname | sort) | grep -vxF "$(tr ' ' '\n' <<<"$longest")")"
 case "${1:-}" in
   "") ;;
+  --quick)
+    projects=$(printf 'tests/Armadillo.Testing.%sTests ' Sweeps. "" Postgres. MariaDb. ArangoDb. NUnit. MongoDb. RabbitMq. Redis. Kits.)
+    options+=(--filter "$(sed -n 's/^\([A-Za-z]\)/FullyQualifiedName!~\1/p' tests/slow-tests.txt | paste -sd '&')") ;;
   --changed) projects=$(printf '%s\n' $projects | scripts/affected-tests.sh "${2:-HEAD}") ;;
   *) projects=$(for project in $projects; do case $(basename "$project") in *"$1"*) echo "$project" ;; esac; done) ;;
 esac

@@ -11,8 +11,8 @@ public sealed class PostgresImageTests : ContainerTest
     private const string Image = "armadillo-tests/postgres:15";
 
     /// <summary>
-    /// The parts of the official entry point that matter: it fills an empty directory, and starts the server once without a port. After the
-    /// immediate stop, the next start has much to do before it takes clients.
+    /// The parts of the official entry point that matter: it fills an empty directory, and starts the server once without a port. With
+    /// <c>ROWS</c>, the start after the immediate stop has much to do before it takes clients.
     /// </summary>
     private const string EntryPoint = """
         #!/bin/bash
@@ -23,7 +23,7 @@ public sealed class PostgresImageTests : ContainerTest
           initdb --username=postgres --pwfile=<(echo "$POSTGRES_PASSWORD") -D "$PGDATA" $POSTGRES_INITDB_ARGS
           pg_ctl -D "$PGDATA" -o "$(printf '%q ' "${@:2}" -c listen_addresses='' -p 5432)" -w start
           psql -v ON_ERROR_STOP=1 --username postgres --no-password --no-psqlrc -c 'CREATE TABLE numbers (n int)' \
-            -c 'INSERT INTO numbers SELECT generate_series(1, 2000000)' -c 'DROP TABLE numbers'
+            -c "INSERT INTO numbers SELECT generate_series(1, ${ROWS:-1})" -c 'DROP TABLE numbers'
           pg_ctl -D "$PGDATA" -m immediate -w stop
         fi
         exec "$@"
@@ -69,31 +69,14 @@ public sealed class PostgresImageTests : ContainerTest
     /// <summary>The data directory of a remote container is out of reach, so there the slow path is a fresh topology.</summary>
     [Fact]
     [Needs("container-engine")]
-    public async Task A_server_in_a_container_is_reset_with_any_engine()
-    {
-        await CreateImageAsync();
-        using var remote = EnginePort.Open();
-        (string?, string)[] cases = [(null, "slow reset of db.*$"), ($"tcp://127.0.0.1:{remote.Port}", "fresh topology")];
-        foreach (var (engine, slowPath) in cases)
-        {
-            await using var tests = new TestSeries<InContainer>(() => new InContainer(engine));
-
-            Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync("DELETE FROM t")));
-            Assert.Matches(slowPath, await tests.RunAsync(() => tests.Fixture.RunAsync("DROP TABLE t")));
-            await tests.RunAsync(async () => Assert.Equal(42, await tests.Fixture.RunAsync("SELECT id FROM t")));
-        }
-    }
-
-    [Fact]
-    [Needs("container-engine")]
-    public async Task A_replica_in_a_container_follows_and_is_reset_with_any_engine()
+    public async Task A_server_and_its_replica_in_containers_are_reset_with_any_engine()
     {
         await CreateImageAsync();
         using var remote = EnginePort.Open();
         (string?, string)[] cases = [(null, "slow reset of [^\n]*$"), ($"tcp://127.0.0.1:{remote.Port}", "fresh topology")];
         foreach (var (engine, slowPath) in cases)
         {
-            await using var tests = new TestSeries<InContainer>(() => new InContainer(engine, replicas: 1));
+            await using var tests = new TestSeries<InContainer>(() => new InContainer(engine));
             var system = tests.Fixture;
 
             Assert.Equal("", await tests.RunAsync(async () =>
@@ -139,6 +122,7 @@ public sealed class PostgresImageTests : ContainerTest
             // initdb and two starts take long on a busy machine.
             StartTimeout = TimeSpan.FromMinutes(5),
             CacheDirectory = Path.Combine(Root, "cache"),
+            Adjust = topology => usesCache ? topology with { Instances = [.. topology.Instances.Select(SlowDownRecovery)] } : topology,
             Migrations = [Migration.FromSql("CREATE TABLE t (id integer);\nCOPY t FROM stdin;\n42\n\\."), Migration.FromFile(Path.Combine(scripts, "schema.sql"))],
         };
         for (var start = 0; start < (usesCache ? 2 : 1); start++)
@@ -165,9 +149,13 @@ public sealed class PostgresImageTests : ContainerTest
         }
 
         var failure = await Assert.ThrowsAsync<TopologyStartException>(() =>
-            services.GetRequiredService<IPostgresStarter>().StartAsync(spec with { Migrations = [Migration.FromSql("SELECT 1;\nCREATE TABEL t ()")] }));
+            services.GetRequiredService<IPostgresStarter>().StartAsync(
+                spec with { Adjust = static topology => topology, Migrations = [Migration.FromSql("SELECT 1;\nCREATE TABEL t ()")] }));
         Assert.Contains("Migration 'SQL' failed: line 2: ERROR", failure.Message, StringComparison.Ordinal);
     }
+
+    private static InstanceSpec SlowDownRecovery(InstanceSpec instance) =>
+        instance with { Environment = context => [.. instance.Environment(context), new("ROWS", "2000000")] };
 
     /// <summary>Creates the image once for all tests of the class.</summary>
     private static async Task CreateImageAsync()
@@ -179,10 +167,10 @@ public sealed class PostgresImageTests : ContainerTest
         }
     }
 
-    private sealed class InContainer(string? engine, int replicas = 0) : SystemFixture(new PostgresSpec
+    private sealed class InContainer(string? engine) : SystemFixture(new PostgresSpec
     {
         Name = "db",
-        Replicas = replicas,
+        Replicas = 1,
         Image = Image,
         StartTimeout = TimeSpan.FromMinutes(5),
         CacheMigrations = false,

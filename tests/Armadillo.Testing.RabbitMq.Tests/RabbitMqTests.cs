@@ -9,10 +9,22 @@ public sealed class Queues : TopologyFixture<RabbitMqSpec>
     /// <summary>Applications often expect a user of their own.</summary>
     protected override RabbitMqSpec Configure(RabbitMqSpec spec) =>
         spec with { Settings = ["default_user = shop", "default_pass=top/secret", "default_vhost = orders"] };
+
+    protected override async Task OnStartedAsync(CancellationToken cancellationToken)
+    {
+        await using var connection = await GetServer<RabbitMqServer>().ConnectAsync();
+        await using var channel = await connection.OpenChannelAsync();
+        await channel.DeclareAsync("orders");
+    }
 }
 
+/// <summary>One broker for three classes, because a start takes seconds.</summary>
+[CollectionDefinition(nameof(Queues))]
+public sealed class SharedQueues : ICollectionFixture<Queues>;
+
 /// <summary>Tests that ask only for a virtual host of their own run in parallel.</summary>
-public sealed class RabbitMqTests(TestVirtualHost virtualHost) : IClassFixture<Queues>
+[Collection(nameof(Queues))]
+public sealed class RabbitMqTests(TestVirtualHost virtualHost)
 {
     [Theory]
     [InlineData("one")]
@@ -31,7 +43,8 @@ public sealed class RabbitMqTests(TestVirtualHost virtualHost) : IClassFixture<Q
 }
 
 /// <summary>The user, password and virtual host of the settings are those of the server.</summary>
-public sealed class RabbitMqUserTests(RabbitMqServer server) : IClassFixture<Queues>
+[Collection(nameof(Queues))]
+public sealed class RabbitMqUserTests(RabbitMqServer server)
 {
     [Fact]
     public async Task Its_default_user_and_virtual_host_can_be_set()
@@ -40,12 +53,13 @@ public sealed class RabbitMqUserTests(RabbitMqServer server) : IClassFixture<Que
 
         Assert.Equal(("shop", "top/secret"), (server.Instance.Access["user"], server.Instance.Access["password"]));
         Assert.EndsWith("/orders", server.ConnectionString, StringComparison.Ordinal);
-        Assert.Empty(await server.GetQueueLengthsAsync());
+        Assert.Equal([new("orders", 0)], await server.GetQueueLengthsAsync());
     }
 }
 
 /// <summary>Tests that ask for the server run one after another.</summary>
-public sealed class RabbitMqServerTests(RabbitMqServer server) : IClassFixture<RabbitMqServerTests.FilledQueues>
+[Collection(nameof(Queues))]
+public sealed class RabbitMqServerTests(RabbitMqServer server)
 {
     [Theory]
     [InlineData("orders")]
@@ -70,15 +84,5 @@ public sealed class RabbitMqServerTests(RabbitMqServer server) : IClassFixture<R
         var refusal = await Assert.ThrowsAsync<BrokerUnreachableException>(() => factory.CreateConnectionAsync());
 
         Assert.IsType<AuthenticationFailureException>(refusal.InnerException);
-    }
-
-    public sealed class FilledQueues : TopologyFixture<RabbitMqSpec>
-    {
-        protected override async Task OnStartedAsync(CancellationToken cancellationToken)
-        {
-            await using var connection = await new ConnectionFactory { Uri = new Uri(GetServer<RabbitMqServer>().ConnectionString) }.CreateConnectionAsync(cancellationToken);
-            await using var channel = await connection.CreateChannelAsync(cancellationToken: cancellationToken);
-            await channel.QueueDeclareAsync("orders", durable: true, exclusive: false, autoDelete: false, cancellationToken: cancellationToken);
-        }
     }
 }

@@ -115,6 +115,10 @@ public sealed class RerunTests : IDisposable
     }
 
     [Fact]
+    public async Task A_filter_leaves_tests_out() =>
+        AssertEnd(await RunAsync("--filter", $"FullyQualifiedName={Planted}.Fact"), exitCode: 0, "1 passed, 0 failed, 0 skipped");
+
+    [Fact]
     public async Task Strict_turns_reruns_off()
     {
         Plant("fact", "fail");

@@ -1,4 +1,6 @@
 using Armadillo.Testing.Conformance;
+using Armadillo.Testing.Postgres.Baselines;
+using Armadillo.Testing.Tests.Baselines;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
@@ -59,7 +61,46 @@ public sealed class Catalogue() : SystemFixture(new PostgresSpec
         SELECT lo_from_bytea(4711, 'large');
         """;
 
-    /// <summary>In each statement, <c>#</c> stands for a random number.</summary>
+    /// <summary>Each changes only catalogs of the main database, so they all take the same route, and one reset can undo them.</summary>
+    private static readonly string[] _definitions =
+    [
+        "CREATE ACCESS METHOD a# TYPE TABLE HANDLER heap_tableam_handler",
+        "CREATE AGGREGATE a# (integer) (sfunc = int4pl, stype = integer)",
+        "CREATE CAST (mood AS date) WITH INOUT",
+        """CREATE COLLATION c# FROM "C" """,
+        "CREATE CONVERSION c# FOR 'LATIN1' TO 'UTF8' FROM iso8859_1_to_utf8",
+        "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader",
+        "ALTER DOMAIN positive SET NOT NULL",
+        "CREATE EVENT TRIGGER e# ON ddl_command_end EXECUTE FUNCTION ignore()",
+        "CREATE EXTENSION citext",
+        "CREATE FOREIGN DATA WRAPPER w#",
+        "CREATE FOREIGN TABLE f# (line text) SERVER files OPTIONS (filename '/dev/null')",
+        "CREATE OR REPLACE FUNCTION same(mood, mood) RETURNS boolean LANGUAGE sql AS 'SELECT # > 0'",
+        "CREATE LANGUAGE l# HANDLER plpgsql_call_handler",
+        "CREATE OPERATOR === (leftarg = mood, rightarg = mood, function = same)",
+        "CREATE OPERATOR CLASS o# FOR TYPE integer USING hash AS OPERATOR 1 =, FUNCTION 1 hashint4(integer)",
+        "CREATE OPERATOR FAMILY o# USING btree",
+        "CREATE POLICY p# ON authors USING (id > 1)",
+        "CREATE PROCEDURE p#() LANGUAGE sql AS 'SELECT 1'",
+        "CREATE PUBLICATION p# FOR TABLE authors",
+        "REVOKE SELECT ON authors FROM reader",
+        "GRANT UPDATE (name) ON authors TO reader",
+        "CREATE RULE r# AS ON DELETE TO parent DO INSTEAD NOTHING",
+        "CREATE SCHEMA s#",
+        "ALTER SERVER files VERSION '#'",
+        "CREATE STATISTICS s# ON id, author FROM books",
+        "ALTER TABLE books DISABLE TRIGGER recorded",
+        "CREATE TEXT SEARCH CONFIGURATION t# (COPY = english)",
+        "CREATE TEXT SEARCH DICTIONARY t# (TEMPLATE = simple)",
+        "CREATE TEXT SEARCH PARSER t# (START = prsd_start, GETTOKEN = prsd_nexttoken, END = prsd_end, LEXTYPES = prsd_lextype)",
+        "CREATE TEXT SEARCH TEMPLATE t# (LEXIZE = dsimple_lexize)",
+        "CREATE TRANSFORM FOR mood LANGUAGE sql (FROM SQL WITH FUNCTION prsd_lextype(internal))",
+        "ALTER TYPE mood ADD VALUE 'm#'",
+        "CREATE USER MAPPING FOR reader SERVER files",
+        "CREATE OR REPLACE VIEW names AS SELECT name || '#' AS name FROM authors",
+    ];
+
+    /// <summary>In each statement, <c>#</c> stands for a random number. A longer run gives each definition a reset of its own.</summary>
     public static IReadOnlyList<StateChange<PostgresServer>> Changes { get; } =
     [
         Fast("INSERT INTO authors (name) VALUES ('Woolf #')"),
@@ -90,60 +131,27 @@ public sealed class Catalogue() : SystemFixture(new PostgresSpec
         Slow("INSERT INTO audited VALUES (#)"),
         Slow("DELETE FROM authors; REFRESH MATERIALIZED VIEW totals"),
         Slow("DELETE FROM authors; REFRESH MATERIALIZED VIEW CONCURRENTLY totals"),
-        Slow("CREATE ACCESS METHOD a# TYPE TABLE HANDLER heap_tableam_handler"),
-        Slow("CREATE AGGREGATE a# (integer) (sfunc = int4pl, stype = integer)"),
-        Slow("CREATE CAST (mood AS date) WITH INOUT"),
-        Slow("""CREATE COLLATION c# FROM "C" """),
-        Slow("CREATE CONVERSION c# FOR 'LATIN1' TO 'UTF8' FROM iso8859_1_to_utf8"),
         Slow("CREATE DATABASE d#"),
         Slow("DROP DATABASE test_1 WITH (FORCE)", "postgres"),
         Slow("ALTER DATABASE test_1 SET work_mem = '7MB'"),
-        Slow("ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader"),
-        Slow("ALTER DOMAIN positive SET NOT NULL"),
-        Slow("CREATE EVENT TRIGGER e# ON ddl_command_end EXECUTE FUNCTION ignore()"),
-        Slow("CREATE EXTENSION citext"),
-        Slow("CREATE FOREIGN DATA WRAPPER w#"),
-        Slow("CREATE FOREIGN TABLE f# (line text) SERVER files OPTIONS (filename '/dev/null')"),
-        Slow("CREATE OR REPLACE FUNCTION same(mood, mood) RETURNS boolean LANGUAGE sql AS 'SELECT # > 0'"),
         Slow("CREATE INDEX ON books (author)"),
-        Slow("CREATE LANGUAGE l# HANDLER plpgsql_call_handler"),
         Slow("SELECT lo_put(4711, 0, '#')"),
-        Slow("CREATE OPERATOR === (leftarg = mood, rightarg = mood, function = same)"),
-        Slow("CREATE OPERATOR CLASS o# FOR TYPE integer USING hash AS OPERATOR 1 =, FUNCTION 1 hashint4(integer)"),
-        Slow("CREATE OPERATOR FAMILY o# USING btree"),
-        Slow("CREATE POLICY p# ON authors USING (id > 1)"),
-        Slow("CREATE PROCEDURE p#() LANGUAGE sql AS 'SELECT 1'"),
-        Slow("CREATE PUBLICATION p# FOR TABLE authors"),
         Slow("CREATE ROLE r#"),
         Slow("ALTER ROLE reader PASSWORD 'p#'"),
         Slow("GRANT pg_monitor TO reader"),
-        Slow("REVOKE SELECT ON authors FROM reader"),
-        Slow("GRANT UPDATE (name) ON authors TO reader"),
         Slow("GRANT SET ON PARAMETER log_statement TO reader"),
         Slow("REVOKE EXECUTE ON FUNCTION pg_catalog.pi() FROM PUBLIC"),
-        Slow("CREATE RULE r# AS ON DELETE TO parent DO INSTEAD NOTHING"),
-        Slow("CREATE SCHEMA s#"),
         Slow("ALTER SEQUENCE tickets INCREMENT 2"),
-        Slow("ALTER SERVER files VERSION '#'"),
-        Slow("CREATE STATISTICS s# ON id, author FROM books"),
         Slow("CREATE SUBSCRIPTION s# CONNECTION 'host=127.0.0.1' PUBLICATION p WITH (connect = false)"),
         Slow("ALTER TABLE authors DROP COLUMN name CASCADE"),
-        Slow("ALTER TABLE books DISABLE TRIGGER recorded"),
         Slow("ALTER TABLE events DETACH PARTITION events_new"),
         Slow("COMMENT ON TABLE books IS '#'"),
         Slow("SET allow_in_place_tablespaces = on\n\nCREATE TABLESPACE t# LOCATION ''"),
-        Slow("CREATE TEXT SEARCH CONFIGURATION t# (COPY = english)"),
-        Slow("CREATE TEXT SEARCH DICTIONARY t# (TEMPLATE = simple)"),
-        Slow("CREATE TEXT SEARCH PARSER t# (START = prsd_start, GETTOKEN = prsd_nexttoken, END = prsd_end, LEXTYPES = prsd_lextype)"),
-        Slow("CREATE TEXT SEARCH TEMPLATE t# (LEXIZE = dsimple_lexize)"),
-        Slow("CREATE TRANSFORM FOR mood LANGUAGE sql (FROM SQL WITH FUNCTION prsd_lextype(internal))"),
-        Slow("ALTER TYPE mood ADD VALUE 'm#'"),
-        Slow("CREATE USER MAPPING FOR reader SERVER files"),
-        Slow("CREATE OR REPLACE VIEW names AS SELECT name || '#' AS name FROM authors"),
         Slow("ALTER SYSTEM SET work_mem = '9MB'"),
         Slow("SELECT pg_create_physical_replication_slot('s#')"),
         Slow("BEGIN; INSERT INTO events VALUES ('2025-01-01'); PREPARE TRANSACTION 't#'"),
         Slow("CREATE TABLE t# (n integer)", "template1"),
+        .. ResetRounds.Or(0) > 0 ? _definitions.Select(sql => Slow(sql)) : [new("all definitions", DefineAllAsync)],
     ];
 
     protected override async Task OnStartedAsync(CancellationToken cancellationToken)
@@ -151,6 +159,21 @@ public sealed class Catalogue() : SystemFixture(new PostgresSpec
         var server = GetServer<PostgresServer>();
         await server.Instances.CreateAsync("second", cancellationToken);
         await RunAsync(server, "CREATE TABLE notes (text text); INSERT INTO notes VALUES ('seed')", "postgres", cancellationToken);
+    }
+
+    /// <summary>Checks for each definition that the checksums notice it, on which the choice of the slow path rests.</summary>
+    private static async Task DefineAllAsync(PostgresServer server, Random random, CancellationToken cancellationToken)
+    {
+        var catalogs = await SystemCatalogs.ListAsync(server.SuperuserClient, cancellationToken);
+        await using var connection = await server.Access.OpenForResetAsync("test_1", cancellationToken);
+        var before = await catalogs.HashAsync(connection, static _ => true, cancellationToken);
+        foreach (var sql in _definitions)
+        {
+            await Slow(sql).ApplyAsync(server, random, cancellationToken);
+            var after = await catalogs.HashAsync(connection, static _ => true, cancellationToken);
+            Assert.True(SystemCatalogs.FindChanged(before, after) is not null, $"No checksum has changed with: {sql}");
+            before = after;
+        }
     }
 
     private static StateChange<PostgresServer> Fast(string sql, string database = "test_1") => Slow(sql, database) with { IsFast = true };

@@ -16,14 +16,18 @@ internal sealed class HangingRun : IDisposable
 
     public TestCommand Command { get; }
 
+    /// <summary>False when the run has ended before its test could hang.</summary>
+    public bool HasHung => File.Exists(Path.Combine(Root, "hanging"));
+
+    public bool HasServer => SuiteRun.GetCommandLines(Root).Any(line => line.Contains("database.directory", StringComparison.Ordinal));
+
     public static async Task<HangingRun> StartAsync(TestPlatform platform, string project, IEnumerable<string> arguments)
     {
         var root = Directory.CreateTempSubdirectory("armadillo-hanging-").FullName;
         var run = new HangingRun(root, TestCommand.Start(platform, project, root, [.. platform.OnlyHanging, .. arguments], ("SCENARIO_HANG", "yes")));
         try
         {
-            await WaitUntilAsync(() => File.Exists(Path.Combine(root, "hanging")), WaitTimeout, "the test to hang");
-            Assert.Contains(SuiteRun.GetCommandLines(root), c => c.Contains("database.directory", StringComparison.Ordinal));
+            await WaitUntilAsync(() => run.HasHung || run.Command.HasExited, WaitTimeout, "the test to hang");
             return run;
         }
         catch

@@ -15,6 +15,7 @@ public abstract class InterruptedRunTests(string project, TestPlatform? platform
     public async Task Ctrl_C_during_a_test_leaves_no_process()
     {
         using var hanging = await HangingRun.StartAsync(_platform, project, []);
+        Assert.True(hanging.HasHung && hanging.HasServer);
 
         await hanging.Command.InterruptAsync();
 
@@ -25,11 +26,22 @@ public abstract class InterruptedRunTests(string project, TestPlatform? platform
     [Fact]
     public async Task A_hang_that_the_test_platform_ends_leaves_no_process()
     {
-        using var hanging = await HangingRun.StartAsync(_platform, project, _platform.EndHangs);
+        // The timeout includes the start of the server, so a busy machine needs a longer one.
+        foreach (var timeout in new[] { "10s", "30s", "90s" })
+        {
+            using var hanging = await HangingRun.StartAsync(_platform, project, [.. _platform.EndHangs, timeout]);
+            var hasHungWithServer = hanging.HasHung && hanging.HasServer;
 
-        var (exitCode, _) = await hanging.Command.WaitAsync(RunTimeout);
+            var (exitCode, _) = await hanging.Command.WaitAsync(RunTimeout);
 
-        Assert.NotEqual(0, exitCode);
-        await hanging.WaitUntilGoneAsync(RunTimeout);
+            await hanging.WaitUntilGoneAsync(RunTimeout);
+            if (hasHungWithServer)
+            {
+                Assert.NotEqual(0, exitCode);
+                return;
+            }
+        }
+
+        Assert.Fail("Each run ended before its test could hang.");
     }
 }

@@ -17,6 +17,8 @@ public sealed class TestCommand : IDisposable
         _error = process.StandardError.ReadToEndAsync();
     }
 
+    public bool HasExited => _process.HasExited;
+
     /// <summary>Starts it.</summary>
     /// <param name="platform">What runs the tests.</param>
     /// <param name="project">Name of the project.</param>

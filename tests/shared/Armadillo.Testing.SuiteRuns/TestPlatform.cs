@@ -9,7 +9,7 @@ public sealed record TestPlatform
         Command = ["test"],
         Report = ["--nologo", "--logger", "trx;LogFileName=run.trx"],
         OnlyHanging = ["--filter", "FullyQualifiedName~Hanging"],
-        EndHangs = ["--blame-hang-timeout", "30s", "--blame-hang-dump-type", "none"],
+        EndHangs = ["--blame-hang-dump-type", "none", "--blame-hang-timeout"],
         // What the package's targets set for `dotnet test` of a project.
         Settings = ["--", "RunConfiguration.CaptureStandardOutput=false"],
     };
@@ -20,7 +20,7 @@ public sealed record TestPlatform
         Command = [],
         Report = ["--report-trx", "--report-trx-filename", "run.trx"],
         OnlyHanging = ["--treenode-filter", "/*/*/Hanging/*"],
-        EndHangs = ["--timeout", "60s"],
+        EndHangs = ["--timeout"],
         Settings = [],
     };
 
@@ -33,7 +33,7 @@ public sealed record TestPlatform
     /// <summary>Selects the scenario that hangs.</summary>
     public required IReadOnlyList<string> OnlyHanging { get; init; }
 
-    /// <summary>Ends tests that hang.</summary>
+    /// <summary>Ends tests that hang. The timeout follows.</summary>
     public required IReadOnlyList<string> EndHangs { get; init; }
 
     /// <summary>The last arguments.</summary>

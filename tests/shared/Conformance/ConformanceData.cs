@@ -14,11 +14,24 @@ internal static class ConformanceData
 
     private static string? Folder => Environment.GetEnvironmentVariable(Variable);
 
-    /// <summary>Whether the variable is set, and the folder has the optional file that the attribute of a test names.</summary>
-    public static bool CanRun(IAttributeInfo attribute)
+    /// <summary>
+    /// Whether the variable is set, and the folder has the optional file that the attribute of a test names. If not, the test is noted in
+    /// the folder that the runner of <c>test.sh</c> names, which counts them.
+    /// </summary>
+    public static bool CanRun(ITestMethod test, IAttributeInfo attribute)
     {
         var optionalFile = attribute.GetNamedArgument<string?>(nameof(ConformanceFactAttribute.OptionalFile));
-        return IsRequested && (optionalFile is null || File.Exists(Path.Combine(Folder!, optionalFile)));
+        if (IsRequested && (optionalFile is null || File.Exists(Path.Combine(Folder!, optionalFile))))
+        {
+            return true;
+        }
+
+        if (Environment.GetEnvironmentVariable("UNDISCOVERED_TESTS") is { Length: > 0 } notes)
+        {
+            Directory.CreateDirectory(Path.Combine(notes, $"{test.TestClass.Class.Name}.{test.Method.Name}"));
+        }
+
+        return false;
     }
 
     /// <summary>Returns the absolute path of a file or directory in the folder, and throws if it does not exist.</summary>

@@ -17,5 +17,5 @@ internal sealed class ConformanceFactDiscoverer(IMessageSink diagnostics) : Fact
 {
     public override IEnumerable<IXunitTestCase> Discover(
         ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo factAttribute) =>
-        ConformanceData.CanRun(factAttribute) ? base.Discover(discoveryOptions, testMethod, factAttribute) : [];
+        ConformanceData.CanRun(testMethod, factAttribute) ? base.Discover(discoveryOptions, testMethod, factAttribute) : [];
 }

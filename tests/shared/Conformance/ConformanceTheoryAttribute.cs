@@ -17,5 +17,5 @@ internal sealed class ConformanceTheoryDiscoverer(IMessageSink diagnostics) : Th
 {
     public override IEnumerable<IXunitTestCase> Discover(
         ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo theoryAttribute) =>
-        ConformanceData.CanRun(theoryAttribute) ? base.Discover(discoveryOptions, testMethod, theoryAttribute) : [];
+        ConformanceData.CanRun(testMethod, theoryAttribute) ? base.Discover(discoveryOptions, testMethod, theoryAttribute) : [];
 }

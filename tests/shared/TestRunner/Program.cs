@@ -5,17 +5,23 @@ var assemblies = new Argument<FileInfo[]>("assemblies") { Description = "Test as
 var strict = new Option<bool>("--strict") { Description = "Do not rerun failed tests" };
 var jobs = new Option<int>("--jobs") { Description = "How many assemblies run at the same time", DefaultValueFactory = _ => 3 };
 var timeout = new Option<int>("--timeout") { Description = "Seconds after which a test host is stopped", DefaultValueFactory = _ => 1500 };
+var filter = new Option<string>("--filter") { Description = "Selects tests, as for dotnet test" };
 var flakyFile = new Option<FileInfo>("--flaky-file") { Description = "Receives the failures of flaky tests", Required = true };
 var command = new RootCommand("Runs test assemblies and ends with one line: N passed, N failed, N skipped.")
 {
-    assemblies, strict, jobs, timeout, flakyFile,
+    assemblies, strict, jobs, timeout, filter, flakyFile,
 };
 command.SetAction(async arguments =>
 {
     var verdict = new Verdict(arguments.GetRequiredValue(flakyFile), allowsSkips: Environment.GetEnvironmentVariable("CI") is null or "");
-    using var host = new TestHost(TimeSpan.FromSeconds(arguments.GetValue(timeout)));
+    using var host = new TestHost(TimeSpan.FromSeconds(arguments.GetValue(timeout)), arguments.GetValue(filter));
     var runs = await Schedule.RunAsync(host, arguments.GetRequiredValue(assemblies), arguments.GetValue(jobs));
     var flaky = arguments.GetValue(strict) ? [] : await Reruns.FindFlakyAsync(host, runs);
+    if (host.Undiscovered.GetDirectories().Length is > 0 and var count)
+    {
+        Console.WriteLine($"{count} test methods were not discovered for lack of data; see \"Conformance checks\" in CONTRIBUTING.md.");
+    }
+
     return verdict.Report(runs, flaky) ? 0 : 1;
 });
 return await command.Parse(args).InvokeAsync();

@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 namespace TestRunner;
 
 /// <summary>Runs <c>dotnet test</c> on one assembly.</summary>
-internal sealed partial class TestHost(TimeSpan timeout) : IDisposable
+internal sealed partial class TestHost(TimeSpan timeout, string? selection) : IDisposable
 {
     private const int TimedOutExitCode = 124;
     private const int KilledExitCode = 137;
@@ -13,11 +13,15 @@ internal sealed partial class TestHost(TimeSpan timeout) : IDisposable
     private readonly DirectoryInfo _results = Directory.CreateTempSubdirectory("test-results-");
     private int _runCount;
 
-    /// <summary>Runs all tests of the assembly, or those of one method.</summary>
+    /// <summary>Has an entry for each test method that was left out because its recordings are missing.</summary>
+    public DirectoryInfo Undiscovered => _results.CreateSubdirectory("undiscovered");
+
+    /// <summary>Runs the selected tests of the assembly, or those of one method.</summary>
     public async Task<AssemblyRun> RunAsync(FileInfo assembly, string? method = null)
     {
         var files = Path.Combine(_results.FullName, Interlocked.Increment(ref _runCount).ToString(CultureInfo.InvariantCulture));
-        string[] filter = method is null ? [] : ["--filter", $"FullyQualifiedName={FilterOperators().Replace(method, @"\$0")}"];
+        var expression = method is null ? selection : $"FullyQualifiedName={FilterOperators().Replace(method, @"\$0")}";
+        string[] filter = expression is null ? [] : ["--filter", expression];
         string[] test = ["dotnet", "test", assembly.FullName, "--nologo", "--logger", $"trx;LogFileName={files}.trx", .. filter];
         string[] limit = ["timeout", "--signal=INT", "--kill-after=30", timeout.TotalSeconds.ToString(CultureInfo.InvariantCulture)];
 
@@ -25,7 +29,7 @@ internal sealed partial class TestHost(TimeSpan timeout) : IDisposable
         var start = new ProcessStartInfo("sh", ["-c", "exec \"$@\" > \"$0\" 2>&1", $"{files}.log", .. limit, .. test])
         {
             // The results say only in words that a test host has crashed.
-            Environment = { ["DOTNET_CLI_UI_LANGUAGE"] = "en" },
+            Environment = { ["DOTNET_CLI_UI_LANGUAGE"] = "en", ["UNDISCOVERED_TESTS"] = Undiscovered.FullName },
         };
         var began = Stopwatch.GetTimestamp();
         using var process = Process.Start(start)!;

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Armadillo.Testing.Postgres.Databases;
 
 namespace Armadillo.Testing.Postgres.Data;
 

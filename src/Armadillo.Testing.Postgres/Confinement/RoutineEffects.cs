@@ -105,7 +105,9 @@ internal sealed partial class RoutineEffects
         return body.ToString();
     }
 
-    [GeneratedRegex("""\bCREATE\s+(OR\s+REPLACE\s+)?((?<function>FUNCTION)|PROCEDURE)\s[^(]*?\b(?<name>\w+)"?\s*\(""", SqlStatement.Options)]
+    [GeneratedRegex(
+        """\bCREATE\s+(OR\s+REPLACE\s+)?((?<function>FUNCTION)|PROCEDURE)\s[^(]*?\b(?<name>\w+)"?\s*\(""",
+        SqlStatement.Options)]
     private static partial Regex Definition();
 
     [GeneratedRegex("""\b(?<name>\w+)"?\s*\(""", SqlStatement.Options)]

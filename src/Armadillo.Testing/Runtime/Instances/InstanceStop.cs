@@ -114,7 +114,8 @@ internal sealed class InstanceStop(InstanceParts parts)
         {
             var deadline = parts.Host.Deadlines.After(_preparationTimeout);
             await Callback.RunAsync(
-                "a command before the stop", run.Process.PrepareStopAsync, deadline, cancellationToken, Deadlines.Setting).ConfigureAwait(false);
+                "a command before the stop", run.Process.PrepareStopAsync, deadline, cancellationToken, Deadlines.Setting)
+                .ConfigureAwait(false);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {

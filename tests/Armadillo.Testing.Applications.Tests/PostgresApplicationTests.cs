@@ -88,7 +88,7 @@ public sealed class PostgresApplicationTests
             Assert.Equal(0L, await RunAsync(system, $"SELECT count(*) FROM {catalog} = 'added'"));
         }
 
-        await RunAsync(system, "CREATE TABLE part PARTITION OF orders DEFAULT; CREATE TABLE lines (id int REFERENCES orders)");
+        await RunAsync(system, "CREATE TABLE part PARTITION OF orders FOR VALUES IN (1); CREATE TABLE lines (id int REFERENCES orders)");
         await system.ResetAsync();
 
         Assert.Equal(2L, await RunAsync(system, "SELECT count(*) FROM pg_class WHERE relname IN ('part', 'lines')"));

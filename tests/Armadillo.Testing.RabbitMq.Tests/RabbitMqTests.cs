@@ -78,8 +78,8 @@ public sealed class RabbitMqServerTests(RabbitMqServer server)
     [Fact]
     public async Task A_client_needs_the_password()
     {
-        var address = server.ConnectionString.Replace(server.Instance.Access["password"], "guest", StringComparison.Ordinal);
-        var factory = new ConnectionFactory { Uri = new Uri(address) };
+        var address = new UriBuilder(server.ConnectionString) { Password = "guest" }.Uri;
+        var factory = new ConnectionFactory { Uri = address };
 
         var refusal = await Assert.ThrowsAsync<BrokerUnreachableException>(() => factory.CreateConnectionAsync());
 

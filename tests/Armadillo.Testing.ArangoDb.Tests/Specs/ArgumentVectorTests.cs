@@ -27,6 +27,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
         AssertArguments(plan, "single-1", """
             --configuration=none
             --database.directory=<dir>/single-1/data
+            --emulator.failure-tests=true
             --http.trusted-origin=all
             --javascript.app-path=<dir>/single-1/apps
             --javascript.copy-installation=false

@@ -57,7 +57,7 @@ case "${1:-}" in
   "") ;;
   --quick)
     projects=$(printf 'tests/Armadillo.Testing.%sTests ' Sweeps. "" Postgres. MariaDb. ArangoDb. NUnit. MongoDb. RabbitMq. Redis. Kits.)
-    options+=(--filter "$(sed -n 's/^\([A-Za-z]\)/FullyQualifiedName!~\1/p' tests/slow-tests.txt | paste -sd '&')") ;;
+    options+=(--filter "$(sed -n 's/^\([A-Za-z.]\)/FullyQualifiedName!~\1/p' tests/slow-tests.txt | paste -sd '&')") ;;
   --changed) projects=$(printf '%s\n' $projects | scripts/affected-tests.sh "${2:-HEAD}") ;;
   *) projects=$(for project in $projects; do case $(basename "$project") in *"$1"*) echo "$project" ;; esac; done) ;;
 esac

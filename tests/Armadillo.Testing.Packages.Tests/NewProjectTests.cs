@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Commands;
 
 namespace Armadillo.Testing.Packages.Tests;
 

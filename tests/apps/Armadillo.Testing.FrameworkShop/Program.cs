@@ -12,6 +12,10 @@ IShop shop = framework switch
     "marten" => new MartenShop(),
     "hangfire" => new HangfireShop(),
     "quartz" => new QuartzShop(),
+    "dbup" => new DbUpShop(),
+    "fluentmigrator" => new FluentMigratorShop(),
+    "efmigrations" => new EfMigrationsShop(),
+    "martenschema" => new MartenSchemaShop(),
     _ => throw new InvalidOperationException($"No framework is named '{framework}'."),
 };
 var orders = new OrderTable(servers[framework]);

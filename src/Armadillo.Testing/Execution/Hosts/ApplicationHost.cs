@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
@@ -37,6 +38,8 @@ internal sealed partial class ApplicationHost
 
     public string Name { get; }
 
+    public long BuildTimestamp { get; } = Stopwatch.GetTimestamp();
+
     public bool IsAlive => !_stopping.IsCancellationRequested && _host.TryGetTarget(out _);
 
     /// <summary>Whether it is known to use a topology of any fixture through the fixture's own members.</summary>
@@ -47,7 +50,9 @@ internal sealed partial class ApplicationHost
     /// <summary>Returns whether it has got an address of a topology.</summary>
     /// <param name="topology">Identifies the topology.</param>
     /// <param name="ports">The ports at which clients reach its servers.</param>
-    public bool Uses(object topology, IEnumerable<int> ports) => _topologies.Contains(topology) || _configuredPorts.Overlaps(ports);
+    public bool Uses(object topology, IEnumerable<int> ports) => _topologies.Contains(topology) || HasConfigured(ports);
+
+    public bool HasConfigured(IEnumerable<int> ports) => _configuredPorts.Overlaps(ports);
 
     [GeneratedRegex(@"(?:^|:|port\s*=\s*)(?<port>[0-9]{4,5})(?![0-9])", RegexOptions.IgnoreCase)]
     private static partial Regex PortInAddress();

@@ -12,8 +12,10 @@ namespace Armadillo.Testing.Hosts;
 internal static class ApplicationHosts
 {
     private const string HostingListener = "Microsoft.Extensions.Hosting";
+    private const string HostBuilding = "HostBuilding";
     private const string HostBuilt = "HostBuilt";
     private const string BeginRequest = "Microsoft.AspNetCore.Hosting.BeginRequest";
+    private const int RecentHostCount = 32;
 
     /// <summary>The topologies whose addresses the calling code has read. A host that it builds may get these addresses.</summary>
     private static readonly AsyncLocal<ImmutableHashSet<object>?> _topologiesInUse = new();
@@ -22,6 +24,10 @@ internal static class ApplicationHosts
         new(static () => DiagnosticListener.AllListeners.Subscribe(new Observer<DiagnosticListener>(OnListener)));
 
     private static ImmutableList<ApplicationHost> _hosts = [];
+    private static ImmutableList<ApplicationHost> _recentHosts = [];
+
+    /// <summary>The hosts that were built last, whether or not they have stopped.</summary>
+    public static IEnumerable<ApplicationHost> Recent => _recentHosts;
 
     /// <summary>The hosts that have been built and have not begun to stop.</summary>
     public static IEnumerable<ApplicationHost> Alive => _hosts.Where(host => host.IsAlive);
@@ -39,25 +45,35 @@ internal static class ApplicationHosts
         {
             _topologiesInUse.Value = topologies.Add(topology);
         }
+
+        HostStartup.OnAddressRead();
     }
 
     private static void OnListener(DiagnosticListener listener)
     {
         if (listener.Name == HostingListener)
         {
-            listener.Subscribe(new Observer<KeyValuePair<string, object?>>(OnHostingEvent), static name => name == HostBuilt);
+            listener.Subscribe(
+                new Observer<KeyValuePair<string, object?>>(OnHostingEvent), static name => name is HostBuilding or HostBuilt);
         }
     }
 
     private static void OnHostingEvent(KeyValuePair<string, object?> hostingEvent)
     {
+        if (hostingEvent is { Key: HostBuilding, Value: IHostBuilder builder })
+        {
+            HostStartup.OnBuilding(builder);
+        }
+
         if (hostingEvent is not { Key: HostBuilt, Value: IHost built })
         {
             return;
         }
 
         var host = new ApplicationHost(built, _topologiesInUse.Value ?? []);
+        HostStartup.OnBuilt(built, host);
         ImmutableInterlocked.Update(ref _hosts, all => all.RemoveAll(other => !other.IsAlive).Add(host));
+        ImmutableInterlocked.Update(ref _recentHosts, all => all.Count < RecentHostCount ? all.Add(host) : all.RemoveAt(0).Add(host));
 
         // The event is raised inside Build, so the code that goes on to start the hosted services inherits this.
         ApplicationThreads.Enter(host);

@@ -42,6 +42,12 @@ public sealed class TestOptions
     public bool VerifyReset { get; set; }
 
     /// <summary>
+    /// Whether the baseline includes what an application in the test process writes while a test starts it, such as its migrations and
+    /// seeds. Default: false.
+    /// </summary>
+    public bool BaselineAfterStartup { get; set; }
+
+    /// <summary>
     /// Whether failure bundles also contain core files and recorded network traffic, up to 1 GB. Both hold secrets. Default: false.
     /// </summary>
     public bool FullBundles { get; set; }

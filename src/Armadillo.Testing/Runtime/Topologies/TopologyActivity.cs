@@ -19,9 +19,6 @@ internal sealed class TopologyActivity(Topology topology)
     /// <summary>Only the wait before the baseline adds to them, so that no test changes the waits of a later one.</summary>
     private ImmutableHashSet<string> _heartbeats = [];
 
-    /// <summary>Whether the first start was not over in time. The servers of such a system are not watched after restarts.</summary>
-    private bool _isNeverIdle;
-
     /// <summary>The probes of the kits. Null unless a fixture runs the topology, because the kits' servers belong to it.</summary>
     public IEnumerable<KitProbes>? Kits { get; set; }
 
@@ -33,10 +30,26 @@ internal sealed class TopologyActivity(Topology topology)
 
     public RestartableServices HostedServices { get; } = new();
 
+    /// <summary>Whether the first start was not over in time. The servers of such a system are not watched after restarts.</summary>
+    public bool IsNeverIdle { get; private set; }
+
+    private IEnumerable<int> ClientPorts =>
+        topology.Instances.SelectMany(instance => instance.Plan.Allocation.ClientPorts).Select(port => port.Value);
+
     private TestOptions Options => topology.Parts.Services.Provider.GetRequiredService<IOptions<TestOptions>>().Value;
 
     /// <summary>Returns whether a kit watches an instance.</summary>
     public bool IsKitServer(Instance instance) => (Kits ?? []).Any(kit => kit.GetInstances().Contains(instance));
+
+    /// <summary>Returns whether a host may be a client. One of which nothing is known may have got its address in any way.</summary>
+    public bool MayUse(ApplicationHost host) => !host.HasKnownTopology || Uses(host);
+
+    /// <summary>Returns whether the configuration of a host has an address of the topology.</summary>
+    public bool IsConfiguredIn(ApplicationHost host) => host.HasConfigured(ClientPorts);
+
+    /// <summary>Returns an application in the test process that was built after a timestamp, even if it has stopped.</summary>
+    public ApplicationHost? FindHostBuiltSince(long timestamp) =>
+        ApplicationHosts.Recent.LastOrDefault(host => host.BuildTimestamp > timestamp && Uses(host));
 
     /// <summary>Waits for a test.</summary>
     /// <param name="timeout">Null for the option IdleTimeout; multiplied by the option TimeoutMultiplier.</param>
@@ -81,7 +94,7 @@ internal sealed class TopologyActivity(Topology topology)
     public async Task<List<string>> WaitForBaselineAsync(CancellationToken cancellationToken)
     {
         var result = await WatchStartupAsync(cancellationToken).ConfigureAwait(false);
-        _isNeverIdle |= result.Verdict != IdleVerdict.Idle;
+        IsNeverIdle |= result.Verdict != IdleVerdict.Idle;
         var lines = DescribeUnfinishedStart(result);
         if (result.NewHeartbeats.Count > 0)
         {
@@ -103,7 +116,7 @@ internal sealed class TopologyActivity(Topology topology)
             rules = rules with { MinQuietRounds = MinQuietRoundsOfHosts };
         }
 
-        return RunAsync(_isNeverIdle ? [] : CreateServerSources(), rules, Deadline.Never, cancellationToken);
+        return RunAsync(IsNeverIdle ? [] : CreateServerSources(), rules, Deadline.Never, cancellationToken);
     }
 
     private List<string> DescribeUnfinishedStart(IdleResult result)
@@ -150,15 +163,13 @@ internal sealed class TopologyActivity(Topology topology)
             }
         }
 
-        // A host of which nothing is known may have got its address in any way.
-        var hosts = new HostProbe(() => ApplicationHosts.Alive.Where(host => !host.HasKnownTopology || Uses(host)), rules.IsStartup);
+        var hosts = new HostProbe(() => ApplicationHosts.Alive.Where(MayUse), rules.IsStartup);
         sources.Add(new WatchedProbe("the test process", Instance: null, hosts));
         var request = new IdleRequest(sources, rules, deadline);
         return topology.Parts.Crashes.CancelOnCrashAsync(token => IdleWatch.WaitAsync(request, token), cancellationToken);
     }
 
-    private bool Uses(ApplicationHost host) =>
-        host.Uses(Key, topology.Instances.SelectMany(instance => instance.Plan.Allocation.ClientPorts).Select(port => port.Value));
+    private bool Uses(ApplicationHost host) => host.Uses(Key, ClientPorts);
 
     private string Describe(IEnumerable<Move> moves) => topology.HideSecrets(string.Join("; ", moves.Select(move => move.Name)));
 }

@@ -94,6 +94,11 @@ public sealed class AssemblyRun : IAsyncDisposable
 
     internal CiReport CiReport { get; }
 
+    internal TimeSummary TimeSummary { get; } = new();
+
+    /// <summary>Whether the run has begun to stop its topologies.</summary>
+    internal bool HasEnded { get; private set; }
+
     /// <summary>The fixtures that the framework does not create.</summary>
     internal FixtureCache SharedFixtures { get; }
 
@@ -160,11 +165,13 @@ public sealed class AssemblyRun : IAsyncDisposable
     {
         // Fixtures return their shared topologies first. The services go last, because everything uses them.
         var problems = new Problems();
+        HasEnded = true;
         await SharedFixtures.StopAsync(problems).ConfigureAwait(false);
         await EndRemainingFixturesAsync(problems).ConfigureAwait(false);
         await problems.TryAsync(SharedTestBeds.StopAsync).ConfigureAwait(false);
         await problems.TryAsync(() => _services.DisposeAsync().AsTask()).ConfigureAwait(false);
         CiReport.WriteSummary();
+        TimeSummary.Describe().ForEach(ConsoleLine.Write);
         problems.ThrowIfAny();
     }
 

@@ -28,7 +28,7 @@ public static class HostedServiceRestarts
     /// <param name="fixture">The fixture of a server that the application uses.</param>
     /// <exception cref="InvalidOperationException">No hosted service is registered.</exception>
     public static IServiceCollection RestartHostedServices(this IServiceCollection services, ITopologyFixture fixture) =>
-        Replace(services, fixture, "of the application", static type => type.FullName != WebServer);
+        Replace(services, fixture, "of the application", static type => type.FullName != WebServer && type != typeof(HostStartup));
 
     private static IServiceCollection Replace(
         IServiceCollection services, ITopologyFixture fixture, string description, Func<Type, bool> isSelected)

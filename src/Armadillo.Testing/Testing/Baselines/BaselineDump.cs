@@ -7,6 +7,9 @@ internal sealed class BaselineDump(IReadOnlyList<string> lines)
     /// <summary>The lines of objects that applications have created since, and that the reset has kept.</summary>
     private readonly HashSet<string> _keptLines = [];
 
+    /// <summary>Returns whether a later dump has no difference.</summary>
+    public bool Matches(IReadOnlyList<string> current) => FindDifferences(current, hasGrown: false, static line => line).Count == 0;
+
     /// <summary>Returns the differences of a later dump, marked as by <c>diff</c>.</summary>
     /// <param name="current">The later dump.</param>
     /// <param name="hasGrown">Whether the last reset has kept new objects, so that its new lines are no differences.</param>

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Workspaces;
@@ -9,6 +10,7 @@ namespace Armadillo.Testing.Baselines;
 internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<TestOptions> options) : IDisposable
 {
     private TopologyBaseline? _current;
+    private IDisposable? _startupWatch;
 
     /// <summary>Whether a kit or a spec asks for a reset.</summary>
     public bool Resets(TopologySpec spec) =>
@@ -21,13 +23,14 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
         if (_current?.Topology != topology)
         {
             Dispose();
-            var servers = kits.SelectMany(kit => kit.Create()).ToList();
+            var servers = CreateKitBaselines();
             var others = topology.Instances.Except(servers.Select(server => server.Instance)).ToList();
             servers.AddRange(others.Where(CallbackBaseline.AppliesTo).Select(instance => new CallbackBaseline(topology, instance)));
             var directories = topology.Instances
                 .Where(instance => instance.Plan.Spec.ResetDataDirectory && !servers.Exists(server => server.Instance == instance))
                 .Select(instance => new DataDirectoryBaseline(topology, instance));
-            _current = new TopologyBaseline(topology, [.. servers, .. directories], options.Value.VerifyReset);
+            _current = new TopologyBaseline(topology, [.. servers, .. directories], options.Value, CreateKitBaselines);
+            _startupWatch = _current.Startup is { } startup ? HostStartup.Watch(startup) : null;
         }
 
         return _current;
@@ -35,6 +38,7 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
 
     public void Dispose()
     {
+        Interlocked.Exchange(ref _startupWatch, null)?.Dispose();
         if (_current is not null && ServerBaseline.GetStorageRoot(_current.Topology) is var directory && Directory.Exists(directory))
         {
             FileErrors.Ignore(() => WritableDirectory.Delete(directory));
@@ -42,4 +46,6 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
 
         _current = null;
     }
+
+    private List<ServerBaseline> CreateKitBaselines() => [.. kits.SelectMany(kit => kit.Create())];
 }

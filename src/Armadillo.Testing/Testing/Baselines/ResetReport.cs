@@ -7,7 +7,13 @@ internal sealed class ResetReport
     public List<string> Lines { get; } = [];
 
     /// <summary>Whether a server took the slow path.</summary>
-    public bool WasSlow { get; set; }
+    public bool WasSlow => SlowReason is not null;
+
+    /// <summary>Why the first server took the slow path; null when none did.</summary>
+    public string? SlowReason { get; set; }
+
+    /// <summary>Whether an application in the test process was started since the previous reset.</summary>
+    public bool HasTestStartedApplication { get; set; }
 
     /// <summary>Why the baseline was not reached, so that the next test needs a fresh topology; null when it was reached.</summary>
     public string? FreshTopologyReason { get; private set; }

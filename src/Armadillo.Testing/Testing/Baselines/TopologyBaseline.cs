@@ -1,5 +1,8 @@
+using System.Diagnostics;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Native;
+using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing.Baselines;
 
@@ -9,14 +12,24 @@ namespace Armadillo.Testing.Baselines;
 /// </summary>
 /// <param name="topology">The topology.</param>
 /// <param name="servers">The servers that are reset.</param>
-/// <param name="keepsDumps">Whether the baseline is dumped, so that resets can be verified.</param>
-internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBaseline> servers, bool keepsDumps)
+/// <param name="options">The options.</param>
+/// <param name="createKitBaselines">Creates another baseline for each server of a kit.</param>
+internal sealed class TopologyBaseline(
+    Topology topology, IReadOnlyList<ServerBaseline> servers, TestOptions options, Func<List<ServerBaseline>> createKitBaselines)
 {
     private readonly Dictionary<ServerBaseline, BaselineDump> _dumps = [];
     private readonly HashSet<ServerBaseline> _captured = [];
 
     /// <summary>The launch of each server that its applications are connected to.</summary>
-    private readonly Dictionary<ServerBaseline, object?> _runs = [];
+    private readonly Dictionary<Instance, object?> _runs = [];
+
+    /// <summary>The servers whose next reset must be slow, and why.</summary>
+    private readonly Dictionary<Instance, string> _slowReasons = [];
+
+    /// <summary>The baselines without the startup of an application, and the servers that it has changed; null while there is none.</summary>
+    private (List<ServerBaseline> Baselines, List<Instance> Changed)? _beforeStartup;
+    private int _generation;
+    private long _lastResetTimestamp;
 
     public Topology Topology => topology;
 
@@ -41,6 +54,20 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
     /// <summary>Whether there is something to return to.</summary>
     public bool HasBeenCaptured { get; private set; }
 
+    /// <summary>Null unless the options ask for it.</summary>
+    public StartupBaseline? Startup => options.BaselineAfterStartup && CanAddStartup ? field ??= new StartupBaseline(this) : null;
+
+    /// <summary>A server that others run keeps its baseline in itself, and has room for only one.</summary>
+    public bool CanAddStartup => KitServers.Any() && KitServers.All(server => server.Instance.Plan.Spec.IsLaunched);
+
+    /// <summary>Whether it includes the startup of an application that a test has started.</summary>
+    public bool HasStartup => _beforeStartup is not null;
+
+    /// <summary>Whether it was captured again, because code outside of the fixture may have added something.</summary>
+    public bool HasSetUpData { get; private set; }
+
+    private IEnumerable<ServerBaseline> KitServers => servers.Where(server => server is not (DataDirectoryBaseline or CallbackBaseline));
+
     private RestartableServices HostedServices => topology.Activity.HostedServices;
 
     private IEnumerable<ServerBaseline> Captured => servers.Where(_captured.Contains);
@@ -56,7 +83,7 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
     public void Discard()
     {
         _captured.Clear();
-        (IsProvisional, HasBeenCaptured) = (false, false);
+        (IsProvisional, HasBeenCaptured, HasSetUpData) = (false, false, true);
     }
 
     /// <summary>Captures the baselines that are missing or outdated. A server that the fixture has stopped has none.</summary>
@@ -73,6 +100,10 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         var lines = new List<string>();
         if (missing.Count > 0)
         {
+            HasSetUpData |= HasBeenCaptured;
+            Delete(_beforeStartup?.Baselines ?? []);
+            _beforeStartup = null;
+            Startup?.Forget();
             lines.AddRange(await topology.Activity.WaitForBaselineAsync(cancellationToken).ConfigureAwait(false));
         }
 
@@ -82,7 +113,9 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
             .Select(server => server.CaptureAsync(cancellationToken))).ConfigureAwait(false);
         foreach (var server in missing)
         {
-            _dumps[server] = new BaselineDump(keepsDumps ? await server.DumpAsync(cancellationToken).ConfigureAwait(false) : []);
+            var needsDump = options.VerifyReset || Startup is not null;
+            _slowReasons.Remove(server.Instance);
+            _dumps[server] = new BaselineDump(needsDump ? await server.DumpAsync(cancellationToken).ConfigureAwait(false) : []);
             lines.AddRange(server.TakeWarnings().Select(warning => $"{server.Instance.Name}: {warning}"));
             _captured.Add(server);
         }
@@ -90,6 +123,82 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         NoteRuns();
         HasBeenCaptured = true;
         return lines;
+    }
+
+    /// <summary>Returns the servers of kits whose dumps differ from the baseline; null when that cannot be found out.</summary>
+    public async Task<List<Instance>?> FindChangedServersAsync(CancellationToken cancellationToken)
+    {
+        if (KitServers.Any(server => !_captured.Contains(server) || server.Instance.State != InstanceState.Running))
+        {
+            return null;
+        }
+
+        try
+        {
+            var dumps = await DumpAsync(KitServers, cancellationToken).ConfigureAwait(false);
+            return [.. KitServers.Where(server => !_dumps[server].Matches(dumps[server.Instance])).Select(server => server.Instance)];
+        }
+        catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
+        {
+            // The test may have broken a server on purpose.
+            return null;
+        }
+    }
+
+    /// <summary>Returns whether dumps prove that a new capture would have the same result.</summary>
+    public async Task<bool> IsUntouchedAsync(CancellationToken cancellationToken) =>
+        Startup is not null && KitServers.Count() == servers.Count && !topology.Activity.Hosts.Any()
+        && await FindChangedServersAsync(cancellationToken).ConfigureAwait(false) is [];
+
+    /// <summary>Makes the present state the baseline, and keeps the earlier one for <see cref="RemoveStartupAsync"/>.</summary>
+    /// <returns>What the output of the test should say; null when nothing has changed.</returns>
+    public async Task<List<string>?> AddStartupAsync(CancellationToken cancellationToken)
+    {
+        var dumps = await DumpAsync(KitServers, cancellationToken).ConfigureAwait(false);
+        var changed = KitServers.Where(server => !_dumps[server].Matches(dumps[server.Instance])).Select(server => server.Instance).ToList();
+        if (changed.Count == 0)
+        {
+            return null;
+        }
+
+        var added = createKitBaselines();
+        _generation++;
+        foreach (var server in added)
+        {
+            server.Generation = _generation;
+            server.BeginCapture();
+        }
+
+        await Task.WhenAll(added.Select(server => server.CaptureAsync(cancellationToken))).ConfigureAwait(false);
+        added.ForEach(server => _dumps[server] = new BaselineDump(dumps[server.Instance]));
+        _captured.UnionWith(added);
+        _beforeStartup = (ReplaceKitServers(added), changed);
+        return [.. added.SelectMany(server => server.TakeWarnings().Select(warning => $"{server.Instance.Name}: {warning}"))];
+    }
+
+    /// <summary>Returns to the baseline that there was before <see cref="AddStartupAsync"/>.</summary>
+    /// <exception cref="InvalidOperationException">Only fresh servers could do that.</exception>
+    public async Task RemoveStartupAsync(TimeSpan fastPathTimeout, CancellationToken cancellationToken)
+    {
+        var (baselines, changed) = _beforeStartup!.Value;
+        _beforeStartup = null;
+        Delete(ReplaceKitServers(baselines));
+        changed.ForEach(instance => _slowReasons[instance] = "it has the schema of another application");
+        var running = topology.Instances.Where(instance => instance.State == InstanceState.Running).ToList();
+        if ((await ResetAsync(running, fastPathTimeout, cancellationToken).ConfigureAwait(false)).FreshTopologyReason is { } reason)
+        {
+            throw new InvalidOperationException(
+                $"'{topology.Name}' has the schema of another application, which cannot be removed: {reason}. Use one fixture for each.");
+        }
+    }
+
+    /// <summary>Takes the fast path where it suffices, and leaves the rest to the next reset.</summary>
+    public async Task TryUndoAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        foreach (var (server, reason) in await TryResetAsync(KitServers, new(), timeout, cancellationToken).ConfigureAwait(false))
+        {
+            _slowReasons[server.Instance] = reason;
+        }
     }
 
     /// <summary>Returns to the baseline.</summary>
@@ -100,6 +209,8 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
     {
         var report = LastReport = new ResetReport();
+        var newHost = topology.Activity.FindHostBuiltSince(_lastResetTimestamp);
+        report.HasTestStartedApplication = newHost is not null;
         if (servers.Except(_captured).FirstOrDefault(WasRestarted) is { } started)
         {
             report.RequestFreshTopology($"{started.Instance.Name} was not running when the baseline was captured");
@@ -110,6 +221,11 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         {
             await ResetAsync(report, running, fastPathTimeout, cancellationToken).ConfigureAwait(false);
             NoteRuns();
+            if (report.WasSlow && newHost is { IsAlive: true } && Startup is null && CanAddStartup)
+            {
+                ApplicationWarning ??= $"{newHost.Name} was started during a test, and has lost whatever it created then. "
+                    + $"If it migrates at startup, set {nameof(TestOptions.BaselineAfterStartup)} = true on the fixture.";
+            }
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested && topology.CrashReports.FirstUnaccepted is null)
         {
@@ -136,6 +252,28 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
 
     private static string GetFirstLine(Exception exception) => exception.Message.ReplaceLineEndings("\n").Split('\n')[0];
 
+    private static async Task<Dictionary<Instance, IReadOnlyList<string>>> DumpAsync(
+        IEnumerable<ServerBaseline> dumped, CancellationToken cancellationToken) => (await Task.WhenAll(dumped.Select(async server =>
+            (server.Instance, await server.DumpAsync(cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false)).ToDictionary();
+
+    /// <returns>The baselines that were replaced.</returns>
+    private List<ServerBaseline> ReplaceKitServers(List<ServerBaseline> baselines)
+    {
+        var replaced = KitServers.ToList();
+        servers = [.. baselines, .. servers.Except(replaced)];
+        return replaced;
+    }
+
+    private void Delete(List<ServerBaseline> baselines)
+    {
+        foreach (var server in baselines)
+        {
+            _captured.Remove(server);
+            _dumps.Remove(server);
+            FileErrors.Ignore(() => WritableDirectory.Delete(server.StorageRoot));
+        }
+    }
+
     private async Task ResetAsync(
         ResetReport report, IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
     {
@@ -157,7 +295,7 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
             reasons = await TryResetAsync(Captured, report, fastPathTimeout, cancellationToken).ConfigureAwait(false);
         }
 
-        report.WasSlow = reasons.Count > 0;
+        report.SlowReason = reasons.Values.FirstOrDefault();
         report.Lines.AddRange(reasons.Select(reason => $"slow reset of {reason.Key.Instance.Name}: {reason.Value}"));
         var dependents = FindRunningDependents([.. reasons.Keys.Select(server => server.Instance)]);
         var directories = reasons.Keys.OfType<DataDirectoryBaseline>().Select(server => server.Instance);
@@ -169,6 +307,7 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
 
         WarnOfRunningApplications(reasons, report);
         await restarts.StartAsync(reasons.Keys, cancellationToken).ConfigureAwait(false);
+        _slowReasons.Clear();
         await HostedServices.ResumeAsync(cancellationToken).ConfigureAwait(false);
         if (restarts.HasApplication || !HostedServices.IsEmpty)
         {
@@ -231,7 +370,7 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
         {
             try
             {
-                return await server.TryResetAsync(limit.Token).ConfigureAwait(false);
+                return _slowReasons.GetValueOrDefault(server.Instance) ?? await server.TryResetAsync(limit.Token).ConfigureAwait(false);
             }
             catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
             {
@@ -260,11 +399,12 @@ internal sealed class TopologyBaseline(Topology topology, IReadOnlyList<ServerBa
 
     private void NoteRuns()
     {
+        _lastResetTimestamp = Stopwatch.GetTimestamp();
         foreach (var server in servers)
         {
-            _runs[server] = server.Instance.GetLastRun();
+            _runs[server.Instance] = server.Instance.GetLastRun();
         }
     }
 
-    private bool WasRestarted(ServerBaseline server) => _runs[server] != server.Instance.GetLastRun();
+    private bool WasRestarted(ServerBaseline server) => _runs[server.Instance] != server.Instance.GetLastRun();
 }

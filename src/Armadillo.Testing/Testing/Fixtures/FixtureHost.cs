@@ -36,6 +36,9 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     /// <summary>Where the topology must be returned; null when it belongs to this fixture alone.</summary>
     private SharedTestBeds? _sharedTestBeds;
 
+    /// <summary>Decides which fixture may get the topology after this one; null when none may.</summary>
+    private FixtureIdentity? _handoverIdentity;
+
     public FixtureState State => _state;
 
     /// <summary>The run that the fixture belongs to; null without an adapter.</summary>
@@ -140,6 +143,16 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         {
             CheckWithoutAdapter(candidate.Options);
         }
+        else if (identity is { Creator: not null })
+        {
+            _handoverIdentity = identity;
+            if (await ServerHandover.TakeAsync(AssemblyRun.SharedTestBeds, identity, _stopping.Token).ConfigureAwait(false) is { } kept)
+            {
+                await ((IAsyncDisposable)candidate.Services).DisposeAsync().ConfigureAwait(false);
+                AssemblyRun.WriteProgress($"[{kept.Topology.Name}] taken over from an earlier fixture");
+                return kept;
+            }
+        }
         else if (identity is not null)
         {
             _sharedTestBeds = AssemblyRun.SharedTestBeds;
@@ -186,6 +199,14 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     {
         if (Interlocked.Exchange(ref _testBed, null) is not { } testBed)
         {
+            return;
+        }
+
+        if (_handoverIdentity is not null && TestScope.Find(AssemblyRun) is null && ServerHandover.CanBeKept(testBed)
+            && AssemblyRun is { HasEnded: false })
+        {
+            testBed.Release(definition.Fixture);
+            AssemblyRun.SharedTestBeds.Keep(testBed, _handoverIdentity);
             return;
         }
 

@@ -16,6 +16,10 @@ internal sealed class FixtureResets(FixtureAccess access, string name)
         if (FindLease(testBed) is null)
         {
             await resets.CaptureProvisionallyAsync(cancellationToken).ConfigureAwait(false);
+            if (access.Host.AssemblyRun is not null)
+            {
+                await resets.BeginSetUpAsync().ConfigureAwait(false);
+            }
         }
     }
 

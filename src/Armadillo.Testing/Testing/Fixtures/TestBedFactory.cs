@@ -13,6 +13,9 @@ internal sealed record FixtureDefinition
 {
     public required ITopologyFixture Fixture { get; init; }
 
+    /// <summary>Names the code that has created the fixture.</summary>
+    public required string Creator { get; init; }
+
     /// <summary>Whether fixtures with equal specs share their servers by default.</summary>
     public required bool SharesEqualServers { get; init; }
 
@@ -65,13 +68,21 @@ internal static class TestBedFactory
             var options = services.GetRequiredService<IOptions<TestOptions>>().Value;
             var reports = new TestBedReports(options, assemblyRun?.WriteProgress ?? (static _ => { }), assemblyRun?.CiReport);
             var spec = definition.CreateSpec(services);
-            var testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports);
-            if (assemblyRun is null || options.Sharing != TopologySharing.EqualSpecs)
+            var testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports)
+            {
+                Summary = assemblyRun?.TimeSummary,
+            };
+            var isHandedOver = needsOwnServers && definition.SharesEqualServers
+                && options is { BaselineAfterStartup: true, Sharing: TopologySharing.Fixture };
+            if (assemblyRun is null || (options.Sharing != TopologySharing.EqualSpecs && !isHandedOver))
             {
                 return (testBed, null);
             }
 
-            return (testBed, new FixtureIdentity(definition.Fixture, testBed, registrations, definition.CreatesData, IsReset));
+            return (testBed, new FixtureIdentity(definition.Fixture, testBed, registrations, definition.CreatesData, IsReset)
+            {
+                Creator = isHandedOver ? definition.Creator : null,
+            });
 
             bool IsReset() => services.GetRequiredService<BaselineStore>().Resets(spec.ToTopologySpec());
         }

@@ -45,6 +45,13 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     }
 
     /// <summary>
+    /// Set this when tests start an application that migrates or seeds at startup, as with a <c>WebApplicationFactory</c> for each test.
+    /// What the first startup writes then becomes part of the baseline, so later tests find the schema and resets stay fast. Default:
+    /// false, unless <see cref="TestOptions.BaselineAfterStartup"/> is configured.
+    /// </summary>
+    public bool BaselineAfterStartup { get; init; }
+
+    /// <summary>
     /// The running topology, with its instances, events, crashes and directory. After a crash, a fresh topology may replace it.
     /// </summary>
     /// <exception cref="TopologyStartException">The start failed; nothing is left running, and the logs are kept.</exception>
@@ -227,6 +234,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         _access = new FixtureAccess(new FixtureDefinition
         {
             Fixture = this,
+            Creator = ServerHandover.DescribeCreator(),
             SharesEqualServers = TSpec.SharesEqualServers,
             CreatesData = onStartedAsync.Method.DeclaringType != typeof(TopologyFixture<TSpec>),
             AddDefaultServices = static services =>
@@ -236,6 +244,11 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
             },
             ConfigureServices = services =>
             {
+                if (BaselineAfterStartup)
+                {
+                    services.Configure<TestOptions>(static options => options.BaselineAfterStartup = true);
+                }
+
                 ConfigureKitServices(services);
                 ConfigureServices(services);
             },

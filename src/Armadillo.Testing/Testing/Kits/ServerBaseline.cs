@@ -11,7 +11,6 @@ namespace Armadillo.Testing.Kits;
 /// <remarks>The server runs whenever a method is called, and no test uses it. Applications may.</remarks>
 public abstract class ServerBaseline
 {
-    private readonly DataDirectorySnapshot _snapshot;
     private readonly List<string> _notes = [];
     private readonly List<string> _warnings = [];
     private readonly HashSet<string> _keptObjects = [];
@@ -31,7 +30,6 @@ public abstract class ServerBaseline
         ArgumentNullException.ThrowIfNull(instance);
         Topology = topology;
         Instance = instance;
-        _snapshot = new DataDirectorySnapshot(instance, Path.Combine(StorageRoot, "data"));
     }
 
     /// <summary>The topology of the server.</summary>
@@ -70,7 +68,12 @@ public abstract class ServerBaseline
         }
     }
 
-    private string StorageRoot => Path.Combine(GetStorageRoot(Topology), SafeName.From(Instance.Name));
+    /// <summary>Tells apart the baselines that one server has at the same time. Set before the capture.</summary>
+    internal int Generation { get; set; }
+
+    internal string StorageRoot => Path.Combine(GetStorageRoot(Topology), $"{SafeName.From(Instance.Name)}.{Generation}");
+
+    private DataDirectorySnapshot Snapshot => field ??= new DataDirectorySnapshot(Instance, Path.Combine(StorageRoot, "data"));
 
     /// <summary>
     /// Records the current state where a test cannot reach it. Called before the first test that has the topology to itself.
@@ -95,7 +98,7 @@ public abstract class ServerBaseline
     /// the server, restores what <see cref="SaveDataDirectoryAsync"/> has saved, and starts the server.
     /// </summary>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    public virtual Task RestoreAsync(CancellationToken cancellationToken) => _snapshot.RestoreAsync(cancellationToken);
+    public virtual Task RestoreAsync(CancellationToken cancellationToken) => Snapshot.RestoreAsync(cancellationToken);
 
     /// <summary>
     /// Returns the whole state as the server's own tools print it, for <see cref="TestOptions.VerifyReset"/> and the conformance suite.
@@ -159,12 +162,12 @@ public abstract class ServerBaseline
     {
         ArgumentNullException.ThrowIfNull(excludedFiles);
         ServerDirectory.CreatePrivate(GetStorageRoot(Topology));
-        return _snapshot.SaveAsync(excludedFiles, cancellationToken);
+        return Snapshot.SaveAsync(excludedFiles, cancellationToken);
     }
 
     /// <summary>Kills the server and starts it with an empty data directory, for a slow path that imports the baseline.</summary>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    protected Task RestartEmptyAsync(CancellationToken cancellationToken) => _snapshot.RestartEmptyAsync(cancellationToken);
+    protected Task RestartEmptyAsync(CancellationToken cancellationToken) => Snapshot.RestartEmptyAsync(cancellationToken);
 
     /// <summary>Adds something unusual that the reset did to the output of the test, for example <c>1 open transaction ended</c>.</summary>
     protected void Note(string text)

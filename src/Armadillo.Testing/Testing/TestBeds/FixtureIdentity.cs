@@ -41,6 +41,9 @@ internal sealed class FixtureIdentity
             : (service, FindHeldInstance(service, fixture));
     }
 
+    /// <summary>The code that has created a fixture whose servers are its own until it is disposed; null when they are shared.</summary>
+    public string? Creator { get; init; }
+
     /// <summary>Says what keeps it from sharing with fixtures that look equal; null when it is described completely.</summary>
     public string? Obstacle => (_spec.FirstOpaquePart ?? _services.FirstOpaquePart ?? _data?.FirstOpaquePart) is { } part
         ? $"{part.Path} is {part.Text}, whose content cannot be compared"
@@ -50,7 +53,7 @@ internal sealed class FixtureIdentity
     /// <param name="other">A fixture that uses or has used the topology.</param>
     public bool CanShareWith(FixtureIdentity other)
     {
-        if (!_spec.Matches(other._spec) || !_services.Matches(other._services))
+        if (Creator != other.Creator || !_spec.Matches(other._spec) || !_services.Matches(other._services))
         {
             return false;
         }

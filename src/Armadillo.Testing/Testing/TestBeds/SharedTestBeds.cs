@@ -82,6 +82,29 @@ internal sealed class SharedTestBeds
         await testBed.DisposeAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Keeps the topology of a fixture that had it to itself, for <see cref="TakeKept"/>.</summary>
+    public void Keep(TestBed testBed, FixtureIdentity identity)
+    {
+        lock (_lock)
+        {
+            _entries.Add(new Entry(testBed) { Fixtures = { identity } });
+        }
+    }
+
+    /// <summary>Hands over a kept topology that no application uses anymore; null when there is none.</summary>
+    public TestBed? TakeKept(FixtureIdentity identity)
+    {
+        lock (_lock)
+        {
+            var kept = _entries.Find(entry =>
+                entry.Fixtures.TrueForAll(identity.CanShareWith) && !entry.IsUnusable && !entry.TestBed.Topology.Activity.Hosts.Any());
+            return kept is not null && _entries.Remove(kept) ? kept.TestBed : null;
+        }
+    }
+
+    /// <summary>Stops a kept topology that has turned out to be of no use. The end of the assembly reports its problems.</summary>
+    public Task DiscardAsync(TestBed testBed) => _problems.TryAsync(() => testBed.DisposeAsync().AsTask());
+
     /// <summary>Stops a topology without a holder, to free memory.</summary>
     /// <returns>Whether there was one.</returns>
     public async Task<bool> StopIdleAsync()

@@ -38,6 +38,14 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 
     public IServiceProvider Services => services;
 
+    public string FixtureName => fixture.Name;
+
+    /// <summary>Collects the time that the run could have saved; null without an adapter.</summary>
+    public TimeSummary? Summary { get; init; }
+
+    /// <summary>Whether nothing depends on these very servers.</summary>
+    public bool CanBeReplaced => _replacementObstacle is null;
+
     public TestOptions Options { get; } = services.GetRequiredService<IOptions<TestOptions>>().Value;
 
     public ITopologySpec Spec => spec;

@@ -1,6 +1,7 @@
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.TestLifetime;
@@ -38,6 +39,18 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
             }
         },
         cancellationToken);
+
+    /// <summary>
+    /// Notes that an adapter's first test is yet to come. An application that starts before it must not get the schema of another one.
+    /// </summary>
+    public async Task BeginSetUpAsync()
+    {
+        if (Baseline is { IsProvisional: true, Startup: { } startup })
+        {
+            var owner = BaselineReset.CreateStartupOwner(CreateLease(CancellationToken.None), captures: false);
+            await startup.SetOwnerAsync(owner).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Makes the present state the baseline.</summary>
     public Task CaptureAsync(CancellationToken cancellationToken) => RunAloneAsync(
@@ -108,10 +121,13 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     private void ForbidReplacement() =>
         testBed.ForbidReplacement($"Fresh servers would lack what {fixture}.CaptureBaselineAsync has captured.");
 
+    private TopologyLease CreateLease(CancellationToken cancellationToken) =>
+        new(testBed, new ConsoleRun(fixture, cancellationToken), isShared: false) { HasTest = false };
+
     private async Task BeginAsync(CancellationToken cancellationToken)
     {
         _lease = null;
-        var lease = new TopologyLease(testBed, new ConsoleRun(fixture, cancellationToken), isShared: false) { HasTest = false };
+        var lease = CreateLease(cancellationToken);
         await TestSteps.BeginAsync([lease]).ConfigureAwait(false);
         (_lease, _testCount) = (lease, testBed.TestCount);
     }

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
@@ -8,21 +10,43 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
     private TopologyBaseline? _baseline;
     private IReadOnlyList<Instance> _runningInstances = [];
 
+    private TimeSummary? Summary => lease.TestBed.Summary;
+
     public override async Task BeginAsync()
     {
         if (lease.Baseline is { IsEmpty: false } baseline)
         {
-            if (baseline.IsProvisional)
+            await (baseline.Startup?.SetOwnerAsync(null) ?? Task.CompletedTask).ConfigureAwait(false);
+            if (baseline.IsProvisional && !await baseline.IsUntouchedAsync(lease.Run.CancellationToken).ConfigureAwait(false))
             {
                 baseline.Discard();
             }
 
+            baseline.IsProvisional = false;
+            var (begin, wasNeverIdle) = (Stopwatch.GetTimestamp(), lease.Topology.Activity.IsNeverIdle);
             var lines = await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, lease.Run.CancellationToken).ConfigureAwait(false);
+            if (!wasNeverIdle && lease.Topology.Activity.IsNeverIdle)
+            {
+                Summary?.AddSlowStart(lease.TestBed.FixtureName, TimeLosses.NeverIdle, Stopwatch.GetElapsedTime(begin));
+            }
+
             lines.ForEach(lease.Report);
             _runningInstances = [.. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
             _baseline = baseline;
+            await (baseline.Startup?.SetOwnerAsync(CreateStartupOwner(lease, captures: true)) ?? Task.CompletedTask).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Describes the holder of a lease as the code that may start applications.</summary>
+    public static StartupOwner CreateStartupOwner(TopologyLease lease, bool captures) => new()
+    {
+        Test = lease.HasTest ? lease.Run.Test.DisplayName : null,
+        Captures = captures,
+        FastPathTimeout = lease.CleanupTimeout / 2,
+        Report = lease.Report,
+        OnApplicationChanged = time => lease.TestBed.Summary?.AddSlowReset(lease.TestBed.FixtureName, TimeLosses.ChangingApplications, time),
+        CancellationToken = lease.HasTest ? lease.Run.CancellationToken : CancellationToken.None,
+    };
 
     public override Task ExamineAsync(TestEnd end)
     {
@@ -42,11 +66,31 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         }
     }
 
+    public override async Task EndAsync(TestEnd end)
+    {
+        try
+        {
+            await RestoreAsync(end).ConfigureAwait(false);
+        }
+        finally
+        {
+            await (_baseline?.Startup?.SetOwnerAsync(null) ?? Task.CompletedTask).ConfigureAwait(false);
+        }
+    }
+
     private async Task ResetAsync(TopologyBaseline baseline, TestEnd end, CancellationToken cancellationToken)
     {
+        var (begin, obstacle) = (Stopwatch.GetTimestamp(), baseline.Startup?.Obstacle);
+        baseline.Startup?.OnReset();
         var report = await lease.Topology
             .CancelOnCrashAsync(token => baseline.ResetAsync(_runningInstances, lease.CleanupTimeout / 2, token), cancellationToken)
             .ConfigureAwait(false);
+        Summary?.CountReset(lease.TestBed.FixtureName);
+        if (report.WasSlow)
+        {
+            Summary?.AddSlowReset(lease.TestBed.FixtureName, TimeLosses.Explain(report, baseline, obstacle), Stopwatch.GetElapsedTime(begin));
+        }
+
         if (report.FreshTopologyReason is { } reason)
         {
             lease.TestBed.RequestReplacement(reason);

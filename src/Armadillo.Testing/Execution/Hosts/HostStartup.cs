@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using Armadillo.Testing.Callbacks;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Armadillo.Testing.Hosts;
+
+/// <summary>
+/// Reports the startup of one host to its watchers. It joins the host as its last hosted service, because <c>WebApplicationFactory</c>
+/// lets the test go on without waiting for the callbacks of <c>ApplicationStarted</c>.
+/// </summary>
+internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifecycleService
+{
+    private static ImmutableList<IStartupWatcher> _allWatchers = [];
+
+    /// <summary>Both events of a host are raised within its <c>Build</c>.</summary>
+    [ThreadStatic]
+    private static HostStartup? _building;
+
+    private IServiceCollection? _registrations;
+    private ApplicationHost? _host;
+
+    public static IDisposable Watch(IStartupWatcher watcher)
+    {
+        ImmutableInterlocked.Update(ref _allWatchers, all => all.Add(watcher));
+        return new Disposal(() => ImmutableInterlocked.Update(ref _allWatchers, all => all.Remove(watcher)));
+    }
+
+    /// <summary>
+    /// Notes that code has asked for an address. A factory does that before it runs the entry point, which may migrate before <c>Build</c>.
+    /// </summary>
+    public static void OnAddressRead()
+    {
+        if (FindWatchers() is [_, ..] found && Array.Exists(new StackTrace().GetFrames(), IsStartOfFactory))
+        {
+            CallAsync(found, static watcher => watcher.OnStartingAsync()).GetAwaiter().GetResult();
+        }
+    }
+
+    public static void OnBuilding(IHostBuilder builder)
+    {
+        _building = null;
+        if (FindWatchers() is not [_, ..] found)
+        {
+            return;
+        }
+
+        CallAsync(found, static watcher => watcher.OnStartingAsync()).GetAwaiter().GetResult();
+        var startup = _building = new HostStartup(found);
+        builder.ConfigureServices((_, services) => startup.Join(services));
+
+        // This runs after the services of the test, which may have removed all hosted services.
+        builder.ConfigureContainer<object>((_, container) =>
+        {
+            if (container is IServiceCollection services)
+            {
+                startup.Join(services);
+            }
+        });
+    }
+
+    public static void OnBuilt(IHost built, ApplicationHost host)
+    {
+        (var startup, _building) = (_building, null);
+        startup?.Report(built, host);
+    }
+
+    public Task StartedAsync(CancellationToken cancellationToken) =>
+        _host is { } host ? CallAsync(watchers, watcher => watcher.OnStartedAsync(host)) : Task.CompletedTask;
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static List<IStartupWatcher> FindWatchers() => [.. _allWatchers.Where(watcher => watcher.WatchesCaller)];
+
+    private static bool IsStartOfFactory(System.Diagnostics.StackFrame frame) =>
+        frame.GetMethod()?.DeclaringType?.Name == "WebApplicationFactory`1";
+
+    /// <summary>On the thread pool, because the caller may block in the synchronization context of a test framework.</summary>
+    private static Task CallAsync(List<IStartupWatcher> watchers, Func<IStartupWatcher, Task> callAsync) => Task.Run(() =>
+    {
+        ApplicationThreads.Leave();
+        LibraryWork.Enter();
+        return Task.WhenAll(watchers.Select(callAsync));
+    });
+
+    private void Join(IServiceCollection services)
+    {
+        _registrations = services;
+        if (services.FirstOrDefault(service => !service.IsKeyedService && service.ImplementationInstance == this) is { } earlier)
+        {
+            services.Remove(earlier);
+        }
+
+        services.AddSingleton<IHostedService>(this);
+    }
+
+    private void Report(IHost built, ApplicationHost host)
+    {
+        var registrations = _registrations?.Where(service => service.IsKeyedService || service.ImplementationInstance != this);
+        var identity = new ApplicationIdentity(built, registrations ?? []);
+        _host = host;
+        CallAsync(watchers, watcher => watcher.OnBuiltAsync(host, identity)).GetAwaiter().GetResult();
+    }
+}

@@ -1,0 +1,17 @@
+namespace Armadillo.Testing.Hosts;
+
+/// <summary>Follows the startup of applications in the test process. The startup waits for each call.</summary>
+internal interface IStartupWatcher
+{
+    /// <summary>Whether it is interested in an application that the calling code starts.</summary>
+    bool WatchesCaller { get; }
+
+    /// <summary>Called as early as a startup can be noticed, and possibly more than once.</summary>
+    Task OnStartingAsync();
+
+    /// <summary>Called at the end of <c>Build</c>. An exception fails the startup.</summary>
+    Task OnBuiltAsync(ApplicationHost host, ApplicationIdentity identity);
+
+    /// <summary>Called when all hosted services have started.</summary>
+    Task OnStartedAsync(ApplicationHost host);
+}

@@ -23,6 +23,7 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["core-start"] = ("redis, and the report of a wrong option: the core against Process.Start and a poll every 25 ms", CoreStart.RunAsync),
     ["fixture-start"] = ("a fixture with a single server of its own", FixtureStart.RunAsync),
     ["one-test"] = ("dotnet test with one test of a sample against a run without a test", OneTest.RunAsync),
+    ["suite-shapes"] = ("dotnet test of three whole suites against Testcontainers with Respawn", SuiteShapes.RunAsync),
     ["failover"] = ("a killed dbserver until it is FAILED, and GOOD again", Failover.RunAsync),
     ["log-flood"] = ("100 MB/s on both streams of one instance while another starts", LogFlood.RunAsync),
     ["log-scan"] = ("the scanner on a log of 1 GB beside grep -c", LogScan.RunAsync),

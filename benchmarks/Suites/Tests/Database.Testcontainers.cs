@@ -1,0 +1,31 @@
+using DotNet.Testcontainers.Builders;
+using DotNet.Testcontainers.Networks;
+using Npgsql;
+using Respawn;
+using Testcontainers.PostgreSql;
+
+namespace Armadillo.Benchmarks.Suites;
+
+/// <summary>The fixture before the move.</summary>
+public sealed class Database : IAsyncLifetime
+{
+    /// <summary>The private engine has no default network.</summary>
+    private static readonly INetwork _network = new NetworkBuilder().Build();
+
+    private readonly PostgreSqlContainer _postgres = new PostgreSqlBuilder("postgres:17").WithNetwork(_network).Build();
+    private Respawner? _respawner;
+
+    public string ConnectionString => _postgres.GetConnectionString();
+
+    public async Task CleanAsync()
+    {
+        await using var connection = new NpgsqlConnection(ConnectionString);
+        await connection.OpenAsync();
+        _respawner ??= await Respawner.CreateAsync(connection, new() { TablesToIgnore = ["__EFMigrationsHistory", "countries"] });
+        await _respawner.ResetAsync(connection);
+    }
+
+    public Task InitializeAsync() => _postgres.StartAsync();
+
+    public Task DisposeAsync() => _postgres.DisposeAsync().AsTask();
+}

@@ -39,6 +39,9 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
     /// <summary>The new objects that resets have kept.</summary>
     public IReadOnlyList<string> KeptObjects => _keptObjects;
 
+    /// <summary>Whether the write-ahead log shows every change of its rows.</summary>
+    public bool IsLogged => _foreignStorage is null && _relations.TrueForAll(relation => relation.IsLogged);
+
     /// <summary>Those of the baseline: a sequence that a test has created or altered is undone with the schema.</summary>
     private IEnumerable<Relation> BlockSequences => _capturedRelations.Where(relation => relation.Kind == RelationKind.BlockSequence);
 
@@ -79,6 +82,30 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
             await using var closesConnection = connection.ConfigureAwait(false);
             await _sequences.KeepAheadAsync(connection, BlockSequences, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Returns whether the reader has found changes that a reset would undo. They stay in the reader for that reset.</summary>
+    public async Task<bool> HasChangedAsync(WalReader wal, CancellationToken cancellationToken)
+    {
+        var files = wal.Take(id);
+        wal.Add(id, files);
+        if (files.Count == 0)
+        {
+            return false;
+        }
+
+        var connection = await server.Access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
+        await using var closesConnection = connection.ConfigureAwait(false);
+        var changed = await FindChangedAsync(connection, files, cancellationToken).ConfigureAwait(false);
+        wal.Add(id, changed.Select(relation => relation.File));
+        if (changed.Exists(relation => relation.Kind is RelationKind.Table or RelationKind.Sequence or RelationKind.MaterializedView))
+        {
+            return true;
+        }
+
+        var names = changed.Where(relation => relation.Kind == RelationKind.Catalog).Select(relation => relation.Name).ToHashSet();
+        var checksums = await catalogs.HashAsync(connection, names.Contains, cancellationToken).ConfigureAwait(false);
+        return SystemCatalogs.FindChanged(_schema.Checksums, checksums) is not null;
     }
 
     /// <summary>Undoes the changes that the reader has found in this database.</summary>

@@ -32,6 +32,9 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     private List<(string Kind, string Item)> _unloggedState = [];
     private object? _run;
 
+    /// <summary>What <see cref="HasChangedAsync"/> has taken from the log, and the next reset would therefore miss.</summary>
+    private string? _serverChange;
+
     /// <summary>How many sessions had been terminated after the last reset.</summary>
     private long _terminatedSessions;
 
@@ -96,6 +99,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         _transactions = new OpenTransactions(Client, IsTestConnection, PgBouncerBaseline.Of(server));
         await _transactions.CaptureAsync(cancellationToken).ConfigureAwait(false);
         _run = CurrentRun;
+        _serverChange = null;
         _wal = await FollowLogAsync(cancellationToken).ConfigureAwait(false);
         _catalogs = await SystemCatalogs.ListAsync(Client, cancellationToken).ConfigureAwait(false);
         _sharedChecksums = await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false);
@@ -140,6 +144,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
         server.Instances.Restore(_instances);
         _wal = _walOfSnapshot.Copy();
+        _serverChange = null;
         _databases.ForEach(database => database.OnRestored());
 
         // The snapshot is what a crash leaves: unlogged tables are empty, and applications must not start like that.
@@ -150,6 +155,31 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
         // The replicas have replayed a log that no longer exists. As dependents, they are stopped now and started afterwards.
         await Task.WhenAll(server.Replicas.Select(replica => replica.CopyPrimaryAsync(cancellationToken))).ConfigureAwait(false);
+    }
+
+    public override async Task<bool?> HasChangedAsync(CancellationToken cancellationToken)
+    {
+        if (!_wal.IsAvailable || !_databases.TrueForAll(database => database.IsLogged))
+        {
+            return null;
+        }
+
+        _serverChange ??= await ReadLogAsync(cancellationToken).ConfigureAwait(false)
+            ?? await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
+        if (_serverChange is not null || _run != CurrentRun || _wal.HasUncommitted)
+        {
+            return true;
+        }
+
+        foreach (var database in _databases)
+        {
+            if (await database.HasChangedAsync(_wal, cancellationToken).ConfigureAwait(false))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     public override void ClosePooledConnections()
@@ -256,6 +286,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         var ids = _databases.Select(database => database.Id);
         var reason = await _transactions.SettleAsync(ids, HasApplicationInTestProcess, OnTerminated, cancellationToken)
             .ConfigureAwait(false)
+            ?? _serverChange
             ?? await ReadLogAsync(cancellationToken).ConfigureAwait(false)
             ?? await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
         if (mustRecount)

@@ -31,6 +31,9 @@ internal sealed class WalReader
     /// <summary>Whether the server has the extension that reads its log. Without it, everything counts as changed.</summary>
     public bool IsAvailable => _position is not null;
 
+    /// <summary>Whether a transaction that has written was still open at the last read.</summary>
+    public bool HasUncommitted => _uncommitted.Count > 0;
+
     /// <summary>The databases with changes that have not been taken.</summary>
     public IReadOnlyList<uint> ChangedDatabases => [.. _changedFiles.Keys];
 

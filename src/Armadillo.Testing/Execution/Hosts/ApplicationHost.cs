@@ -42,6 +42,10 @@ internal sealed partial class ApplicationHost
 
     public bool IsAlive => !_stopping.IsCancellationRequested && _host.TryGetTarget(out _);
 
+    /// <summary>Whether some of its startup may go on after it has started. Ask only then: it resolves the hosted services.</summary>
+    public bool HasBackgroundService => _host.TryGetTarget(out var host)
+        && host.Services.GetServices<IHostedService>().Any(service => service is BackgroundService or RestartableService);
+
     /// <summary>Whether it is known to use a topology of any fixture through the fixture's own members.</summary>
     public bool HasKnownTopology => !_topologies.IsEmpty;
 

@@ -7,8 +7,8 @@ using Armadillo.Testing.Kits;
 namespace Armadillo.Testing.Baselines;
 
 /// <summary>
-/// Adds to the baseline what an application writes when a test starts it, for <see cref="TestOptions.BaselineAfterStartup"/>. Dumps prove
-/// that the test has written nothing before. An application that differs gets the earlier baseline back.
+/// Adds to the baseline what an application writes when a test starts it, for <see cref="TestOptions.BaselineAfterStartup"/>. The test must
+/// have written nothing before. An application that differs gets the earlier baseline back.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing that must be released.")]
 internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatcher
@@ -137,13 +137,31 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
     /// <summary>Seeds that each startup inserts would add up. One startup that changes nothing stands for all later ones.</summary>
     private async Task UndoRepetitionAsync(KnownApplication known, ApplicationHost host, StartupOwner owner)
     {
-        await baseline.Topology.Activity.WaitForStartupAsync(owner.CancellationToken).ConfigureAwait(false);
-        known.IsRepeatable ??= await IsAtBaselineAsync(owner).ConfigureAwait(false);
-        if (known.IsRepeatable is false)
+        var hasWritten = await UndoAsync(owner).ConfigureAwait(false);
+        if (known.WritesLate is not false)
         {
-            Obstacle = $"{host.Name} writes again at each startup";
-            await baseline.TryUndoAsync(owner.FastPathTimeout, owner.CancellationToken).ConfigureAwait(false);
+            await baseline.Topology.Activity.WaitForStartupAsync(owner.CancellationToken).ConfigureAwait(false);
+            var hasWrittenLate = await UndoAsync(owner).ConfigureAwait(false);
+
+            // A background service that was faster than the end of this startup may be slower next time.
+            known.WritesLate ??= hasWrittenLate || (hasWritten && host.HasBackgroundService);
+            hasWritten |= hasWrittenLate;
         }
+
+        known.IsRepeatable ??= !hasWritten;
+        Obstacle = hasWritten ? $"{host.Name} writes again at each startup" : null;
+    }
+
+    /// <returns>Whether there was something to undo.</returns>
+    private async Task<bool> UndoAsync(StartupOwner owner)
+    {
+        if (await IsAtBaselineAsync(owner).ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        await baseline.TryUndoAsync(owner.FastPathTimeout, owner.CancellationToken).ConfigureAwait(false);
+        return true;
     }
 
     /// <summary>Takes the known application out of the baseline.</summary>
@@ -208,6 +226,9 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
 
         /// <summary>Whether another startup changes nothing; null until one has shown it.</summary>
         public bool? IsRepeatable { get; set; }
+
+        /// <summary>Whether another startup goes on writing after its hosted services have started; null until one has shown it.</summary>
+        public bool? WritesLate { get; set; }
 
         public bool IsRunning => _hosts.Exists(entry => entry.Host.IsAlive);
 

@@ -113,9 +113,8 @@ internal sealed class TopologyBaseline(
             .Select(server => server.CaptureAsync(cancellationToken))).ConfigureAwait(false);
         foreach (var server in missing)
         {
-            var needsDump = options.VerifyReset || Startup is not null;
             _slowReasons.Remove(server.Instance);
-            _dumps[server] = new BaselineDump(needsDump ? await server.DumpAsync(cancellationToken).ConfigureAwait(false) : []);
+            await KeepDumpAsync(server, cancellationToken).ConfigureAwait(false);
             lines.AddRange(server.TakeWarnings().Select(warning => $"{server.Instance.Name}: {warning}"));
             _captured.Add(server);
         }
@@ -125,7 +124,7 @@ internal sealed class TopologyBaseline(
         return lines;
     }
 
-    /// <summary>Returns the servers of kits whose dumps differ from the baseline; null when that cannot be found out.</summary>
+    /// <summary>Returns the servers of kits that differ from the baseline; null when that cannot be found out.</summary>
     public async Task<List<Instance>?> FindChangedServersAsync(CancellationToken cancellationToken)
     {
         if (KitServers.Any(server => !_captured.Contains(server) || server.Instance.State != InstanceState.Running))
@@ -135,8 +134,7 @@ internal sealed class TopologyBaseline(
 
         try
         {
-            var dumps = await DumpAsync(KitServers, cancellationToken).ConfigureAwait(false);
-            return [.. KitServers.Where(server => !_dumps[server].Matches(dumps[server.Instance])).Select(server => server.Instance)];
+            return await CompareAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
         {
@@ -145,7 +143,7 @@ internal sealed class TopologyBaseline(
         }
     }
 
-    /// <summary>Returns whether dumps prove that a new capture would have the same result.</summary>
+    /// <summary>Returns whether a new capture would provably have the same result.</summary>
     public async Task<bool> IsUntouchedAsync(CancellationToken cancellationToken) =>
         Startup is not null && KitServers.Count() == servers.Count && !topology.Activity.Hosts.Any()
         && await FindChangedServersAsync(cancellationToken).ConfigureAwait(false) is [];
@@ -154,8 +152,7 @@ internal sealed class TopologyBaseline(
     /// <returns>What the output of the test should say; null when nothing has changed.</returns>
     public async Task<List<string>?> AddStartupAsync(CancellationToken cancellationToken)
     {
-        var dumps = await DumpAsync(KitServers, cancellationToken).ConfigureAwait(false);
-        var changed = KitServers.Where(server => !_dumps[server].Matches(dumps[server.Instance])).Select(server => server.Instance).ToList();
+        var changed = await CompareAsync(cancellationToken).ConfigureAwait(false);
         if (changed.Count == 0)
         {
             return null;
@@ -170,7 +167,11 @@ internal sealed class TopologyBaseline(
         }
 
         await Task.WhenAll(added.Select(server => server.CaptureAsync(cancellationToken))).ConfigureAwait(false);
-        added.ForEach(server => _dumps[server] = new BaselineDump(dumps[server.Instance]));
+        foreach (var server in added)
+        {
+            await KeepDumpAsync(server, cancellationToken).ConfigureAwait(false);
+        }
+
         _captured.UnionWith(added);
         _beforeStartup = (ReplaceKitServers(added), changed);
         return [.. added.SelectMany(server => server.TakeWarnings().Select(warning => $"{server.Instance.Name}: {warning}"))];
@@ -252,9 +253,35 @@ internal sealed class TopologyBaseline(
 
     private static string GetFirstLine(Exception exception) => exception.Message.ReplaceLineEndings("\n").Split('\n')[0];
 
-    private static async Task<Dictionary<Instance, IReadOnlyList<string>>> DumpAsync(
-        IEnumerable<ServerBaseline> dumped, CancellationToken cancellationToken) => (await Task.WhenAll(dumped.Select(async server =>
-            (server.Instance, await server.DumpAsync(cancellationToken).ConfigureAwait(false)))).ConfigureAwait(false)).ToDictionary();
+    private async Task KeepDumpAsync(ServerBaseline server, CancellationToken cancellationToken)
+    {
+        _dumps.Remove(server);
+        if (options.VerifyReset || (Startup is not null && await server.HasChangedAsync(cancellationToken).ConfigureAwait(false) is null))
+        {
+            _dumps[server] = new BaselineDump(await server.DumpAsync(cancellationToken).ConfigureAwait(false));
+        }
+    }
+
+    /// <returns>The servers of kits that differ from the baseline, or may.</returns>
+    private async Task<List<Instance>> CompareAsync(CancellationToken cancellationToken)
+    {
+        var changed = new List<Instance>();
+        foreach (var server in KitServers)
+        {
+            var hasChanged = await server.HasChangedAsync(cancellationToken).ConfigureAwait(false);
+            if (hasChanged is null && _dumps.TryGetValue(server, out var dump))
+            {
+                hasChanged = !dump.Matches(await server.DumpAsync(cancellationToken).ConfigureAwait(false));
+            }
+
+            if (hasChanged is not false)
+            {
+                changed.Add(server.Instance);
+            }
+        }
+
+        return changed;
+    }
 
     /// <returns>The baselines that were replaced.</returns>
     private List<ServerBaseline> ReplaceKitServers(List<ServerBaseline> baselines)

@@ -109,6 +109,14 @@ public abstract class ServerBaseline
     public abstract Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken);
 
     /// <summary>
+    /// Finds out whether anything has been written since the capture or the last reset, without undoing it. This saves the dumps that
+    /// <see cref="TestOptions.BaselineAfterStartup"/> would otherwise compare. Unlike the other methods, it may be called during a test.
+    /// </summary>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <returns><see langword="null"/> when only dumps can tell, which is the default.</returns>
+    public virtual Task<bool?> HasChangedAsync(CancellationToken cancellationToken) => Task.FromResult<bool?>(null);
+
+    /// <summary>
     /// Empties the connection pools of the test process after a test whose faults may have broken connections in them. Override it for a
     /// client that does not check a pooled connection before it is used. Default: nothing.
     /// </summary>

@@ -125,6 +125,17 @@ public sealed class ApplicationTests(WithApplication system) : IClassFixture<Wit
 
     [Fact]
     [Needs("mongod")]
+    public async Task A_transaction_waits_for_the_locks_of_a_reset()
+    {
+        var command = BsonDocument.Parse("{ getParameter: 1, maxTransactionLockRequestTimeoutMillis: 1 }");
+
+        var response = await system.Database.Client.GetDatabase("admin").RunCommandAsync<BsonDocument>(command);
+
+        Assert.Equal(5000, response["maxTransactionLockRequestTimeoutMillis"]);
+    }
+
+    [Fact]
+    [Needs("mongod")]
     public async Task The_files_of_dropped_databases_are_closed()
     {
         var server = system.GetServer<MongoDbServer>();

@@ -19,6 +19,9 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
 
     private readonly Dictionary<Instance, MemberState> _members = [];
 
+    /// <summary>The launch of each member that is known to have read its configuration.</summary>
+    private readonly Dictionary<Instance, object?> _configuredRuns = [];
+
     // Set by CaptureAsync, which is called first.
     private StoredData _data = null!;
 
@@ -60,21 +63,28 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         foreach (var (member, state) in _members)
         {
             using var connection = await MongoConnection.OpenAsync(member, cancellationToken).ConfigureAwait(false);
-            await WaitForConfigurationAsync(connection, cancellationToken).ConfigureAwait(false);
+            if (_configuredRuns.GetValueOrDefault(member) != member.GetLastRun())
+            {
+                await WaitForConfigurationAsync(connection, cancellationToken).ConfigureAwait(false);
+                _configuredRuns[member] = member.GetLastRun();
+            }
+
             if (await state.RestoreAsync(connection, cancellationToken).ConfigureAwait(false) is { } reason)
             {
                 return reason;
+            }
+
+            if (_members.Count == 1 && await IsPrimaryAsync(connection, cancellationToken).ConfigureAwait(false))
+            {
+                // The usual case has no election to wait for.
+                return await TryResetDataAsync(connection, cancellationToken).ConfigureAwait(false);
             }
 
             await UnfreezeAsync(connection, cancellationToken).ConfigureAwait(false);
         }
 
         using var primary = await ConnectAsync(cancellationToken).ConfigureAwait(false);
-        await SettleTransactionsAsync(primary, cancellationToken).ConfigureAwait(false);
-        var change = await _data.RestoreAsync(primary, HasApplication, cancellationToken).ConfigureAwait(false);
-        NoteKept(_data.Kept);
-        await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
-        return change;
+        return await TryResetDataAsync(primary, cancellationToken).ConfigureAwait(false);
     }
 
     public override async Task RestoreAsync(CancellationToken cancellationToken)
@@ -123,6 +133,10 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         return lines;
     }
 
+    private static async Task<bool> IsPrimaryAsync(MongoConnection member, CancellationToken cancellationToken) =>
+        (await member.RunAsync(MongoConnection.Admin, new("hello", 1), cancellationToken).ConfigureAwait(false))["isWritablePrimary"]
+            .ToBoolean();
+
     /// <summary>A member that has stepped down does not stand for election for a while.</summary>
     private static async Task UnfreezeAsync(MongoConnection member, CancellationToken cancellationToken)
     {
@@ -147,6 +161,15 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
         {
             // The lock was never taken, and the exception of the capture says why.
         }
+    }
+
+    private async Task<string?> TryResetDataAsync(MongoConnection primary, CancellationToken cancellationToken)
+    {
+        await SettleTransactionsAsync(primary, cancellationToken).ConfigureAwait(false);
+        var change = await _data.RestoreAsync(primary, HasApplication, cancellationToken).ConfigureAwait(false);
+        NoteKept(_data.Kept);
+        await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
+        return change;
     }
 
     private async Task SettleTransactionsAsync(MongoConnection primary, CancellationToken cancellationToken)

@@ -92,13 +92,16 @@ internal sealed class StoredDocuments(CollectionName name)
 
     private static BsonDocument MatchAny(IEnumerable<BsonValue> ids) => new("_id", new BsonDocument("$in", new BsonArray(ids)));
 
+    /// <summary>The reset waits for the journal and the other members once, at its end.</summary>
+    private Task<BsonDocument> WriteAsync(MongoConnection primary, BsonDocument command, CancellationToken cancellationToken) =>
+        primary.RunAsync(name.Database, command.Add("writeConcern", new BsonDocument("w", 1)), cancellationToken);
+
     private async Task DeleteAsync(MongoConnection primary, IEnumerable<BsonValue> ids, CancellationToken cancellationToken)
     {
         foreach (var batch in ids.Chunk(BatchSize))
         {
             var deletes = new BsonArray { new BsonDocument { { "q", MatchAny(batch) }, { "limit", 0 } } };
-            await primary.RunAsync(name.Database, new() { { "delete", name.Name }, { "deletes", deletes } }, cancellationToken)
-                .ConfigureAwait(false);
+            await WriteAsync(primary, new() { { "delete", name.Name }, { "deletes", deletes } }, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -114,7 +117,7 @@ internal sealed class StoredDocuments(CollectionName name)
                 { "upsert", true },
             }));
             var command = new BsonDocument { { "update", name.Name }, { "updates", updates }, { "bypassDocumentValidation", true } };
-            await primary.RunAsync(name.Database, command, cancellationToken).ConfigureAwait(false);
+            await WriteAsync(primary, command, cancellationToken).ConfigureAwait(false);
         }
     }
 }

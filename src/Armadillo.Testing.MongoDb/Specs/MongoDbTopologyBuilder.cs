@@ -28,6 +28,9 @@ internal static class MongoDbTopologyBuilder
         ["enableTestCommands"] = "1",
         ["shutdownTimeoutMillisForSignaledShutdown"] = "0",
         ["diagnosticDataCollectionEnabled"] = "false",
+
+        // After the default of 5 ms, a transaction of an application would fail while the reset drops a collection or an index.
+        ["maxTransactionLockRequestTimeoutMillis"] = "5000",
     };
 
     public static IEnumerable<string> GetMemberNames(MongoDbSpec spec) => Enumerable.Range(1, spec.Members)

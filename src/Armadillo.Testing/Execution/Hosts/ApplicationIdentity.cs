@@ -31,14 +31,11 @@ internal sealed class ApplicationIdentity
         _settings = [.. host.Services.GetRequiredService<IConfiguration>().AsEnumerable()];
         foreach (var registration in registrations)
         {
-            var implementation = registration.IsKeyedService
-                ? registration.KeyedImplementationType ?? registration.KeyedImplementationFactory ?? registration.KeyedImplementationInstance
-                : registration.ImplementationType ?? registration.ImplementationFactory ?? registration.ImplementationInstance;
-            Add(registration.ServiceType, field: null, implementation, depth: 0);
+            Add(registration.ServiceType, field: null, GetImplementation(registration), depth: 0);
         }
     }
 
-    /// <summary>Names something in which another application differs; null when nothing does. Values may be secret, so it shows none.</summary>
+    /// <summary>Names something in which another application differs, without values, which may be secret; null for nothing.</summary>
     public string? FindDifference(ApplicationIdentity other, bool comparesServices)
     {
         if (_name != other._name)
@@ -57,6 +54,16 @@ internal sealed class ApplicationIdentity
         }
 
         return null;
+    }
+
+    private static object? GetImplementation(ServiceDescriptor service)
+    {
+        if (service.IsKeyedService)
+        {
+            return service.KeyedImplementationType ?? service.KeyedImplementationFactory ?? service.KeyedImplementationInstance;
+        }
+
+        return service.ImplementationType ?? service.ImplementationFactory ?? service.ImplementationInstance;
     }
 
     private static IEnumerable<T> FindUnshared<T>(HashSet<T> one, HashSet<T> other) =>

@@ -26,7 +26,7 @@ internal sealed class TopologyBaseline(
     /// <summary>The servers whose next reset must be slow, and why.</summary>
     private readonly Dictionary<Instance, string> _slowReasons = [];
 
-    /// <summary>The baselines without the startup of an application, and the servers that it has changed; null while there is none.</summary>
+    /// <summary>The baselines without the startup of an application, and the servers that it has changed; null for no startup.</summary>
     private (List<ServerBaseline> Baselines, List<Instance> Changed)? _beforeStartup;
     private int _generation;
     private long _lastResetTimestamp;

@@ -66,5 +66,6 @@ internal static class ServerHandover
         return isAtBaseline ? testBed : null;
     }
 
-    private static TopologyBaseline GetBaseline(TestBed testBed) => testBed.Services.GetRequiredService<BaselineStore>().Get(testBed.Topology);
+    private static TopologyBaseline GetBaseline(TestBed testBed) =>
+        testBed.Services.GetRequiredService<BaselineStore>().Get(testBed.Topology);
 }

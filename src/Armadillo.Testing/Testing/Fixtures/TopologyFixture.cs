@@ -67,7 +67,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     /// <summary>
     /// Starts the servers and waits until they are ready. Call this for a fixture in a static field or in a field of your own fixture. The
-    /// servers are not shared with equal fixtures, and run until the fixture is disposed. A second call starts nothing.
+    /// servers are not shared with equal fixtures, and run until the fixture is disposed. With <see cref="BaselineAfterStartup"/>, an equal
+    /// fixture may take them over after that. A second call starts nothing.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait. Dispose the fixture afterwards.</param>
     /// <exception cref="TopologyStartException">The start failed; nothing is left running, and the logs are kept.</exception>

@@ -44,7 +44,8 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         Captures = captures,
         FastPathTimeout = lease.CleanupTimeout / 2,
         Report = lease.Report,
-        OnApplicationChanged = time => lease.TestBed.Summary?.AddSlowReset(lease.TestBed.FixtureName, TimeLosses.ChangingApplications, time),
+        OnApplicationChanged = time =>
+            lease.TestBed.Summary?.AddSlowReset(lease.TestBed.FixtureName, TimeLosses.ChangingApplications, time),
         CancellationToken = lease.HasTest ? lease.Run.CancellationToken : CancellationToken.None,
     };
 
@@ -88,7 +89,9 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         Summary?.CountReset(lease.TestBed.FixtureName);
         if (report.WasSlow)
         {
-            Summary?.AddSlowReset(lease.TestBed.FixtureName, TimeLosses.Explain(report, baseline, obstacle), Stopwatch.GetElapsedTime(begin));
+            var time = Stopwatch.GetElapsedTime(begin);
+            var loss = TimeLosses.Explain(report, baseline, obstacle);
+            Summary?.AddSlowReset(lease.TestBed.FixtureName, loss with { Cause = lease.Topology.HideSecrets(loss.Cause) }, time);
         }
 
         if (report.FreshTopologyReason is { } reason)

@@ -23,7 +23,8 @@ internal static class TimeLosses
     {
         if (obstacle is not null)
         {
-            return new TimeLoss(obstacle, $"{Option} needs a startup that comes first in its test, and that changes nothing when repeated.");
+            return new TimeLoss(
+                obstacle, $"{Option} needs a startup that comes first in its test, and leaves its own schema alone.");
         }
 
         if (report.HasTestStartedApplication && baseline.Startup is null && baseline.CanAddStartup)

@@ -5,6 +5,8 @@ namespace Armadillo.Testing.TestBeds;
 /// <summary>Collects the time that a run has spent on what one line could avoid, and says so at its end.</summary>
 internal sealed class TimeSummary
 {
+    private const int MinSlowResets = 4;
+
     private static readonly TimeSpan _noticeableTime = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
@@ -46,7 +48,7 @@ internal sealed class TimeSummary
             {
                 // Some tests break their servers on purpose, and no setting makes those resets faster.
                 var total = Math.Max(count, _resetCounts.GetValueOrDefault(fixture));
-                if (count > 1 && count * 3 >= total)
+                if (count >= MinSlowResets && count * 3 >= total)
                 {
                     lines.Add(Format(fixture, $"{count} of {total} resets were slow", time, loss));
                 }

@@ -1,6 +1,7 @@
 using Armadillo.Testing.ArangoDb.Baselines;
 using Armadillo.Testing.ArangoDb.Bundles;
 using Armadillo.Testing.ArangoDb.Cleanup;
+using Armadillo.Testing.ArangoDb.Data;
 using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Idle;
 using Armadillo.Testing.ArangoDb.Topologies;
@@ -95,12 +96,18 @@ public static class ArangoDbServiceCollectionExtensions
     private static ArangoTopology Create(IServiceProvider services, Topology topology, ArangoSpec spec)
     {
         var time = services.GetRequiredService<TimeProvider>();
-        return spec switch
+        ArangoTopology arango = spec switch
         {
             ClusterSpec cluster => new ArangoCluster(topology, time, cluster),
             AgencySpec agency => new ArangoAgency(topology, time, agency),
             _ => new ArangoSingleServer(topology, time, (SingleServerSpec)spec),
         };
+        if (arango is not ArangoAgency)
+        {
+            arango.AbandonedTransactions = new(arango, static (server, token) => new OpenTransactions(server).ListAsync(token));
+        }
+
+        return arango;
     }
 
     /// <summary>The topology belongs to the fixture.</summary>

@@ -21,7 +21,7 @@ internal sealed class DataProbe(ArangoTopology arango) : ActivityProbe
         {
             foreach (var id in await new OpenTransactions(server).ListAsync(cancellationToken).ConfigureAwait(false))
             {
-                if (!arango.AbandonedTransactions.Contains(id))
+                if (arango.AbandonedTransactions?.Contains(id) != true)
                 {
                     sample.AddPending($"transaction {id} is open");
                 }

@@ -3,7 +3,6 @@ using Armadillo.Testing.ArangoDb.Deployments;
 using Armadillo.Testing.ArangoDb.Dumps;
 using Armadillo.Testing.ArangoDb.FailurePoints;
 using Armadillo.Testing.ArangoDb.Http;
-using Armadillo.Testing.ArangoDb.Idle;
 using Armadillo.Testing.ArangoDb.Servers;
 using Armadillo.Testing.ArangoDb.Topologies;
 using Armadillo.Testing.Kits;
@@ -29,7 +28,6 @@ public abstract partial class ArangoTopology : IAsyncDisposable
         Spec = spec;
         _servers = new ServerList(() => GetInstances(topology, spec), CreateServer);
         TopologyFailurePoints = new TopologyFailurePoints(topology, Servers);
-        AbandonedTransactions = new AbandonedTransactions(topology, Servers, spec.EntryPointRole);
         Changes = new TemporaryChanges(topology.Events);
         topology.CrashReports.AddDetails(_ => TopologyFailurePoints.Describe().Concat(Changes.Describe()).Concat(AgencyDumpFiles.StartWritingAfterCrash(topology, Servers, Token)));
 
@@ -55,7 +53,8 @@ public abstract partial class ArangoTopology : IAsyncDisposable
 
     internal TopologyFailurePoints TopologyFailurePoints { get; }
 
-    internal AbandonedTransactions AbandonedTransactions { get; }
+    /// <summary>Null unless a fixture runs the topology, because only then can it be watched.</summary>
+    internal AbandonedTransactions? AbandonedTransactions { get; set; }
 
     internal TemporaryChanges Changes { get; }
 
@@ -90,7 +89,7 @@ public abstract partial class ArangoTopology : IAsyncDisposable
     /// <summary>Closes the connections of this object; the servers keep running.</summary>
     internal void CloseConnections()
     {
-        AbandonedTransactions.Dispose();
+        AbandonedTransactions?.Dispose();
         _session?.Dispose();
         _connection.Dispose();
     }

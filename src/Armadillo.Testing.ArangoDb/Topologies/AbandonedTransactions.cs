@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
-using Armadillo.Testing.ArangoDb.Data;
 
-namespace Armadillo.Testing.ArangoDb.Idle;
+namespace Armadillo.Testing.ArangoDb.Topologies;
 
 /// <summary>
 /// Finds the stream transactions that an application has left behind, which stay open for a minute. The server does not say whose a
@@ -17,13 +16,16 @@ internal sealed class AbandonedTransactions : IDisposable
     private readonly ConcurrentDictionary<string, Deadline> _suspects = [];
     private readonly IDisposable _subscription;
 
-    public AbandonedTransactions(Topology topology, IReadOnlyList<ArangoServer> servers, ArangoRole entryPointRole) =>
-        _subscription = topology.Events.Subscribe(lifecycleEvent =>
+    /// <param name="arango">The servers.</param>
+    /// <param name="listAsync">Lists the open transactions of a server.</param>
+    public AbandonedTransactions(ArangoTopology arango, Func<ArangoServer, CancellationToken, Task<List<string>>> listAsync) =>
+        _subscription = arango.Events.Subscribe(lifecycleEvent =>
         {
-            if (lifecycleEvent is InstanceExited && topology.State == TopologyState.Running
-                && servers.All(server => server.Name != lifecycleEvent.Instance))
+            if (lifecycleEvent is InstanceExited && arango.Topology.State == TopologyState.Running
+                && arango.Servers.All(server => server.Name != lifecycleEvent.Instance))
             {
-                _ = NoteOpenAsync([.. servers.Where(server => server.Role == entryPointRole && server.State == InstanceState.Running)]);
+                var entryPoints = arango.Servers.Where(server => server.Role == arango.Spec.EntryPointRole);
+                _ = NoteOpenAsync([.. entryPoints.Where(server => server.State == InstanceState.Running)], listAsync);
             }
         });
 
@@ -31,7 +33,7 @@ internal sealed class AbandonedTransactions : IDisposable
 
     public void Dispose() => _subscription.Dispose();
 
-    private async Task NoteOpenAsync(List<ArangoServer> servers)
+    private async Task NoteOpenAsync(List<ArangoServer> servers, Func<ArangoServer, CancellationToken, Task<List<string>>> listAsync)
     {
         var deadline = Deadline.After(_gracePeriod, TimeProvider.System);
         using var timeout = new CancellationTokenSource(_listTimeout);
@@ -39,7 +41,7 @@ internal sealed class AbandonedTransactions : IDisposable
         {
             foreach (var server in servers)
             {
-                foreach (var id in await new OpenTransactions(server).ListAsync(timeout.Token).ConfigureAwait(false))
+                foreach (var id in await listAsync(server, timeout.Token).ConfigureAwait(false))
                 {
                     _suspects.TryAdd(id, deadline);
                 }

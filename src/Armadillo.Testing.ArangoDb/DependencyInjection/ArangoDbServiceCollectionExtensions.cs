@@ -37,6 +37,7 @@ public static class ArangoDbServiceCollectionExtensions
             .WithType(static topology => (topology as ArangoCluster)?.Agency ?? (topology as ArangoAgency)?.Agency)
             .WithTestResource(TestDatabaseFactory.CreateAsync, TestDatabaseFactory.DeleteAsync)
             .WithBaselines(CreateBaselines, static spec => spec.Parts.Any(part => part.Source is ArangoSpec { ResetData: true }))
+            .WithRecordReader(static topology => GetEntryPoint(topology).Instance, CreateRecordReader)
             .WithActivityProbe(static topology => GetEntryPoint(topology).Instance, CreateProbe);
         services.AddTransient(static provider => GetTopologies(provider).Only.FailurePoints);
         services.AddTransient(static provider => provider.GetRequiredService<KitServers<IAgency>>().Only);
@@ -81,6 +82,9 @@ public static class ArangoDbServiceCollectionExtensions
         ArangoCluster => [new DataBaseline(topology, GetEntryPoint(topology))],
         _ => topology.Servers.Select(server => new DataBaseline(topology, server)),
     };
+
+    private static Records.ArangoRecords? CreateRecordReader(ArangoTopology topology) =>
+        topology is { Spec.ResetData: true, IsDeployment: false } and not ArangoAgency ? new(GetEntryPoint(topology), topology.Exclusions) : null;
 
     private static ActivityProbe CreateProbe(ArangoTopology topology) =>
         topology is ArangoAgency agency ? new AgencyProbe(agency) : new DataProbe(topology);

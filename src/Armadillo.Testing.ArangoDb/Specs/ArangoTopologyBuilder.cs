@@ -61,6 +61,7 @@ internal static class ArangoTopologyBuilder
             Program = arangod.Program,
             Container = arangod.Image is { } image ? new ContainerSpec(image) { Mounts = [.. spec.GetUserFiles().Select(file => new ContainerMount(file, file, IsReadOnly: true))] } : null,
             Scheme = spec.TlsKeyFile is null ? "http" : "https",
+            CreateProtocol = static () => new Wire.ArangoProtocol(),
             Questions = answers => arguments.GetQuestions(role, answers),
             Arguments = context => arguments.Build(role, context),
             Environment = context => arguments.BuildEnvironment(role, context),

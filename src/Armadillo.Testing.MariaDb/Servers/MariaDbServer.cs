@@ -47,6 +47,8 @@ public sealed class MariaDbServer
 
     internal MariaDbProbe CreateProbe() => new(_context);
 
+    internal Records.MariaDbRecords CreateRecordReader() => new(_context);
+
     internal async Task<TestMariaDb> CreateTestDatabaseAsync(CancellationToken cancellationToken)
     {
         var name = await _databases.CreateAsync(cancellationToken).ConfigureAwait(false);

@@ -150,6 +150,7 @@ public sealed record MariaDbSpec : ITopologySpec
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<MariaDbSpec, MariaDbServer>(CreateServer, static server => server.Baseline.DisposeAsync())
+        .WithRecordReader(static server => server.Instance, static server => server.CreateRecordReader())
         .WithLockProbe(static server => [server.Instance], static (server, _, id, token) => server.IsWaitingForLockAsync(id, token))
         .WithTestResource(
             static (server, token) => server.CreateTestDatabaseAsync(token), static (_, test) => test.DisposeAsync().AsTask())

@@ -61,6 +61,7 @@ internal sealed class MariaDbReader : ProtocolReader
         }
 
         var payload = _requests.Payload;
+        _sql.NeedsDetails = NeedsDetails;
         if (_capabilities is null)
         {
             _capabilities = ReadCapabilities(payload);
@@ -291,6 +292,11 @@ internal sealed class MariaDbReader : ProtocolReader
         var fields = payload[1..];
         _sql.AddAffectedRows(PacketScanner.TakeNumber(ref fields));
         PacketScanner.TakeNumber(ref fields);
+        if (fields is [_, _, var low, var high, ..] && low + high > 0)
+        {
+            _sql.SetWarning();
+        }
+
         return BinaryPrimitives.ReadUInt16LittleEndian(fields);
     }
 

@@ -75,6 +75,7 @@ public sealed record MongoDbSpec : ITopologySpec
             [.. MongoDbTopologyBuilder.GetMemberNames(spec).Select(name => topology[name])],
             new ResetExclusions(spec.ExcludeFromReset),
             keepsHistory: spec.Settings.ContainsKey(DroppedFiles.HistorySetting)))
+        .WithRecordReader(static server => server.Instance, static server => new Records.MongoDbRecords(server))
         .WithLockProbe(static server => server.Members, static (_, member, id, token) => MongoLocks.IsWaitingAsync(member, id, token))
         .WithTestResource(
             static (server, _) => Task.FromResult(server.CreateDatabase()), static (server, database) => server.DropAsync(database))

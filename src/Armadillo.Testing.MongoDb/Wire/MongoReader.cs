@@ -27,13 +27,26 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
         "serverStatus", "connectionStatus", "getParameter", "replSetGetStatus",
     };
 
+    private static readonly string[] _collectionCommands = ["find", "count", "distinct", "insert", "update", "delete", "findAndModify"];
+
+    /// <summary>The type and the name of each field that tells the transaction.</summary>
+    private static readonly byte[][] _sessionElements =
+        [[0x03, .. "lsid\0"u8], [0x08, .. "autocommit\0"u8], [0x08, .. "startTransaction\0"u8]];
+
     private readonly ByteScanner _requests = new();
     private readonly ByteScanner _responses = new();
+
+    /// <summary>The last bytes of the request. Drivers put the fields of the session there, after documents of any size.</summary>
+    private readonly byte[] _tail = new byte[1024];
+
     private long? _connectionId;
 
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
-        if (!_requests.TryReadMessage(ref data, HeaderLength, GetLength))
+        var received = data;
+        var isComplete = _requests.TryReadMessage(ref data, HeaderLength, GetLength);
+        KeepTail(received[..^data.Length]);
+        if (!isComplete)
         {
             return null;
         }
@@ -46,7 +59,18 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
             return new MongoRequest(RequestKind.Session, "hello") { Id = id };
         }
 
-        return CreateRequest(id, ReadBody(message), hasResponse: (message[HeaderLength] & MoreToComeFlag) == 0);
+        var fields = ReadBody(message);
+        var text = new CommandText();
+        if (_requests.IsTruncated)
+        {
+            AddSessionOfTail(fields);
+        }
+        else if (NeedsDetails)
+        {
+            text = CommandText.Read(message[(HeaderLength + sizeof(int))..]);
+        }
+
+        return CreateRequest(id, fields, text, hasResponse: (message[HeaderLength] & MoreToComeFlag) == 0);
     }
 
     public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
@@ -143,7 +167,44 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
         };
     }
 
-    private MongoRequest CreateRequest(int id, OrderedDictionary<string, object> fields, bool hasResponse)
+    /// <summary>Returns null for a command that may use other collections than the one that it names.</summary>
+    private static RequestFootprint? GetFootprint(string command, object target, RequestKind kind, bool takesSnapshot)
+    {
+        if (target is not string collection || !_collectionCommands.Contains(command))
+        {
+            return null;
+        }
+
+        string[] names = [collection.ToLowerInvariant()];
+        return new RequestFootprint(names, kind == RequestKind.Write ? names : [])
+        {
+            IsComplete = true,
+            DependsOnSchema = true,
+            MayReadEverything = takesSnapshot,
+        };
+    }
+
+    private void KeepTail(ReadOnlySpan<byte> read)
+    {
+        var added = read[Math.Max(0, read.Length - _tail.Length)..];
+        _tail.AsSpan(added.Length).CopyTo(_tail);
+        added.CopyTo(_tail.AsSpan(_tail.Length - added.Length));
+    }
+
+    private void AddSessionOfTail(OrderedDictionary<string, object> fields)
+    {
+        foreach (var element in _sessionElements)
+        {
+            // The reader of fields expects the length of a document before them.
+            var start = _tail.AsSpan().LastIndexOf(element) - sizeof(int);
+            if (start >= 0 && fields.Count > 0 && BsonFields.Read(_tail.AsSpan(start)).GetAt(0) is var (name, value))
+            {
+                fields.TryAdd(name, value);
+            }
+        }
+    }
+
+    private MongoRequest CreateRequest(int id, OrderedDictionary<string, object> fields, CommandText text, bool hasResponse)
     {
         var (command, target) = fields.Count > 0 ? fields.GetAt(0) : new("a long command", "");
         var name = target is string { Length: > 0 } collection ? $"{command} {RequestNames.Generalize(collection)}" : command;
@@ -160,20 +221,27 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
         }
 
         var mayHaveEffect = kind == RequestKind.Write && transaction is null;
+        var role = TransactionRole.None;
         if (transaction is not null && command == "commitTransaction")
         {
+            role = TransactionRole.Commit;
             name = $"{command} ({transaction.Writes})";
             mayHaveEffect = transaction.HasChanged;
         }
-        else if (kind == RequestKind.Write && command != "abortTransaction")
+        else if (transaction is not null && kind == RequestKind.Write && command != "abortTransaction")
         {
-            transaction?.AddWrite(name);
+            role = TransactionRole.Write;
+            transaction.AddWrite(name);
         }
 
         return new MongoRequest(kind, name)
         {
             Id = id,
+            Text = $"{name} {text.Text}".TrimEnd(),
+            Pattern = $"{name} {text.Shape}".TrimEnd(),
             Transaction = transaction,
+            TransactionRole = role,
+            Footprint = GetFootprint(command, target, kind, takesSnapshot: fields.ContainsKey("startTransaction")),
             MayHaveEffect = mayHaveEffect,
             HasResponse = hasResponse,
             MayWait = command == "getMore" && fields.ContainsKey("maxTimeMS"),

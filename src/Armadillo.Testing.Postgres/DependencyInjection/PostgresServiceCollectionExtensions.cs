@@ -24,6 +24,7 @@ public static class PostgresServiceCollectionExtensions
             .WithBaselines(static server => server.Replicas.Select(replica => new ReplicaBaseline(server, replica)))
             .WithBaseline(PgBouncerBaseline.Of)
             .WithActivityProbe(static server => server.Instance, static server => new PostgresProbe(server))
+            .WithRecordReader(static server => server.Instance, static server => new Records.PostgresRecords(server))
             .WithLockProbe(
                 static server => [server.Instance], static (server, _, id, token) => PostgresLocks.IsWaitingAsync(server, id, token))
             .WithTestResource(static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database));

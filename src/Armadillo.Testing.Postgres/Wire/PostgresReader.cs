@@ -21,6 +21,13 @@ internal sealed class PostgresReader : ProtocolReader
     private readonly SqlConversation _sql = new(hasBackslashEscapes: false);
     private readonly StatementTexts<string> _statements = new();
     private readonly StatementTexts<string> _portals = new();
+
+    /// <summary>The types of the parameters of each statement.</summary>
+    private readonly StatementTexts<string> _types = new();
+
+    /// <summary>The text of each portal with the values of its parameters.</summary>
+    private readonly StatementTexts<string> _boundTexts = new();
+
     private bool _hasStarted;
     private bool _awaitsEncryptionChoice;
     private bool _isLoggedIn;
@@ -36,6 +43,7 @@ internal sealed class PostgresReader : ProtocolReader
             return ReadStartup(ref data);
         }
 
+        _sql.NeedsDetails = NeedsDetails;
         while (_requests.TryReadMessage(ref data, HeaderLength, GetLength))
         {
             if (ReadClientMessage((char)_requests.Kept[0], _requests.Kept[HeaderLength..]) is { } request)
@@ -131,17 +139,20 @@ internal sealed class PostgresReader : ProtocolReader
                 var name = TakeString(ref body, out _);
                 var sql = TakeString(ref body, out var isTruncated);
                 _statements.Set(name, (sql, isTruncated));
+                _types.Set(name, (BoundValues.ReadTypes(body), false));
                 return null;
             case 'B':
-                var portal = TakeString(ref body, out _);
-                _portals.Set(portal, _statements.Find(TakeString(ref body, out _)));
+                Bind(body);
                 return null;
             case 'E':
-                var statement = _portals.Find(TakeString(ref body, out _));
-                _sql.AddStatements(statement?.Sql, statement?.IsTruncated ?? false);
+                var portal = TakeString(ref body, out _);
+                var statement = _portals.Find(portal);
+                _sql.AddStatements(statement?.Sql, statement?.IsTruncated ?? false, (_boundTexts.Find(portal) ?? statement)?.Sql);
                 return null;
             case 'C' when body is [var kind, .. var rest]:
-                (kind == 'S' ? _statements : _portals).Set(TakeString(ref rest, out _), null);
+                var closed = TakeString(ref rest, out _);
+                (kind == 'S' ? _statements : _portals).Set(closed, null);
+                (kind == 'S' ? _types : _boundTexts).Set(closed, null);
                 return null;
             case 'D':
                 return null;
@@ -153,6 +164,19 @@ internal sealed class PostgresReader : ProtocolReader
             default:
                 // The client may wait for the server after these: a password, Flush, the data of a COPY.
                 return ProtocolRequest.Passing;
+        }
+    }
+
+    private void Bind(ReadOnlySpan<byte> body)
+    {
+        var portal = TakeString(ref body, out _);
+        var name = TakeString(ref body, out _);
+        var statement = _statements.Find(name);
+        _portals.Set(portal, statement);
+        _boundTexts.Set(portal, null);
+        if (NeedsDetails && statement is { } known)
+        {
+            _boundTexts.Set(portal, (BoundValues.Insert(known.Sql, _types.Find(name)?.Sql ?? "", body), false));
         }
     }
 

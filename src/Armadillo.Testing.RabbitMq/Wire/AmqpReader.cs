@@ -17,7 +17,7 @@ internal sealed class AmqpReader : ProtocolReader
 
     private readonly ByteScanner _requests = new();
     private readonly ByteScanner _responses = new();
-    private readonly Dictionary<ushort, ChannelState> _channels = [];
+    private readonly Dictionary<ushort, AmqpChannel> _channels = [];
     private bool _hasStarted;
 
     /// <summary>The class in the upper half, and the method in the lower one.</summary>
@@ -27,9 +27,12 @@ internal sealed class AmqpReader : ProtocolReader
         QueuePurge = (50 << 16) | 30,
         QueueDelete = (50 << 16) | 40,
         Consume = (60 << 16) | 20,
+        ConsumeOk = (60 << 16) | 21,
         Cancel = (60 << 16) | 30,
         Publish = (60 << 16) | 40,
+        Deliver = (60 << 16) | 60,
         Get = (60 << 16) | 70,
+        GetOk = (60 << 16) | 71,
         Ack = (60 << 16) | 80,
         Reject = (60 << 16) | 90,
         Nack = (60 << 16) | 120,
@@ -59,6 +62,7 @@ internal sealed class AmqpReader : ProtocolReader
             if (frame[0] == MethodFrame)
             {
                 CountConsumers(frame);
+                FollowDeliveries(frame);
             }
         }
 
@@ -69,16 +73,18 @@ internal sealed class AmqpReader : ProtocolReader
 
     private static Method GetMethod(ReadOnlySpan<byte> frame) => (Method)BinaryPrimitives.ReadInt32BigEndian(frame[HeaderLength..]);
 
-    private static string TakeName(ref ReadOnlySpan<byte> arguments)
+    private static string TakeName(ref ReadOnlySpan<byte> arguments) => RequestNames.Generalize(TakeString(ref arguments));
+
+    private static string TakeString(ref ReadOnlySpan<byte> arguments)
     {
-        var name = Encoding.UTF8.GetString(arguments.Slice(1, arguments[0]));
+        var text = Encoding.UTF8.GetString(arguments.Slice(1, arguments[0]));
         arguments = arguments[(1 + arguments[0])..];
-        return RequestNames.Generalize(name);
+        return text;
     }
 
     private static ProtocolRequest CreateEffect(string name) => new(RequestKind.Write, name) { MayHaveEffect = true, HasResponse = false };
 
-    private static ProtocolRequest? ReadMethod(Method method, ReadOnlySpan<byte> arguments, ChannelState channel)
+    private static ProtocolRequest? ReadMethod(Method method, ReadOnlySpan<byte> arguments, AmqpChannel channel)
     {
         // Those methods that have names begin with a reserved number.
         var names = arguments[Math.Min(arguments.Length, sizeof(short))..];
@@ -87,23 +93,26 @@ internal sealed class AmqpReader : ProtocolReader
             case Method.Publish:
                 string[] parts = [TakeName(ref names), TakeName(ref names)];
                 channel.Publish = $"publish {string.Join('/', parts.Where(part => part.Length > 0))}";
+                channel.Body.Clear();
                 return null;
-            case Method.Ack:
-                return channel.Apply("ack");
-            case Method.Nack or Method.Reject:
-                return channel.Apply("reject");
+            case Method.Ack or Method.Nack or Method.Reject:
+                var isMultiple = method != Method.Reject && (arguments[sizeof(long)] & 1) != 0;
+                return channel.Settle(method == Method.Ack ? "ack" : "reject", BinaryPrimitives.ReadInt64BigEndian(arguments), isMultiple);
+            case Method.Consume:
+                channel.AddConsumer(TakeName(ref names), TakeString(ref names), acknowledges: (names[0] & 2) == 0);
+                return null;
             case Method.Get:
                 var queue = TakeName(ref names);
                 var removesMessage = (names[0] & 1) != 0;
+                channel.QueueOfGet = removesMessage ? null : queue;
                 return removesMessage ? CreateEffect($"get {queue}") : null;
             case Method.QueuePurge or Method.QueueDelete:
                 return CreateEffect($"{(method == Method.QueuePurge ? "purge" : "delete")} {TakeName(ref names)}");
             case Method.TxSelect or Method.TxRollback:
-                channel.Uncommitted = [];
+                channel.BeginTransaction();
                 return null;
-            case Method.TxCommit when channel.Uncommitted is [_, ..] effects:
-                channel.Uncommitted = [];
-                return CreateEffect($"commit ({string.Join(", ", effects)})");
+            case Method.TxCommit:
+                return channel.Commit();
             default:
                 return null;
         }
@@ -135,12 +144,35 @@ internal sealed class AmqpReader : ProtocolReader
                 break;
             case BodyFrame:
                 channel.MissingBytes -= _requests.Length - HeaderLength - 1;
+                if (NeedsDetails && channel.Body.Count < ByteScanner.Capacity)
+                {
+                    channel.Body.AddRange(payload[..^1]);
+                }
+
                 break;
             default:
                 return null;
         }
 
-        return channel.MissingBytes <= 0 ? channel.Apply(channel.Publish) : null;
+        return channel.MissingBytes <= 0 ? channel.EndPublish() : null;
+    }
+
+    /// <summary>An acknowledgement has only the number of a delivery, so its queue is remembered.</summary>
+    private void FollowDeliveries(ReadOnlySpan<byte> frame)
+    {
+        var arguments = frame[(HeaderLength + sizeof(int))..];
+        switch (GetMethod(frame))
+        {
+            case Method.ConsumeOk:
+                GetChannel(frame).NameConsumer(TakeString(ref arguments));
+                break;
+            case Method.Deliver:
+                GetChannel(frame).AddDelivery(TakeString(ref arguments), BinaryPrimitives.ReadInt64BigEndian(arguments));
+                break;
+            case Method.GetOk:
+                GetChannel(frame).AddDelivery(consumer: null, BinaryPrimitives.ReadInt64BigEndian(arguments));
+                break;
+        }
     }
 
     /// <summary>Either side can cancel a consumer or close a channel.</summary>
@@ -160,45 +192,14 @@ internal sealed class AmqpReader : ProtocolReader
         }
     }
 
-    private ChannelState GetChannel(ReadOnlySpan<byte> frame)
+    private AmqpChannel GetChannel(ReadOnlySpan<byte> frame)
     {
         var number = BinaryPrimitives.ReadUInt16BigEndian(frame[1..]);
         if (!_channels.TryGetValue(number, out var channel))
         {
-            channel = _channels[number] = new ChannelState();
+            channel = _channels[number] = new AmqpChannel();
         }
 
         return channel;
-    }
-
-    private sealed class ChannelState
-    {
-        private const int MaxNames = 6;
-
-        public int ConsumerCount { get; set; }
-
-        /// <summary>The name of the publish whose content is being sent.</summary>
-        public string Publish { get; set; } = "publish";
-
-        public long MissingBytes { get; set; }
-
-        /// <summary>What the next commit makes last; null when the channel has no transactions.</summary>
-        public List<string>? Uncommitted { get; set; }
-
-        /// <returns>The effect; null when it waits for a commit.</returns>
-        public ProtocolRequest? Apply(string name)
-        {
-            if (Uncommitted is null)
-            {
-                return CreateEffect(name);
-            }
-
-            if (Uncommitted.Count < MaxNames && !Uncommitted.Contains(name))
-            {
-                Uncommitted.Add(name);
-            }
-
-            return null;
-        }
     }
 }

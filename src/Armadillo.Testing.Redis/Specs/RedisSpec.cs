@@ -98,6 +98,7 @@ public sealed record RedisSpec : ITopologySpec
         .WithBaseline(static server =>
             server.Lease is { } lease ? new ClaimedDatabaseBaseline(server, lease.Database) : new RedisBaseline(server))
         .WithActivityProbe(static server => server.Instance, static server => new RedisProbe(server))
+        .WithRecordReader(static server => server.Instance, static server => new Records.RedisRecords(server))
         .WithBundleSection("Redis keys", static server => server.Instance, static (server, token) => server.DescribeKeysAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<RedisSpec>("Redis");

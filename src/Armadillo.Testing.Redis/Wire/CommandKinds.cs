@@ -32,6 +32,30 @@ internal static class CommandKinds
         ZPOPMIN ZREM ZREMRANGEBYLEX ZREMRANGEBYRANK ZREMRANGEBYSCORE
         """);
 
+    /// <summary>Their first argument is their only key.</summary>
+    private static readonly FrozenSet<string> _withOneKey = Split("""
+        APPEND DECR DECRBY EXPIRE EXPIREAT GET GETDEL GETEX GETRANGE GETSET HDEL HEXISTS HGET HGETALL HINCRBY HINCRBYFLOAT HKEYS HLEN HMGET
+        HMSET HSET HSETNX HVALS INCR INCRBY INCRBYFLOAT LINDEX LLEN LPOP LPUSH LRANGE LREM LSET LTRIM PERSIST PEXPIRE PEXPIREAT PSETEX PTTL
+        RPOP RPUSH SADD SCARD SET SETEX SETNX SISMEMBER SMEMBERS SPOP SREM STRLEN TTL TYPE XACK XADD XDEL XLEN XRANGE XTRIM ZADD ZCARD
+        ZCOUNT ZINCRBY ZPOPMAX ZPOPMIN ZRANGE ZRANGEBYSCORE ZRANK ZREM ZREMRANGEBYRANK ZREMRANGEBYSCORE ZREVRANGE ZSCORE
+        """);
+
+    /// <summary>Returns the name under which sweeps treat a key like a row of a table: its part before the first colon.</summary>
+    public static string GetGroup(string key) => RequestNames.Generalize(key.Split(':')[0]).ToLowerInvariant();
+
+    /// <summary>Returns null for a command that may use further keys.</summary>
+    public static RequestFootprint? GetFootprint(string command, IReadOnlyList<string> words)
+    {
+        var hasOneKey = _withOneKey.Contains(command) || (command is "DEL" or "UNLINK" or "EXISTS" && words.Count == 2);
+        if (!hasOneKey || words.Count < 2)
+        {
+            return null;
+        }
+
+        string[] groups = [GetGroup(words[1])];
+        return new RequestFootprint(groups, GetKind(command) == RequestKind.Write ? groups : []) { IsComplete = true };
+    }
+
     public static RequestKind GetKind(string command)
     {
         if (_connectionState.Contains(command) || _housekeeping.Contains(command))

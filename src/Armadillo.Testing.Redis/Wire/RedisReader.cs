@@ -92,7 +92,7 @@ internal sealed class RedisReader : ProtocolReader
             return "(binary)";
         }
 
-        return (word.Length > MaxShownLength ? word[..MaxShownLength] + "…" : word).ReplaceLineEndings(" ");
+        return RequestNames.Cut(word, MaxShownLength).ReplaceLineEndings(" ");
     }
 
     private static RedisRequest CreateRequest(string command, IReadOnlyList<string> words)
@@ -110,6 +110,7 @@ internal sealed class RedisReader : ProtocolReader
             Text = string.Join(' ', words.Select(Shorten)),
             MayHaveEffect = kind == RequestKind.Write,
             MayWait = mayWait,
+            Footprint = CommandKinds.GetFootprint(command, words),
             IsIndependent = !mayWait && !CommandKinds.UsesConnectionState(command),
             IsConditional = CommandKinds.IsConditional(command, words),
         };

@@ -2,6 +2,11 @@ using Armadillo.Testing.Adapters;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Sweeps;
 using Armadillo.Testing.Sweeps.Races;
+using Armadillo.Testing.Sweeps.Verdicts;
+using Check = System.Func<
+    System.Collections.Generic.IReadOnlyList<Armadillo.Testing.Sweeps.ActionOutcome?>,
+    System.Threading.CancellationToken,
+    System.Threading.Tasks.Task>;
 
 namespace Armadillo.Testing;
 
@@ -11,63 +16,136 @@ namespace Armadillo.Testing;
 /// </summary>
 internal static class FixtureSweeps
 {
+    /// <summary>The serial orders of more actions are too many to serve as a specification, and leave no budget for the others.</summary>
+    private const int MaxActions = 5;
+
+    /// <summary>Returns an invariant that does not need the outcomes of the actions.</summary>
+    public static Check ToCheck(Func<CancellationToken, Task> invariant)
+    {
+        ArgumentNullException.ThrowIfNull(invariant);
+        return (_, token) => invariant(token);
+    }
+
     public static Task<IReadOnlyList<string>> CrashAsync<TSpec>(
         TopologyFixture<TSpec> fixture,
         Instance application,
         Func<CancellationToken, Task> action,
-        Func<CancellationToken, Task> invariant,
-        SweepOptions options,
+        Check? invariant,
+        SweepOptions? options,
         CancellationToken cancellationToken)
         where TSpec : ITopologySpec, new()
     {
-        var host = CreateHost(fixture, invariant, options.Arrange, options.Output, cancellationToken);
-        var spec = application.Plan.Spec;
-        if (!host.Topology.Plan.Spec.ObservesConnections && !spec.HasFailurePoints)
+        ArgumentNullException.ThrowIfNull(application);
+        ArgumentNullException.ThrowIfNull(action);
+        options ??= new SweepOptions();
+        var rules = GetRules(invariant, new VerdictRules(options.Ignore, options.Allow, options.CallerRepeats), nameof(options));
+        var host = CreateHost(fixture, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
+        var (spec, isObserved) = (application.Plan.Spec, host.Topology.Plan.Spec.ObservesConnections);
+        if (!isObserved && !spec.HasFailurePoints)
         {
             throw new InvalidOperationException(
                 $"{application.Name} has no failure points, and its connections are not observed. {host.AdviceOnObserving}");
         }
 
-        if (!host.Topology.Plan.Spec.ObservesConnections || options.Throw || (spec.ObservesActivities && NamesActivity(options.Only)))
+        if (isObserved && !options.Throw && !(spec.ObservesActivities && NamesActivity(options.Only)))
         {
-            return new ActivitySweep(host, application, action, options).RunAsync();
+            return EffectSweep.RunAsync(host, new SweepSubject([action], application, rules), options, isCrash: true);
         }
 
-        return EffectSweep.RunAsync(host, new EffectSweepRequest(application, action, options, IsCrash: true));
+        if (invariant is null || options.CallerRepeats)
+        {
+            throw new InvalidOperationException(
+                $"A sweep of activities needs an invariant, and does not support {nameof(SweepOptions.CallerRepeats)}. "
+                + (isObserved ? $"Remove {nameof(SweepOptions.Throw)}, and any activity in {nameof(SweepOptions.Only)}." : host.AdviceOnObserving));
+        }
+
+        return new ActivitySweep(host, application, action, options).RunAsync();
     }
 
     public static Task<IReadOnlyList<string>> LoseResponsesAsync<TSpec>(
         TopologyFixture<TSpec> fixture,
         Instance? application,
         Func<CancellationToken, Task> action,
-        Func<CancellationToken, Task> invariant,
-        SweepOptions options,
+        Check? invariant,
+        SweepOptions? options,
         CancellationToken cancellationToken)
         where TSpec : ITopologySpec, new()
     {
-        var host = CreateHost(fixture, invariant, options.Arrange, options.Output, cancellationToken);
-        return EffectSweep.RunAsync(host, new EffectSweepRequest(application, action, options, IsCrash: false));
+        ArgumentNullException.ThrowIfNull(action);
+        options ??= new SweepOptions();
+        if (options.Throw)
+        {
+            throw new ArgumentException($"{nameof(SweepOptions.Throw)} has no effect on a sweep of lost responses.", nameof(options));
+        }
+
+        var rules = GetRules(invariant, new VerdictRules(options.Ignore, options.Allow, options.CallerRepeats), nameof(options));
+        var host = CreateHost(fixture, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
+        return EffectSweep.RunAsync(host, new SweepSubject([action], application, rules), options, isCrash: false);
     }
 
     public static Task<RaceSweepResult> RaceAsync<TSpec>(
         TopologyFixture<TSpec> fixture,
         IReadOnlyList<Func<CancellationToken, Task>> actions,
-        Func<CancellationToken, Task> invariant,
-        RaceOptions options,
+        Check? invariant,
+        RaceOptions? options,
         CancellationToken cancellationToken)
-        where TSpec : ITopologySpec, new() =>
-        RaceSweep.RunAsync(CreateHost(fixture, invariant, options.Arrange, options.Output, cancellationToken), actions, options);
+        where TSpec : ITopologySpec, new()
+    {
+        ArgumentNullException.ThrowIfNull(actions);
+        if (actions.Count is < 2 or > MaxActions || actions.Contains(null))
+        {
+            throw new ArgumentException($"A race needs 2 to {MaxActions} actions, none of which is null.", nameof(actions));
+        }
+
+        options ??= new RaceOptions();
+        options.Validate(nameof(options), actions.Count);
+        var rules = GetRules(invariant, new VerdictRules(options.Ignore, options.Allow, CallerRepeats: false), nameof(options));
+        var host = CreateHost(fixture, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
+        return RaceSweep.RunAsync(host, new SweepSubject([.. actions], Application: null, rules), options);
+    }
+
+    /// <returns>Null when the test has passed an invariant, which then decides alone.</returns>
+    private static VerdictRules? GetRules(Check? invariant, VerdictRules rules, string parameter)
+    {
+        if (invariant is null)
+        {
+            return rules;
+        }
+
+        if (rules.Ignore.Count > 0 || rules.Allow != SweepFindings.None)
+        {
+            throw new ArgumentException(
+                $"{nameof(SweepOptions.Ignore)} and {nameof(SweepOptions.Allow)} have no effect when an invariant decides alone. "
+                + $"To compare the results too, pass the invariant as the option {nameof(SweepOptions.Invariant)}.",
+                parameter);
+        }
+
+        return null;
+    }
+
+    private static Check? Combine(Check? invariant, Func<CancellationToken, Task>? further)
+    {
+        if (further is null)
+        {
+            return invariant;
+        }
+
+        return async (outcomes, token) =>
+        {
+            await (invariant?.Invoke(outcomes, token) ?? Task.CompletedTask).ConfigureAwait(false);
+            await further(token).ConfigureAwait(false);
+        };
+    }
 
     private static SweepHost CreateHost<TSpec>(
         TopologyFixture<TSpec> fixture,
-        Func<CancellationToken, Task> invariant,
+        Check? invariant,
         Func<CancellationToken, Task>? arrange,
         Action<string>? output,
         CancellationToken cancellationToken)
         where TSpec : ITopologySpec, new()
     {
         ArgumentNullException.ThrowIfNull(fixture);
-        ArgumentNullException.ThrowIfNull(invariant);
         var topology = fixture.Topology;
         var write = output ?? ((ITopologyFixture)fixture).TestBed!.Reports.WriteToTests;
         return new SweepHost(topology, fixture.ResetAsync, write, cancellationToken)

@@ -28,17 +28,44 @@ public static class SweepExtensions
         Func<CancellationToken, Task> invariant,
         SweepOptions? options = null,
         CancellationToken cancellationToken = default)
-        where TSpec : ITopologySpec, new()
-    {
-        ArgumentNullException.ThrowIfNull(application);
-        ArgumentNullException.ThrowIfNull(action);
-        return FixtureSweeps.CrashAsync(fixture, application, action, invariant, options ?? new SweepOptions(), cancellationToken);
-    }
+        where TSpec : ITopologySpec, new() =>
+        FixtureSweeps.CrashAsync(fixture, application, action, FixtureSweeps.ToCheck(invariant), options, cancellationToken);
+
+    /// <summary>
+    /// Crashes an application at each effect of an action, without an invariant. Afterwards the data must be that of an undisturbed run,
+    /// or unchanged if the caller got an error. The fixture needs <see cref="ObserveConnectionsAttribute"/>.
+    /// </summary>
+    /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
+    /// <param name="fixture">The fixture, which is reset.</param>
+    /// <param name="application">The application.</param>
+    /// <param name="action">Makes the application work. It returns the response, or throws when the caller gets an error.</param>
+    /// <param name="options">Default: crash at all points, and compare all data.</param>
+    /// <param name="cancellationToken">Cancels the sweep.</param>
+    /// <returns>The points that were tried.</returns>
+    /// <exception cref="SweepException">A point has a wrong result, or the undisturbed runs change nothing or disagree.</exception>
+    public static Task<IReadOnlyList<string>> SweepAsync<TSpec>(
+        this TopologyFixture<TSpec> fixture,
+        Instance application,
+        Func<CancellationToken, Task> action,
+        SweepOptions? options = null,
+        CancellationToken cancellationToken = default)
+        where TSpec : ITopologySpec, new() =>
+        FixtureSweeps.CrashAsync(fixture, application, action, invariant: null, options, cancellationToken);
+
+    /// <summary>Crashes an application at each effect of an action that returns its response, without an invariant.</summary>
+    public static Task<IReadOnlyList<string>> SweepAsync<TSpec, TResult>(
+        this TopologyFixture<TSpec> fixture,
+        Instance application,
+        Func<CancellationToken, Task<TResult>> action,
+        SweepOptions? options = null,
+        CancellationToken cancellationToken = default)
+        where TSpec : ITopologySpec, new() =>
+        FixtureSweeps.CrashAsync(fixture, application, action, invariant: null, options, cancellationToken);
 
     /// <summary>
     /// Records the lasting effects of an action. Then, for each of them: resets the servers, runs the action, lets the effect happen,
-    /// breaks the connection before the response arrives, and checks the invariant when the system is idle. The fixture needs
-    /// <see cref="ObserveConnectionsAttribute"/>.
+    /// breaks the connection before the response arrives, and checks the invariant when the system is idle. It also breaks the connection
+    /// within each transaction, and before each commit. The fixture needs <see cref="ObserveConnectionsAttribute"/>.
     /// </summary>
     /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
     /// <param name="fixture">The fixture, which is reset.</param>
@@ -59,15 +86,37 @@ public static class SweepExtensions
         SweepOptions? options = null,
         Instance? application = null,
         CancellationToken cancellationToken = default)
-        where TSpec : ITopologySpec, new()
-    {
-        ArgumentNullException.ThrowIfNull(action);
-        options ??= new SweepOptions();
-        if (options.Throw)
-        {
-            throw new ArgumentException($"{nameof(SweepOptions.Throw)} has no effect on a sweep of lost responses.", nameof(options));
-        }
+        where TSpec : ITopologySpec, new() =>
+        FixtureSweeps.LoseResponsesAsync(fixture, application, action, FixtureSweeps.ToCheck(invariant), options, cancellationToken);
 
-        return FixtureSweeps.LoseResponsesAsync(fixture, application, action, invariant, options, cancellationToken);
-    }
+    /// <summary>
+    /// Breaks the connection at each effect of an action, without an invariant. Afterwards the data must be that of an undisturbed run,
+    /// or unchanged if the caller got an error. The fixture needs <see cref="ObserveConnectionsAttribute"/>.
+    /// </summary>
+    /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
+    /// <param name="fixture">The fixture, which is reset.</param>
+    /// <param name="action">Makes the application work. It returns the response, or throws when the caller gets an error.</param>
+    /// <param name="options">Default: all points, and compare all data.</param>
+    /// <param name="application">The application whose responses are lost. Default: the test process.</param>
+    /// <param name="cancellationToken">Cancels the sweep.</param>
+    /// <returns>The points that were tried.</returns>
+    /// <exception cref="SweepException">A point has a wrong result, or the undisturbed runs change nothing or disagree.</exception>
+    public static Task<IReadOnlyList<string>> SweepLostResponsesAsync<TSpec>(
+        this TopologyFixture<TSpec> fixture,
+        Func<CancellationToken, Task> action,
+        SweepOptions? options = null,
+        Instance? application = null,
+        CancellationToken cancellationToken = default)
+        where TSpec : ITopologySpec, new() =>
+        FixtureSweeps.LoseResponsesAsync(fixture, application, action, invariant: null, options, cancellationToken);
+
+    /// <summary>Breaks the connection at each effect of an action that returns its response, without an invariant.</summary>
+    public static Task<IReadOnlyList<string>> SweepLostResponsesAsync<TSpec, TResult>(
+        this TopologyFixture<TSpec> fixture,
+        Func<CancellationToken, Task<TResult>> action,
+        SweepOptions? options = null,
+        Instance? application = null,
+        CancellationToken cancellationToken = default)
+        where TSpec : ITopologySpec, new() =>
+        FixtureSweeps.LoseResponsesAsync(fixture, application, action, invariant: null, options, cancellationToken);
 }

@@ -30,6 +30,7 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     private readonly ArrayBufferWriter<byte> _toServer = new();
     private readonly ArrayBufferWriter<byte> _toClient = new();
     private ProtocolReader _reader = reader;
+    private ArrayBufferWriter<byte>? _spareBuffer;
     private IWireGate? _gate;
     private WireExchange? _lastAnswered;
     private IDisposable? _pauseTimer;
@@ -70,16 +71,11 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
 
     public bool WantsResponses => !_hasServerEnded && !IsFrozen && _responseBytes < LinkPipe.Capacity;
 
-    /// <summary>Returns whether no earlier request of the client keeps it from getting a response.</summary>
-    public bool IsFirstInLine(WireExchange exchange) => _unforwarded.TryPeek(out var first) && first == exchange;
-
-    /// <summary>Returns whether the client has sent further requests that await a response.</summary>
-    public bool HasFollowers(WireExchange exchange) => _unforwarded.Count > 0 && _unforwarded.Last() != exchange;
-
     /// <summary>Replaces the gate. What the previous one holds is released, and a frozen connection is broken.</summary>
     public void SetGate(IWireGate? gate)
     {
         _gate = gate;
+        _reader.NeedsDetails = gate is not null;
         if (IsFrozen)
         {
             Break();
@@ -133,7 +129,7 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         _pauseTimer?.Dispose();
         foreach (var exchange in _undelivered.Concat(_unforwarded))
         {
-            exchange.IsAbandoned = true;
+            Abandon(exchange);
         }
     }
 
@@ -212,9 +208,9 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
 
         // What the server sends without a request stays behind the response before it.
         var count = data.Length - rest.Length;
-        if ((pending ?? _lastAnswered) is { IsForwarded: false } carrier)
+        if ((pending ?? _lastAnswered) is { IsForwarded: false } carrier && !CanPassAtOnce(carrier))
         {
-            (carrier.ResponseBytes ??= new ArrayBufferWriter<byte>()).Write(data[..count]);
+            (carrier.ResponseBytes ??= TakeBuffer()).Write(data[..count]);
             _responseBytes += count;
         }
         else
@@ -233,6 +229,25 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         return count;
     }
 
+    /// <summary>Without a gate, bytes need a buffer only to stay behind others.</summary>
+    private bool CanPassAtOnce(WireExchange carrier) => _gate is null && _responseBytes == 0 && carrier.IsDelivered;
+
+    private ArrayBufferWriter<byte> TakeBuffer()
+    {
+        var buffer = _spareBuffer ?? new ArrayBufferWriter<byte>();
+        _spareBuffer = null;
+        return buffer;
+    }
+
+    private void Abandon(WireExchange exchange)
+    {
+        if (!exchange.IsAbandoned)
+        {
+            exchange.IsAbandoned = true;
+            _gate?.OnAbandoned(exchange);
+        }
+    }
+
     private void GiveUp(Exception failure) =>
         GiveUp(failure is InvalidDataException ? failure.Message : $"its reader has failed with {failure.GetType().Name}");
 
@@ -241,7 +256,7 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         UnreadableReason ??= reason;
         _reader = new OpaqueReader();
         HasOpenWork = false;
-        _undelivered.ForEach(exchange => exchange.IsAbandoned = true);
+        _undelivered.ForEach(Abandon);
         AbandonUnanswered();
     }
 
@@ -249,7 +264,7 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     {
         while (_unanswered.TryDequeue(out var exchange))
         {
-            exchange.IsAbandoned = true;
+            Abandon(exchange);
             _lastAnswered = exchange;
         }
     }
@@ -307,6 +322,14 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         }
 
         _undelivered.RemoveAll(static exchange => exchange.IsDelivered);
+        foreach (var exchange in _undelivered)
+        {
+            if (!exchange.WasOffered && !exchange.WasQueued && !IsFrozen)
+            {
+                exchange.WasQueued = true;
+                _gate?.OnQueued(exchange);
+            }
+        }
     }
 
     private void Deliver(WireExchange exchange)
@@ -315,7 +338,11 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         _requestBytes -= exchange.RequestBytes.Length;
         exchange.RequestBytes = [];
         exchange.IsDelivered = true;
-        exchange.IsAbandoned |= _hasServerEnded;
+        if (_hasServerEnded)
+        {
+            Abandon(exchange);
+        }
+
         if (exchange.IsInServer)
         {
             _unanswered.Enqueue(exchange);
@@ -351,7 +378,8 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         {
             if (exchange.ResponseBytes is { } bytes)
             {
-                if (exchange.IsInServer && exchange.Request.Kind != RequestKind.Session && WaitsForRest(bytes))
+                var mayBeHeld = exchange is { IsInServer: true, Request: { Kind: not RequestKind.Session, ExpectsInterimResponse: false } };
+                if (mayBeHeld && WaitsForRest(bytes))
                 {
                     return false;
                 }
@@ -359,6 +387,8 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
                 _toClient.Write(bytes.WrittenSpan);
                 _responseBytes -= bytes.WrittenCount;
                 exchange.ResponseBytes = null;
+                bytes.ResetWrittenCount();
+                _spareBuffer = bytes;
             }
 
             if (exchange.IsInServer)

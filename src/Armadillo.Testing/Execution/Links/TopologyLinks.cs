@@ -56,6 +56,9 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     /// <returns>Its result; the default when the links have closed.</returns>
     public T? Invoke<T>(Func<T> command) => _loop is { } loop ? loop.Invoke(command) : default;
 
+    /// <summary>Runs a command on the loop later, unless the links have closed. The loop itself may call this.</summary>
+    public void Post(Action command) => _loop?.Post(command);
+
     /// <summary>Shows the observed connections to a gate, or to none. The task ends when the gate knows the callers it needs.</summary>
     /// <exception cref="InvalidOperationException">Another gate is in place.</exception>
     public Task SetGateAsync(IWireGate? gate) => _loop?.Invoke(() =>

@@ -16,7 +16,13 @@ internal interface IWireGate
     /// <returns>Whether it is held until <see cref="WireExchange.ReleaseRequest"/>.</returns>
     bool HoldsRequest(WireExchange exchange);
 
+    /// <summary>Is called when a request cannot be delivered, because an earlier one on its connection is held.</summary>
+    void OnQueued(WireExchange exchange);
+
     void OnDelivered(WireExchange exchange);
+
+    /// <summary>Is called when no response to a request will be recognized.</summary>
+    void OnAbandoned(WireExchange exchange);
 
     /// <summary>Is called when a response is complete.</summary>
     /// <returns>Whether it is held until <see cref="WireExchange.ReleaseResponse"/>.</returns>
@@ -43,6 +49,9 @@ internal sealed class WireExchange(ConnectionTap connection, ProtocolRequest req
 
     /// <summary>Whether the gate has seen the request.</summary>
     public bool WasOffered { get; set; }
+
+    /// <summary>Whether the gate knows that the request waits behind another.</summary>
+    public bool WasQueued { get; set; }
 
     public bool IsRequestHeld { get; set; }
 

@@ -3,9 +3,12 @@ using System.Text;
 
 namespace Armadillo.Testing.Protocols;
 
-/// <summary>Reads the headers of an HTTP/1.1 message, and skips its body. See https://www.rfc-editor.org/rfc/rfc9112#section-6.3.</summary>
-internal sealed class HttpBody(ByteScanner scanner)
+/// <summary>Reads the headers of an HTTP/1.1 message, and then its body. See https://www.rfc-editor.org/rfc/rfc9112#section-6.3.</summary>
+/// <param name="scanner">The scanner of its direction.</param>
+/// <param name="keepsText">Whether it keeps a body that fits into the scanner.</param>
+internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
 {
+    private List<byte>? _bytes = keepsText ? [] : null;
     private long? _length;
     private bool _isChunked;
     private bool _isInTrailers;
@@ -15,6 +18,11 @@ internal sealed class HttpBody(ByteScanner scanner)
 
     /// <summary>Whether the client waits for an interim response before it sends the body.</summary>
     public bool ExpectsContinue { get; private set; }
+
+    public string? IdempotencyKey { get; private set; }
+
+    /// <summary>The body; null when it was not kept.</summary>
+    public string? Text => _bytes is null ? null : Encoding.UTF8.GetString([.. _bytes]);
 
     /// <returns>Whether the headers have ended.</returns>
     public bool TryReadHeaders(ref ReadOnlySpan<byte> data)
@@ -40,6 +48,9 @@ internal sealed class HttpBody(ByteScanner scanner)
                 case "EXPECT":
                     ExpectsContinue = true;
                     break;
+                case var name when name.Contains("IDEMPOTENCY", StringComparison.Ordinal):
+                    IdempotencyKey = parts[^1];
+                    break;
             }
         }
 
@@ -51,14 +62,14 @@ internal sealed class HttpBody(ByteScanner scanner)
     {
         if (!_isChunked)
         {
-            return scanner.TryReadBlock(ref data, _length ?? 0);
+            return TryReadData(ref data, _length ?? 0, suffixLength: 0);
         }
 
         while (true)
         {
             if (_length is { } chunkLength)
             {
-                if (!scanner.TryReadBlock(ref data, chunkLength + "\r\n".Length))
+                if (!TryReadData(ref data, chunkLength, "\r\n".Length))
                 {
                     return false;
                 }
@@ -90,6 +101,22 @@ internal sealed class HttpBody(ByteScanner scanner)
         long.TryParse(text, style, CultureInfo.InvariantCulture, out var number) && number >= 0
             ? number
             : throw new InvalidDataException("an HTTP message has an invalid length");
+
+    private bool TryReadData(ref ReadOnlySpan<byte> data, long length, int suffixLength)
+    {
+        if (!scanner.TryReadBlock(ref data, length + suffixLength))
+        {
+            return false;
+        }
+
+        if (_bytes?.Count + length + suffixLength > ByteScanner.Capacity)
+        {
+            _bytes = null;
+        }
+
+        _bytes?.AddRange(scanner.Kept[..(int)length]);
+        return true;
+    }
 
     private string GetLine() => Encoding.Latin1.GetString(scanner.Kept).TrimEnd('\r', '\n');
 }

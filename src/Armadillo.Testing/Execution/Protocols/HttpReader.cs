@@ -3,7 +3,8 @@ using System.Text;
 namespace Armadillo.Testing.Protocols;
 
 /// <summary>Reads HTTP/1.1. Every request whose method is not a safe one counts as an effect, whatever its status.</summary>
-internal sealed class HttpReader : ProtocolReader
+/// <param name="protocol">Says what the requests mean; null for a server without a kit.</param>
+internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolReader
 {
     private const string NotHttp = "its protocol is unknown";
     private const int MaxMethodLength = 16;
@@ -14,7 +15,7 @@ internal sealed class HttpReader : ProtocolReader
     private Part _responsePart;
     private HttpBody? _requestBody;
     private HttpBody? _responseBody;
-    private ProtocolRequest? _request;
+    private (string Method, string Target)? _requestLine;
     private string _status = "";
 
     private enum Part
@@ -38,8 +39,8 @@ internal sealed class HttpReader : ProtocolReader
                 return null;
             }
 
-            _request = ParseRequestLine(Encoding.Latin1.GetString(_requests.Kept).TrimEnd());
-            (_requestPart, _requestBody) = (Part.Headers, new HttpBody(_requests));
+            _requestLine = ParseRequestLine(Encoding.Latin1.GetString(_requests.Kept).TrimEnd());
+            (_requestPart, _requestBody) = (Part.Headers, new HttpBody(_requests, keepsText: NeedsDetails));
         }
 
         if (_requestPart == Part.Headers)
@@ -53,9 +54,7 @@ internal sealed class HttpReader : ProtocolReader
             if (_requestBody.ExpectsContinue)
             {
                 // The server may respond without the body, so the headers are the request.
-                var request = _request;
-                _request = ProtocolRequest.Passing;
-                return request;
+                return CreateRequest(body: null);
             }
         }
 
@@ -65,7 +64,7 @@ internal sealed class HttpReader : ProtocolReader
         }
 
         _requestPart = Part.StartLine;
-        return _request;
+        return _requestBody.ExpectsContinue ? ProtocolRequest.Passing : CreateRequest(_requestBody.Text);
     }
 
     public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
@@ -119,7 +118,7 @@ internal sealed class HttpReader : ProtocolReader
         }
     }
 
-    private static ProtocolRequest ParseRequestLine(string line)
+    private static (string Method, string Target) ParseRequestLine(string line)
     {
         if (line.Split(' ') is not [var method and not "CONNECT", var target, var version and ("HTTP/1.1" or "HTTP/1.0" or "HTTP/2.0")])
         {
@@ -131,14 +130,24 @@ internal sealed class HttpReader : ProtocolReader
             throw new InvalidDataException("it uses HTTP/2");
         }
 
-        // A query string may contain secrets.
+        return (method, target);
+    }
+
+    private ProtocolRequest CreateRequest(string? body)
+    {
+        // A query string may contain secrets, so only the comparison of results gets it.
+        var (method, target) = _requestLine!.Value;
         var path = target.Split('?')[0];
         var isSafe = method is "GET" or "HEAD" or "OPTIONS" or "TRACE";
-        return new ProtocolRequest(isSafe ? RequestKind.Read : RequestKind.Write, $"{method} {RequestNames.Generalize(path)}")
+        var request = new ProtocolRequest(isSafe ? RequestKind.Read : RequestKind.Write, $"{method} {RequestNames.Generalize(path)}")
         {
             Text = $"{method} {path}",
             MayHaveEffect = !isSafe,
+            Content = isSafe ? null : $"{target}\n{body}",
+            IdempotencyKey = _requestBody!.IdempotencyKey,
+            ExpectsInterimResponse = _requestBody.ExpectsContinue,
         };
+        return protocol?.Describe(request, body) ?? request;
     }
 
     private bool TryReadStatus(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
@@ -146,7 +155,7 @@ internal sealed class HttpReader : ProtocolReader
         _responsePart = Part.StartLine;
         if (request is null && !data.IsEmpty)
         {
-            throw new InvalidDataException(_request is null ? NotHttp : "the server has responded before the end of a request");
+            throw new InvalidDataException(_requestLine is null ? NotHttp : "the server has responded before the end of a request");
         }
 
         if (!_responses.TryReadLine(ref data))

@@ -13,6 +13,9 @@ public abstract class ProtocolReader
     /// <summary>The number of subscriptions through which the server delivers messages to this connection.</summary>
     public virtual int ConsumerCount => 0;
 
+    /// <summary>Whether a sweep is running. Otherwise a reader can skip what only reports and schedules need.</summary>
+    public bool NeedsDetails { get; internal set; } = true;
+
     /// <summary>Reads what the client has sent, up to the end of the next request.</summary>
     /// <param name="data">The bytes. The reader removes those that it has read.</param>
     /// <returns>The request; <see langword="null"/> when all bytes are read and no request has ended.</returns>

@@ -17,6 +17,9 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// <summary>What reports show, for example the SQL text. Default: <see cref="Name"/>.</summary>
     public string Text { get => field ?? name; init; }
 
+    /// <summary>What a report shows where it has little room. Default: <see cref="Name"/>.</summary>
+    public string ShortText { get => field ?? name; init; }
+
     /// <summary>What all requests from the same place in an application have in common. Default: <see cref="Name"/>.</summary>
     public string Pattern { get => field ?? name; init; }
 
@@ -40,4 +43,22 @@ public class ProtocolRequest(RequestKind kind, string name)
 
     /// <summary>The server's number for the connection, which the kit's lock probe gets. Default: none.</summary>
     public long? SessionId { get; init; }
+
+    /// <summary>What it is to a transaction. A sweep of lost responses also breaks the connection there. Default: nothing.</summary>
+    public TransactionRole TransactionRole { get; init; }
+
+    /// <summary>The data that it uses. Default: unknown, so it may conflict with every request to its server.</summary>
+    public RequestFootprint? Footprint { get; init; }
+
+    /// <summary>
+    /// What it delivers to somebody else, as a published message does. A sweep without an invariant counts that as a result of the action.
+    /// Default: nothing.
+    /// </summary>
+    public string? Content { get; init; }
+
+    /// <summary>The key with which the receiver of an HTTP request recognizes a copy.</summary>
+    internal string? IdempotencyKey { get; init; }
+
+    /// <summary>Whether the client waits for a first part of the response before it goes on.</summary>
+    internal bool ExpectsInterimResponse { get; init; }
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Protocols;
 
@@ -14,6 +15,15 @@ public static partial class RequestNames
         ArgumentNullException.ThrowIfNull(text);
         var general = Identifier().Replace(text[..Math.Min(text.Length, 4 * MaxLength)], "*");
         return general[..Math.Min(general.Length, MaxLength)];
+    }
+
+    /// <summary>Limits the length of a text for reports. It marks the cut, so that the beginning of a secret is still masked.</summary>
+    /// <param name="text">The text.</param>
+    /// <param name="maxLength">The number of characters that are kept.</param>
+    public static string Cut(string text, int maxLength)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return text.Length > maxLength ? text[..maxLength] + SecretMask.CutMark : text;
     }
 
     /// <summary>A GUID, a name that a broker has made, a long word with a digit, a hexadecimal word, a number, or binary data.</summary>

@@ -19,13 +19,17 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private readonly StringBuilder _text = new();
     private readonly StringBuilder _pattern = new();
     private readonly List<string> _names = [];
-    private Batch _batch = new();
+    private SqlBatch _batch = new();
 
     // The transaction as the requests show it. They may be ahead of the responses.
     private readonly List<string> _writes = [];
     private bool _isOpen;
     private bool _hasLocks;
     private int _unansweredCount;
+    private SqlFootprint _transactionFootprint = new();
+
+    /// <summary>Whether the next statement may be the first of a transaction that sees all tables as they are at that moment.</summary>
+    private bool _mayTakeSnapshot;
 
     // The transaction as the responses show it.
     private bool _hasUncommittedChange;
@@ -34,7 +38,8 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private long _affectedRows;
     private long _returnedRows;
     private string? _error;
-    private bool _isRolledBack;
+    private int _rollbackCount;
+    private bool _hasWarning;
 
     /// <summary>Whether a statement outside of <c>BEGIN</c> and <c>COMMIT</c> commits by itself. Default: yes.</summary>
     public bool IsAutocommit { get; set; } = true;
@@ -42,14 +47,27 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <summary>The server's number for the connection. Default: none.</summary>
     public long? SessionId { get; set; }
 
+    /// <summary>Whether requests get a text and a footprint. Set it to <see cref="ProtocolReader.NeedsDetails"/>. Default: yes.</summary>
+    public bool NeedsDetails { get; set; } = true;
+
     /// <summary>Adds statements to the request that is being read.</summary>
     /// <param name="sql">Their text; <see langword="null"/> when it is unknown.</param>
     /// <param name="isTruncated">Whether the end of the text is missing.</param>
-    public void AddStatements(string? sql, bool isTruncated = false)
+    public void AddStatements(string? sql, bool isTruncated = false) => AddStatements(sql, isTruncated, shownText: sql);
+
+    /// <summary>Adds statements whose parameters are sent separately to the request that is being read.</summary>
+    /// <param name="sql">Their text; <see langword="null"/> when it is unknown.</param>
+    /// <param name="isTruncated">Whether the end of the text is missing.</param>
+    /// <param name="shownText">The text with the values of the parameters, for reports.</param>
+    public void AddStatements(string? sql, bool isTruncated, string? shownText)
     {
         foreach (var tokens in SqlTokens.Split(sql ?? "", hasBackslashEscapes))
         {
-            Add(SqlSummary.Of(tokens));
+            var statement = SqlSummary.Of(tokens);
+            AddFootprint(statement, tokens);
+            AddImplicitCommit(statement, tokens);
+            Add(statement);
+            _batch.ReturnsChangedRows |= statement.Role == SqlRole.Change && ReturnsChangedRows(tokens);
             Append(_pattern, GetPattern(tokens));
         }
 
@@ -58,9 +76,13 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             // The missing text may change data, and may commit.
             Add(new SqlSummary(SqlRole.Unknown, sql is null ? "an unknown statement" : "a long statement"));
             _batch.MayCommit = true;
+            _batch.Footprint.IsComplete = _transactionFootprint.IsComplete = false;
         }
 
-        Append(_text, string.Join(' ', (sql ?? "?").Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)).TrimEnd(';'));
+        if (NeedsDetails)
+        {
+            Append(_text, string.Join(' ', (shownText ?? "?").Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)).TrimEnd(';'));
+        }
     }
 
     /// <summary>Ends the request that is being read.</summary>
@@ -78,11 +100,14 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         {
             Text = _text.ToString(),
             Pattern = _pattern.ToString(),
-            MayHaveEffect = _batch.MayCommit && !isKnownToBeEmpty,
+            MayHaveEffect = (_batch.MayCommit || _batch.MayKeepChanges) && !isKnownToBeEmpty,
             SessionId = SessionId,
+            ShortText = _batch.ShortText ?? _batch.CommitName ?? Join(_names),
+            TransactionRole = _batch.TransactionRole,
+            Footprint = NeedsDetails ? _batch.Footprint.ToFootprint(_batch.TakesSnapshot) : null,
         };
         _unansweredCount++;
-        _batch = new Batch();
+        _batch = new SqlBatch();
         _names.Clear();
         _text.Clear();
         _pattern.Clear();
@@ -100,6 +125,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             Pattern = $"the data of {paused.Pattern}",
             MayHaveEffect = paused.MayHaveEffect,
             SessionId = paused.SessionId,
+            Footprint = paused.Footprint,
         };
     }
 
@@ -115,8 +141,11 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <param name="code">The server's code for the error.</param>
     public void SetError(string code) => _error = code;
 
-    /// <summary>Notes that the server has discarded the changes of the transaction.</summary>
-    public void SetRolledBack() => _isRolledBack = true;
+    /// <summary>Notes that the server has discarded changes. Call it each time that a response says so.</summary>
+    public void SetRolledBack() => _rollbackCount++;
+
+    /// <summary>Notes a warning, with which a server may say that a rollback has left the changes of some tables.</summary>
+    public void SetWarning() => _hasWarning = true;
 
     /// <summary>Ends the response that is being read.</summary>
     /// <param name="request">A request from <see cref="EndRequest"/> or <see cref="Continue"/>.</param>
@@ -125,18 +154,17 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     {
         ArgumentNullException.ThrowIfNull(request);
         var batch = ((SqlRequest)request).Batch;
-        var hasChanged = batch.HasUnknown || _affectedRows > 0 || (batch.HasChange && _returnedRows > 0 && !batch.HasQuery);
-        var isDiscarded = (batch.RollsBack || _isRolledBack) && !(batch.MayCommit && batch.EndCount > 1);
+        var hasChanged = batch.HasUnknown || _affectedRows > 0 || (batch.ReturnsChangedRows && _returnedRows > 0);
 
         // A server may also commit by itself, for example before DDL.
         var hasEnded = batch.EndCount > 0 || !isInTransaction;
         var response = new ProtocolResponse(Describe(batch))
         {
-            HasEffect = (_hasUncommittedChange || hasChanged) && hasEnded && !isDiscarded,
+            HasEffect = (_hasUncommittedChange || hasChanged) && (hasEnded || batch.MayCommitInside) && !IsDiscarded(batch),
             IsInTransaction = isInTransaction,
         };
         _hasUncommittedChange = isInTransaction && (hasChanged || (_hasUncommittedChange && !hasEnded));
-        (_affectedRows, _returnedRows, _error, _isRolledBack) = (0, 0, null, false);
+        (_affectedRows, _returnedRows, _error, _rollbackCount, _hasWarning) = (0, 0, null, 0, false);
         if (--_unansweredCount == 0 && _names.Count == 0)
         {
             _isOpen = isInTransaction;
@@ -144,6 +172,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             {
                 _writes.Clear();
                 _hasLocks = false;
+                _transactionFootprint = new SqlFootprint();
             }
         }
 
@@ -171,7 +200,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     {
         if (builder.Length < MaxTextLength)
         {
-            builder.Append(builder.Length > 0 ? "; " : "").Append(text.AsSpan(0, Math.Min(text.Length, MaxTextLength)));
+            builder.Append(builder.Length > 0 ? "; " : "").Append(RequestNames.Cut(text, MaxTextLength));
         }
     }
 
@@ -185,9 +214,92 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
     private static string Join(List<string> names) => string.Join(", ", names);
 
+    /// <summary>Returns whether the server counts the rows that a statement has changed as returned ones.</summary>
+    private bool ReturnsChangedRows(List<string> tokens) => SqlSummary.HasWord(tokens, hasBackslashEscapes ? "RETURNING" : "COPY");
+
+    /// <summary>Returns whether it is certain that nothing of the request and its transaction has lasted.</summary>
+    private bool IsDiscarded(SqlBatch batch)
+    {
+        if (_error is not null && _rollbackCount > 0)
+        {
+            return !batch.MayCommitInside && !batch.GoesOnAfterCommit;
+        }
+
+        // A server also confirms the rollbacks that the client has asked for, including those to a savepoint.
+        if (_rollbackCount > batch.RollbackCount)
+        {
+            return !batch.GoesOnAfterCommit;
+        }
+
+        return batch.RollsBack && !batch.MayCommit && !_hasWarning;
+    }
+
+    private void AddFootprint(SqlSummary statement, List<string> tokens)
+    {
+        if (statement.Role == SqlRole.Begin || (statement.Role == SqlRole.Setting && SqlSummary.HasWord(tokens, "ISOLATION")))
+        {
+            _mayTakeSnapshot = !SqlSummary.HasWord(tokens, "COMMITTED");
+            _batch.Footprint.IsComplete &= statement.Name != "BEGIN WITH SNAPSHOT";
+        }
+        else if (statement.Role is SqlRole.Commit or SqlRole.Rollback)
+        {
+            _batch.Footprint.Add(_transactionFootprint);
+        }
+        else if (statement.Role != SqlRole.Setting)
+        {
+            var footprint = new SqlFootprint { IsComplete = NeedsDetails };
+            if (NeedsDetails)
+            {
+                footprint.Add(tokens, statement.Role);
+            }
+
+            _transactionFootprint.Add(footprint);
+            _batch.Footprint.Add(footprint);
+            _batch.TakesSnapshot |= _mayTakeSnapshot || (!IsAutocommit && !_isOpen);
+            _mayTakeSnapshot = false;
+        }
+    }
+
+    /// <summary>Follows the statements that commit without saying so. Most belong to the dialect with backslashes.</summary>
+    private void AddImplicitCommit(SqlSummary statement, List<string> tokens)
+    {
+        var verb = statement.Name.Split(' ')[0];
+        var isInTransaction = _isOpen || !IsAutocommit;
+        if (verb is "CALL" or "DO" or "EXECUTE")
+        {
+            _batch.MayCommitInside |= hasBackslashEscapes ? isInTransaction : !isInTransaction && verb != "EXECUTE";
+        }
+
+        var commits = verb switch
+        {
+            "BEGIN" or "LOCK" or "UNLOCK" or "TRUNCATE" or "ALTER" or "RENAME" or "GRANT" or "REVOKE" => true,
+            "ANALYZE" or "OPTIMIZE" or "REPAIR" or "CHECK" or "FLUSH" => true,
+            "CREATE" or "DROP" => !SqlSummary.HasWord(tokens, "TEMPORARY"),
+            "SET" => SqlSummary.HasWord(tokens, "AUTOCOMMIT"),
+            _ => false,
+        };
+        if (!hasBackslashEscapes || !commits || !isInTransaction)
+        {
+            return;
+        }
+
+        var isEffect = statement.Role == SqlRole.Unknown;
+        _batch.MayCommitInside |= isEffect;
+        if (_writes.Count > 0)
+        {
+            _batch.Raise(RequestKind.Write);
+            _batch.Footprint.Add(_transactionFootprint);
+            _batch.MayCommitInside = true;
+            _batch.ShortText = $"{statement.Name}, which commits {Join(_writes)}";
+            _batch.CommitName ??= isEffect ? null : $"COMMIT ({Join(_writes)})";
+        }
+    }
+
     private void Add(SqlSummary statement)
     {
         AddName(_names, statement.Name);
+        _batch.GoesOnAfterCommit |= _batch.CommitName is not null;
+        _batch.RollbackCount += statement.Name.StartsWith("ROLLBACK", StringComparison.Ordinal) ? 1 : 0;
         switch (statement.Role)
         {
             case SqlRole.Begin:
@@ -197,6 +309,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             case SqlRole.Commit or SqlRole.Rollback:
                 _batch.Raise(_hasLocks ? RequestKind.Write : RequestKind.Read);
                 _batch.RollsBack |= statement.Role == SqlRole.Rollback;
+                _batch.MayKeepPart |= hasBackslashEscapes && statement.Role == SqlRole.Rollback && _writes.Count > 0;
                 _batch.EndCount++;
                 EndTransaction($"COMMIT ({Join(_writes)})", commits: statement.Role == SqlRole.Commit);
                 break;
@@ -229,9 +342,10 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
         _writes.Clear();
         (_isOpen, _hasLocks) = (false, false);
+        _transactionFootprint = new SqlFootprint();
     }
 
-    private string Describe(Batch batch)
+    private string Describe(SqlBatch batch)
     {
         if (_error is not null)
         {
@@ -240,38 +354,15 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
         if (!batch.HasChange && !batch.HasQuery && _returnedRows == 0)
         {
-            return _isRolledBack && !batch.RollsBack ? "rolled back" : "ok";
+            return _rollbackCount > batch.RollbackCount ? "rolled back" : "ok";
         }
 
         var rows = _affectedRows > 0 ? _affectedRows : _returnedRows;
         return rows == 1 ? "1 row" : string.Create(CultureInfo.InvariantCulture, $"{rows} rows");
     }
 
-    /// <summary>What the statements of one request do.</summary>
-    private sealed class Batch
+    private sealed class SqlRequest(SqlBatch batch, string name) : ProtocolRequest(batch.Kind, name)
     {
-        public RequestKind Kind { get; private set; }
-
-        public bool HasQuery { get; set; }
-
-        public bool HasChange { get; set; }
-
-        public bool HasUnknown { get; set; }
-
-        public bool RollsBack { get; set; }
-
-        public bool MayCommit { get; set; }
-
-        /// <summary>The number of its commits and rollbacks.</summary>
-        public int EndCount { get; set; }
-
-        public string? CommitName { get; set; }
-
-        public void Raise(RequestKind kind) => Kind = kind > Kind ? kind : Kind;
-    }
-
-    private sealed class SqlRequest(Batch batch, string name) : ProtocolRequest(batch.Kind, name)
-    {
-        public Batch Batch => batch;
+        public SqlBatch Batch => batch;
     }
 }

@@ -65,6 +65,40 @@ internal sealed record SqlSummary(SqlRole Role, string Name)
         }
     }
 
+    /// <summary>Returns whether a statement calls a function that may write.</summary>
+    public static bool HasCall(List<string> tokens) => FindCall(tokens) is not null;
+
+    /// <summary>Returns whether a word begins a change of the table after it, unlike that of <c>FOR UPDATE</c> or <c>DO UPDATE</c>.</summary>
+    public static bool IsWritingVerb(List<string> tokens, int index)
+    {
+        var previous = index > 0 ? GetWord(tokens, index - 1) : "";
+        return GetWord(tokens, index) switch
+        {
+            "INSERT" or "UPDATE" or "DELETE" or "MERGE" => previous is not ("FOR" or "KEY" or "DO" or "THEN" or "." or "ON"),
+            "REPLACE" or "COPY" or "TRUNCATE" => index == 0,
+            _ => false,
+        };
+    }
+
+    /// <summary>Returns the name after a word, without its schema; null when there is none.</summary>
+    public static string? FindTable(List<string> tokens, int word)
+    {
+        var index = word + 1;
+        while (_modifiers.Contains(GetWord(tokens, index)))
+        {
+            index++;
+        }
+
+        while (GetWord(tokens, index + 1) == ".")
+        {
+            index += 2;
+        }
+
+        return index < tokens.Count && SqlTokens.IsName(tokens[index]) ? tokens[index].TrimStart('"') : null;
+    }
+
+    public static bool HasWord(List<string> tokens, string word) => tokens.Contains(word, StringComparer.OrdinalIgnoreCase);
+
     private static SqlSummary OfQuery(List<string> tokens, string verb)
     {
         var isLocking = false;
@@ -103,18 +137,21 @@ internal sealed record SqlSummary(SqlRole Role, string Name)
     /// <summary>Returns the first function that may write.</summary>
     private static string? FindCall(List<string> tokens)
     {
+        var from = tokens.FindIndex(token => token.Equals("FROM", StringComparison.OrdinalIgnoreCase));
+        var hasTable = IsWritingVerb(tokens, 0) || (from >= 0 && GetWord(tokens, from + 2) != "(");
         for (var index = 1; index + 1 < tokens.Count; index++)
         {
             // These words come before a type or an alias, whose parentheses are no call.
             if (tokens[index + 1] != "(" || !SqlTokens.IsName(tokens[index])
-                || GetWord(tokens, index - 1) is "AS" or ":" or ")" or "WITH" or "RECURSIVE" or "COPY")
+                || GetWord(tokens, index - 1) is "AS" or ":" or ")" or "WITH" or "RECURSIVE" or "COPY" or "INTO"
+                || (index > 2 && tokens[index - 1] == "." && GetWord(tokens, index - 3) == "INTO"))
             {
                 continue;
             }
 
             var name = tokens[index].TrimStart('"');
             var isInOwnSchema = index > 1 && tokens[index - 1] == "." && GetWord(tokens, index - 2).TrimStart('"') != "PG_CATALOG";
-            if (isInOwnSchema || (!SqlFunctions.IsHarmless(name) && !SqlFunctions.IsLock(name)))
+            if (isInOwnSchema || (!SqlFunctions.IsHarmless(name, hasTable) && !SqlFunctions.IsLock(name)))
             {
                 return name;
             }
@@ -125,24 +162,7 @@ internal sealed record SqlSummary(SqlRole Role, string Name)
 
     private static string NameWithTarget(List<string> tokens, int verb) => $"{GetWord(tokens, verb)} {FindTarget(tokens, verb)}".TrimEnd();
 
-    /// <summary>Returns the name after a word, without its schema.</summary>
-    private static string FindTarget(List<string> tokens, int word)
-    {
-        var index = word + 1;
-        while (_modifiers.Contains(GetWord(tokens, index)))
-        {
-            index++;
-        }
-
-        while (GetWord(tokens, index + 1) == ".")
-        {
-            index += 2;
-        }
-
-        return index < tokens.Count && SqlTokens.IsName(tokens[index]) ? RequestNames.Generalize(tokens[index].TrimStart('"')) : "";
-    }
-
-    private static bool HasWord(List<string> tokens, string word) => tokens.Contains(word, StringComparer.OrdinalIgnoreCase);
+    private static string FindTarget(List<string> tokens, int word) => RequestNames.Generalize(FindTable(tokens, word) ?? "");
 
     private static string GetWord(List<string> tokens, int index) => index < tokens.Count ? tokens[index].ToUpperInvariant() : "";
 }

@@ -1,110 +1,187 @@
+using System.Security.Cryptography;
 using System.Text;
+using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Sweeps.Races;
 
-/// <summary>One step of a try: an action sends a request and gets its response, or goes on after it has waited for the other.</summary>
-/// <param name="Action">A or B.</param>
-/// <param name="Pattern">The request; null when the action has sent none, and in a plan when it is not known yet.</param>
-internal sealed record RaceStep(char Action, RequestPattern? Pattern)
-{
-    public bool IsRead { get; init; }
-
-    /// <summary>Whether the other action could have taken this step instead, by preempting this one.</summary>
-    public bool CanBePreempted { get; init; }
-
-    /// <summary>The number of preemptions up to and including this step.</summary>
-    public int Preemptions { get; init; }
-
-    public char Other => Action == 'A' ? 'B' : 'A';
-
-    public static string Format(IEnumerable<RaceStep> steps) => string.Concat(steps.Select(step => step.Action));
-}
-
 /// <summary>
-/// Hands out the orders of two actions, those with fewer preemptions first, as in Musuvathi and Qadeer, "Iterative Context Bounding for
-/// Systematic Testing of Multithreaded Programs" (2007). A plan is the beginning of an order. After it, each action runs as long as it can.
+/// Hands out the orders of a race, as in Musuvathi and Qadeer, "Iterative Context Bounding for Systematic Testing of Multithreaded
+/// Programs" (2007): those with few preemptions first, and among them those that interrupt an actor at contested data. It leaves out an
+/// order that differs from another only in steps that cannot conflict.
 /// </summary>
 /// <param name="maxPreemptions">The bound.</param>
-/// <param name="hasWritten">Returns whether an action has ever done more than read.</param>
-internal sealed class RaceOrders(int maxPreemptions, Func<char, bool> hasWritten)
+/// <param name="conflicts">Tells which steps can conflict.</param>
+internal sealed class RaceOrders(int maxPreemptions, RaceConflicts conflicts)
 {
-    private readonly PriorityQueue<RacePlan, (int Preemptions, int Sequence)> _plans = new();
+    /// <summary>The cost of a preemption, in the unit of <see cref="Rank"/>.</summary>
+    private const int PreemptionCost = 2;
 
-    /// <summary>Plans that only move a read past an action that has never written. They return if it does.</summary>
-    private readonly List<RacePlan> _deferred = [];
+    private readonly PriorityQueue<Candidate, (int Cost, int Sequence)> _candidates = new();
 
-    /// <summary>The fewest preemptions with which an action has been chosen in each state.</summary>
-    private readonly Dictionary<string, int> _visited = [];
+    /// <summary>Those that only postpone steps with which nothing conflicts so far. They return when a run shows new requests.</summary>
+    private readonly List<Candidate> _deferred = [];
 
+    /// <summary>The fewest preemptions with which each actor has been chosen in each state.</summary>
+    private readonly Dictionary<(ulong State, string Actor), int> _visited = [];
+
+    /// <summary>What each actor has used in any run. A letter alone also stands for the work that its action starts.</summary>
+    private readonly HashSet<(string Actor, DataUse Use)> _known = [];
+
+    private readonly HashSet<(char Action, string Text)> _texts = [];
+    private readonly Dictionary<RacePlan, int> _costs = new(ReferenceEqualityComparer.Instance);
     private int _sequence;
     private int _duplicateCount;
 
-    /// <summary>The number of plans that were left out, because they differ from another only in the order of reads.</summary>
+    /// <summary>The number of orders that were left out, because they only swap steps that cannot conflict.</summary>
     public int SkippedCount => _duplicateCount + _deferred.Count;
 
-    /// <summary>Adds the plans that branch off an order that was followed.</summary>
-    /// <param name="steps">The order.</param>
-    /// <param name="planLength">The length of its plan. Earlier branches belong to other orders.</param>
-    public void AddBranches(IReadOnlyList<RaceStep> steps, int planLength)
+    /// <summary>Notes a request that an actor can send.</summary>
+    public void AddKnown(string actor, WireRequest? request)
     {
-        var state = new HappensBefore();
-        foreach (var (index, step) in steps.Index())
+        if (request is not null)
         {
-            var key = state.GetKey(step.Action);
+            _texts.Add((actor[0], request.Text));
+        }
+
+        if (_known.Add((actor, conflicts.Resolve(request))))
+        {
+            _deferred.ForEach(Enqueue);
+            _deferred.Clear();
+        }
+    }
+
+    /// <summary>Returns whether another actor names the data of a request.</summary>
+    public bool IsContested(string actor, WireRequest request)
+    {
+        var use = conflicts.Resolve(request);
+        return _known.Any(known => known.Actor != actor && RaceConflicts.AreContested(use, known.Use));
+    }
+
+    /// <summary>Returns whether nothing proves that a request can be swapped with those of all other actors.</summary>
+    public bool MayConflict(string actor, WireRequest? request)
+    {
+        var use = conflicts.Resolve(request);
+        return _known.Any(known => known.Actor != actor && RaceConflicts.MayConflict(use, known.Use));
+    }
+
+    /// <summary>Adds the plans that branch off an order that was followed.</summary>
+    /// <param name="plan">Its plan. Earlier branches belong to other orders.</param>
+    /// <param name="order">The steps.</param>
+    /// <param name="isFirst">Whether it is the first order, from which the other beginnings branch off.</param>
+    public void AddBranches(RacePlan plan, IReadOnlyList<RaceStep> order, bool isFirst)
+    {
+        foreach (var step in order)
+        {
+            AddKnown(step.Actor, step.Request?.Request);
+        }
+
+        var history = new History();
+        foreach (var (index, step) in order.Index())
+        {
+            var key = (history.State, step.Actor);
             _visited[key] = Math.Min(step.Preemptions, _visited.GetValueOrDefault(key, int.MaxValue));
-            if (index >= planLength && step.CanBePreempted && step.Preemptions < maxPreemptions)
+            var preemptions = step.Preemptions + (step.IsContinuation ? 1 : 0);
+            if ((index >= plan.Steps.Count || isFirst) && preemptions <= maxPreemptions && step.Alternatives.Count > 0)
             {
-                List<RaceStep> branch = [.. steps.Take(index), new RaceStep(step.Other, Pattern: null)];
-                Enqueue(new RacePlan(branch, step.Preemptions + 1, state.GetKey(step.Other), PostponesRead: step.IsRead));
+                var cost = _costs.GetValueOrDefault(plan) + (step.IsContinuation ? PreemptionCost : 0) + (index == 0 ? 0 : Rank(order, index));
+                foreach (var actor in step.Alternatives)
+                {
+                    var ownCost = actor[0] == RaceKnowledge.JobLetter ? cost + 1 : cost;
+                    Enqueue(new Candidate(plan, order, index, actor, history.State, preemptions, ownCost));
+                }
             }
 
-            state.Add(step);
+            history.Add(step, conflicts.Resolve(step.Request?.Request));
         }
     }
 
     /// <summary>Returns the next plan; null when there is none.</summary>
-    public IReadOnlyList<RaceStep>? TakeNext()
+    /// <param name="preemptionLimit">Plans with more preemptions stay for later.</param>
+    public RacePlan? TakeNext(int preemptionLimit = int.MaxValue)
     {
-        _deferred.FindAll(plan => hasWritten(plan.Steps[^1].Action)).ForEach(Enqueue);
-        _deferred.RemoveAll(plan => hasWritten(plan.Steps[^1].Action));
-        while (_plans.TryDequeue(out var plan, out _))
+        var later = new List<Candidate>();
+        RacePlan? plan = null;
+        while (plan is null && _candidates.TryDequeue(out var next, out _))
         {
-            if (_visited.TryGetValue(plan.Key, out var preemptions) && preemptions <= plan.Preemptions)
+            if (_visited.TryGetValue((next.State, next.Actor), out var preemptions) && preemptions <= next.Preemptions)
             {
                 _duplicateCount++;
             }
-            else if (plan.PostponesRead && !hasWritten(plan.Steps[^1].Action))
+            else if (!PostponesConflict(next))
             {
-                _deferred.Add(plan);
+                _deferred.Add(next);
+            }
+            else if (next.Preemptions > preemptionLimit)
+            {
+                later.Add(next);
             }
             else
             {
-                return plan.Steps;
+                plan = next.Parent.Branch(next.Order, next.Index, next.Actor);
+                _costs[plan] = next.Cost;
             }
         }
 
-        return null;
+        later.ForEach(Enqueue);
+        return plan;
     }
 
-    private void Enqueue(RacePlan plan) => _plans.Enqueue(plan, (plan.Preemptions, _sequence++));
+    private void Enqueue(Candidate candidate) => _candidates.Enqueue(candidate, (candidate.Cost, _sequence++));
 
-    private sealed record RacePlan(IReadOnlyList<RaceStep> Steps, int Preemptions, string Key, bool PostponesRead);
-
-    /// <summary>Describes the steps so far in a way that is the same for all orders that only swap reads of the two actions.</summary>
-    private sealed class HappensBefore
+    /// <summary>
+    /// A preemption before a step that conflicts with nothing equals the one after it. Where the actor was free to choose, that would cost
+    /// a preemption more, so all its steps up to the next switch count.
+    /// </summary>
+    private bool PostponesConflict(Candidate candidate)
     {
-        private readonly StringBuilder[] _texts = [new(), new()];
-        private readonly int[] _stepCounts = new int[2];
-        private readonly int[] _writeCounts = new int[2];
+        var first = candidate.Order[candidate.Index];
+        var postponed = candidate.Order.Skip(candidate.Index).TakeWhile(step => step.Actor == first.Actor);
+        return (candidate.Index == 0 && candidate.Actor[0] != RaceKnowledge.JobLetter)
+            || postponed.Take(first.IsContinuation ? 1 : int.MaxValue).Any(step => MayConflict(step.Actor, step.Request?.Request));
+    }
 
-        public string GetKey(char next) => $"{_texts[0]}|{_texts[1]}|{next}";
-
-        public void Add(RaceStep step)
+    /// <summary>Returns how unlikely a switch before a step is to show a race, from 0 to 3.</summary>
+    private int Rank(IReadOnlyList<RaceStep> order, int index)
+    {
+        var step = order[index];
+        if (step.Request is not { } postponed || !IsContested(step.Actor, postponed.Request))
         {
-            var (own, other) = (step.Action - 'A', step.Other - 'A');
-            _texts[own].Append(step.IsRead ? 'r' : 'w').Append(step.IsRead ? _writeCounts[other] : _stepCounts[other]);
-            _stepCounts[own]++;
-            _writeCounts[own] += step.IsRead ? 0 : 1;
+            return 3;
+        }
+
+        var before = order.Take(index).Where(earlier => earlier.Actor == step.Actor).Select(earlier => earlier.Request?.Request)
+            .LastOrDefault(request => request is not null && IsContested(step.Actor, request));
+        if (before is null)
+        {
+            return 2;
+        }
+
+        // The classic: two actions make the very same check, and then act on it.
+        var isSharedCheck = before.Kind == RequestKind.Read && order.Select(other => other.Action).Distinct()
+            .Any(other => other != step.Action && _texts.Contains((other, before.Text)));
+        return isSharedCheck ? 0 : 1;
+    }
+
+    private sealed record Candidate(
+        RacePlan Parent, IReadOnlyList<RaceStep> Order, int Index, string Actor, ulong State, int Preemptions, int Cost);
+
+    /// <summary>A hash of the steps so far that is the same for all orders that only swap steps that cannot conflict.</summary>
+    private sealed class History
+    {
+        private readonly Dictionary<string, ulong> _hashes = [];
+        private readonly Dictionary<(string Actor, DataUse Use), int> _counts = [];
+
+        public ulong State { get; private set; }
+
+        public void Add(RaceStep step, DataUse use)
+        {
+            var predecessors = _counts.Where(count => count.Key.Actor != step.Actor && RaceConflicts.MayConflict(use, count.Key.Use))
+                .GroupBy(count => count.Key.Actor, count => count.Value).Select(counts => $"{counts.Key}:{counts.Sum()}");
+            var before = _hashes.GetValueOrDefault(step.Actor);
+            var text = $"{before}|{step.Actor}|{step.Pattern}|{string.Join(',', predecessors.Order(StringComparer.Ordinal))}";
+            var after = _hashes[step.Actor] = BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+            State ^= before ^ after;
+            _counts[(step.Actor, use)] = _counts.GetValueOrDefault((step.Actor, use)) + 1;
         }
     }
 }

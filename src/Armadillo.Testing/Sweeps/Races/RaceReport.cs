@@ -1,205 +1,270 @@
-using System.Globalization;
 using System.Text;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Races;
 
-/// <summary>Collects the outcomes of a race sweep, and tells them.</summary>
-/// <param name="host">The fixture.</param>
-/// <param name="session">The connections.</param>
-/// <param name="actions">The two actions.</param>
-/// <param name="options">The options.</param>
-internal sealed class RaceReport(SweepHost host, WireSession session, IReadOnlyList<RaceAction> actions, RaceOptions options)
+/// <summary>Collects the outcomes of a race sweep, and reports them.</summary>
+internal sealed class RaceReport(SweepSession session, RaceOptions options, RaceConflicts conflicts)
 {
-    private const int ColumnWidth = 62;
-    private const int MaxLinesPerRequest = 3;
     private const int MaxListedOrders = 5;
+    private const int MaxSpelledSteps = 24;
 
     private readonly List<string> _tried = [];
     private readonly List<string> _unfollowed = [];
     private readonly List<string> _timedOut = [];
-    private readonly SortedDictionary<char, string> _actionFailures = [];
-    private bool _hasNeededBackground;
+    private readonly List<string> _remarks = [];
+    private readonly SortedDictionary<char, string> _exceptions = [];
+    private readonly SortedSet<string> _heldPolls = new(StringComparer.Ordinal);
+    private int _freeRunCount;
 
     /// <summary>The number of plans that have used the budget.</summary>
     public int PlanCount => _tried.Count + _unfollowed.Count + _timedOut.Count;
 
-    public void AddTried(RaceRun run)
+    public bool IsReplayFollowed { get; set; }
+
+    private SweepHost Host => session.Host;
+
+    /// <param name="run">The run.</param>
+    /// <param name="heldPolls">The requests of jobs that it has held, and that may conflict with the actions.</param>
+    public void AddTried(RaceScheduler run, IEnumerable<WireRequest> heldPolls)
     {
-        _tried.Add(RaceStep.Format(run.Steps));
-        _hasNeededBackground |= run.HasNeededBackground;
-        foreach (var (action, failure) in run.Failures)
+        var order = RaceStep.Format(run.Steps);
+        if (options.Only is null || !_tried.Contains(order))
         {
-            AddFailureOfAction(action, failure);
+            _tried.Add(order);
+        }
+
+        _heldPolls.UnionWith(heldPolls.Select(poll => poll.Pattern.Name));
+        if (run.Traffic.HasReleasedJobs)
+        {
+            session.Coverage.AddGap("the orders of background jobs, which ran whenever an action seemed to wait for them");
+        }
+
+        if (Host.Topology.Activity.Hosts.Any())
+        {
+            foreach (var logged in session.ListRequests().Where(logged => logged is { Request.Route: RequestRoute.Entry, WasDuringCheck: false }))
+            {
+                session.Coverage.AddGap($"the order of the calls from the test process to {logged.Request.Pattern.Server}");
+            }
         }
     }
 
-    public void AddUnfollowed(string plan) => _unfollowed.Add(plan);
+    public void AddUnfollowed(string plan) => _unfollowed.Add($"\"{plan}\"");
 
     public void AddTimedOut(string order) => _timedOut.Add(order);
 
-    public void AddFailureOfAction(char action, Exception? failure)
+    public void AddFreeRun() => _freeRunCount++;
+
+    public void AddRemark(string text) => _remarks.Add(text);
+
+    public void AddOutcomes(IReadOnlyList<ActionOutcome?> outcomes)
     {
-        if (failure is not null)
+        foreach (var (index, outcome) in outcomes.Index())
         {
-            _actionFailures.TryAdd(action, $"{failure.GetType().Name}: {host.Describe(failure)}");
+            if (outcome?.Exception is { } exception && !_exceptions.ContainsKey(SweepActions.GetLetter(index)))
+            {
+                _exceptions[SweepActions.GetLetter(index)] = $"{exception.GetType().Name}: {Host.Describe(exception)}";
+            }
         }
     }
 
-    /// <exception cref="SweepException">No server has got requests of both actions.</exception>
-    public void ThrowIfActionsNeverMeet()
+    /// <exception cref="SweepException">No server has got requests of two actors.</exception>
+    public void ThrowIfActionsNeverMeet(RaceKnowledge knowledge)
     {
-        if (!actions[0].Servers.Overlaps(actions[1].Servers))
+        var servers = knowledge.Actions.SelectMany(action => action.Servers.Select(session.Clients.GetGroup).Distinct()).ToList();
+        if (servers.Distinct().Count() == servers.Count && knowledge.Polls.Count == 0 && !knowledge.Actions.Any(action => action.IsParallel))
         {
-            throw CreateInconclusive(
-                $"the actions never overlapped on a server. A used {List(actions[0].Servers)}, and B used {List(actions[1].Servers)}");
+            var uses = knowledge.Actions.Select(action => $"{action.Letter} used {List(action.Servers)}");
+            throw CreateInconclusive($"the actions never overlapped on a server. {string.Join(", and ", uses)}");
         }
 
         static string List(HashSet<string> servers) => string.Join(" and ", servers.Order(StringComparer.Ordinal).DefaultIfEmpty("none"));
     }
 
-    public SweepException CreateSerialFailure(char earlier, Exception failure)
+    public SweepException CreateSerialFailure(JudgedRun<RaceScheduler> run)
     {
-        var text = new StringBuilder();
-        var later = earlier == 'A' ? 'B' : 'A';
-        text.Append(CultureInfo.InvariantCulture, $"This is no race: the invariant is broken when {later} runs after {earlier} has ended. ")
-            .Append(host.Describe(failure));
-        AppendFailuresOfActions(text);
-        return new SweepException(host.Mask(text.ToString()), [], failure);
+        var actions = run.Scheduler.Steps.Select(step => step.Action).Distinct().ToList();
+        var text = new StringBuilder($"This is no race: the invariant is broken when {actions[^1]} runs after ");
+        text.AppendJoin(" and ", actions[..^1]).Append(actions.Count > 2 ? " have" : " has").Append(" ended. ").Append(Host.Describe(run.Failure!));
+        AppendExceptions(text);
+        (run.Failure as FindingException)?.AppendDetails(text);
+        return new SweepException(Host.Mask(text.ToString()), [], run.Failure);
     }
 
-    public SweepException CreateFailure(RaceRun run, Exception failure, bool hasRecurred)
+    /// <param name="run">The run.</param>
+    /// <param name="name">What <see cref="RaceOptions.Only"/> takes to repeat it.</param>
+    /// <param name="hasRecurred">Whether a second run has failed too.</param>
+    public SweepException CreateFailure(JudgedRun<RaceScheduler> run, string name, bool hasRecurred)
     {
-        var order = RaceStep.Format(run.Steps);
-        var replay = $"new {nameof(RaceOptions)} {{ {nameof(RaceOptions.Only)} = \"{order}\" }}";
-        var title = $"order {order}, with {EffectReport.Count(run.Steps[^1].Preemptions, "preemption")}";
-        var story = new SequenceStory(title, run.ListRows(), host.Describe(failure), replay) { Edges = ("A", "B") };
-        var text = new StringBuilder($"The invariant is broken by {title}: {story.Verdict}\n\n  ");
-        text.Append("A".PadRight(ColumnWidth)).Append(" │ B");
-        foreach (var row in story.Rows)
+        var (steps, failure) = (run.Scheduler.Steps, run.Failure!);
+        var title = $"order {Abbreviate(steps)}, with {SweepText.Count(steps.LastOrDefault()?.Preemptions ?? 0, "preemption")}";
+        var table = new RaceTable(steps, conflicts);
+        var thrown = run.Outcomes.Index().Where(outcome => outcome.Item?.Exception is not null)
+            .Select(outcome => SequenceRow.Remark($"{SweepActions.GetLetter(outcome.Index)}", $"throws {outcome.Item!.Exception!.GetType().Name}"))
+            .ToList();
+        var failed = new FailedRun(title, [.. table.ListRows(), .. thrown], Host.Describe(failure), GetReplay(name))
         {
-            AppendRow(text, row, namesServer: actions.SelectMany(action => action.Servers).Distinct().Count() > 1);
-        }
-
-        text.Append("\n\nReplay: ").Append(replay);
+            Edges = ("A", "B"),
+            Events = run.Events,
+        };
+        var text = new StringBuilder($"{FindingException.Introduce(failure)} {title}: {failed.Verdict}\n");
+        table.AppendTo(text, thrown, Host.GetMask());
+        AppendFinding(text, failure);
+        text.Append("\n\nReplay: ").Append(failed.Replay);
         if (!hasRecurred)
         {
-            text.Append("\nThe invariant held when this order was repeated, so the failure also depends on something else.");
+            text.Append("\nThe result was correct when this order was repeated, so the failure also depends on something else.");
         }
 
-        SequenceDiagram.AddToBundle(host, [story]);
-        return new SweepException(host.Mask(text.ToString()), [order], failure);
+        return CreateException(text, failed, RaceStep.Format(steps), failure);
     }
 
-    /// <summary>Writes the summary of a sweep that has found no broken order.</summary>
-    /// <param name="isExhausted">Whether no plan is left.</param>
-    /// <param name="skippedCount">The number of plans that only swap reads.</param>
-    /// <exception cref="SweepException">No interleaved order could be followed.</exception>
-    public RaceSweepResult Finish(bool isExhausted, int skippedCount)
+    /// <summary>Reports a run in which nothing was scheduled, so that its requests cannot be told apart by their actions.</summary>
+    /// <param name="title">Names the run.</param>
+    /// <param name="failure">What is wrong.</param>
+    /// <param name="rows">The requests in the order in which they were observed.</param>
+    /// <param name="replay">What <see cref="RaceOptions.Only"/> takes to try again; null when only a whole sweep does.</param>
+    public SweepException CreateUnscheduledFailure(string title, Exception failure, List<SequenceRow> rows, string? replay)
     {
-        if (options.Only is null && _unfollowed.Count > 0 && _tried.Count <= actions.Count)
+        var failed = new FailedRun(title, rows, Host.Describe(failure), replay is null ? "none" : GetReplay(replay));
+        var text = new StringBuilder($"{FindingException.Introduce(failure)} {title}: {failed.Verdict}\n\nThe observed order:");
+        StepList.Append(text, rows.ConvertAll(row => row with { ShortText = row.Text }), Host.GetMask());
+        AppendFinding(text, failure);
+        text.Append("\n\nNo scheduled order has shown this, so it may not replay. The race may be within one statement, or in memory.");
+        if (replay is not null)
+        {
+            text.Append("\nTry again: ").Append(failed.Replay);
+        }
+
+        return CreateException(text, failed, replay ?? RaceOptions.FreeRunsName, failure);
+    }
+
+    /// <summary>Writes the summary of a sweep that has found no wrong result.</summary>
+    /// <param name="isReplay">Whether it has tried only what <see cref="RaceOptions.Only"/> names.</param>
+    /// <param name="isExhausted">Whether no plan is left.</param>
+    /// <param name="skippedCount">The number of plans that only swap steps that cannot conflict.</param>
+    /// <exception cref="SweepException">No interleaved order could be followed.</exception>
+    public RaceSweepResult Finish(bool isReplay, bool isExhausted, int skippedCount)
+    {
+        if (!isReplay && _unfollowed.Count > 0 && _tried.Count <= session.Actions.Count)
         {
             throw CreateInconclusive("no interleaved order could be followed. The actions must send the same requests after each reset");
         }
 
-        var isComplete = isExhausted && _unfollowed.Count + _timedOut.Count == 0;
-        var bound = $"at most {EffectReport.Count(options.MaxPreemptions, "preemption")}";
-        var text = new StringBuilder($"The invariant holds in {EffectReport.Count(_tried.Count, "order")}");
-        if (isComplete)
+        var holds = session.Verdict is null ? "The invariant holds" : "The result equals that of a serial order";
+        var text = new StringBuilder($"{holds} in {SweepText.Count(_tried.Count, "order")}");
+        var bound = $"at most {SweepText.Count(options.MaxPreemptions, "preemption")}";
+        if (isReplay)
         {
-            text.Append(": all with ").Append(bound).Append(skippedCount > 0 ? $", except {skippedCount} that only swap reads." : ".");
+            text.Append(IsReplayFollowed ? $", among them {options.Only}." : ".");
+            if (!IsReplayFollowed && options.Only != RaceOptions.FreeRunsName)
+            {
+                session.Coverage.AddGap($"\"{options.Only}\", which could not be followed to its end");
+            }
         }
-        else if (options.Only is not null)
+        else if (isExhausted && _unfollowed.Count + _timedOut.Count == 0)
         {
-            text.Append(_tried.Count > actions.Count ? $": the serial ones and {options.Only}." : ".");
+            text.Append(": all with ").Append(bound).Append(skippedCount > 0 ? ", except those that only swap steps without a conflict." : ".");
         }
         else
         {
             text.Append(", which are not all with ").Append(bound).Append('.');
         }
 
-        AppendFailuresOfActions(text);
-        var gaps = ListGaps();
-        if (!isExhausted && options.Only is null)
+        if (_freeRunCount > 0)
         {
-            gaps.Insert(0, $"the orders beyond {nameof(RaceOptions.MaxOrders)}, which is {options.MaxOrders}");
+            text.Append("\nIt also does in ").Append(SweepText.Count(_freeRunCount, "free run"))
+                .Append(". Races in memory and within one statement show only there, and by chance.");
         }
 
-        EffectReport.AppendList(text, "Not covered:", gaps);
-        var summary = host.Mask(text.ToString());
-        host.Write(summary);
-        return new RaceSweepResult(_tried, isComplete, summary);
+        _remarks.ForEach(remark => text.Append('\n').Append(remark));
+        session.Verdict?.AppendSummary(text);
+        AppendExceptions(text);
+        AppendCoverage(text);
+        var summary = Host.Mask(text.ToString());
+        Host.Write(summary);
+        return new RaceSweepResult(_tried, isExhausted && session.Coverage.Gaps.Count == 0, summary);
     }
 
-    private static void AppendRow(StringBuilder text, SequenceRow row, bool namesServer)
-    {
-        var outcome = row.Outcome.Length > 0 ? $" [{row.Outcome}]" : "";
-        var request = namesServer && row.To is not null ? $"{row.To}: {row.Text}" : row.Text;
-        foreach (var line in Wrap(SequenceRow.Shorten(request, (MaxLinesPerRequest * (ColumnWidth - 10)) - outcome.Length) + outcome))
-        {
-            text.Append("\n  ").Append((row.From == "A" ? line : "").PadRight(ColumnWidth)).Append(" │");
-            text.Append(row.From == "A" ? "" : $" {line}");
-        }
-    }
+    private static string GetReplay(string name) => $"new {nameof(RaceOptions)} {{ {nameof(RaceOptions.Only)} = {SweepText.Quote(name)} }}";
 
-    private static IEnumerable<string> Wrap(string text)
+    private static string Abbreviate(List<RaceStep> steps)
     {
-        while (text.Length > ColumnWidth)
+        if (steps.Count <= MaxSpelledSteps)
         {
-            var end = text.LastIndexOf(' ', ColumnWidth);
-            end = end > ColumnWidth / 2 ? end : ColumnWidth;
-            yield return text[..end];
-            text = "  " + text[end..].TrimStart();
+            return RaceStep.Format(steps);
         }
 
-        yield return text;
+        var turns = new List<string>();
+        for (var index = 0; index < steps.Count;)
+        {
+            var actor = steps[index].Actor;
+            var count = steps.Skip(index).TakeWhile(step => step.Actor == actor).Count();
+            turns.Add($"{actor}×{count}");
+            index += count;
+        }
+
+        return string.Join(' ', turns);
     }
 
     private static string ListOrders(List<string> orders) =>
         string.Join(", ", orders.Take(MaxListedOrders)) + (orders.Count > MaxListedOrders ? ", …" : "");
 
-    private SweepException CreateInconclusive(string reason)
+    private static void AppendFinding(StringBuilder text, Exception failure)
     {
-        var text = new StringBuilder($"The race sweep is inconclusive: {reason}.");
-        AppendFailuresOfActions(text);
-        EffectReport.AppendList(text, "Not covered:", ListGaps());
-        return new SweepException(host.Mask(text.ToString()), []);
-    }
-
-    private void AppendFailuresOfActions(StringBuilder text)
-    {
-        foreach (var (action, failure) in _actionFailures)
+        if (failure is FindingException finding)
         {
-            text.Append('\n').Append(action).Append(" has thrown in at least one order: ").Append(failure);
+            finding.AppendDetails(text.Append('\n'));
         }
     }
 
-    private List<string> ListGaps()
+    private SweepException CreateException(StringBuilder text, FailedRun run, string point, Exception failure)
     {
-        var gaps = new List<string>();
+        SequenceDiagram.AddToBundle(Host, [run]);
+        return new SweepException(Host.Mask(text.ToString()), [point], failure) { Findings = FindingException.GetLevel(failure) };
+    }
+
+    private SweepException CreateInconclusive(string reason)
+    {
+        var text = new StringBuilder($"The race sweep is inconclusive: {reason}.");
+        AppendExceptions(text);
+        AppendCoverage(text);
+        return new SweepException(Host.Mask(text.ToString()), []);
+    }
+
+    private void AppendExceptions(StringBuilder text)
+    {
+        foreach (var (action, exception) in _exceptions)
+        {
+            text.Append('\n').Append(action).Append(" has thrown in at least one order: ").Append(exception);
+        }
+    }
+
+    private void AppendCoverage(StringBuilder text)
+    {
+        var coverage = session.Coverage;
         if (_unfollowed.Count > 0)
         {
-            gaps.Add($"{EffectReport.Count(_unfollowed.Count, "order")} that could not be followed: {ListOrders(_unfollowed)}");
+            coverage.AddGap($"{SweepText.Count(_unfollowed.Count, "order")} that could not be followed: {ListOrders(_unfollowed)}");
         }
 
         if (_timedOut.Count > 0)
         {
-            gaps.Add($"{EffectReport.Count(_timedOut.Count, "order")} in which an action gave up only because the sweep held the other "
+            coverage.AddGap($"{SweepText.Count(_timedOut.Count, "order")} in which an action gave up only because the sweep held another "
                 + $"for long: {ListOrders(_timedOut)}");
         }
 
-        var wire = session.Wire;
-        gaps.AddRange(wire.Invoke(() => wire.Unreadable.Select(entry => $"connections to {entry.Key}, because {entry.Value}").ToList()));
-        gaps.AddRange(session.ListGaps());
-        if (wire.Invoke(() => actions.Any(action => action.ParallelPatterns.Count > 0)))
+        if (_heldPolls.Count > 0)
         {
-            gaps.Add("the orders among the requests that one action sends in parallel");
+            coverage.AddGap($"races with these requests of background jobs, which were held: {string.Join("; ", _heldPolls)}");
         }
 
-        gaps.Add(_hasNeededBackground
-            ? "the orders of background jobs, which ran whenever an action seemed to wait for them"
-            : "races with background jobs, which were held");
-        gaps.Add("races in memory, and within one statement or batch");
-        return gaps;
+        foreach (var (server, reason) in session.Wire.Invoke(session.Wire.Unreadable.ToList))
+        {
+            coverage.AddGap($"the order of the requests to {server}, because {reason}");
+        }
+
+        coverage.AppendTo(text);
     }
 }

@@ -1,187 +1,288 @@
 using System.Diagnostics;
 using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.Links;
 
 namespace Armadillo.Testing.Sweeps.Races;
 
-/// <summary>Tries two actions in their serial orders, and then in those with one preemption, two, and so on.</summary>
+/// <summary>Tries actions in their serial orders, then in the interleaved ones, and then lets them run freely at the same time.</summary>
 internal sealed class RaceSweep
 {
-    /// <summary>A try is repeated when it has left its plan, or has shown something new about the actions.</summary>
+    /// <summary>A run is repeated when it has left its plan, or has shown something new about the actions.</summary>
     private const int MaxAttempts = 4;
 
-    private readonly SweepHost _host;
-    private readonly WireSession _session;
+    /// <summary>So often must a serial order fail until the failure is called no race.</summary>
+    private const int SerialFailures = 3;
+
+    /// <summary>So many free runs are made even if they take longer than their share of the budget.</summary>
+    private const int MinFreeRuns = 10;
+
+    private readonly SweepSession _session;
     private readonly RaceOptions _options;
-    private readonly RaceContext _context;
+    private readonly RaceKnowledge _knowledge;
+    private readonly UndisturbedRuns _undisturbed;
+    private readonly RaceConflicts _conflicts;
     private readonly RaceOrders _orders;
     private readonly RaceReport _report;
 
-    /// <summary>Whether the actions start work that ends after them, so that every check must wait for an idle system.</summary>
-    private bool _hasLateEffects;
-
-    private RaceSweep(SweepHost host, WireSession session, RaceContext context, RaceOptions options)
+    private RaceSweep(SweepSession session, RaceOptions options, RaceConflicts conflicts)
     {
-        (_host, _session, _context, _options) = (host, session, context, options);
-        _orders = new RaceOrders(options.MaxPreemptions, action => context.Actions[action - 'A'].HasWritten);
-        _report = new RaceReport(host, session, context.Actions, options);
+        (_session, _options, _conflicts) = (session, options, conflicts);
+        _knowledge = new RaceKnowledge(Host.Timing, session.Housekeeping, session.Actions.Count);
+        _undisturbed = new UndisturbedRuns(session, _knowledge, options.RecoveryTimeout);
+        _orders = new RaceOrders(options.MaxPreemptions, conflicts);
+        _report = new RaceReport(session, options, conflicts);
     }
 
-    private WireWatch Wire => _session.Wire;
+    private SweepHost Host => _session.Host;
 
-    public static async Task<RaceSweepResult> RunAsync(
-        SweepHost host, IReadOnlyList<Func<CancellationToken, Task>> actions, RaceOptions options)
+    public static async Task<RaceSweepResult> RunAsync(SweepHost host, SweepSubject subject, RaceOptions options)
     {
-        // Replicas and connection poolers are clients too, and only they make it necessary to look up callers.
-        var servers = host.Topology.Instances.Where(instance => instance.Plan.Spec.CreateProtocol is not null).ToList();
-        var names = servers.ConvertAll(server => server.Name);
-        var shared = servers.FindAll(server => servers.Exists(other => other != server
-            && (other.Plan.Spec.Scheme == server.Plan.Spec.Scheme || host.Topology.GetUsersOf(server).Contains(other))));
-        var session = await WireSession.BeginAsync(host, NeedsCaller, allowsOvertaking: true).ConfigureAwait(false);
+        var session = await SweepSession.BeginAsync(host, subject).ConfigureAwait(false);
         await using var endsSession = session.ConfigureAwait(false);
-        var context = new RaceContext(host, session.Wire, [new RaceAction('A', actions[0]), new RaceAction('B', actions[1])], IsScheduled);
-        return await new RaceSweep(host, session, context, options).RunAsync().ConfigureAwait(false);
-
-        bool NeedsCaller(LinkTarget target) => !target.IsForTests && shared.Exists(server => server.Name == target.Server);
-
-        bool IsScheduled(ConnectionTap connection) =>
-            connection.Target.Protocol is not null && !(connection.Caller is { IsInstance: true } caller && names.Contains(caller.Name));
+        await session.PrepareAsync().ConfigureAwait(false);
+        await session.LearnHousekeepingAsync().ConfigureAwait(false);
+        var conflicts = new RaceConflicts(session.Clients.GetGroup, session.Data.Schemas);
+        return await new RaceSweep(session, options, conflicts).RunAsync().ConfigureAwait(false);
     }
 
     private async Task<RaceSweepResult> RunAsync()
     {
-        await _host.PrepareAsync().ConfigureAwait(false);
-        await _session.LearnHousekeepingAsync().ConfigureAwait(false);
-        await RunFreelyAsync(_context.Actions[0], _context.Actions[1]).ConfigureAwait(false);
-        await RunFreelyAsync(_context.Actions[1], _context.Actions[0]).ConfigureAwait(false);
-        _session.FindBypasses(_host.Topology.Instances.Where(instance => Dependents.IsApplication(_host.Topology, instance)));
-        foreach (var action in _context.Actions)
+        await _undisturbed.RunAsync().ConfigureAwait(false);
+        await _session.Data.ReadSchemasAsync().ConfigureAwait(false);
+        _session.FindBypasses(Host.Topology.Instances.Where(instance => WireClients.IsApplication(Host.Topology, instance)));
+        _undisturbed.Requests.ForEach(known => _orders.AddKnown(known.Action.ToString(), known.Request));
+        foreach (var poll in _session.Housekeeping.Requests.Where(IsSchedulable))
         {
-            await TryAsync([new RaceStep(action.Name, Pattern: null)]).ConfigureAwait(false);
+            _knowledge.Polls.Add(poll);
         }
 
-        _report.ThrowIfActionsNeverMeet();
-        if (_options.Only is { } only)
+        foreach (var (index, poll) in _knowledge.Polls.Index())
         {
-            await TryAsync([.. only.Select(action => new RaceStep(action, Pattern: null))]).ConfigureAwait(false);
-            return _report.Finish(isExhausted: false, skippedCount: 0);
+            _orders.AddKnown(RaceKnowledge.GetJobName(index), poll);
         }
 
-        while (_orders.TakeNext() is { } plan)
+        var serial = new List<(RacePlan Plan, List<RaceStep>? Order)>();
+        foreach (var action in _knowledge.Actions)
         {
-            if (_report.PlanCount >= _options.MaxOrders)
+            var plan = RacePlan.StartWith(action.Letter.ToString());
+            serial.Add((plan, await TryAsync(plan).ConfigureAwait(false)));
+        }
+
+        _report.ThrowIfActionsNeverMeet(_knowledge);
+        foreach (var (index, (plan, order)) in serial.Index().Where(entry => entry.Item.Order is not null))
+        {
+            _orders.AddBranches(plan, order!, isFirst: index == 0);
+        }
+
+        var isReplayed = _options.Only is { } only && await ReplayAsync(only).ConfigureAwait(false);
+        var isExhausted = !isReplayed && await SearchAsync().ConfigureAwait(false);
+        if (!isReplayed || _options.Only == RaceOptions.FreeRunsName)
+        {
+            await RunFreelyAsync().ConfigureAwait(false);
+        }
+
+        if (_undisturbed.Failure is var (letters, failure, rows))
+        {
+            throw _report.CreateUnscheduledFailure($"a run of {string.Join(", then ", letters.ToCharArray())}", failure, rows, replay: null);
+        }
+
+        return _report.Finish(isReplayed, isExhausted, _orders.SkippedCount);
+
+        bool IsSchedulable(WireRequest poll) => poll is { IsOutgoing: false, MayWait: false } && _orders.IsContested("", poll);
+    }
+
+    /// <returns>False when the name no longer identifies an order, so that all must be tried.</returns>
+    private async Task<bool> ReplayAsync(string only)
+    {
+        if (only == RaceOptions.FreeRunsName)
+        {
+            return true;
+        }
+
+        var replay = new RaceReplay(only);
+        var plan = RacePlan.StartWith(replay.First);
+        while (plan is not null && await TryAsync(plan).ConfigureAwait(false) is { } order)
+        {
+            plan = replay.Continue(plan, order);
+        }
+
+        if (replay.ChangedRequest is { } request)
+        {
+            _report.AddRemark($"{nameof(RaceOptions.Only)} names {request}, which the code no longer sends like that. All orders were tried.");
+            return false;
+        }
+
+        _report.IsReplayFollowed = plan is null && replay.IsFollowed;
+        return true;
+    }
+
+    /// <returns>Whether no order is left.</returns>
+    private async Task<bool> SearchAsync()
+    {
+        // A busy machine must not cost the orders that find most races, so by default these get more time.
+        var budget = Host.Deadlines.Scale(_options.TimeBudget ?? RaceOptions.DefaultTimeBudget);
+        var longBudget = _options.TimeBudget is null ? RaceOptions.DefaultBudgetFactor * budget : budget;
+        var clock = Stopwatch.StartNew();
+        while (_report.PlanCount < _options.MaxOrders && clock.Elapsed < longBudget
+            && _orders.TakeNext(preemptionLimit: clock.Elapsed < budget ? int.MaxValue : 1) is { } plan)
+        {
+            if (await TryAsync(plan).ConfigureAwait(false) is { } order)
             {
-                return _report.Finish(isExhausted: false, _orders.SkippedCount);
+                _orders.AddBranches(plan, order, isFirst: false);
             }
-
-            await TryAsync(plan).ConfigureAwait(false);
         }
 
-        return _report.Finish(isExhausted: true, _orders.SkippedCount);
+        if (_orders.TakeNext() is not { } next)
+        {
+            return true;
+        }
+
+        var limit = _report.PlanCount < _options.MaxOrders
+            ? $"{nameof(RaceOptions.TimeBudget)}, which is {SweepTiming.Format(budget)}"
+            : $"{nameof(RaceOptions.MaxOrders)}, which is {_options.MaxOrders}";
+        _session.Coverage.AddGap($"the orders beyond {limit}; the next would be \"{next.Name}\"");
+        return false;
     }
 
-    /// <summary>Runs a serial order without holding anything. That also warms the application up.</summary>
-    private async Task RunFreelyAsync(RaceAction earlier, RaceAction later)
+    /// <returns>The steps; null when the plan could not be followed.</returns>
+    /// <exception cref="SweepException">The order has a wrong result.</exception>
+    private async Task<List<RaceStep>?> TryAsync(RacePlan plan)
     {
-        _host.ShowProgress("race sweep", $"{earlier.Name}, then {later.Name}");
-        await _host.PrepareAsync().ConfigureAwait(false);
-        Wire.Invoke(() => Wire.Run = new FreeRun());
-        foreach (var action in new[] { earlier, later })
-        {
-            var start = Stopwatch.GetTimestamp();
-            var failure = await _host.TryCallAsync($"Action {action.Name}", action.RunAsync).ConfigureAwait(false);
-            action.Duration = Stopwatch.GetElapsedTime(start);
-            _report.AddFailureOfAction(action.Name, failure);
-        }
-
-        var effectCount = Wire.Invoke(() => Wire.EffectCount);
-        await _session.WaitUntilIdleAsync().ConfigureAwait(false);
-        _hasLateEffects |= Wire.Invoke(() => Wire.EffectCount) != effectCount;
-        Wire.Invoke(() => Wire.Run = null);
-        if (await _host.WaitForInvariantAsync(_options.RecoveryTimeout).ConfigureAwait(false) is { } broken)
-        {
-            throw _report.CreateSerialFailure(earlier.Name, broken);
-        }
-    }
-
-    /// <exception cref="SweepException">The order breaks the invariant.</exception>
-    private async Task TryAsync(IReadOnlyList<RaceStep> plan)
-    {
-        _host.ShowProgress("race sweep", $"order {_report.PlanCount + 1}, which begins with {RaceStep.Format(plan)}");
+        Host.ShowProgress("race sweep", $"order {_report.PlanCount + 1}, {plan.Name}");
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
-            var run = new RaceRun(_context, plan);
-            if (await RunAndJudgeAsync(run).ConfigureAwait(false) is { } failure)
+            var run = await RunAsync(() => new RaceScheduler(_knowledge, plan)).ConfigureAwait(false);
+            if (run.Failure is not null)
             {
-                if (plan.Count == 1 && run.Steps[^1].Preemptions == 0 && !run.HasNeededBackground && run.LongPauses.Count == 0)
-                {
-                    throw _report.CreateSerialFailure(plan[0].Action, failure);
-                }
-
-                await ConfirmAsync(run, failure).ConfigureAwait(false);
-                _report.AddTimedOut(RaceStep.Format(run.Steps));
-                return;
+                await ConfirmAsync(plan, run).ConfigureAwait(false);
+                _report.AddTimedOut(RaceStep.Format(run.Scheduler.Steps));
+                return null;
             }
 
-            if (!run.HasDiverged && !run.HasLearned)
+            if (!run.Scheduler.HasDiverged && (!run.Scheduler.Traffic.HasLearned || attempt == MaxAttempts))
             {
-                _orders.AddBranches(run.Steps, plan.Count);
-                _report.AddTried(run);
-                return;
+                var held = run.Scheduler.Traffic.HeldPolls.Where(poll => _orders.MayConflict("", poll)
+                    && !_knowledge.Polls.Exists(scheduled => scheduled.Pattern == poll.Pattern));
+                _report.AddTried(run.Scheduler, held);
+                return run.Scheduler.Steps;
             }
         }
 
-        _report.AddUnfollowed(RaceStep.Format(plan));
+        _report.AddUnfollowed(plan.Name);
+        return null;
     }
 
-    /// <summary>Returns only when the invariant broke because the sweep held one action until the other gave up waiting for it.</summary>
+    /// <summary>Returns only when the result was wrong because the sweep held one action until another gave up waiting for it.</summary>
     /// <exception cref="SweepException">The failure is real.</exception>
-    private async Task ConfirmAsync(RaceRun run, Exception failure)
+    private async Task ConfirmAsync(RacePlan plan, JudgedRun<RaceScheduler> run)
     {
-        var replay = new RaceRun(_context, run.Steps);
-        var again = await RunAndJudgeAsync(replay).ConfigureAwait(false);
-        if (again is null && run.LongPauses.Count == 0)
+        var name = run.Scheduler.HasDiverged ? RaceStep.Format(run.Scheduler.Steps) : plan.Name;
+        var exact = plan.IsSerial ? plan : new RacePlan(run.Scheduler.Steps, name);
+        var repeated = await RunAsync(() => new RaceScheduler(_knowledge, exact), isRepetition: true).ConfigureAwait(false);
+        if (plan.IsSerial && await FailsAloneAsync(plan, [run, repeated]).ConfigureAwait(false))
         {
-            throw _report.CreateFailure(run, failure, hasRecurred: false);
+            throw _report.CreateSerialFailure(run);
         }
 
         // A pause that was long only once is the work of the JIT compiler, or of a busy machine.
-        var pauses = again is null ? run.LongPauses : [.. run.LongPauses.Intersect(replay.LongPauses)];
-        if (pauses.Count == 0)
+        var pauses = run.Scheduler.LongPauses.Where(pause => repeated.Failure is null || repeated.Scheduler.LongPauses.Contains(pause))
+            .ToHashSet();
+        if (pauses.Count > 0)
         {
-            throw _report.CreateFailure(replay, again!, hasRecurred: true);
+            var prompt = await RunAsync(() => new RaceScheduler(_knowledge, exact) { ShortPauses = pauses }).ConfigureAwait(false);
+            if (prompt.Failure is null)
+            {
+                return;
+            }
         }
 
-        var hurried = new RaceRun(_context, run.Steps) { HurriedPauses = pauses };
-        if (await RunAndJudgeAsync(hurried).ConfigureAwait(false) is not null)
+        throw _report.CreateFailure(run, name, hasRecurred: repeated.Failure is not null || pauses.Count > 0);
+    }
+
+    /// <summary>Returns whether a serial order fails every time, with nothing running beside the actions.</summary>
+    private async Task<bool> FailsAloneAsync(RacePlan plan, List<JudgedRun<RaceScheduler>> runs)
+    {
+        while (runs.Count < SerialFailures && runs.TrueForAll(HasFailedAlone))
         {
-            throw _report.CreateFailure(run, failure, hasRecurred: true);
+            runs.Add(await RunAsync(() => new RaceScheduler(_knowledge, plan), isRepetition: true).ConfigureAwait(false));
+        }
+
+        return runs.TrueForAll(HasFailedAlone);
+
+        static bool HasFailedAlone(JudgedRun<RaceScheduler> run) =>
+            run is { Failure: not null, Scheduler.Traffic.HasReleasedJobs: false } && run.Scheduler.Steps.TrueForAll(step => step.Actor.Length == 1);
+    }
+
+    private async Task RunFreelyAsync()
+    {
+        var meetings = FindMeetings();
+        var budget = Host.Deadlines.Scale(_options.TimeBudget ?? RaceOptions.DefaultTimeBudget) / 4;
+        var clock = Stopwatch.StartNew();
+        for (var count = 0; count < _options.FreeRuns && (count < MinFreeRuns || clock.Elapsed < budget); count++)
+        {
+            Host.ShowProgress("race sweep", $"free run {count + 1} of {_options.FreeRuns}");
+            HashSet<RequestPattern> meeting = count % 3 == 2 || meetings.Count == 0 ? [] : meetings.Dequeue();
+            var run = await RunAsync(() => new FreeRunScheduler(Host.Timing, _session.Actions.Count, meeting)).ConfigureAwait(false);
+            if (run.Failure is { } failure)
+            {
+                throw _report.CreateUnscheduledFailure("a free run", failure, run.Rows, RaceOptions.FreeRunsName);
+            }
+
+            _report.AddFreeRun();
+            if (run.Scheduler.HaveMet)
+            {
+                meetings.Enqueue(meeting);
+            }
         }
     }
 
-    /// <returns>How the invariant is broken; null when it holds.</returns>
-    private async Task<Exception?> RunAndJudgeAsync(RaceRun run)
+    /// <summary>Returns each statement that writes and commits by itself, with those of other actions that write the same data.</summary>
+    private Queue<HashSet<RequestPattern>> FindMeetings()
     {
-        await _host.PrepareAsync().ConfigureAwait(false);
-        await run.RunAsync().ConfigureAwait(false);
-        if (!_hasLateEffects && await _host.CheckInvariantAsync().ConfigureAwait(false) is null)
+        var writes = _undisturbed.Requests.Where(known => known.Request is { MayHaveEffect: true, IsOutgoing: false, HasLockProbe: true })
+            .Where(known => known.Request.TransactionRole == Protocols.TransactionRole.None)
+            .DistinctBy(known => (known.Action, known.Request.Pattern)).ToList();
+        var meetings = new Queue<HashSet<RequestPattern>>();
+        foreach (var (action, request) in writes.DistinctBy(known => known.Request.Pattern))
         {
-            return null;
+            var others = writes.Where(other => other.Action != action)
+                .Where(other => RaceConflicts.AreContested(_conflicts.Resolve(request), _conflicts.Resolve(other.Request)))
+                .Select(other => other.Request.Pattern).ToHashSet();
+            if (others.Count > 0)
+            {
+                meetings.Enqueue(others.Contains(request.Pattern) ? [request.Pattern] : [request.Pattern, .. others]);
+            }
         }
 
-        // A background job that was held may still repair it.
-        return await _session.JudgeAsync(_options.RecoveryTimeout).ConfigureAwait(false);
+        return meetings;
     }
 
-    /// <summary>Lets everything pass.</summary>
-    private sealed class FreeRun : IWireRun
+    /// <param name="createScheduler">Creates the scheduler of the run.</param>
+    /// <param name="isRepetition">Whether the same failure has survived a wait for an idle system before.</param>
+    private async Task<JudgedRun<TScheduler>> RunAsync<TScheduler>(Func<TScheduler> createScheduler, bool isRepetition = false)
+        where TScheduler : Scheduler
     {
-        public bool HoldsRequest(WireExchange exchange) => false;
-
-        public void OnDelivered(WireExchange exchange)
+        while (true)
         {
-        }
+            await _session.PrepareAsync().ConfigureAwait(false);
+            var scheduler = createScheduler();
+            using (var run = new ScheduledRun(_session, scheduler))
+            {
+                await run.ContinueAsync().ConfigureAwait(false);
+            }
 
-        public bool HoldsResponse(WireExchange exchange) => false;
+            _report.AddOutcomes(_session.Actions.Outcomes);
+            var failure = _undisturbed.HasLateEffects ? null : await _session.CheckAsync().ConfigureAwait(false);
+
+            // A background job that was held may still repair it.
+            if (_undisturbed.HasLateEffects || (failure is not null && !isRepetition))
+            {
+                failure = await _session.JudgeAsync(_options.RecoveryTimeout).ConfigureAwait(false);
+            }
+
+            if (_session.Verdict is not { HasMissedData: true })
+            {
+                return JudgedRun<TScheduler>.Of(_session, scheduler, failure);
+            }
+        }
     }
 }

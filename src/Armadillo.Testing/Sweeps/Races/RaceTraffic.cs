@@ -1,211 +1,335 @@
-using Armadillo.Testing.Links;
-using Armadillo.Testing.Protocols;
-
 namespace Armadillo.Testing.Sweeps.Races;
 
 /// <summary>
-/// Holds every request of one try, and decides whose it is. Only one action runs at a time, so a request belongs to the action that is
-/// silent, or to a background job, which is parked until the try ends. A mistake costs coverage but causes no false alarm, because every
-/// delay could also happen in production. It lives on the loop of the links.
+/// Holds every request of one run, and decides whose it is. Drivers put no trace ids on the wire, but only one actor runs at a time, so a
+/// request follows from the last step unless it is known to be another's. A mistake costs coverage and causes no false alarm, because
+/// every delay could also happen in production.
 /// </summary>
-/// <param name="racers">The two actions.</param>
-/// <param name="housekeeping">The polls of the idle system.</param>
-/// <param name="background">The other requests that no action has waited for. This try adds to them.</param>
-/// <param name="isScheduled">Returns whether the requests of a connection are steps.</param>
-internal sealed class RaceTraffic(
-    IReadOnlyList<Racer> racers, Housekeeping housekeeping, HashSet<RequestPattern> background, Func<ConnectionTap, bool> isScheduled)
-    : IWireRun
+/// <param name="knowledge">What earlier runs have shown. This run adds to it.</param>
+/// <param name="emit">Takes the commands.</param>
+internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> emit)
 {
-    /// <summary>Who has sent the last request on each connection; null for a background job.</summary>
-    private readonly Dictionary<ConnectionTap, Racer?> _owners = [];
+    private const int MaxPatience = 8;
 
-    private readonly List<WireExchange> _parked = [];
-    private readonly List<WireExchange> _released = [];
+    private readonly Dictionary<int, RaceRequest> _requests = [];
 
-    /// <summary>The parked requests that have arrived since an action was last resumed.</summary>
-    private readonly List<WireExchange> _recent = [];
+    /// <summary>The held requests of jobs that have not been scheduled.</summary>
+    private readonly List<RaceRequest> _polls = [];
+
+    /// <summary>Those of them that have arrived since the last step began.</summary>
+    private readonly List<RaceRequest> _recentPolls = [];
+
+    /// <summary>The requests of jobs that were let through and have not ended their transaction, by connection.</summary>
+    private readonly HashSet<int> _busyConnections = [];
 
     private bool _isOver;
 
-    /// <summary>The action that was resumed last; null before the start.</summary>
-    public Racer? Running { get; private set; }
+    public IReadOnlyList<RaceAction> Actions { get; } = [.. knowledge.Actions.Select(profile => new RaceAction(profile))];
 
-    /// <summary>Whether background jobs go on, because an action seems to need them.</summary>
-    public bool IsBackgroundRunning { get; private set; }
+    public RaceAction Jobs { get; } = new(knowledge.Jobs);
 
-    /// <summary>Whether this try has shown something new about the actions, so that it may have attributed requests wrongly.</summary>
-    public bool HasLearned { get; set; }
+    public IEnumerable<RaceActor> Actors => Actions.Append(Jobs).SelectMany(action => action.Actors);
 
-    public int ParkedCount => _parked.Count;
+    /// <summary>The action that has taken the last step; null before the start.</summary>
+    public RaceAction? Running { get; private set; }
 
-    /// <summary>Whether a request that nobody is known to send has arrived since an action was resumed.</summary>
-    public bool HasUnknownRequest => _recent.Exists(exchange => !IsBackground(RequestPattern.Of(exchange)));
+    /// <summary>Whether the scheduler is waiting for the requests that follow from that step.</summary>
+    public bool IsCollecting { get; set; }
 
-    /// <summary>Whether all polls that an action sends too are parked, so that they cannot be mistaken for the action's.</summary>
-    public bool AreSharedPollsParked => housekeeping.Patterns.Where(IsUsedByAction)
-        .All(pattern => _parked.Exists(exchange => RequestPattern.Of(exchange) == pattern));
+    /// <summary>The polls at which jobs must be held before the start. Until then, their other requests pass.</summary>
+    public HashSet<RequestPattern> WantedPolls { get; } = [];
 
-    /// <summary>Whether the background jobs have ended what they had begun, so that a reset does not meet their transactions.</summary>
-    public bool HasBackgroundSettled => _released.TrueForAll(exchange =>
-        exchange.IsAbandoned || exchange.Request.MayWait || (!exchange.IsInServer && !exchange.Connection.HasOpenWork));
+    public bool AreWantedPollsHeld => WantedPolls.All(pattern => FindPoll(pattern) is not null);
 
-    public bool HoldsRequest(WireExchange exchange)
+    /// <summary>Whether jobs run freely until the next step, because an action seems to wait for them.</summary>
+    public bool AreJobsRunning { get; private set; }
+
+    /// <summary>Whether the jobs have ended what they had begun, so that a reset does not meet their transactions.</summary>
+    public bool HaveJobsSettled => _busyConnections.Count == 0;
+
+    /// <summary>Whether this run has shown something new about the actions, so that it may have attributed requests wrongly.</summary>
+    public bool HasLearned { get; private set; }
+
+    /// <summary>The requests of jobs that were held and not scheduled.</summary>
+    public List<WireRequest> HeldPolls { get; } = [];
+
+    public bool HasReleasedJobs { get; private set; }
+
+    public void Observe(SweepEvent happened)
     {
-        var connection = exchange.Connection;
-        if (_isOver || exchange.Request is { Kind: RequestKind.Session } or { HasResponse: false } || !isScheduled(connection))
+        switch (happened)
         {
-            return false;
-        }
-
-        // A transaction keeps its owner. That of a background job may end, because an action could wait for its locks.
-        var pattern = RequestPattern.Of(exchange);
-        var owner = connection.HasOpenWork ? _owners.GetValueOrDefault(connection) : FindOwner(pattern);
-        _owners[connection] = owner;
-        if (owner is not null)
-        {
-            Assign(exchange, owner);
-            return true;
-        }
-
-        // Before the start, a job must get as far as a request that an action sends too.
-        var isPassing = Running is null && !IsUsedByAction(pattern) && !AreSharedPollsParked;
-        if (connection.HasOpenWork || isPassing || (IsBackgroundRunning && IsBackground(pattern)))
-        {
-            return false;
-        }
-
-        _parked.Add(exchange);
-        _recent.Add(exchange);
-        return true;
-    }
-
-    public void OnDelivered(WireExchange exchange)
-    {
-    }
-
-    /// <summary>A commit must not set both actions running, so responses are held too.</summary>
-    public bool HoldsResponse(WireExchange exchange) => !_isOver && racers.Any(racer => racer.Requests.Contains(exchange));
-
-    /// <summary>Notes that an action goes on within the application.</summary>
-    public void Resume(Racer racer)
-    {
-        Running = racer;
-        IsBackgroundRunning = false;
-        _recent.Clear();
-    }
-
-    /// <summary>Gives a silent action the unknown requests that have arrived since it was resumed.</summary>
-    public void AdoptUnknown(Racer racer) =>
-        _recent.FindAll(exchange => !IsBackground(RequestPattern.Of(exchange))).ForEach(exchange => Adopt(exchange, racer));
-
-    /// <summary>Gives an action that stays silent the parked request that it most likely waits for.</summary>
-    /// <returns>Whether there was one.</returns>
-    public bool TryAdopt(Racer racer)
-    {
-        // It has sent this one together with an earlier one, or a background job sends the same.
-        var parallel = _parked.Find(exchange => !_recent.Contains(exchange) && !IsBackground(RequestPattern.Of(exchange)));
-        if ((parallel ?? _recent.FirstOrDefault()) is not { } adopted)
-        {
-            return false;
-        }
-
-        if (parallel is not null)
-        {
-            racer.Action.ParallelPatterns.Add(RequestPattern.Of(parallel));
-        }
-
-        Adopt(adopted, racer);
-        return true;
-    }
-
-    /// <summary>Lets the background jobs go on until an action takes its next step.</summary>
-    public void RunBackground()
-    {
-        IsBackgroundRunning = true;
-        _parked.ToList().ForEach(Release);
-    }
-
-    /// <summary>Drops the requests of closed connections, and releases parked ones that others queue behind on their connection.</summary>
-    public void Tidy()
-    {
-        foreach (var racer in racers)
-        {
-            racer.Requests.FindAll(exchange => exchange.IsAbandoned).ForEach(exchange =>
-            {
-                racer.Requests.Remove(exchange);
-                exchange.ReleaseRequest();
-                exchange.ReleaseResponse();
-            });
-        }
-
-        // A client that sends the requests of all its callers through one connection gets the responses in that order.
-        _parked.FindAll(exchange => exchange.Connection.HasFollowers(exchange) && IsBackground(RequestPattern.Of(exchange))
-            && (exchange.Request.IsIndependent || !_recent.Contains(exchange))).ForEach(Release);
-    }
-
-    /// <summary>Releases everything.</summary>
-    /// <param name="areActionsDone">Whether the actions have ended without the requests that are still parked.</param>
-    public void End(bool areActionsDone)
-    {
-        _isOver = true;
-        if (areActionsDone)
-        {
-            background.UnionWith(_parked.Select(RequestPattern.Of));
-        }
-
-        _parked.ToList().ForEach(Release);
-        foreach (var exchange in racers.SelectMany(racer => racer.Requests).ToList())
-        {
-            exchange.ReleaseRequest();
-            exchange.ReleaseResponse();
+            case SweepEvent.RequestQueued queued:
+                Add(queued.Request, RaceRequestState.Queued);
+                break;
+            case SweepEvent.RequestArrived arrived:
+                Add(arrived.Request, RaceRequestState.Held);
+                break;
+            case SweepEvent.ResponseArrived arrived:
+                OnResponse(arrived);
+                break;
+            case SweepEvent.RequestAbandoned abandoned when _requests.TryGetValue(abandoned.Id, out var request):
+                _busyConnections.Remove(request.Request.Connection);
+                Release(request);
+                break;
+            case SweepEvent.LockWaitFound found when _requests.TryGetValue(found.Id, out var request):
+                request.IsWaiting = true;
+                break;
+            case SweepEvent.ActionEnded ended:
+                Actions[ended.Index].HasReturned = true;
+                break;
         }
     }
 
-    private static void Assign(WireExchange exchange, Racer racer)
+    public void BeginStep(RaceActor actor)
     {
-        var pattern = RequestPattern.Of(exchange);
-        racer.Action.Patterns.Add(pattern);
-        racer.Action.Transitions.Add((racer.LastPattern, pattern));
-        racer.Requests.Add(exchange);
+        (Running, AreJobsRunning, actor.Action.LastActor) = (actor.Action, false, actor);
+        _recentPolls.Clear();
     }
 
-    private bool IsBackground(RequestPattern pattern) => housekeeping.HasPattern(pattern) || background.Contains(pattern);
+    /// <summary>Returns whether an actor can start, send a request, or get a response.</summary>
+    public bool CanStep(RaceActor actor) => !actor.Action.IsStarted || actor.Deferred is not null
+        || actor.Next is { State: RaceRequestState.Held }
+        || (actor.Next is { State: RaceRequestState.Answered } answered && IsFirstInLine(answered));
 
-    private bool IsUsedByAction(RequestPattern pattern) => racers.Any(racer => racer.Action.Patterns.Contains(pattern));
+    /// <summary>A client that shares a connection between its callers gets the responses in the order of the requests.</summary>
+    public bool IsFirstInLine(RaceRequest request) => !Actors.SelectMany(actor => actor.Requests).Any(other =>
+        other.Request.Connection == request.Request.Connection && other.Request.Id < request.Request.Id && other.Request.HasResponse);
 
-    private Racer? FindOwner(RequestPattern pattern)
+    /// <summary>Gives the new requests to actors, in an order that is the same in every run.</summary>
+    public void AssignArrivals()
     {
-        if (IsBackgroundRunning && IsBackground(pattern))
+        foreach (var action in Actions.Append(Jobs).Where(action => action.Arrivals.Count > 0))
+        {
+            var byConnection = action.Arrivals.GroupBy(arrival => arrival.Request.Connection)
+                .OrderBy(group => !action.Actors.Exists(actor => actor.Transaction == group.Key))
+                .ThenBy(group => group.First().Request.Pattern.ToString(), StringComparer.Ordinal)
+                .ThenBy(group => group.First().Request.Text, StringComparer.Ordinal).ToList();
+            action.Arrivals.Clear();
+            byConnection.ForEach(group => FindActor(action, group.Key).Requests.AddRange(group));
+        }
+    }
+
+    /// <summary>Makes the held poll of a job an actor.</summary>
+    /// <returns>Null when the poll is not there.</returns>
+    public RaceActor? StartJob(string name, RequestPattern pattern)
+    {
+        if (FindPoll(pattern) is not { } poll)
         {
             return null;
         }
 
-        // Both are silent when one has released a lock in the application, for which the other was waiting.
-        var candidates = racers.OrderBy(racer => racer != Running).ToList();
-        return candidates.Find(racer => racer.IsSilent && racer.Action.Transitions.Contains((racer.LastPattern, pattern)))
-            ?? candidates.Find(racer => racer is { IsStarted: true, HasReturned: false } && racer.Action.ParallelPatterns.Contains(pattern))
-            ?? candidates.Find(racer => racer.IsSilent && racer.Action.Patterns.Contains(pattern));
+        _polls.Remove(poll);
+        Jobs.Actors.Add(new RaceActor(Jobs, name) { Requests = { poll } });
+        return Jobs.Actors[^1];
     }
 
-    private void Adopt(WireExchange exchange, Racer racer)
+    public RaceRequest? FindPoll(RequestPattern pattern) => _polls.Find(poll => poll.Request.Pattern == pattern);
+
+    /// <summary>Gives an action that stays silent the last request that looked like a poll, because it may send the same.</summary>
+    /// <returns>Whether there was one.</returns>
+    public bool TryClaimPoll(RaceAction action)
     {
-        HasLearned = true;
-        _parked.Remove(exchange);
-        _recent.Remove(exchange);
-        _owners[exchange.Connection] = racer;
-        if (racer.Next is { } earlier)
+        if (_recentPolls.LastOrDefault(_polls.Contains) is not { } poll)
         {
-            racer.Action.ParallelPatterns.UnionWith([RequestPattern.Of(earlier), RequestPattern.Of(exchange)]);
+            return false;
         }
 
-        Assign(exchange, racer);
+        _polls.Remove(poll);
+        knowledge.SharedPolls.Add(poll.Request.Pattern);
+        HasLearned = true;
+        Attribute(poll, action);
+        return true;
     }
 
-    private void Release(WireExchange exchange)
+    public void RunJobs()
     {
-        _parked.Remove(exchange);
-        _recent.Remove(exchange);
-        _released.Add(exchange);
-        exchange.ReleaseRequest();
+        AreJobsRunning = true;
+        HasReleasedJobs |= _polls.Count > 0;
+        _polls.ToList().ForEach(ReleasePoll);
+    }
+
+    /// <summary>Lets a request, or its response, pass for good.</summary>
+    public void Release(RaceRequest request)
+    {
+        emit(new SweepCommand.Release(request.Request.Id));
+        Remove(request);
+    }
+
+    /// <summary>Ends the part of a request in the schedule.</summary>
+    public void Remove(RaceRequest request)
+    {
+        request.State = RaceRequestState.Done;
+        _polls.Remove(request);
+        foreach (var action in Actions.Append(Jobs))
+        {
+            action.Arrivals.Remove(request);
+            action.Actors.ForEach(actor => actor.Requests.Remove(request));
+        }
+    }
+
+    /// <summary>Releases everything.</summary>
+    public void End()
+    {
+        _isOver = true;
+        HeldPolls.AddRange(_polls.Select(poll => poll.Request));
+        _polls.ToList().ForEach(ReleasePoll);
+        AssignArrivals();
+        foreach (var actor in Actors)
+        {
+            actor.Requests.Append(actor.Deferred).OfType<RaceRequest>().ToList().ForEach(Release);
+            actor.Deferred = null;
+        }
+    }
+
+    private static RaceActor FindActor(RaceAction action, int connection)
+    {
+        var actor = action.Actors.Find(actor => actor.Transaction == connection || actor.Next?.Request.Connection == connection);
+        if (action.LastActor is { Next: null, Deferred: null } last)
+        {
+            actor ??= last;
+        }
+
+        actor ??= action.Actors.Find(actor => actor is { Next: null, Deferred: null, Transaction: null });
+        if (actor is null)
+        {
+            // The first numbers of jobs belong to their polls.
+            var number = action.Actors.Count + (action.Profile.Letter == RaceKnowledge.JobLetter ? 100 : 1);
+            actor = new RaceActor(action, $"{action.Profile.Letter}{number}");
+            action.Actors.Add(actor);
+        }
+
+        return actor;
+    }
+
+    private void Add(WireRequest request, RaceRequestState state)
+    {
+        // A blocking pop of a worker is sent before its work exists, and must be in the server when the work comes.
+        if (_isOver || !RaceKnowledge.IsScheduled(request) || (request.MayWait && FindAction(request) is not { HasReturned: false }))
+        {
+            return;
+        }
+
+        if (!_requests.TryGetValue(request.Id, out var known))
+        {
+            known = _requests[request.Id] = new RaceRequest(request);
+            _polls.FindAll(poll => poll.Request.Connection == request.Connection).ForEach(ReleasePoll);
+            Place(known);
+        }
+
+        if (known.State != RaceRequestState.Done)
+        {
+            known.State = state;
+            if (state == RaceRequestState.Held)
+            {
+                emit(new SweepCommand.Hold(request.Id));
+            }
+        }
+    }
+
+    private void Place(RaceRequest added)
+    {
+        var request = added.Request;
+        var owner = Actors.FirstOrDefault(actor => actor.Transaction == request.Connection)?.Action;
+
+        // The transaction of a job may end, because an action could wait for its locks.
+        var isInTransactionOfJob = owner is null && request.ContinuesTransaction;
+        if (!isInTransactionOfJob && (owner ?? FindAction(request)) is { } action)
+        {
+            Attribute(added, action);
+            return;
+        }
+
+        var isOnItsWay = Running is null && !WantedPolls.Contains(request.Pattern) && !AreWantedPollsHeld;
+        if (isInTransactionOfJob || isOnItsWay || AreJobsRunning)
+        {
+            added.State = RaceRequestState.Done;
+            MarkBusy(request);
+            return;
+        }
+
+        _polls.Add(added);
+        _recentPolls.Add(added);
+    }
+
+    /// <returns>Null for the request of a job that is not scheduled.</returns>
+    private RaceAction? FindAction(WireRequest request)
+    {
+        // Two actions are silent when one has released a lock in the application, for which the other was waiting.
+        var pattern = request.Pattern;
+        var started = Actions.Where(action => action.IsStarted).OrderBy(action => action != Running).ToList();
+        var isPoll = knowledge.Housekeeping.Resembles(request);
+        if (isPoll && AreJobsRunning)
+        {
+            return null;
+        }
+
+        var expecting = started.Find(action => (action.IsSilent || (action == Running && IsCollecting && !isPoll))
+            && action.Profile.Transitions.Contains((action.Pause.After, pattern)));
+        if (expecting is not null || isPoll || Running == Jobs)
+        {
+            return expecting ?? (isPoll ? null : Jobs);
+        }
+
+        var knowing = started.FindAll(action => action.Profile.Patterns.Contains(pattern));
+        return knowing.Find(action => action == Running && !action.HasReturned) ?? knowing.Find(action => action.IsSilent)
+            ?? knowing.FirstOrDefault() ?? (Running is { HasReturned: true } ? started.Find(action => action.IsSilent) : null) ?? Running;
+    }
+
+    private void Attribute(RaceRequest request, RaceAction action)
+    {
+        var profile = action.Profile;
+        var isAwaited = action == Running && IsCollecting;
+        action.HasWoken |= action.IsSilent && !isAwaited;
+        var isBeside = action.UnderWayCount > 0 || action.HasReturned;
+        if (isBeside && (!profile.IsParallel || !(isAwaited || action.HasWoken)))
+        {
+            // The scheduler has gone on before this request came, so what it knows about the successors of steps is wrong.
+            profile.Patience = profile.IsParallel ? Math.Min(MaxPatience, 2 * profile.Patience) : 1;
+            profile.IsParallel = true;
+            profile.Successors.Clear();
+            HasLearned = true;
+        }
+
+        profile.Patterns.Add(request.Request.Pattern);
+        profile.Transitions.Add((action.Pause.After, request.Request.Pattern));
+        action.Arrivals.Add(request);
+        action.ArrivalCount++;
+    }
+
+    private void OnResponse(SweepEvent.ResponseArrived arrived)
+    {
+        var connection = arrived.Request.Connection;
+        var request = _requests.GetValueOrDefault(arrived.Request.Id);
+        request?.Response = arrived.Response;
+        if (!arrived.Response.IsInTransaction)
+        {
+            _busyConnections.Remove(connection);
+            Actors.FirstOrDefault(actor => actor.Transaction == connection)?.Transaction = null;
+        }
+
+        if (request is { State: RaceRequestState.InServer })
+        {
+            request.State = RaceRequestState.Answered;
+            emit(new SweepCommand.Hold(arrived.Request.Id));
+            if (arrived.Response.IsInTransaction)
+            {
+                Actors.First(actor => actor.Requests.Contains(request)).Transaction = connection;
+            }
+        }
+    }
+
+    private void ReleasePoll(RaceRequest poll)
+    {
+        MarkBusy(poll.Request);
+        Release(poll);
+    }
+
+    private void MarkBusy(WireRequest request)
+    {
+        if (request is { HasResponse: true, MayWait: false })
+        {
+            _busyConnections.Add(request.Connection);
+        }
     }
 }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Armadillo.Testing.Idle;
+using Armadillo.Testing.Records;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Kits;
@@ -69,6 +70,21 @@ public sealed class KitBuilder<TServer>
                 () => servers.All.Select(getInstance),
                 () => servers.All.Select(server => new WatchedProbe(getInstance(server).Name, getInstance(server), create(server))));
         });
+        return this;
+    }
+
+    /// <summary>Lets sweeps without an invariant read the data of each server.</summary>
+    /// <param name="getInstance">Returns the instance to which the clients send their requests.</param>
+    /// <param name="create">Creates the reader for one sweep; <see langword="null"/> for a server whose data is not reset.</param>
+    public KitBuilder<TServer> WithRecordReader(Func<TServer, Instance> getInstance, Func<TServer, RecordReader?> create)
+    {
+        ArgumentNullException.ThrowIfNull(getInstance);
+        ArgumentNullException.ThrowIfNull(create);
+        _services.AddSingleton(provider => new KitRecordReaders(() =>
+            from server in provider.GetRequiredService<KitServers<TServer>>().All
+            let reader = create(server)
+            where reader is not null
+            select (getInstance(server).Name, reader)));
         return this;
     }
 

@@ -1,0 +1,87 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Armadillo.Testing.MariaDb.Connections;
+using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.Records;
+using MySqlConnector;
+
+namespace Armadillo.Testing.MariaDb.Records;
+
+/// <summary>Reads the rows of the clients' databases.</summary>
+internal sealed class MariaDbRecords(ServerContext server) : RecordReader
+{
+    public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
+    {
+        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        await using var closesSession = session.ConfigureAwait(false);
+        var columns = await session.QueryAsync(
+            $"""
+            SELECT c.table_schema, c.table_name, c.column_name, c.extra, c.data_type
+            FROM information_schema.columns c JOIN information_schema.tables t USING (table_schema, table_name)
+            WHERE {IsOwn(session, "c.table_schema")} AND t.table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY c.ordinal_position
+            """,
+            cancellationToken).ConfigureAwait(false);
+        var references = await ReadReferencesAsync(session, cancellationToken).ConfigureAwait(false);
+        foreach (var table in columns.GroupBy(column => (Database: column[0], Name: column[1])))
+        {
+            var (database, name) = table.Key;
+            if (!records.Wants(name) || server.IsExcluded(database, name))
+            {
+                continue;
+            }
+
+            var target = records.GetTable(name, $"{database}.{name}");
+            target.SequenceField = table.FirstOrDefault(column => column[3].Contains("auto_increment", StringComparison.Ordinal))?[2];
+            references.FindAll(key => (key[0], key[1]) == table.Key).ForEach(key => target.AddReference(key[2], $"{key[3]}.{key[4]}"));
+
+            // The server formats every type, including the dates and decimals that .NET cannot hold.
+            var values = table.Select(column => $"CAST({SqlText.Quote(column[2])} AS BINARY) AS {SqlText.Quote(column[2])}");
+            var query = string.Create(
+                CultureInfo.InvariantCulture,
+                $"SELECT {string.Join(", ", values)} FROM {SqlText.Quote(database)}.{SqlText.Quote(name)} LIMIT {RecordTable.MaxRecords + 1}");
+            (await session.QueryAsync(query, ToJson, cancellationToken).ConfigureAwait(false)).ForEach(target.Add);
+        }
+    }
+
+    public override async Task<TableGraph?> ReadSchemaAsync(CancellationToken cancellationToken)
+    {
+        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        await using var closesSession = session.ConfigureAwait(false);
+        var tables = await session.QueryAsync(
+            $"""
+            SELECT table_name, table_type FROM information_schema.tables WHERE {IsOwn(session, "table_schema")};
+            SELECT event_object_table, 'trigger' FROM information_schema.triggers WHERE {IsOwn(session, "event_object_schema")}
+            """,
+            cancellationToken).ConfigureAwait(false);
+        var graph = new TableGraph();
+        tables.ForEach(table => graph.AddTable(table[0], isPlain: table[1] == "BASE TABLE"));
+        foreach (var key in await ReadReferencesAsync(session, cancellationToken).ConfigureAwait(false))
+        {
+            graph.AddReference(key[1], key[4], cascades: key[5..].Any(rule => rule is not ("RESTRICT" or "NO ACTION")));
+        }
+
+        return graph;
+    }
+
+    private static string IsOwn(SqlSession session, string column) => $"{session.Covers(column)} AND {column} NOT IN ('mysql', 'sys')";
+
+    private static Task<List<string[]>> ReadReferencesAsync(SqlSession session, CancellationToken cancellationToken) => session.QueryAsync(
+        $"""
+        SELECT k.table_schema, k.table_name, k.column_name, k.referenced_table_schema, k.referenced_table_name, r.update_rule, r.delete_rule
+        FROM information_schema.key_column_usage k
+        JOIN information_schema.referential_constraints r USING (constraint_schema, constraint_name)
+        WHERE {IsOwn(session, "k.table_schema")} AND k.referenced_table_name IS NOT NULL
+        """,
+        cancellationToken);
+
+    private static string ToJson(MySqlDataReader row)
+    {
+        var record = new JsonObject();
+        for (var index = 0; index < row.FieldCount; index++)
+        {
+            record[row.GetName(index)] = row.IsDBNull(index) ? null : RecordTable.ToText(row.GetFieldValue<byte[]>(index));
+        }
+
+        return record.ToJsonString();
+    }
+}

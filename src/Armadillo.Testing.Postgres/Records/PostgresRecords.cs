@@ -1,0 +1,116 @@
+using Armadillo.Testing.Records;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Records;
+
+/// <summary>Reads the rows of the databases that a reset covers, as the server writes them in JSON.</summary>
+internal sealed class PostgresRecords(PostgresServer server) : RecordReader
+{
+    /// <summary>The sequence of a table is that of its key, or else of its first column with one.</summary>
+    private const string TableQuery = """
+        SELECT c.oid::regclass::text, n.nspname::text, c.relname::text, c.relkind = 'r',
+            c.relkind = 'r' AND NOT c.relhasrules AND NOT c.relrowsecurity AND NOT c.relhassubclass
+                AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = c.oid)
+                AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal),
+            (SELECT a.attname::text FROM pg_attribute a LEFT JOIN pg_attrdef d ON (d.adrelid, d.adnum) = (a.attrelid, a.attnum)
+             WHERE a.attrelid = c.oid AND (a.attidentity <> '' OR pg_get_expr(d.adbin, d.adrelid) LIKE 'nextval%') ORDER BY a.attnum LIMIT 1)
+        FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+        WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND c.relpersistence <> 't' AND n.nspname NOT IN ('pg_catalog', 'information_schema')
+        """;
+
+    private const string ReferenceQuery = """
+        SELECT k.conrelid::regclass::text, k.confrelid::regclass::text, a.attname::text,
+            k.confdeltype NOT IN ('a', 'r') OR k.confupdtype NOT IN ('a', 'r')
+        FROM pg_constraint k JOIN pg_attribute a ON a.attrelid = k.conrelid AND a.attnum = ANY (k.conkey) WHERE k.contype = 'f'
+        """;
+
+    private IEnumerable<string> Databases => server.Instances.All.Concat<PostgresDatabase>(server.KeptDatabases)
+        .Concat(server.GetCreatedDatabases(Kits.ResourceOwner.Current?.Test)).Append(server.Queue.MainDatabase)
+        .Select(database => database.Name).Distinct();
+
+    public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
+    {
+        foreach (var database in Databases)
+        {
+            var connection = await server.Access.OpenForResetAsync(database, cancellationToken).ConfigureAwait(false);
+            await using var closesConnection = connection.ConfigureAwait(false);
+            var (all, references) = await ReadCatalogAsync(connection, cancellationToken).ConfigureAwait(false);
+            var tables = all.Values.Where(table => table.HasRows && records.Wants(table.Name))
+                .Where(table => !server.Exclusions.Contains(table.Name, $"{table.Schema}.{table.Name}")).ToList();
+            var targets = tables.ConvertAll(table => records.GetTable(table.Name, Qualify(table)));
+            foreach (var (table, target) in tables.Zip(targets))
+            {
+                target.SequenceField = table.SequenceColumn;
+                foreach (var reference in references.Where(reference => reference.Child == table))
+                {
+                    target.AddReference(reference.Column, Qualify(reference.Parent));
+                }
+            }
+
+            // One statement sees all tables at the same moment.
+            var selects = tables.Select((table, index) =>
+                $"(SELECT {index}, to_jsonb(whole_row.*)::text FROM ONLY {table.Sql} whole_row LIMIT {RecordTable.MaxRecords + 1})");
+            await QueryAsync(
+                connection, string.Join(" UNION ALL ", selects), row => targets[row.GetInt32(0)].Add(row.GetString(1)), cancellationToken)
+                .ConfigureAwait(false);
+
+            string Qualify(Table table) => $"{database}.{table.Schema}.{table.Name}";
+        }
+    }
+
+    public override async Task<TableGraph?> ReadSchemaAsync(CancellationToken cancellationToken)
+    {
+        var graph = new TableGraph();
+        foreach (var database in Databases)
+        {
+            var connection = await server.Access.OpenForResetAsync(database, cancellationToken).ConfigureAwait(false);
+            await using var closesConnection = connection.ConfigureAwait(false);
+            var (tables, references) = await ReadCatalogAsync(connection, cancellationToken).ConfigureAwait(false);
+            tables.Values.ToList().ForEach(table => graph.AddTable(table.Name, table.IsPlain));
+            references.ForEach(reference => graph.AddReference(reference.Child.Name, reference.Parent.Name, reference.Cascades));
+        }
+
+        return graph;
+    }
+
+    private static async Task<(Dictionary<string, Table> Tables, List<Reference> References)> ReadCatalogAsync(
+        NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        var (tables, references) = (new Dictionary<string, Table>(), new List<Reference>());
+        await QueryAsync(connection, TableQuery, AddTable, cancellationToken).ConfigureAwait(false);
+        await QueryAsync(connection, ReferenceQuery, AddReference, cancellationToken).ConfigureAwait(false);
+        return (tables, references);
+
+        void AddTable(NpgsqlDataReader row) => tables[row.GetString(0)] =
+            new Table(row.GetString(0), row.GetString(1), row.GetString(2), row.GetBoolean(3), row.GetBoolean(4), row.GetValue(5) as string);
+
+        void AddReference(NpgsqlDataReader row)
+        {
+            if (tables.TryGetValue(row.GetString(0), out var child) && tables.TryGetValue(row.GetString(1), out var parent))
+            {
+                references.Add(new Reference(child, parent, row.GetString(2), row.GetBoolean(3)));
+            }
+        }
+    }
+
+    private static async Task QueryAsync(
+        NpgsqlConnection connection, string sql, Action<NpgsqlDataReader> readRow, CancellationToken cancellationToken)
+    {
+        if (sql.Length == 0)
+        {
+            return;
+        }
+
+        using var command = new NpgsqlCommand(sql, connection);
+        var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        await using var closesReader = reader.ConfigureAwait(false);
+        while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
+        {
+            readRow(reader);
+        }
+    }
+
+    private sealed record Table(string Sql, string Schema, string Name, bool HasRows, bool IsPlain, string? SequenceColumn);
+
+    private sealed record Reference(Table Child, Table Parent, string Column, bool Cascades);
+}

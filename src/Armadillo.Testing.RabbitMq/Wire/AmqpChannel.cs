@@ -1,0 +1,132 @@
+using System.Text;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.RabbitMq.Wire;
+
+/// <summary>What a reader remembers of one channel: its consumers, deliveries and transaction, and the message being sent.</summary>
+internal sealed class AmqpChannel
+{
+    private const int MaxNames = 6;
+    private const int MaxEntries = 10_000;
+
+    /// <summary>The queue of each consumer that acknowledges, by its tag.</summary>
+    private readonly Dictionary<string, string> _consumers = [];
+
+    /// <summary>The queue of each delivery that is not acknowledged.</summary>
+    private readonly Dictionary<long, string> _deliveries = [];
+
+    /// <summary>The queue of the consumer that the broker has not confirmed yet.</summary>
+    private string? _newConsumer;
+
+    /// <summary>What the next commit makes last; null when the channel has no transactions.</summary>
+    private List<ProtocolRequest>? _uncommitted;
+
+    public int ConsumerCount { get; set; }
+
+    /// <summary>The name of the publish whose content is being sent.</summary>
+    public string Publish { get; set; } = "publish";
+
+    /// <summary>The beginning of that content.</summary>
+    public List<byte> Body { get; } = [];
+
+    public long MissingBytes { get; set; }
+
+    /// <summary>The queue of the last <c>basic.get</c>; null when its message needs no acknowledgement.</summary>
+    public string? QueueOfGet { get; set; }
+
+    /// <param name="queue">Its queue.</param>
+    /// <param name="tag">Its tag; empty when the broker chooses it.</param>
+    /// <param name="acknowledges">Whether its deliveries need an acknowledgement.</param>
+    public void AddConsumer(string queue, string tag, bool acknowledges)
+    {
+        _newConsumer = acknowledges ? queue : null;
+        NameConsumer(tag);
+    }
+
+    public void NameConsumer(string tag)
+    {
+        if (_newConsumer is not null && _consumers.Count < MaxEntries)
+        {
+            _consumers[tag] = _newConsumer;
+        }
+    }
+
+    /// <param name="consumer">The tag of the consumer; null for the response to a <c>basic.get</c>.</param>
+    /// <param name="number">The delivery tag.</param>
+    public void AddDelivery(string? consumer, long number)
+    {
+        var queue = consumer is null ? QueueOfGet : _consumers.GetValueOrDefault(consumer);
+        if (queue is not null && _deliveries.Count < MaxEntries)
+        {
+            _deliveries[number] = queue;
+        }
+    }
+
+    /// <returns>The effect of an acknowledgement or a rejection; null when it waits for a commit.</returns>
+    public ProtocolRequest? Settle(string name, long number, bool isMultiple)
+    {
+        _deliveries.Remove(number, out var queue);
+        if (isMultiple)
+        {
+            _deliveries.Keys.Where(other => other < number || number == 0).ToList().ForEach(other => _deliveries.Remove(other));
+        }
+
+        var pattern = $"{name} {queue}".TrimEnd();
+        var text = isMultiple ? $"{pattern} (multiple)" : pattern;
+        return Apply(new ProtocolRequest(RequestKind.Write, name)
+        {
+            Text = text,
+            ShortText = text,
+            Pattern = pattern,
+            MayHaveEffect = true,
+            HasResponse = false,
+            Footprint = new RequestFootprint([], []) { IsComplete = true },
+        });
+    }
+
+    /// <returns>The effect; null when it waits for a commit.</returns>
+    public ProtocolRequest? EndPublish() => Apply(new ProtocolRequest(RequestKind.Write, Publish)
+    {
+        MayHaveEffect = true,
+        HasResponse = false,
+        Content = Encoding.UTF8.GetString([.. Body]),
+    });
+
+    public void BeginTransaction() => _uncommitted = [];
+
+    /// <returns>Null when there is nothing to commit.</returns>
+    public ProtocolRequest? Commit()
+    {
+        if (_uncommitted is not [_, ..] effects)
+        {
+            return null;
+        }
+
+        BeginTransaction();
+        var names = effects.Select(effect => effect.Name).Distinct().Take(MaxNames);
+        var messages = effects.Select(effect => effect.Content).OfType<string>().ToList();
+        return new ProtocolRequest(RequestKind.Write, $"commit ({string.Join(", ", names)})")
+        {
+            MayHaveEffect = true,
+            HasResponse = false,
+            Content = messages.Count > 0 ? string.Join('\n', messages) : null,
+        };
+    }
+
+    private ProtocolRequest? Apply(ProtocolRequest effect)
+    {
+        if (_uncommitted is null)
+        {
+            return effect;
+        }
+
+        // A long transaction keeps its first effects, and one of each further name.
+        var isNewName = _uncommitted.TrueForAll(other => other.Name != effect.Name);
+        if (_uncommitted.Count < MaxNames || (isNewName && _uncommitted.Count < 2 * MaxNames))
+        {
+            _uncommitted.Add(effect);
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,95 @@
+using System.Text.Json.Nodes;
+using Armadillo.Testing.Records;
+using Armadillo.Testing.Redis.Protocol;
+using Armadillo.Testing.Redis.Wire;
+
+namespace Armadillo.Testing.Redis.Records;
+
+/// <summary>Reads each key as a record. The keys with the same part before the first colon are one table.</summary>
+internal sealed class RedisRecords(RedisServer server) : RecordReader
+{
+    private const int ScanCount = 1000;
+
+    public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
+    {
+        using var connection = await RedisConnection.OpenAsync(server.Instance, cancellationToken).ConfigureAwait(false);
+        List<int> databases = server.Lease is { } lease
+            ? [lease.Database.Number]
+            : [.. (await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Databases.Select(entry => entry.Number)];
+        foreach (var database in databases)
+        {
+            await connection.ExecuteAsync(new Command("SELECT", database), cancellationToken).ConfigureAwait(false);
+            var (cursor, seen) = ("0", new HashSet<string>());
+            do
+            {
+                var page = (await connection.ExecuteAsync(new Command("SCAN", cursor, "COUNT", ScanCount), cancellationToken)
+                    .ConfigureAwait(false)).Items!;
+                cursor = page[0].Text!;
+                var keys = page[1].Items!.Where(key => records.Wants(CommandKinds.GetGroup(key.Text!)))
+                    .Where(key => !server.Exclusions.Contains(key.Text!) && seen.Add(ToText(key))).ToList();
+                await AddAsync(connection, database, keys, records, cancellationToken).ConfigureAwait(false);
+            }
+            while (cursor != "0");
+        }
+    }
+
+    private static async Task AddAsync(
+        RedisConnection connection, int database, List<Reply> keys, RecordSet records, CancellationToken cancellationToken)
+    {
+        var types = await SendAsync(keys.Select(key => new Command("TYPE", key.Bytes!))).ConfigureAwait(false);
+        var lives = await SendAsync(keys.Select(key => new Command("PTTL", key.Bytes!))).ConfigureAwait(false);
+        var values = await SendAsync(keys.Zip(types, (key, type) => GetReadCommand(key.Bytes!, type.Text!))).ConfigureAwait(false);
+        foreach (var (index, key) in keys.Index().Where(key => types[key.Index].Text != "none" && values[key.Index].Error is null))
+        {
+            var group = CommandKinds.GetGroup(key.Text!);
+            var table = records.GetTable(group, $"{database}.{group}");
+            table.CacheKeyField = "key";
+            var record = new JsonObject
+            {
+                ["key"] = ToText(key),
+                ["value"] = ToJson(types[index].Text!, values[index]),
+                ["expires"] = lives[index].Number >= 0,
+            };
+            table.Add(record.ToJsonString());
+        }
+
+        async Task<IReadOnlyList<Reply>> SendAsync(IEnumerable<Command> commands) =>
+            keys.Count == 0 ? [] : await connection.SendAsync([.. commands], cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The type of a module is compared in the server's own serialization.</summary>
+    private static Command GetReadCommand(byte[] key, string type) => type switch
+    {
+        "string" => new Command("GET", key),
+        "hash" => new Command("HGETALL", key),
+        "list" => new Command("LRANGE", key, 0, -1),
+        "set" => new Command("SMEMBERS", key),
+        "zset" => new Command("ZRANGE", key, 0, -1, "WITHSCORES"),
+        "stream" => new Command("XRANGE", key, "-", "+"),
+        _ => new Command("DUMP", key),
+    };
+
+    private static JsonNode? ToJson(string type, Reply value) => (type, value.Items) switch
+    {
+        (_, null) => value.Bytes is null ? null : ToText(value),
+        ("hash", var items) => ToObject(items),
+        ("set", var items) => new JsonArray([.. items.Select(ToText).Order(StringComparer.Ordinal).Select(text => (JsonNode)text)]),
+
+        // The id of an entry is a time.
+        ("stream", var items) => new JsonArray([.. items.Select(entry => ToObject(entry.Items![1].Items!))]),
+        (_, var items) => new JsonArray([.. items.Select(item => (JsonNode)ToText(item))]),
+    };
+
+    private static JsonObject ToObject(IReadOnlyList<Reply> pairs)
+    {
+        var fields = new JsonObject();
+        foreach (var pair in pairs.Select(ToText).Chunk(2).OrderBy(pair => pair[0], StringComparer.Ordinal))
+        {
+            fields[pair[0]] = pair[1];
+        }
+
+        return fields;
+    }
+
+    private static string ToText(Reply reply) => RecordTable.ToText(reply.Bytes);
+}

@@ -1,0 +1,80 @@
+namespace Armadillo.Testing.Protocols;
+
+/// <summary>
+/// Collects the names in SQL statements. Every word counts as read: one that is no table conflicts with nothing, so only the targets of
+/// writes must be parsed.
+/// </summary>
+internal sealed class SqlFootprint
+{
+    /// <summary>Stands for the locks that belong to no table, and for sequences.</summary>
+    public const string SharedState = "(locks and sequences)";
+
+    private const int MaxNames = 2000;
+
+    private readonly HashSet<string> _reads = [];
+    private readonly HashSet<string> _writes = [];
+
+    public bool IsComplete { get; set; } = true;
+
+    public void Add(List<string> tokens, SqlRole role)
+    {
+        IsComplete &= role != SqlRole.Unknown && !SqlSummary.HasCall(tokens) && _reads.Count < MaxNames;
+        for (var index = 0; index < tokens.Count && _reads.Count < MaxNames; index++)
+        {
+            if (!SqlTokens.IsName(tokens[index]))
+            {
+                continue;
+            }
+
+            var word = Normalize(tokens[index]);
+            _reads.Add(word);
+            if (SqlFunctions.IsLock(word) || word == "nextval")
+            {
+                _writes.Add(SharedState);
+            }
+            else if (role == SqlRole.Locking && word is "from" or "join")
+            {
+                AddTarget(tokens, index);
+            }
+            else if (role != SqlRole.Query && SqlSummary.IsWritingVerb(tokens, index))
+            {
+                AddTarget(tokens, index);
+                IsComplete &= word is not ("update" or "delete") || !HasSeveralTargets(tokens, index);
+            }
+        }
+
+        // LOCK and UNLOCK have lists, and a rollback to a savepoint undoes earlier statements.
+        IsComplete &= role != SqlRole.Locking || Normalize(tokens[0]) is "select" or "with";
+    }
+
+    public void Add(SqlFootprint other)
+    {
+        IsComplete &= other.IsComplete && _reads.Count < MaxNames;
+        if (_reads.Count < MaxNames)
+        {
+            _reads.UnionWith(other._reads);
+            _writes.UnionWith(other._writes);
+        }
+    }
+
+    public RequestFootprint ToFootprint(bool takesSnapshot) =>
+        new([.. _reads], [.. _writes]) { IsComplete = IsComplete, DependsOnSchema = true, MayReadEverything = takesSnapshot };
+
+    private static string Normalize(string token) => token.TrimStart('"').ToLowerInvariant();
+
+    /// <summary>One dialect updates and deletes from a join.</summary>
+    private static bool HasSeveralTargets(List<string> tokens, int verb) => tokens.Skip(verb).Select(Normalize)
+        .TakeWhile(word => word is not ("set" or "where" or "returning")).Any(word => word is "," or "join");
+
+    private void AddTarget(List<string> tokens, int verb)
+    {
+        if (SqlSummary.FindTable(tokens, verb) is { } table)
+        {
+            _writes.Add(Normalize(table));
+        }
+        else
+        {
+            IsComplete = false;
+        }
+    }
+}

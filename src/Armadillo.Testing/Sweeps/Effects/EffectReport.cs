@@ -1,0 +1,156 @@
+using System.Globalization;
+using System.Text;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Sweeps.Verdicts;
+
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>The result of a run that has reached its point.</summary>
+/// <param name="Failure">What is wrong; null for nothing.</param>
+/// <param name="Rows">What has happened in a run with a wrong result.</param>
+internal sealed record PointOutcome(Exception? Failure, List<SequenceRow> Rows)
+{
+    /// <summary>Whether the application got less time to recover than the test allows.</summary>
+    public bool HadShortTimeout { get; init; }
+
+    public string Events { get; init; } = "";
+}
+
+/// <summary>Collects the outcomes of a sweep of effects, and reports them.</summary>
+internal sealed class EffectReport(SweepSession session, SweepOptions options, bool isCrash)
+{
+    /// <summary>The message lists the steps of so many points; the failure bundle has all.</summary>
+    private const int MaxDetailedPoints = 3;
+
+    private const string Invisible = "files and memory, and work that a timer starts after the system has become idle";
+
+    private readonly List<string> _tried = [];
+    private readonly List<string> _unreached = [];
+    private readonly List<(string Point, PointOutcome Outcome)> _broken = [];
+
+    public bool HasFailed => _broken.Count > 0;
+
+    private SweepHost Host => session.Host;
+
+    private string Subject => session.Application?.Name ?? "the test process";
+
+    private string Failure => isCrash ? $"a crash of {Subject}" : $"a lost response to {Subject}";
+
+    private string Holds => session.Verdict is null ? "The invariant holds" : "The action happens completely or not at all";
+
+    /// <param name="point">The point.</param>
+    /// <param name="outcome">Null when it was not reached.</param>
+    public void Add(SweepPoint point, PointOutcome? outcome)
+    {
+        (outcome is null ? _unreached : _tried).Add(point.Id);
+        if (outcome?.Failure is not null)
+        {
+            _broken.Add((point.Id, outcome));
+        }
+    }
+
+    /// <summary>Returns the exception for a sweep that has no point to try.</summary>
+    public SweepException CreateRefusal(List<SweepPoint> points)
+    {
+        var text = new StringBuilder();
+        if (points.Count > 0)
+        {
+            text.Append("The action does not pass '").Append(options.Only).Append("'.");
+            text.AppendList("It passes:", points.Select(point => point.Id));
+        }
+        else
+        {
+            text.Append("The action had no lasting effect through the connections of ").Append(Subject)
+                .Append(", so the sweep proves nothing. An application must get its addresses from the fixture.");
+            session.Coverage.AppendTo(text, Invisible);
+        }
+
+        return new SweepException(Host.Mask(text.ToString()), []);
+    }
+
+    /// <summary>Writes the summary of a sweep that has passed.</summary>
+    /// <param name="total">The number of points that were planned.</param>
+    /// <returns>The points that were tried.</returns>
+    /// <exception cref="SweepException">A point has a wrong result, or was not reached.</exception>
+    public IReadOnlyList<string> Finish(int total)
+    {
+        var text = new StringBuilder();
+        if (HasFailed)
+        {
+            throw CreateFailure(total);
+        }
+
+        if (_unreached.Count > 0)
+        {
+            text.Append("The sweep is incomplete. The action must have the same effects after each reset.");
+            text.AppendList("These points were recorded, but not reached again:", _unreached);
+            text.AppendList($"{Holds} at:", _tried.DefaultIfEmpty("no other point"));
+            throw new SweepException(Host.Mask(text.ToString()), []);
+        }
+
+        text.AppendList($"{Holds} after {Failure} at {SweepText.Count(_tried.Count, "point")}:", _tried);
+        session.Verdict?.AppendSummary(text);
+        session.Coverage.AppendTo(text, Invisible);
+        Host.Write(text.ToString().TrimStart());
+        return _tried;
+    }
+
+    private static string GetReplay(string point) =>
+        $"new {nameof(SweepOptions)} {{ {nameof(SweepOptions.Only)} = {SweepText.Quote(point)} }}";
+
+    private SweepException CreateFailure(int total)
+    {
+        var text = new StringBuilder(FindingException.Introduce(_broken[0].Outcome.Failure!));
+        text.Append(CultureInfo.InvariantCulture, $" {Failure} at {_broken.Count} of {SweepText.Count(total, "point")}.");
+        if (_tried.Count + _unreached.Count < total)
+        {
+            text.Append(" The sweep stopped there.");
+        }
+
+        var runs = _broken.ConvertAll(entry =>
+            new FailedRun(entry.Point, entry.Outcome.Rows, Host.Describe(entry.Outcome.Failure!), GetReplay(entry.Point))
+            {
+                Edges = (WireClients.Tests, null),
+                Events = entry.Outcome.Events,
+            });
+        foreach (var (index, run) in runs.Index())
+        {
+            text.Append("\n\n").Append(run.Title).Append(": ").Append(run.Verdict);
+            if (index < MaxDetailedPoints)
+            {
+                AppendDetails(text, _broken[index].Outcome);
+            }
+
+            text.Append("\n  Replay: ").Append(run.Replay);
+        }
+
+        if (_broken.Exists(entry => entry.Outcome.HadShortTimeout))
+        {
+            text.Append("\n\nAfter the first broken point, the application got only ").Append(SweepTiming.Format(Host.Timing.Silence))
+                .Append(" to recover. Replay a later point to give it the whole RecoveryTimeout.");
+        }
+
+        if (_unreached.Count > 0)
+        {
+            text.AppendList("\nThese points were recorded, but not reached again:", _unreached);
+        }
+
+        SequenceDiagram.AddToBundle(Host, runs);
+        return new SweepException(Host.Mask(text.ToString()), _broken.ConvertAll(entry => entry.Point), _broken[0].Outcome.Failure)
+        {
+            Findings = _broken.Aggregate(SweepFindings.None, (all, entry) => all | FindingException.GetLevel(entry.Outcome.Failure!)),
+        };
+    }
+
+    private void AppendDetails(StringBuilder text, PointOutcome outcome)
+    {
+        var rows = outcome.Rows.FindAll(row => row.Style != RowStyle.Plain);
+        StepList.Append(text, rows, Host.GetMask());
+        if (!rows.SkipWhile(row => row.Style != RowStyle.Failure).Any(row => row.Style == RowStyle.Effect))
+        {
+            text.Append("\n    no further effect");
+        }
+
+        (outcome.Failure as FindingException)?.AppendDetails(text);
+    }
+}

@@ -1,0 +1,213 @@
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Sweeps.Verdicts;
+
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>A sweep whose points are the effects on the connections. At each, it crashes the application or breaks the connection.</summary>
+internal sealed class EffectSweep
+{
+    /// <summary>A timer of the application, or a cache in its memory, can keep a try from reaching its point.</summary>
+    private const int MaxAttempts = 2;
+
+    private readonly SweepSession _session;
+    private readonly SweepOptions _options;
+    private readonly EffectSetting _setting;
+    private readonly EffectReport _report;
+    private List<RecordedEffect> _effects = [];
+
+    private EffectSweep(SweepSession session, SweepOptions options, bool isCrash)
+    {
+        (_session, _options) = (session, options);
+        _setting = new EffectSetting(Host.Timing, session.Housekeeping, session.Application?.Name, isCrash);
+        _report = new EffectReport(session, options, isCrash);
+    }
+
+    private SweepHost Host => _session.Host;
+
+    /// <returns>The points that were tried.</returns>
+    public static async Task<IReadOnlyList<string>> RunAsync(SweepHost host, SweepSubject subject, SweepOptions options, bool isCrash)
+    {
+        var session = await SweepSession.BeginAsync(host, subject).ConfigureAwait(false);
+        await using var endsSession = session.ConfigureAwait(false);
+        return await new EffectSweep(session, options, isCrash).RunAsync().ConfigureAwait(false);
+    }
+
+    private async Task<IReadOnlyList<string>> RunAsync()
+    {
+        var recorder = new EffectRecorder(_session, _setting, _options.RecoveryTimeout);
+        _effects = await recorder.RecordAsync().ConfigureAwait(false);
+        foreach (var (server, reason) in _session.Wire.Invoke(_session.Wire.Unreadable.ToList))
+        {
+            if (_effects.Exists(effect => effect.IsUnreadable && effect.Id.Server == server))
+            {
+                _session.Coverage.AddGap($"what the requests to {server} mean, because {reason}; each of them is a point");
+            }
+        }
+
+        var all = _setting.IsCrash ? SweepPoint.ForCrashes(_effects) : SweepPoint.ForLostResponses(_effects);
+        var points = all.FindAll(point => _options.Only is { } only ? point.HasName(only, _effects) : !point.IsFolded);
+        if (points.Count == 0 || _effects.TrueForAll(effect => effect.Id.IsUncommitted))
+        {
+            throw _report.CreateRefusal(points.Count == 0 ? all.FindAll(point => !point.IsFolded) : []);
+        }
+
+        if (_options.Only is null && all.Count > points.Count)
+        {
+            _session.Coverage.AddGap($"{SweepText.Count(all.Count - points.Count, "point")} in the middle of a series of equal requests");
+        }
+
+        await recorder.DeriveVerdictAsync().ConfigureAwait(false);
+        foreach (var (index, point) in points.Index())
+        {
+            Host.ShowProgress("sweep", $"point {index + 1} of {points.Count}, {point.Id}");
+            _report.Add(point, await TryAsync(point).ConfigureAwait(false));
+            if (_report.HasFailed && _options.StopAtFirstFailure)
+            {
+                break;
+            }
+        }
+
+        return _report.Finish(points.Count);
+    }
+
+    /// <returns>Null when the point was not reached.</returns>
+    private async Task<PointOutcome?> TryAsync(SweepPoint point)
+    {
+        for (var attempt = 1; attempt <= MaxAttempts; attempt++)
+        {
+            if (attempt > 1 && _session.Application is { } application)
+            {
+                await application.RestartAsync(Host.CancellationToken).ConfigureAwait(false);
+                await _session.WaitUntilIdleAsync().ConfigureAwait(false);
+            }
+
+            PointOutcome? outcome;
+            do
+            {
+                await _session.PrepareAsync().ConfigureAwait(false);
+                outcome = await TryOnceAsync(point).ConfigureAwait(false);
+            }
+            while (_session.Verdict is { HasMissedData: true });
+
+            if (outcome is not null)
+            {
+                return outcome;
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<PointOutcome?> TryOnceAsync(SweepPoint point)
+    {
+        var scheduler = new FailureScheduler(_setting, point, _effects, Host.Deadlines.Scale(_options.RecoveryTimeout));
+        using var mark = point.After is { IsMarked: true } id ? new MarkedPoint(_session, scheduler, id) : null;
+        using var run = new ScheduledRun(_session, scheduler) { OnKilled = mark is null ? null : mark.RemoveAsync };
+        try
+        {
+            await run.ContinueAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            await (mark?.RemoveAsync() ?? Task.CompletedTask).ConfigureAwait(false);
+        }
+
+        if (!scheduler.HasReachedPoint)
+        {
+            await _session.WaitUntilIdleAsync().ConfigureAwait(false);
+            return null;
+        }
+
+        await RepeatIfFailedAsync().ConfigureAwait(false);
+
+        // A sweep that has failed anyway does not spend the whole timeout again on each further point.
+        var isHasty = _report.HasFailed && _options.RecoveryTimeout > Host.Timing.Silence;
+        var timeout = isHasty ? Host.Timing.Silence / Host.Timing.Multiplier : _options.RecoveryTimeout;
+        var failure = await _session.JudgeAsync(timeout).ConfigureAwait(false);
+        if (failure is null && !_report.HasFailed)
+        {
+            var effectCount = _session.EffectCount;
+            run.Send(new SweepEvent.InvariantHeld());
+            await run.ContinueAsync().ConfigureAwait(false);
+            if (_session.EffectCount != effectCount || _session.Wire.Invoke(() => scheduler.HasSeenLateRetry))
+            {
+                failure = await _session.JudgeAsync(timeout).ConfigureAwait(false);
+            }
+        }
+
+        if (failure is null || IsExcused(point, scheduler, failure))
+        {
+            return new PointOutcome(Failure: null, Rows: []);
+        }
+
+        return new PointOutcome(failure, SequenceRow.Of(_session.ListLog()))
+        {
+            HadShortTimeout = isHasty,
+            Events = _session.Wire.Invoke(_session.Wire.Log.FormatEvents),
+        };
+    }
+
+    private async Task RepeatIfFailedAsync()
+    {
+        var outcome = _session.Actions.Outcomes[0]!;
+        if (outcome.IsSuccess)
+        {
+            return;
+        }
+
+        _session.AddRemark(WireClients.Tests, $"gets {outcome.Status}");
+        if (_options.CallerRepeats)
+        {
+            await _session.WaitUntilIdleAsync().ConfigureAwait(false);
+            _session.AddRemark(WireClients.Tests, "repeats the action");
+            await _session.Actions.RunAsync(0).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// An invariant that expects the action to succeed is wrong about a transaction that was rolled back, if the caller has got the error.
+    /// </summary>
+    private bool IsExcused(SweepPoint point, FailureScheduler scheduler, Exception failure)
+    {
+        var isRolledBack = !_setting.IsCrash && point.After is null or { IsUncommitted: true }
+            && _session.Wire.Invoke(() => scheduler is { HasActionFailed: true, HasBegun: false });
+        if (!isRolledBack || _options.CallerRepeats || failure is FindingException)
+        {
+            return false;
+        }
+
+        _session.Coverage.AddGap($"the invariant at '{point.Id}', which does not allow that the action fails without any effect");
+        return true;
+    }
+
+    /// <summary>Pauses the application at a marked failure point, and tells the scheduler.</summary>
+    private sealed class MarkedPoint : IDisposable
+    {
+        private readonly CancellationTokenSource _end = new();
+        private readonly Instance _application;
+        private readonly ActiveFailurePoint _point;
+
+        public MarkedPoint(SweepSession session, Scheduler scheduler, EffectId mark)
+        {
+            _application = session.Application!;
+            _point = _application.FailurePoints.Set(
+                mark.Name, Fail.Pause.AfterSkipping(mark.Number - 1).Once(), hit => hit.Group == mark.Name);
+            _ = _point.WaitForHitAsync(1, Timeout.InfiniteTimeSpan, _end.Token).ContinueWith(
+                _ => session.Wire.Send(scheduler, new SweepEvent.MarkPassed(mark.Name)),
+                CancellationToken.None,
+                TaskContinuationOptions.OnlyOnRanToCompletion,
+                TaskScheduler.Default);
+        }
+
+        public async Task RemoveAsync()
+        {
+            if (!_end.IsCancellationRequested)
+            {
+                await _end.CancelAsync().ConfigureAwait(false);
+                await _application.FailurePoints.RemoveAsync([_point], CancellationToken.None).ConfigureAwait(false);
+            }
+        }
+
+        public void Dispose() => _end.Dispose();
+    }
+}

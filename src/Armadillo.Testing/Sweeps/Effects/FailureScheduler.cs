@@ -1,0 +1,211 @@
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>
+/// A run with a failure at one point. It freezes the connections there, so that the speed of the kill does not matter. It hands the run
+/// back when the action has ended, and once more when the work that the failure has interrupted was resumed.
+/// </summary>
+/// <param name="setting">What all runs of the sweep have in common.</param>
+/// <param name="point">The point.</param>
+/// <param name="effects">The recorded effects.</param>
+/// <param name="recoveryTimeout">How long the test allows for a recovery.</param>
+internal sealed class FailureScheduler(
+    EffectSetting setting, SweepPoint point, IReadOnlyList<RecordedEffect> effects, TimeSpan recoveryTimeout) : EffectScheduler(setting)
+{
+    /// <summary>The requests that never arrive at this point.</summary>
+    private readonly Dictionary<EffectId, WireRequest> _withheld = [];
+
+    /// <summary>The late effect of the point, while it is held.</summary>
+    private WireRequest? _late;
+
+    /// <summary>The request at which the connections froze; null before, and for a point without one.</summary>
+    private WireRequest? _last;
+
+    private bool _isOver;
+    private bool _isAtMark;
+    private bool _isKilled;
+    private bool _isRetried;
+    private bool _hasInvariantHeld;
+
+    /// <summary>Whether the failure has happened.</summary>
+    public bool HasReachedPoint { get; private set; }
+
+    /// <summary>Whether the application had had a lasting effect by then. What a new process does at its start is not the action's.</summary>
+    public bool HadBegun { get; private set; }
+
+    /// <summary>Whether a retry came only after the invariant had held. It may not have ended yet.</summary>
+    public bool HasSeenLateRetry { get; private set; }
+
+    private bool IsAtPoint => HasReachedPoint || _isAtMark || _late is not null || (point.After is null && _withheld.Count > 0);
+
+    protected override IEnumerable<Wait> Run()
+    {
+        Emit(new SweepCommand.StartAction(0));
+        yield return Do(ReachPoint());
+        if (HasReachedPoint)
+        {
+            yield return Do(Fail());
+        }
+
+        _isOver = true;
+        foreach (var request in _withheld.Values.Append(_late).OfType<WireRequest>())
+        {
+            Emit(new SweepCommand.Release(request.Id));
+        }
+
+        yield return Until(() => HasActionEnded);
+        Emit(new SweepCommand.Finish());
+
+        yield return Until(() => _hasInvariantHeld);
+        yield return Do(WaitForRetry());
+        yield return Do(WaitForInterruptedWork());
+        Emit(new SweepCommand.Finish());
+    }
+
+    protected override void Observe(SweepEvent happened)
+    {
+        base.Observe(happened);
+        _isAtMark |= happened is SweepEvent.MarkPassed;
+        _isKilled |= happened is SweepEvent.ApplicationKilled;
+        _hasInvariantHeld |= happened is SweepEvent.InvariantHeld;
+        _isRetried |= _isOver && !IsChecking && happened is SweepEvent.RequestArrived { Request: { IsSwept: true } request }
+            && request.Pattern.Name == _last?.Pattern.Name && !Setting.Housekeeping.Resembles(request);
+    }
+
+    protected override bool Holds(WireRequest request, EffectId id)
+    {
+        // Housekeeping may use the name of an effect for another statement.
+        var isHousekeeping = Setting.Housekeeping.Resembles(request) && !request.IsUnreadable
+            && !effects.Any(effect => effect.Id == id && effect.Pattern == request.Pattern && effect.IsPoll);
+        if (_isOver || HasReachedPoint || isHousekeeping)
+        {
+            return false;
+        }
+
+        if (point.IsLate && id == point.After && _late is null)
+        {
+            _late = request;
+            return true;
+        }
+
+        if (!point.Without.Contains(id) || !_withheld.TryAdd(id, request))
+        {
+            return false;
+        }
+
+        Progress++;
+        return true;
+    }
+
+    protected override void OnEffect(WireRequest request, EffectId id, bool wasAnnounced)
+    {
+        if (!_isOver && !HasReachedPoint && id == point.After)
+        {
+            Freeze(request);
+        }
+    }
+
+    private IEnumerable<Wait> ReachPoint()
+    {
+        // An action that waits for a withheld request does not end.
+        yield return Until(() => IsAtPoint || HasActionEnded || _withheld.Count > 0);
+        var deadline = Now + Timing.LatePoint;
+        while (!HasReachedPoint)
+        {
+            yield return Until(() => IsAtPoint, deadline - Now);
+            if (!IsAtPoint || HasReachedPoint)
+            {
+                yield break;
+            }
+
+            if (point.IsLate)
+            {
+                yield return Do(WaitUntilStill());
+            }
+
+            if (_late is { } late)
+            {
+                // If it turns out to have no effect, the point is left to the next request with its name.
+                _late = null;
+                Emit(new SweepCommand.Release(late.Id));
+                yield return Until(() => IsAtPoint, Timing.LatePoint);
+                if (Now > deadline && !HasReachedPoint)
+                {
+                    yield break;
+                }
+            }
+            else if (!HasReachedPoint)
+            {
+                Freeze(_withheld.Values.FirstOrDefault());
+            }
+        }
+    }
+
+    private void Freeze(WireRequest? last)
+    {
+        (HasReachedPoint, HadBegun, _last) = (true, HasBegun, last);
+        Emit(Setting.IsCrash ? new SweepCommand.FreezeApplication() : new SweepCommand.FreezeConnection(last!.Id));
+        foreach (var request in _withheld.Values.Prepend(last).OfType<WireRequest>())
+        {
+            Emit(new SweepCommand.Show(request.Id));
+        }
+    }
+
+    private IEnumerable<Wait> Fail()
+    {
+        if (point.After is not null && _last is { HasResponse: false })
+        {
+            var time = SweepTiming.Format(Timing.Processing);
+            TimerDecisions.Add($"{_last.Pattern.Name} gets no response, and counted as done after {time}");
+            yield return Pause(Timing.Processing);
+        }
+
+        if (Setting.IsCrash)
+        {
+            Emit(new SweepCommand.ShowFailure(_isAtMark ? $"is killed at {point.Id}" : "is killed"));
+            Emit(new SweepCommand.Kill());
+            yield return Until(() => _isKilled);
+        }
+        else
+        {
+            Emit(new SweepCommand.ShowFailure($"loses its connection to {_last!.Pattern.Server}"));
+        }
+
+        Emit(new SweepCommand.BreakFrozen());
+    }
+
+    /// <summary>An application that has not passed the error on to its caller may try again after a backoff, and looks idle until then.</summary>
+    private IEnumerable<Wait> WaitForRetry()
+    {
+        var id = point.After ?? point.Without[0];
+        if (Setting.IsCrash || _isRetried || (HasActionFailed && !effects.Any(effect => effect.Id == id && effect.IsInBackground)))
+        {
+            yield break;
+        }
+
+        var timeout = SweepTiming.Max(recoveryTimeout, Timing.Backoff);
+        yield return Until(() => _isRetried, timeout);
+        HasSeenLateRetry = _isRetried;
+        if (!_isRetried)
+        {
+            TimerDecisions.Add($"no retry followed '{point.Id}' within {SweepTiming.Format(timeout)}");
+        }
+    }
+
+    /// <summary>
+    /// A job scheduler or an inbox resumes interrupted work only when a lease has expired, and the system looks idle until then, so the
+    /// duplicate would come after the verdict.
+    /// </summary>
+    private IEnumerable<Wait> WaitForInterruptedWork()
+    {
+        // Nobody resumes the work of a request in an application that does nothing by itself.
+        var hasPollers = Setting.Housekeeping.Requests.Count > 0;
+        var resumable = effects.Where(effect => effect.Id is { IsMarked: false, IsUncommitted: false } && !effect.IsUnreadable)
+            .Where(effect => HadBegun && (effect.IsInBackground || hasPollers)).Select(effect => effect.Id).ToList();
+        var timeout = SweepTiming.Max(recoveryTimeout, Timing.Resumption);
+        yield return Until(() => resumable.TrueForAll(HasHappened), timeout);
+        if (resumable.Find(id => !HasHappened(id)) is { } missing)
+        {
+            TimerDecisions.Add($"{missing.Name} did not follow '{point.Id}' within {SweepTiming.Format(timeout)}");
+        }
+    }
+}

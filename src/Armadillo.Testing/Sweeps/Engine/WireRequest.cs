@@ -1,0 +1,66 @@
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>What all requests from one place in an application have in common.</summary>
+internal sealed record RequestPattern(string Server, string Name, string Pattern);
+
+/// <summary>Who talks to whom on a connection.</summary>
+internal enum RequestRoute
+{
+    /// <summary>A client talks to a server whose protocol a kit reads.</summary>
+    Store,
+
+    /// <summary>A client calls a stub, or another server without a kit.</summary>
+    Stub,
+
+    /// <summary>One application calls another.</summary>
+    Service,
+
+    /// <summary>The test process calls an application.</summary>
+    Entry,
+
+    /// <summary>Servers talk to each other.</summary>
+    Internal,
+}
+
+/// <summary>A request as schedulers see it: plain data, without the connection that carries it.</summary>
+/// <param name="Id">Its number within the sweep.</param>
+/// <param name="Connection">The number of its connection.</param>
+/// <param name="Pattern">Its server, its name, and its place in the application.</param>
+/// <param name="Kind">What it does.</param>
+internal sealed record WireRequest(int Id, int Connection, RequestPattern Pattern, RequestKind Kind)
+{
+    public string Text { get => field ?? Pattern.Name; init; }
+
+    public string ShortText { get => field ?? Pattern.Name; init; }
+
+    /// <summary>The name of the sender in reports.</summary>
+    public string Caller { get; init; } = "";
+
+    /// <summary>Whether it comes from the application that crashes or loses responses.</summary>
+    public bool IsSwept { get; init; }
+
+    public RequestRoute Route { get; init; }
+
+    public bool MayHaveEffect { get; init; }
+
+    public bool HasResponse { get; init; } = true;
+
+    public bool MayWait { get; init; }
+
+    public bool IsUnreadable { get; init; }
+
+    /// <summary>Whether its connection has an open transaction that has read or written.</summary>
+    public bool ContinuesTransaction { get; init; }
+
+    public TransactionRole TransactionRole { get; init; }
+
+    /// <summary>Whether the server can be asked if the request waits for a lock.</summary>
+    public bool HasLockProbe { get; init; }
+
+    public RequestFootprint? Footprint { get; init; }
+
+    /// <summary>Whether it is a message or an HTTP call, whose receiver does the work.</summary>
+    public bool IsOutgoing => !HasResponse || Route != RequestRoute.Store;
+}

@@ -1,0 +1,110 @@
+using System.Text.RegularExpressions;
+
+namespace Armadillo.Testing.FailurePoints;
+
+/// <summary>How a race sweep runs.</summary>
+public sealed partial record RaceOptions
+{
+    internal const string FreeRunsName = "free runs";
+
+    /// <summary>How many times the default budget the orders with one preemption get.</summary>
+    internal const int DefaultBudgetFactor = 6;
+
+    internal static readonly TimeSpan DefaultTimeBudget = TimeSpan.FromSeconds(20);
+
+    /// <summary>Creates what the actions need, after each reset. Default: nothing.</summary>
+    public Func<CancellationToken, Task>? Arrange { get; init; }
+
+    /// <summary>How often an order may interrupt an action that could go on, 1 or more. Default: 2.</summary>
+    public int MaxPreemptions { get; init; } = 2;
+
+    /// <summary>The budget: the number of orders after which the sweep ends, 3 or more. Default: 200.</summary>
+    public int MaxOrders { get; init; } = 200;
+
+    /// <summary>
+    /// The time after which no further order begins, multiplied by the option TimeoutMultiplier. The free runs get a quarter more.
+    /// Default: 20 s, and 2 minutes for the orders with one preemption.
+    /// </summary>
+    public TimeSpan? TimeBudget { get; init; }
+
+    /// <summary>How often the actions run freely at the same time, after the scheduled orders; 0 or more. Default: 50.</summary>
+    public int FreeRuns { get; init; } = 50;
+
+    /// <summary>
+    /// How long a broken invariant is retried after the system has become idle. Default: zero; multiplied by the option TimeoutMultiplier.
+    /// </summary>
+    public TimeSpan RecoveryTimeout { get; init; }
+
+    /// <summary>
+    /// The only order to try after the serial ones, as a failed sweep names it, for example
+    /// <c>A first; B before A's UPDATE accounts</c>. It also takes the letters of an order, such as <c>ABBA</c>, which mean another order
+    /// when the code gains a query. Default: all.
+    /// </summary>
+    public string? Only { get; init; }
+
+    /// <inheritdoc cref="SweepOptions.Output"/>
+    public Action<string>? Output { get; init; }
+
+    /// <inheritdoc cref="SweepOptions.Ignore"/>
+    public IReadOnlyList<string> Ignore { get; init; } = [];
+
+    /// <inheritdoc cref="SweepOptions.Allow"/>
+    public SweepFindings Allow { get; init; }
+
+    /// <inheritdoc cref="SweepOptions.Invariant"/>
+    public Func<CancellationToken, Task>? Invariant { get; init; }
+
+    internal static bool IsLetters(string only) => Letters().IsMatch(only);
+
+    /// <exception cref="ArgumentException">A value is invalid; the message lists all of them.</exception>
+    internal void Validate(string parameter, int actionCount)
+    {
+        var problems = new List<string>();
+        if (MaxPreemptions < 1)
+        {
+            problems.Add($"{nameof(MaxPreemptions)} is {MaxPreemptions}; it must be 1 or more.");
+        }
+
+        if (MaxOrders < 3)
+        {
+            problems.Add($"{nameof(MaxOrders)} is {MaxOrders}; it must be 3 or more, because two orders are serial.");
+        }
+
+        if (RecoveryTimeout < TimeSpan.Zero)
+        {
+            problems.Add($"{nameof(RecoveryTimeout)} is {RecoveryTimeout}; it must be zero or more.");
+        }
+
+        if (TimeBudget <= TimeSpan.Zero)
+        {
+            problems.Add($"{nameof(TimeBudget)} is {TimeBudget}; it must be more than zero.");
+        }
+
+        if (FreeRuns < 0)
+        {
+            problems.Add($"{nameof(FreeRuns)} is {FreeRuns}; it must be 0 or more.");
+        }
+
+        if (Only is not (null or FreeRunsName) && !NamesOrder(Only, actionCount))
+        {
+            problems.Add($"{nameof(Only)} is '{Only}'; it must be what a failed sweep prints, or the letters of its {actionCount} actions.");
+        }
+
+        if (problems.Count > 0)
+        {
+            throw new ArgumentException(string.Join(' ', problems), parameter);
+        }
+    }
+
+    private static bool NamesOrder(string only, int actionCount)
+    {
+        var letters = IsLetters(only) ? only.ToUpperInvariant() : FirstActor().Match(only).Groups["letter"].Value;
+        return letters.Length > 0 && letters.All(letter => letter == 'J' || letter < 'A' + actionCount);
+    }
+
+    [GeneratedRegex(@"\A([A-Ja-j][0-9]*)+\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex Letters();
+
+    [GeneratedRegex(@"\A(?<letter>[A-J])[0-9]* first(\z|; [A-J][0-9]* before [A-J][0-9]*'s )", RegexOptions.ExplicitCapture)]
+    private static partial Regex FirstActor();
+}

@@ -1,0 +1,22 @@
+namespace Armadillo.Testing.FailurePoints;
+
+/// <summary>What a race sweep that has passed has covered.</summary>
+public sealed class RaceSweepResult
+{
+    private readonly string _summary;
+
+    internal RaceSweepResult(IReadOnlyList<string> orders, bool isComplete, string summary) =>
+        (Orders, IsComplete, _summary) = (orders, isComplete, summary);
+
+    /// <summary>The orders that were tried, as <see cref="RaceOptions.Only"/> takes them. The serial ones come first.</summary>
+    public IReadOnlyList<string> Orders { get; }
+
+    /// <summary>
+    /// Whether these are all within <see cref="RaceOptions.MaxPreemptions"/>, except those that only swap steps without a conflict, and
+    /// nothing is listed under <c>Not covered</c>.
+    /// </summary>
+    public bool IsComplete { get; }
+
+    /// <summary>Returns the summary, which also says what is not covered.</summary>
+    public override string ToString() => _summary;
+}

@@ -1,0 +1,18 @@
+using Armadillo.Testing.Callbacks;
+
+namespace Armadillo.Testing.FailurePoints;
+
+/// <summary>A sweep has found points that break the invariant, or could prove nothing.</summary>
+public sealed class SweepException : Exception, IExplainedFailure
+{
+    internal SweepException(string message, IReadOnlyList<string> brokenPoints, Exception? cause = null)
+        : base(message, cause) => BrokenPoints = brokenPoints;
+
+    /// <summary>The points that break the invariant, as <see cref="SweepOptions.Only"/> takes them.</summary>
+    public IReadOnlyList<string> BrokenPoints { get; }
+
+    /// <summary>What a sweep without an invariant has found. It is none when only an invariant is broken.</summary>
+    public SweepFindings Findings { get; internal init; }
+
+    bool IExplainedFailure.IsExplained => BrokenPoints.Count > 0;
+}

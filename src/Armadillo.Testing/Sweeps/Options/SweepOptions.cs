@@ -1,0 +1,48 @@
+namespace Armadillo.Testing.FailurePoints;
+
+/// <summary>How a sweep runs.</summary>
+public sealed record SweepOptions
+{
+    /// <summary>Creates what the action needs, after each reset. Its calls are not swept. Default: nothing.</summary>
+    public Func<CancellationToken, Task>? Arrange { get; init; }
+
+    /// <summary>
+    /// Whether each point throws instead of crashing the process. The points are then activities and marked failure points, and never
+    /// those of the connections. Default: no.
+    /// </summary>
+    public bool Throw { get; init; }
+
+    /// <summary>Time that the application gets to restore the invariant. Default: 10 s, times the option TimeoutMultiplier.</summary>
+    public TimeSpan RecoveryTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The only point to try, as a failed sweep names it, for example <c>after INSERT orders</c>. Default: all.</summary>
+    public string? Only { get; init; }
+
+    /// <summary>Whether the sweep ends at the first point that breaks the invariant. Default: no.</summary>
+    public bool StopAtFirstFailure { get; init; }
+
+    /// <summary>
+    /// Gets the progress and the summary of a sweep that has passed. Default: the summary goes to the output of the test, and a long sweep
+    /// shows its progress on the console.
+    /// </summary>
+    public Action<string>? Output { get; init; }
+
+    /// <summary>
+    /// Whether the caller repeats an action that has failed, once, after the recovery. Without an invariant, the action must then have
+    /// happened exactly once. Default: no.
+    /// </summary>
+    public bool CallerRepeats { get; init; }
+
+    /// <summary>
+    /// What a sweep without an invariant does not compare: tables, collections, groups of keys and servers, or their fields, as in
+    /// <c>audit</c> and <c>outbox.attempts</c>. <c>response.NAME</c> is a field of the responses, and <c>*</c> stands for any text.
+    /// Default: nothing.
+    /// </summary>
+    public IReadOnlyList<string> Ignore { get; init; } = [];
+
+    /// <summary>The levels of findings that do not fail a sweep without an invariant. Its summary lists them. Default: none.</summary>
+    public SweepFindings Allow { get; init; }
+
+    /// <summary>A further check for a sweep without an invariant. It throws while the data is inconsistent. Default: none.</summary>
+    public Func<CancellationToken, Task>? Invariant { get; init; }
+}

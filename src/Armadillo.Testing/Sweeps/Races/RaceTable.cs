@@ -1,0 +1,117 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Secrets;
+
+namespace Armadillo.Testing.Sweeps.Races;
+
+/// <summary>Shows an order with one column for each actor. In a long one, it marks the steps that conflict and folds the others.</summary>
+/// <param name="order">The steps.</param>
+/// <param name="conflicts">Tells which steps conflict.</param>
+internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConflicts conflicts)
+{
+    private const int TotalWidth = 124;
+    private const int MinColumnWidth = 30;
+    private const int MaxRequestLength = 156;
+
+    /// <summary>An order with more steps is folded.</summary>
+    private const int MaxPlainSteps = 12;
+
+    /// <summary>So many steps of another actor are marked for each side of a preemption.</summary>
+    private const int MaxPartners = 2;
+
+    private readonly List<RaceStep> _steps = [.. order.Where(step => step.Request is { } request && (!step.IsResumption || request.HasWaited))];
+
+    public List<SequenceRow> ListRows() => _steps.ConvertAll(ToRow);
+
+    public void AppendTo(StringBuilder text, IEnumerable<SequenceRow> remarks, SecretMask mask)
+    {
+        var actors = _steps.Select(step => step.Actor).Concat(remarks.Select(remark => remark.From)).Distinct()
+            .Order(StringComparer.Ordinal).ToList();
+        var width = Math.Max(MinColumnWidth, TotalWidth / Math.Max(2, actors.Count));
+        AppendLine(actors.ConvertAll(actor => actor[0] == RaceKnowledge.JobLetter ? $"{actor}, a background job" : Explain(actor)));
+        foreach (var (actor, cell) in ListCells(mask).Concat(remarks.Select(remark => (remark.From, remark.Text))))
+        {
+            foreach (var line in mask.Wrap(cell, width))
+            {
+                AppendLine(actors.ConvertAll(other => other == actor ? line : ""));
+            }
+        }
+
+        void AppendLine(List<string> cells) =>
+            text.Append("\n  ").Append(string.Join(" │ ", cells.Select(cell => cell.PadRight(width))).TrimEnd());
+
+        static string Explain(string actor) => actor.Length == 1 ? actor : $"{actor}, started by {actor[0]}";
+    }
+
+    private static SequenceRow ToRow(RaceStep step)
+    {
+        var row = SequenceRow.Of(step.Actor, step.Request!.Request, step.Request.Response);
+        if (step.IsResumption)
+        {
+            return row with { Text = $"{row.ShortText} goes on" };
+        }
+
+        return step.Request.HasWaited ? row with { Outcome = "waits", Style = RowStyle.Plain } : row;
+    }
+
+    /// <summary>The table and the condition tell a query. A long list of columns only hides them.</summary>
+    private static string Abridge(string text) => text.Length > MaxRequestLength ? ColumnList().Replace(text, "$1 … $2") : text;
+
+    private IEnumerable<(string Actor, string Cell)> ListCells(SecretMask mask)
+    {
+        var namesServer = _steps.Select(step => step.Pattern!.Server).Distinct().Count() > 1;
+        var marked = _steps.Count > MaxPlainSteps ? FindConflictingSteps() : [];
+        for (var index = 0; index < _steps.Count; index++)
+        {
+            var step = _steps[index];
+            var foldedCount = Enumerable.Range(index, _steps.Count - index)
+                .TakeWhile(later => marked.Count > 0 && _steps[later].Actor == step.Actor && !IsShown(later)).Count();
+            if (foldedCount > 1)
+            {
+                index += foldedCount - 1;
+                yield return (step.Actor, $"… {foldedCount} other steps");
+                continue;
+            }
+
+            var row = ToRow(step);
+            var request = mask.Shorten(Abridge(mask.Apply(namesServer ? $"{row.To}: {row.Text}" : row.Text)), MaxRequestLength);
+            yield return (step.Actor, $"{(marked.Contains(index) ? "► " : "")}{request}{(row.Outcome.Length > 0 ? $" [{row.Outcome}]" : "")}");
+        }
+
+        bool IsShown(int index) => marked.Contains(index) || _steps[index].Request is { HasWaited: true } or { Request.IsOutgoing: true }
+            || _steps[index].Request!.Response?.Text.StartsWith("error", StringComparison.Ordinal) == true;
+    }
+
+    /// <summary>Returns for each interruption the contested steps on both sides of it, and those in between that conflict with them.</summary>
+    private HashSet<int> FindConflictingSteps()
+    {
+        var marked = new HashSet<int>();
+        for (var last = 0; last + 1 < _steps.Count; last++)
+        {
+            var actor = _steps[last].Actor;
+            var resumed = _steps.FindIndex(last + 1, step => step.Actor == actor);
+            if (resumed <= last + 1)
+            {
+                continue;
+            }
+
+            var between = Enumerable.Range(last + 1, resumed - last - 1).ToList();
+            var own = Enumerable.Range(0, _steps.Count)
+                .Where(index => _steps[index].Actor == actor && between.Exists(other => AreContested(index, other))).ToList();
+            foreach (var side in own.Where(index => index <= last).TakeLast(1).Concat(own.Where(index => index > last).Take(1)))
+            {
+                var twins = between.FindAll(other => _steps[other].Pattern == _steps[side].Pattern);
+                marked.Add(side);
+                marked.UnionWith((twins.Count > 0 ? twins : between.FindAll(other => AreContested(side, other))).TakeLast(MaxPartners));
+            }
+        }
+
+        return marked;
+    }
+
+    private bool AreContested(int one, int other) =>
+        RaceConflicts.AreContested(conflicts.Resolve(_steps[one].Request!.Request), conflicts.Resolve(_steps[other].Request!.Request));
+
+    [GeneratedRegex(@"\b(SELECT|SET) (?:(?!\b(?:SELECT|FROM|WHERE)\b).){60,}? (FROM|WHERE)\b", RegexOptions.IgnoreCase)]
+    private static partial Regex ColumnList();
+}

@@ -1,0 +1,139 @@
+using System.Diagnostics;
+using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Logs;
+using Armadillo.Testing.Secrets;
+using Armadillo.Testing.Time;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>What every kind of sweep needs from its fixture: resets, calls of the test's code, and output.</summary>
+/// <param name="topology">The topology.</param>
+/// <param name="resetAsync">Returns the servers to their baseline.</param>
+/// <param name="write">Writes to the output of the test.</param>
+/// <param name="cancellationToken">Cancels the sweep.</param>
+internal sealed class SweepHost(
+    Topology topology, Func<CancellationToken, Task> resetAsync, Action<string> write, CancellationToken cancellationToken)
+{
+    private static readonly TimeSpan _callTimeout = TimeSpan.FromSeconds(60);
+
+    /// <summary>Test frameworks show the output of a test only after it, so a sweep reports to the console this often.</summary>
+    private static readonly TimeSpan _progressInterval = TimeSpan.FromSeconds(10);
+
+    private long _lastProgress = Stopwatch.GetTimestamp();
+
+    public Topology Topology => topology;
+
+    public CancellationToken CancellationToken => cancellationToken;
+
+    public Deadlines Deadlines => topology.Parts.Deadlines;
+
+    /// <summary>Says how the fixture comes to observe its connections.</summary>
+    public required string AdviceOnObserving { get; init; }
+
+    /// <summary>What the sweep is doing, as its last line of progress says.</summary>
+    public string Step { get; private set; } = "the start of the sweep";
+
+    /// <summary>The test's invariant, which gets the outcomes of the actions; null for none.</summary>
+    public required Func<IReadOnlyList<ActionOutcome?>, CancellationToken, Task>? Invariant { get; init; }
+
+    public SweepTiming Timing => field ??= new SweepTiming(
+        Deadlines.Multiplier, topology.Parts.Services.Provider.GetRequiredService<IOptions<TestOptions>>().Value.QuietPeriod);
+
+    public required Func<CancellationToken, Task>? Arrange { get; init; }
+
+    /// <summary>Gets every line of progress; null when only a long sweep shows some, on the console.</summary>
+    public Action<string>? WriteProgress { get; init; }
+
+    /// <summary>Resets the servers, and creates what the actions need.</summary>
+    public async Task PrepareAsync()
+    {
+        await resetAsync(cancellationToken).ConfigureAwait(false);
+        if (topology.State != TopologyState.Running)
+        {
+            throw new InvalidOperationException($"The reset has replaced topology '{topology.Name}', so the sweep cannot go on.");
+        }
+
+        if (Arrange is not null)
+        {
+            await CallAsync("The arrangement", Arrange).ConfigureAwait(false);
+        }
+    }
+
+    public Task CallAsync(string name, Func<CancellationToken, Task> code) =>
+        Callback.RunAsync($"{name} of the sweep", code, Deadlines.After(_callTimeout), cancellationToken);
+
+    /// <summary>Calls code whose failure is an outcome.</summary>
+    /// <returns>The failure; null when there is none.</returns>
+    public async Task<Exception?> TryCallAsync(string name, Func<CancellationToken, Task> code)
+    {
+        try
+        {
+            await CallAsync(name, code).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
+        {
+            return e;
+        }
+    }
+
+    /// <summary>Checks the invariant until it holds.</summary>
+    /// <param name="timeout">How long it is retried.</param>
+    /// <param name="checkAsync">Makes one check. Default: calls the invariant.</param>
+    /// <returns>How the invariant is broken; null when it holds.</returns>
+    public async Task<Exception?> WaitForInvariantAsync(TimeSpan timeout, Func<Task<Exception?>>? checkAsync = null)
+    {
+        var (deadline, schedule) = (Deadlines.After(timeout), default(PollSchedule));
+        while (true)
+        {
+            var isLastCheck = deadline.HasPassed;
+            var failure = await (checkAsync?.Invoke() ?? CheckInvariantAsync([])).ConfigureAwait(false);
+            if (failure is null || isLastCheck)
+            {
+                return failure;
+            }
+
+            var pause = deadline.Clamp(schedule.Next(PollSchedule.LongestPause));
+            await Task.Delay(pause, Deadlines.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    public Task<Exception?> CheckInvariantAsync(IReadOnlyList<ActionOutcome?> outcomes) =>
+        Invariant is null ? Task.FromResult<Exception?>(null) : TryCallAsync("The invariant", token => Invariant(outcomes, token));
+
+    public void ShowProgress(string sweep, string step)
+    {
+        Step = step;
+        var line = Mask($"{sweep}: {step}");
+        topology.Events.Append(new Note(line));
+        if (WriteProgress is not null)
+        {
+            WriteProgress(line);
+        }
+        else if (Stopwatch.GetElapsedTime(_lastProgress) >= _progressInterval)
+        {
+            _lastProgress = Stopwatch.GetTimestamp();
+            ConsoleLine.Write($"[{topology.Name}] {line}");
+        }
+    }
+
+    public void Write(string text) => write(Mask(text));
+
+    /// <summary>Returns the message on one line, without the arrows with which assertions point at a position in another line.</summary>
+    public string Describe(Exception failure)
+    {
+        var lines = Mask(failure.Message).Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        return string.Join(' ', lines.Where(line => line[0] is not ('↓' or '↑')));
+    }
+
+    public string Mask(string text) => topology.Parts.Secrets.ApplyWithNewFiles(text);
+
+    /// <summary>Returns the mask with the secrets of new files, for a report that cuts or wraps many texts.</summary>
+    public SecretMask GetMask()
+    {
+        topology.Parts.Secrets.AddFiles();
+        return topology.Parts.Secrets;
+    }
+}

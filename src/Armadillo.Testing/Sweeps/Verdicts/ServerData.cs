@@ -1,0 +1,107 @@
+using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Records;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>Reads the servers' data through their kits. It reads only the tables that the requests of the actions can have changed.</summary>
+internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
+{
+    /// <summary>Tables whose names differ in each run would be discovered forever, so then all are read.</summary>
+    private const int MaxDiscoveries = 4;
+
+    private static readonly TimeSpan _readTimeout = TimeSpan.FromSeconds(60);
+
+    private readonly Dictionary<string, RecordReader> _readers = host.Topology.Parts.Services.Provider.GetServices<KitRecordReaders>()
+        .SelectMany(kit => kit.Create()).ToDictionary(entry => entry.Server, entry => entry.Reader);
+
+    private readonly Dictionary<string, TableGraph> _schemas = [];
+
+    /// <summary>The tables to read on each server that was written; null for all.</summary>
+    private readonly Dictionary<string, HashSet<string>?> _watched = [];
+
+    private bool _hasReadSchemas;
+    private int _discoveryCount;
+
+    /// <summary>The tables of each server whose kit can read them, after <see cref="ReadSchemasAsync"/>.</summary>
+    public IReadOnlyDictionary<string, TableGraph> Schemas => _schemas;
+
+    /// <summary>Reads the schemas once. That must come after the first run, because an application may create tables at first use.</summary>
+    public async Task ReadSchemasAsync()
+    {
+        foreach (var (server, reader) in _hasReadSchemas ? [] : _readers)
+        {
+            if (await CallAsync(server, reader.ReadSchemaAsync).ConfigureAwait(false) is { } schema)
+            {
+                _schemas[server] = schema;
+            }
+        }
+
+        _hasReadSchemas = true;
+    }
+
+    /// <summary>Adds what requests may have changed to the tables that are read.</summary>
+    /// <param name="requests">The requests of a run.</param>
+    /// <param name="getGroup">Returns the same name for servers that may hold the same data, such as a pooler and its server.</param>
+    /// <returns>Whether a table is new, so that the data before the run is unknown.</returns>
+    public async Task<bool> WatchAsync(IEnumerable<LoggedRequest> requests, Func<string, string> getGroup)
+    {
+        await ReadSchemasAsync().ConfigureAwait(false);
+        var isNew = false;
+        foreach (var logged in requests.Where(logged => logged.HasArrived && MayChangeData(logged.Request)))
+        {
+            var server = logged.Request.Pattern.Server;
+            var holders = _readers.Keys.Where(other => getGroup(other) == getGroup(server)).ToList();
+            if (holders.Count == 0 && logged.Request is { Route: RequestRoute.Store, HasResponse: true } or { IsUnreadable: true })
+            {
+                coverage.AddGap($"the data of {server}, which no kit can read");
+            }
+
+            foreach (var holder in holders)
+            {
+                var proven = TableGraph.Prove(logged.Request.Footprint, _schemas.GetValueOrDefault(holder));
+                isNew |= Watch(holder, _discoveryCount < MaxDiscoveries ? proven?.Writes : null);
+            }
+        }
+
+        _discoveryCount += isNew ? 1 : 0;
+        return isNew;
+    }
+
+    /// <summary>Returns the watched tables by their server and qualified name.</summary>
+    public async Task<Dictionary<(string Server, string Table), RecordTable>> ReadAsync()
+    {
+        var tables = new Dictionary<(string Server, string Table), RecordTable>();
+        foreach (var (server, wanted) in _watched)
+        {
+            var records = new RecordSet(wanted);
+            await CallAsync(server, Callback.WithResult(token => _readers[server].ReadAsync(records, token))).ConfigureAwait(false);
+            records.Gaps.ForEach(gap => coverage.AddGap($"{gap} on {server}"));
+            foreach (var (name, table) in records.Tables)
+            {
+                tables[(server, name)] = table;
+            }
+        }
+
+        return tables;
+    }
+
+    private static bool MayChangeData(WireRequest request) =>
+        request is { Kind: RequestKind.Write, Route: RequestRoute.Store or RequestRoute.Stub }
+        && request.TransactionRole != TransactionRole.Commit && (request.MayHaveEffect || request.TransactionRole == TransactionRole.Write);
+
+    private bool Watch(string server, IReadOnlyList<string>? tables)
+    {
+        if (_watched.TryGetValue(server, out var watched) && (watched is null || (tables is not null && watched.IsSupersetOf(tables))))
+        {
+            return false;
+        }
+
+        _watched[server] = tables is null ? null : [.. watched ?? [], .. tables];
+        return true;
+    }
+
+    private Task<T> CallAsync<T>(string server, Func<CancellationToken, Task<T>> read) =>
+        Callback.RunAsync($"Reading the data of {server}", read, host.Deadlines.After(_readTimeout), host.CancellationToken);
+}

@@ -1,0 +1,293 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using System.Threading.Channels;
+using Armadillo.Testing.Links;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>
+/// Connects a scheduler to the links: it turns traffic into events, and carries out the commands for connections and timers. The other
+/// commands go to the test's own flow. All state belongs to the loop of the links, and other threads reach it with <see cref="Invoke{T}"/>.
+/// </summary>
+/// <param name="links">The links.</param>
+/// <param name="clients">Tells who sends a request.</param>
+/// <param name="probedServers">The servers that can be asked about locks.</param>
+internal sealed class WireDriver(TopologyLinks links, WireClients clients, IReadOnlySet<string> probedServers) : IWireGate, IDisposable
+{
+    /// <summary>Applications follow no injected clock.</summary>
+    private readonly LinkTimers _timers = new(TimeProvider.System);
+
+    private readonly ConditionalWeakTable<WireExchange, WireRequest> _requests = [];
+    private readonly ConditionalWeakTable<ConnectionTap, StrongBox<int>> _connectionNumbers = [];
+
+    /// <summary>The requests of which the scheduler has been told.</summary>
+    private readonly Dictionary<int, WireExchange> _exchanges = [];
+
+    private readonly HashSet<ConnectionTap> _frozen = [];
+    private Scheduler? _scheduler;
+    private ChannelWriter<SweepCommand>? _others;
+    private IDisposable? _timer;
+    private long _start;
+    private int _lastNumber;
+    private bool _isApplicationFrozen;
+
+    public bool AllowsOvertaking { get; init; }
+
+    public WireActivity Activity { get; } = new();
+
+    public RunLog Log => field ??= new RunLog(Activity.Housekeeping);
+
+    public NameTemplates Names { get; } = new();
+
+    /// <summary>The servers with connections that could not be read, and why.</summary>
+    public SortedDictionary<string, string> Unreadable { get; } = new(StringComparer.Ordinal);
+
+    public List<ConnectionTap> Connections => links.Taps;
+
+    /// <summary>Runs code on the loop of the links.</summary>
+    public T Invoke<T>(Func<T> code) => links.IsClosed ? throw new ObjectDisposedException("The topology") : links.Invoke(code)!;
+
+    /// <summary>Runs code on the loop of the links, unless they have closed.</summary>
+    public void Invoke(Action code) => links.Invoke(() =>
+    {
+        code();
+        return true;
+    });
+
+    /// <summary>Starts a run.</summary>
+    /// <returns>The commands that are not for connections or timers.</returns>
+    public ChannelReader<SweepCommand> Begin(Scheduler scheduler)
+    {
+        var others = Channel.CreateUnbounded<SweepCommand>();
+        Invoke(() =>
+        {
+            (_scheduler, _others, _start) = (scheduler, others.Writer, Stopwatch.GetTimestamp());
+            Dispatch(new SweepEvent.RunStarted());
+        });
+        return others.Reader;
+    }
+
+    /// <summary>Gives an event to a scheduler, unless its run has ended.</summary>
+    public void Send(Scheduler scheduler, SweepEvent happened) => links.Post(() =>
+    {
+        if (_scheduler == scheduler)
+        {
+            Dispatch(happened);
+        }
+    });
+
+    /// <summary>Ends the run, and lets everything pass that it still holds.</summary>
+    public void End() => Invoke(() =>
+    {
+        _scheduler = null;
+        _timer?.Dispose();
+        BreakFrozen();
+        foreach (var exchange in _exchanges.Values)
+        {
+            exchange.IsRequestHeld = exchange.IsResponseHeld = false;
+        }
+
+        _exchanges.Values.Select(exchange => exchange.Connection).Distinct().ToList().ForEach(connection => connection.Resume());
+        _exchanges.Clear();
+    });
+
+    /// <summary>Returns a request of the run while its server is working on it.</summary>
+    public WireExchange? FindInServer(int id) => _exchanges.GetValueOrDefault(id) is { IsInServer: true } exchange ? exchange : null;
+
+    public WireRequest Describe(WireExchange exchange) => _requests.GetValue(exchange, Create);
+
+    public void Dispose() => _timers.Dispose();
+
+    bool IWireGate.NeedsCaller(LinkTarget target) => clients.NeedsCaller(target);
+
+    bool IWireGate.HoldsRequest(WireExchange exchange)
+    {
+        if (_isApplicationFrozen && clients.IsSwept(exchange.Connection))
+        {
+            Freeze(exchange.Connection);
+            return true;
+        }
+
+        return IsOfInterest(exchange) && Dispatch(new SweepEvent.RequestArrived(Describe(exchange)), exchange);
+    }
+
+    void IWireGate.OnQueued(WireExchange exchange)
+    {
+        if (IsOfInterest(exchange))
+        {
+            Dispatch(new SweepEvent.RequestQueued(Describe(exchange)), exchange);
+        }
+    }
+
+    void IWireGate.OnDelivered(WireExchange exchange)
+    {
+        if (!IsOfInterest(exchange))
+        {
+            return;
+        }
+
+        var request = Describe(exchange);
+        Activity.OnDelivered(request);
+        Log.Add(request, exchange);
+        if (!request.HasResponse)
+        {
+            OnEnded(request, exchange);
+            Dispatch(new SweepEvent.RequestDelivered(request), exchange);
+        }
+    }
+
+    bool IWireGate.HoldsResponse(WireExchange exchange)
+    {
+        if (!IsOfInterest(exchange))
+        {
+            return false;
+        }
+
+        var request = Describe(exchange);
+        Log.Add(request, exchange);
+        OnEnded(request, exchange);
+        return Dispatch(new SweepEvent.ResponseArrived(request, exchange.Response!), exchange);
+    }
+
+    void IWireGate.OnAbandoned(WireExchange exchange)
+    {
+        if (IsOfInterest(exchange))
+        {
+            Dispatch(new SweepEvent.RequestAbandoned(Describe(exchange).Id));
+        }
+    }
+
+    private bool IsOfInterest(WireExchange exchange) =>
+        exchange.Request.Kind != RequestKind.Session && clients.GetRoute(exchange.Connection) != RequestRoute.Internal;
+
+    private WireRequest Create(WireExchange exchange)
+    {
+        var (connection, request) = (exchange.Connection, exchange.Request);
+        var pattern = Names.Apply(new RequestPattern(connection.Target.Server, request.Name, request.Pattern));
+        var number = _connectionNumbers.GetValue(connection, _ => new StrongBox<int>(++_lastNumber)).Value;
+        return new WireRequest(++_lastNumber, number, pattern, request.Kind)
+        {
+            Text = request.Text,
+            ShortText = request.ShortText == request.Name ? pattern.Name : request.ShortText,
+            Caller = clients.GetCaller(connection),
+            IsSwept = clients.IsSwept(connection),
+            Route = clients.GetRoute(connection),
+            MayHaveEffect = request.MayHaveEffect,
+            HasResponse = request.HasResponse,
+            MayWait = request.MayWait,
+            IsUnreadable = connection.UnreadableReason is not null,
+            ContinuesTransaction = connection.HasOpenWork,
+            TransactionRole = request.TransactionRole,
+            HasLockProbe = request.SessionId is not null && probedServers.Contains(pattern.Server),
+            Footprint = request.Footprint,
+        };
+    }
+
+    private void OnEnded(WireRequest request, WireExchange exchange)
+    {
+        Activity.OnEnded(request, exchange.Response);
+        if (exchange.Connection.UnreadableReason is { } reason && _scheduler is not null)
+        {
+            Unreadable.TryAdd(request.Pattern.Server, reason);
+        }
+    }
+
+    /// <param name="happened">The event.</param>
+    /// <param name="subject">The request or response that it is about.</param>
+    /// <returns>Whether that is held.</returns>
+    private bool Dispatch(SweepEvent happened, WireExchange? subject = null)
+    {
+        if (_scheduler is not { } scheduler)
+        {
+            return false;
+        }
+
+        var subjectId = subject is null ? 0 : Describe(subject).Id;
+        if (subject is not null)
+        {
+            _exchanges[subjectId] = subject;
+        }
+
+        try
+        {
+            happened = happened with { At = Stopwatch.GetElapsedTime(_start) };
+            var commands = scheduler.Handle(happened);
+            Log.Add(happened, commands);
+            var isHeld = false;
+            foreach (var command in commands)
+            {
+                if (command is SweepCommand.Hold || (isHeld && command == new SweepCommand.Release(subjectId)))
+                {
+                    isHeld = command is SweepCommand.Hold;
+                }
+                else
+                {
+                    Execute(command, scheduler);
+                }
+            }
+
+            return isHeld;
+        }
+        catch (Exception e)
+        {
+            // A defect must fail the sweep, and not end the thread of all links.
+            _scheduler = null;
+            _others!.TryComplete(e);
+            return false;
+        }
+    }
+
+    /// <summary>A connection must not be resumed or broken from within one of its callbacks, so that is posted.</summary>
+    private void Execute(SweepCommand command, Scheduler scheduler)
+    {
+        switch (command)
+        {
+            case SweepCommand.Release release:
+                var held = _exchanges[release.Id];
+                links.Post(held.IsDelivered ? held.ReleaseResponse : held.ReleaseRequest);
+                break;
+            case SweepCommand.FreezeConnection freeze:
+                Freeze(_exchanges[freeze.Id].Connection);
+                break;
+            case SweepCommand.FreezeApplication:
+                _isApplicationFrozen = true;
+                Connections.FindAll(clients.IsSwept).ForEach(Freeze);
+                break;
+            case SweepCommand.BreakFrozen:
+                links.Post(BreakFrozen);
+                break;
+            case SweepCommand.SetTimer timer:
+                _timer?.Dispose();
+                _timer = _timers.Start(timer.Delay, () => Send(scheduler, new SweepEvent.TimerElapsed(timer.Number)));
+                break;
+            case SweepCommand.Show show:
+                Log.Show(Describe(_exchanges[show.Id]), _exchanges[show.Id]);
+                break;
+            case SweepCommand.ShowFailure failure:
+                Log.Add(new LoggedRemark(clients.Subject, failure.Text, IsFailure: true));
+                break;
+            default:
+                _others!.TryWrite(command);
+                break;
+        }
+    }
+
+    private void Freeze(ConnectionTap connection)
+    {
+        connection.Freeze();
+        _frozen.Add(connection);
+    }
+
+    private void BreakFrozen()
+    {
+        _isApplicationFrozen = false;
+        var frozen = _frozen.ToList();
+        _frozen.Clear();
+        foreach (var connection in frozen)
+        {
+            Activity.LastEffect = Stopwatch.GetTimestamp();
+            connection.Break();
+        }
+    }
+}

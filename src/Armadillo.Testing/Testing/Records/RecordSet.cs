@@ -1,0 +1,42 @@
+using System.ComponentModel;
+
+namespace Armadillo.Testing.Records;
+
+/// <summary>The tables of one server at one moment.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class RecordSet
+{
+    private readonly IReadOnlySet<string>? _wanted;
+
+    /// <param name="wanted">The names of the tables that the actions write, in lower case; null for all.</param>
+    internal RecordSet(IReadOnlySet<string>? wanted) => _wanted = wanted;
+
+    internal Dictionary<string, RecordTable> Tables { get; } = [];
+
+    internal List<string> Gaps { get; } = [];
+
+    /// <summary>Returns whether a table must be read. One that no action writes need not.</summary>
+    /// <param name="name">Its name as the footprints of requests have it, in any letter case.</param>
+    public bool Wants(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return _wanted?.Contains(name.ToLowerInvariant()) ?? true;
+    }
+
+    /// <summary>Returns a table, and adds it if it is new.</summary>
+    /// <param name="name">Its name in reports, for example <c>orders</c>.</param>
+    /// <param name="qualifiedName">A name that is unique on the server, for example <c>shop.public.orders</c>.</param>
+    public RecordTable GetTable(string name, string qualifiedName)
+    {
+        if (!Tables.TryGetValue(qualifiedName, out var table))
+        {
+            table = Tables[qualifiedName] = new RecordTable(name, qualifiedName);
+        }
+
+        return table;
+    }
+
+    /// <summary>Reports data that cannot be read. The summary of the sweep lists it under <c>Not covered</c>.</summary>
+    /// <param name="description">For example <c>the values of keys of the type ReJSON-RL</c>.</param>
+    public void AddGap(string description) => Gaps.Add(description);
+}

@@ -1,0 +1,43 @@
+using System.ComponentModel;
+using System.Text;
+using System.Text.Unicode;
+
+namespace Armadillo.Testing.Records;
+
+/// <summary>The records of one table, collection or group of keys.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class RecordTable
+{
+    /// <summary>A table with more records is not compared, so a reader need not read more than one beyond.</summary>
+    public const int MaxRecords = 100_000;
+
+    internal RecordTable(string name, string qualifiedName) => (Name, QualifiedName) = (name, qualifiedName);
+
+    /// <summary>The field whose numbers the server counts up, so that the loser of a race uses one up. Default: none.</summary>
+    public string? SequenceField { get; set; }
+
+    /// <summary>The field with the key, if the table may be a cache from which an action evicts entries. Default: none.</summary>
+    public string? CacheKeyField { get; set; }
+
+    internal string Name { get; }
+
+    internal string QualifiedName { get; }
+
+    internal List<string> Records { get; } = [];
+
+    /// <summary>The qualified name of the table to which each field refers.</summary>
+    internal Dictionary<string, string> References { get; } = [];
+
+    /// <summary>Returns bytes as a value of a record: as text if they are UTF-8, and otherwise in hexadecimal.</summary>
+    /// <param name="bytes">The bytes.</param>
+    public static string ToText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : Convert.ToHexString(bytes);
+
+    /// <summary>Adds a record.</summary>
+    /// <param name="json">A JSON object. Equal records have the same text. Times are in ISO 8601.</param>
+    public void Add(string json) => Records.Add(json);
+
+    /// <summary>Notes a foreign key.</summary>
+    /// <param name="field">The field.</param>
+    /// <param name="qualifiedName">The table to whose <see cref="SequenceField"/> it may refer.</param>
+    public void AddReference(string field, string qualifiedName) => References[field] = qualifiedName;
+}

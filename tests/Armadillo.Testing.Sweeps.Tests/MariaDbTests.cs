@@ -79,6 +79,9 @@ internal sealed class LedgerChecks(SystemFixture system)
         Assert.True(result.IsComplete, result.ToString());
         Assert.InRange(result.Orders.Count, 4, 20);
 
+        var derived = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(_ => DepositAsync("")));
+        Assert.Contains("but found  written to accounts (id=1, balance=110)", derived.Message, StringComparison.Ordinal);
+
         Task<RaceSweepResult> SweepAsync(string locking) => system.SweepRacesAsync(
             _ => DepositAsync(locking),
             _ => DepositAsync(locking),
@@ -86,7 +89,8 @@ internal sealed class LedgerChecks(SystemFixture system)
             {
                 await using var connection = await OpenAsync(system["db"].Access["connectionString"]);
                 Assert.Equal(120, await RunAsync(connection, "SELECT balance FROM accounts WHERE id = 1"));
-            });
+            },
+            new RaceOptions { FreeRuns = 3 });
     }
 
     private static async Task<MySqlConnection> OpenAsync(string connectionString)

@@ -25,6 +25,7 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
         {
             session.StartTransaction();
             await accounts.InsertOneAsync(session, new("_id", 3));
+            await accounts.FindOneAndReplaceAsync<BsonDocument>(session, "{ _id: 3 }", new("note", new string('x', 100_000)));
             await (commits ? session.CommitTransactionAsync() : session.AbortTransactionAsync());
         }
 
@@ -38,9 +39,11 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
                 "insert accounts: error 11000",
                 "aggregate accounts: 1 document",
                 "insert accounts: 1 document",
+                "findAndModify accounts: 1 document",
                 "abortTransaction: ok",
                 "insert accounts: 1 document",
-                "! commitTransaction (insert accounts): ok",
+                "findAndModify accounts: 1 document",
+                "! commitTransaction (insert accounts, findAndModify accounts): ok",
             ],
             transcript.Read());
     }
@@ -51,7 +54,7 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
     {
         using var client = new MongoClient(mongo["db"].Access["connectionString"]);
         var accounts = GetAccounts(client);
-        var options = new RaceOptions { Arrange = token => accounts.InsertOneAsync(new("balance", 100), cancellationToken: token) };
+        var options = new RaceOptions { Arrange = token => accounts.InsertOneAsync(new("balance", 100), cancellationToken: token), FreeRuns = 3 };
 
         var failure = await Assert.ThrowsAsync<SweepException>(
             () => mongo.SweepRacesAsync(DepositAsync, IncrementAsync, AssertBalanceAsync, options));
@@ -59,6 +62,10 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
 
         Assert.Equal(["ABA"], failure.BrokenPoints);
         Assert.Contains("AABAB", result.Orders);
+        Assert.Contains("update accounts { } { \"$inc\" : { \"balance\" : 10 } }", failure.Message, StringComparison.Ordinal);
+
+        var derived = await Assert.ThrowsAsync<SweepException>(() => mongo.SweepRacesAsync(DepositAsync, options));
+        Assert.Matches(@"but found +written to accounts \(.*balance=110", derived.Message);
 
         Task IncrementAsync(CancellationToken token) =>
             accounts.UpdateOneAsync("{}", "{ $inc: { balance: 10 } }", cancellationToken: token);

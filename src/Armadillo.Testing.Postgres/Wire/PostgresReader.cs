@@ -158,7 +158,7 @@ internal sealed class PostgresReader : ProtocolReader
                 return null;
             case 'S' when _copy is null:
                 _wasLastRequestSimple = false;
-                return _sql.EndRequest();
+                return _sql.EndRequest(commitLength: HeaderLength);
             case 'c' or 'f' when _copy is not null:
                 return EndCopy();
             default:

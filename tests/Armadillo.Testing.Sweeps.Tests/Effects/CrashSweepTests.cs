@@ -9,7 +9,7 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
     private SweepOptions Options => new() { RecoveryTimeout = TimeSpan.Zero, Output = _output.Add };
 
     [Fact]
-    public async Task A_failure_tells_the_story_of_the_broken_point_and_how_to_replay_it()
+    public async Task A_failure_lists_the_steps_of_the_broken_point_and_how_to_replay_it()
     {
         var failure = await Assert.ThrowsAsync<SweepException>(
             () => SweepAsync("/two-inserts", Options with { StopAtFirstFailure = true }));
@@ -25,7 +25,9 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
             + "  Replay: new SweepOptions { Only = \"after INSERT orders\" }$",
             failure.Message);
         Assert.Equal("sweep: point 2 of 3, after INSERT orders", _output[^1]);
-        var diagram = await File.ReadAllTextAsync(shop.Topology.Parts.BundleFiles.Values.Single().Path);
+        var diagram = await File.ReadAllTextAsync(shop.Topology.Parts.BundleFiles.Single(file => file.Key.EndsWith(".html", StringComparison.Ordinal)).Value.Path);
+        var events = await File.ReadAllTextAsync(shop.Topology.Parts.BundleFiles.Single(file => file.Key.EndsWith(".txt", StringComparison.Ordinal)).Value.Path);
+        Assert.Contains(RunLog.ParseEvents(events), happened => happened is SweepEvent.ApplicationKilled);
         Assert.Contains("INSERT INTO orders DEFAULT VALUES <b>[1 row, response lost]</b>", diagram, StringComparison.Ordinal);
     }
 
@@ -83,11 +85,29 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
               - without INSERT orders, INSERT lines
               - after INSERT orders, INSERT lines
               - order-stored #1
+            Decided by a timer:
+              - web counted as waiting for a held request after 0.15 s without work
             Not covered:
               - the traffic of web to db, which bypasses its link; use {db:address}
               - files and memory, and work that a timer starts after the system has become idle
             """,
             _output[^1]);
+    }
+
+    [Fact]
+    public async Task Without_an_invariant_half_done_work_is_found_and_so_is_a_repetition_that_stores_twice()
+    {
+        var options = Options with { Only = "after INSERT orders" };
+        var repeating = Options with { Only = "after COMMIT (INSERT lines, INSERT orders)", CallerRepeats = true };
+
+        var half = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(shop["web"], Post("/two-inserts"), options));
+        var twice = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(shop["web"], Post("/save"), repeating));
+
+        Assert.StartsWith("Wrong data after a crash of web at 1 of 1 point.", half.Message, StringComparison.Ordinal);
+        Assert.Contains("expected   written to lines (id=*)", half.Message, StringComparison.Ordinal);
+        Assert.Contains("but found  written to orders (id=*)", twice.Message, StringComparison.Ordinal);
+
+        Func<CancellationToken, Task> Post(string path) => token => shop["web"].HttpClient.PostAsync(path, new StringContent(""), token);
     }
 
     private Task<IReadOnlyList<string>> SweepAsync(string path, SweepOptions options) => shop.SweepAsync(

@@ -15,7 +15,12 @@ public sealed class LostResponseTests(Backend backend, TestDatabase database) : 
         var points = await SweepAsync($"/save?id={Guid.NewGuid()}", "orders");
 
         Assert.Contains("after COMMIT (INSERT lines, INSERT orders): 2 orders", failure.Message, StringComparison.Ordinal);
-        Assert.Equal(["after COMMIT (INSERT lines, INSERT orders)"], points);
+        Assert.Equal(
+            [
+                "during BEGIN, INSERT lines, INSERT orders", "without COMMIT (INSERT lines, INSERT orders)",
+                "after COMMIT (INSERT lines, INSERT orders)",
+            ],
+            points);
     }
 
     [Fact]
@@ -102,6 +107,43 @@ public sealed class SweepLimitTests(Stores stores, RedisServer cache) : IClassFi
             () => plain.SweepLostResponsesAsync(_ => Task.CompletedTask, _ => Task.CompletedTask));
 
         Assert.Contains("Put [ObserveConnections] on RedisFixture, or on a class derived", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_statement_that_is_repeated_on_a_new_connection_stores_half_of_its_transaction()
+    {
+        var connectionString = $"{stores["db"].Access["connectionString"]};Pooling=false";
+        string[] transfer = ["BEGIN", "UPDATE accounts SET balance = 90 WHERE id = 1", "UPDATE accounts SET balance = 110 WHERE id = 2", "COMMIT"];
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
+            async token =>
+            {
+                await using var connection = new Npgsql.NpgsqlConnection(connectionString);
+                await connection.OpenAsync(token);
+                foreach (var sql in transfer)
+                {
+                    await using var command = new Npgsql.NpgsqlCommand(sql, connection);
+                    if (await Record.ExceptionAsync(() => command.ExecuteNonQueryAsync(token)) is not null)
+                    {
+                        await connection.OpenAsync(token);
+                        await command.ExecuteNonQueryAsync(token);
+                    }
+                }
+            },
+            new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+
+        Assert.Equal(["during UPDATE accounts #2", "without COMMIT (UPDATE accounts)"], failure.BrokenPoints);
+    }
+
+    [Fact]
+    public async Task A_second_recording_that_fails_points_to_the_memory_of_the_application()
+    {
+        var runs = 0;
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
+            _ => ++runs == 1 ? cache.ExecuteAsync("SET", "key", "1") : throw new InvalidOperationException("seen before"), _ => Task.CompletedTask));
+
+        Assert.Contains("seen before The first run was correct, so the application probably remembers", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

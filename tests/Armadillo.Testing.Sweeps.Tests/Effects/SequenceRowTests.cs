@@ -14,7 +14,23 @@ public sealed class SequenceRowTests
         var target = new LinkTarget("web", 80, new IPEndPoint(IPAddress.Loopback, 80));
         var connection = new ConnectionTap(target, new HttpReader(), owner: null!) { HasReachedServer = hasReachedServer };
         var exchange = new WireExchange(connection, new ProtocolRequest(RequestKind.Write, "POST /orders"), []) { IsDelivered = true };
+        var request = new WireRequest(1, 1, new RequestPattern("web", "POST /orders", ""), RequestKind.Write);
 
-        Assert.Equal(expected, SequenceRow.Of("the test", exchange).Outcome);
+        Assert.Equal(expected, SequenceRow.Of("the test", request, response: null, RunLog.GetFate(exchange)).Outcome);
+    }
+
+    [Fact]
+    public void Repeated_steps_are_folded()
+    {
+        SequenceRow[] pair = [new("web", "db", "INSERT lines", "1 row", RowStyle.Effect), new("web", "queue", "ack orders", "", RowStyle.Effect)];
+        var text = new System.Text.StringBuilder();
+
+        StepList.Append(
+            text,
+            [.. Enumerable.Repeat(pair, 20).SelectMany(rows => rows), SequenceRow.Remark("web", "is killed", RowStyle.Failure)],
+            new Secrets.SecretMask("none"));
+
+        Assert.Equal(
+            "\n    web → db     INSERT lines  [1 row]\n    web → queue  ack orders\n    … these 2 steps 20 times\n  ✖ web is killed", text.ToString());
     }
 }

@@ -12,6 +12,8 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClas
     {
         var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync(DepositAsync));
         var replayed = await Assert.ThrowsAsync<SweepException>(() => SweepAsync(DepositAsync, new() { Only = failure.BrokenPoints[0] }));
+        var named = await Assert.ThrowsAsync<SweepException>(
+            () => SweepAsync(DepositAsync, new() { Only = "A first; B before A's UPDATE accounts" }));
 
         Assert.Equal(
             """
@@ -20,14 +22,15 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClas
               A                                                              │ B
               SELECT balance FROM accounts WHERE id = 1 [1 row]              │
                                                                              │ SELECT balance FROM accounts WHERE id = 1 [1 row]
-                                                                             │ UPDATE accounts SET balance = $1 WHERE id = 1 [1 row]
-              UPDATE accounts SET balance = $1 WHERE id = 1 [1 row]          │
+                                                                             │ UPDATE accounts SET balance = 110 WHERE id = 1 [1 row]
+              UPDATE accounts SET balance = 110 WHERE id = 1 [1 row]         │
 
-            Replay: new RaceOptions { Only = "ABBA" }
+            Replay: new RaceOptions { Only = "A first; B before A's UPDATE accounts" }
             """,
             failure.Message);
         Assert.Equal(failure.Message, replayed.Message);
-        Assert.Equal(2, stores.Topology.Parts.BundleFiles.Count);
+        Assert.Equal(failure.Message, named.Message);
+        Assert.Equal(6, stores.Topology.Parts.BundleFiles.Count);
     }
 
     [Fact]
@@ -35,13 +38,11 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClas
     {
         var result = await SweepAsync(token => InTransactionAsync(token, $"{Store.ReadBalance} FOR UPDATE", Add(1, 10)));
 
-        Assert.Equal(["AAABBB", "BBBAAA", "ABAABBB", "AABABBB", "BABBAAA", "BBABAAA"], result.Orders);
+        Assert.Equal(["AAABBB", "AABABBB", "ABAABBB", "BABBAAA", "BBABAAA", "BBBAAA"], result.Orders.Order(StringComparer.Ordinal));
         Assert.Equal(
             """
-            The invariant holds in 6 orders: all with at most 2 preemptions.
-            Not covered:
-              - races with background jobs, which were held
-              - races in memory, and within one statement or batch
+            The invariant holds in 6 orders: all with at most 2 preemptions, except those that only swap steps without a conflict.
+            It also does in 3 free runs. Races in memory and within one statement show only there, and by chance.
             """,
             result.ToString());
     }
@@ -63,7 +64,8 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClas
         await using var redis = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
         var cache = redis.GetDatabase();
 
-        var result = await SweepAsync(async token =>
+        // In a free run, such a lock does fail.
+        var result = await SweepAsync(new RaceOptions { FreeRuns = 0 }, async token =>
         {
             for (var attempt = 1; !await cache.StringSetAsync("lock", Guid.NewGuid().ToString(), when: When.NotExists); attempt++)
             {
@@ -114,7 +116,7 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClas
                     gate.Release();
                 }
             },
-            new RaceOptions { MaxOrders = 3 });
+            new RaceOptions { MaxOrders = 3, FreeRuns = 0 });
 
         Assert.False(result.IsComplete);
         Assert.Contains("the orders beyond MaxOrders, which is 3", result.ToString(), StringComparison.Ordinal);
@@ -136,6 +138,71 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClas
     }
 
     [Fact]
+    public async Task Parallel_transactions_of_one_action_are_scheduled_and_do_not_block_the_sweep()
+    {
+        var result = await stores.SweepRacesAsync(
+            token => InTransactionAsync(token, Add(1, 5), Add(2, 5)),
+            token => Task.WhenAll(InTransactionAsync(token, Add(1, 10), Add(2, 1)), InTransactionAsync(token, Add(1, 5), Add(2, 2))),
+            AssertBalanceAsync,
+            new RaceOptions { MaxOrders = 12, FreeRuns = 0 });
+
+        Assert.Contains(result.Orders, order => order.Contains("B2", StringComparison.Ordinal));
+        Assert.DoesNotContain("has thrown", result.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Three_actions_are_interleaved_and_the_invariant_gets_their_results()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
+            [AdmitAsync, AdmitAsync, AdmitAsync],
+            (IReadOnlyList<RaceOutcome<bool>> outcomes, CancellationToken _) =>
+            {
+                Assert.True(outcomes.Any(outcome => !outcome.Value), "all three were admitted");
+                return Task.CompletedTask;
+            }));
+
+        Assert.Contains("with 2 preemptions: all three were admitted", failure.Message, StringComparison.Ordinal);
+
+        async Task<bool> AdmitAsync(CancellationToken token)
+        {
+            var isFirst = await database.CountAsync("orders") == 0;
+            await database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES", cancellationToken: token);
+            return isFirst;
+        }
+    }
+
+    [Fact]
+    public async Task A_long_order_marks_the_conflicting_statements_and_folds_the_rest()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync(async token =>
+        {
+            for (var count = 0; count < 15; count++)
+            {
+                await database.ExecuteAsync("INSERT INTO lines DEFAULT VALUES", cancellationToken: token);
+            }
+
+            await DepositAsync(token);
+        }));
+
+        Assert.Contains("order A×16 B×17 A×1,", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(4, failure.Message.Count(character => character == '►'));
+        Assert.Contains("… 15 other steps", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_race_within_one_statement_shows_in_a_free_run()
+    {
+        const string Insert = "INSERT INTO orders SELECT WHERE NOT EXISTS (SELECT FROM orders)";
+        Task InsertAsync(CancellationToken token) => database.ExecuteAsync(Insert, cancellationToken: token);
+
+        var failure = await Assert.ThrowsAsync<SweepException>(
+            () => stores.SweepRacesAsync(InsertAsync, InsertAsync, async _ => Assert.Equal(1, await database.CountAsync("orders"))));
+
+        Assert.Equal(["free runs"], failure.BrokenPoints);
+        Assert.Matches(@"(?s)broken by a free run.*The observed order:.*INSERT INTO orders.*it may not replay", failure.Message);
+    }
+
+    [Fact]
     public async Task All_invalid_options_are_named_at_once()
     {
         var failure = await Assert.ThrowsAsync<ArgumentException>(
@@ -147,7 +214,9 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClas
     private static string Add(int account, int amount) => $"UPDATE accounts SET balance = balance + {amount} WHERE id = {account}";
 
     private Task<RaceSweepResult> SweepAsync(Func<CancellationToken, Task> action, RaceOptions? options = null) =>
-        stores.SweepRacesAsync(action, action, AssertBalanceAsync, options);
+        stores.SweepRacesAsync(action, action, AssertBalanceAsync, options ?? new RaceOptions { FreeRuns = 3 });
+
+    private Task<RaceSweepResult> SweepAsync(RaceOptions options, Func<CancellationToken, Task> action) => SweepAsync(action, options);
 
     private Task<int> ReadBalanceAsync(CancellationToken token) =>
         database.ExecuteScalarAsync<int>(Store.ReadBalance, cancellationToken: token);

@@ -51,6 +51,15 @@ internal sealed class Transcript : IDisposable
         }
     }
 
+    /// <summary>Reads a long conversation in one slicing only.</summary>
+    public List<string> ReadOnce()
+    {
+        lock (_chunks)
+        {
+            return Read(_server.Plan.Spec.CreateProtocol!(), _chunks, () => int.MaxValue);
+        }
+    }
+
     public void Dispose() => _listener.Dispose();
 
     private static List<string> Read(IWireProtocol protocol, List<(int Connection, bool IsRequest, byte[] Bytes)> chunks, Func<int> getSize)

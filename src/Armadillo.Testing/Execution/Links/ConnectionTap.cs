@@ -118,6 +118,19 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         owner.Advance();
     }
 
+    /// <summary>Forwards a held request without the bytes that commit it. The gate must not call this from one of its callbacks.</summary>
+    public void ForwardUncommitted(WireExchange exchange)
+    {
+        var count = exchange.RequestBytes.Length - exchange.Request.CommitLength;
+        if (exchange.Request.CommitLength > 0 && count > 0 && _undelivered.FirstOrDefault() == exchange && !IsFrozen)
+        {
+            _toServer.Write(exchange.RequestBytes.AsSpan(0, count));
+            _requestBytes -= count;
+            exchange.RequestBytes = exchange.RequestBytes[count..];
+            Resume();
+        }
+    }
+
     public void Freeze() => IsFrozen = true;
 
     /// <summary>Resets the connection at both ends. The gate must not call this from one of its callbacks.</summary>

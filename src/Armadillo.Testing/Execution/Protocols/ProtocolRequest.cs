@@ -47,6 +47,12 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// <summary>What it is to a transaction. A sweep of lost responses also breaks the connection there. Default: nothing.</summary>
     public TransactionRole TransactionRole { get; init; }
 
+    /// <summary>
+    /// The number of its last bytes, if the server runs it before these arrive, and commits it only then. A race sweep holds them back to
+    /// make two such requests overlap. Default: 0.
+    /// </summary>
+    public int CommitLength { get; init; }
+
     /// <summary>The data that it uses. Default: unknown, so it may conflict with every request to its server.</summary>
     public RequestFootprint? Footprint { get; init; }
 

@@ -87,7 +87,12 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
     /// <summary>Ends the request that is being read.</summary>
     /// <returns>The request with the statements that were added since the last call.</returns>
-    public ProtocolRequest EndRequest()
+    public ProtocolRequest EndRequest() => EndRequest(commitLength: 0);
+
+    /// <summary>Ends the request that is being read with a message that commits its statements.</summary>
+    /// <param name="commitLength">The length of that message.</param>
+    /// <returns>The request with the statements that were added since the last call.</returns>
+    public ProtocolRequest EndRequest(int commitLength)
     {
         if (!_isOpen && IsAutocommit)
         {
@@ -102,6 +107,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             Pattern = _pattern.ToString(),
             MayHaveEffect = (_batch.MayCommit || _batch.MayKeepChanges) && !isKnownToBeEmpty,
             SessionId = SessionId,
+            CommitLength = commitLength,
             ShortText = _batch.ShortText ?? _batch.CommitName ?? Join(_names),
             TransactionRole = _batch.TransactionRole,
             Footprint = NeedsDetails ? _batch.Footprint.ToFootprint(_batch.TakesSnapshot) : null,
@@ -148,7 +154,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     public void SetWarning() => _hasWarning = true;
 
     /// <summary>Ends the response that is being read.</summary>
-    /// <param name="request">A request from <see cref="EndRequest"/> or <see cref="Continue"/>.</param>
+    /// <param name="request">A request from <see cref="EndRequest()"/> or <see cref="Continue"/>.</param>
     /// <param name="isInTransaction">Whether the server reports an open transaction.</param>
     public ProtocolResponse EndResponse(ProtocolRequest request, bool isInTransaction)
     {

@@ -9,6 +9,9 @@ internal abstract record SweepCommand
     /// <summary>Lets a held request, or else its held response, pass.</summary>
     public sealed record Release(int Id) : SweepCommand;
 
+    /// <summary>Lets the server run a held request, but not commit it until it is released.</summary>
+    public sealed record ReleaseUncommitted(int Id) : SweepCommand;
+
     /// <summary>Stops forwarding on the connection of a request at once, so that the speed of the next command does not matter.</summary>
     public sealed record FreezeConnection(int Id) : SweepCommand;
 

@@ -59,6 +59,9 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
     /// <summary>Whether the server can be asked if the request waits for a lock.</summary>
     public bool HasLockProbe { get; init; }
 
+    /// <summary>Whether the server can run it before it gets the bytes that commit it.</summary>
+    public bool CommitsSeparately { get; init; }
+
     public RequestFootprint? Footprint { get; init; }
 
     /// <summary>Whether it is a message or an HTTP call, whose receiver does the work.</summary>

@@ -7,9 +7,11 @@ namespace Armadillo.Testing.Sweeps.Races;
 /// <param name="timing">The durations.</param>
 /// <param name="actionCount">The number of actions.</param>
 /// <param name="meeting">The requests that are released together; none for a run in which nothing is held.</param>
-internal sealed class FreeRunScheduler(SweepTiming timing, int actionCount, IReadOnlySet<RequestPattern> meeting) : Scheduler(timing)
+/// <param name="delaysCommits">Whether both run before either commits, where the protocol allows that. It takes longer.</param>
+internal sealed class FreeRunScheduler(SweepTiming timing, int actionCount, IReadOnlySet<RequestPattern> meeting, bool delaysCommits)
+    : Scheduler(timing)
 {
-    private readonly List<int> _held = [];
+    private readonly List<WireRequest> _held = [];
     private int _endedCount;
     private bool _isOver;
 
@@ -21,7 +23,7 @@ internal sealed class FreeRunScheduler(SweepTiming timing, int actionCount, IRea
         _endedCount += happened is SweepEvent.ActionEnded ? 1 : 0;
         if (!_isOver && happened is SweepEvent.RequestArrived { Request: var request } && meeting.Contains(request.Pattern))
         {
-            _held.Add(request.Id);
+            _held.Add(request);
             Emit(new SweepCommand.Hold(request.Id));
         }
     }
@@ -34,9 +36,15 @@ internal sealed class FreeRunScheduler(SweepTiming timing, int actionCount, IRea
         }
 
         yield return Until(() => _held.Count > 0 || _endedCount == actionCount);
-        yield return Until(() => _held.Count > 1 || _endedCount >= actionCount - 1, Timing.Processing);
+        yield return Until(() => _held.Count > 1 || _endedCount >= actionCount - 1, Timing.Delivery);
         (_isOver, HaveMet) = (true, _held.Count > 1);
-        _held.ForEach(id => Emit(new SweepCommand.Release(id)));
+        if (HaveMet && delaysCommits && _held.TrueForAll(request => request.CommitsSeparately))
+        {
+            _held.ForEach(request => Emit(new SweepCommand.ReleaseUncommitted(request.Id)));
+            yield return Pause(Timing.Processing);
+        }
+
+        _held.ForEach(request => Emit(new SweepCommand.Release(request.Id)));
         yield return Until(() => _endedCount == actionCount);
         Emit(new SweepCommand.Finish());
     }

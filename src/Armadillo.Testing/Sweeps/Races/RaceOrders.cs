@@ -81,10 +81,11 @@ internal sealed class RaceOrders(int maxPreemptions, RaceConflicts conflicts)
             var key = (history.State, step.Actor);
             _visited[key] = Math.Min(step.Preemptions, _visited.GetValueOrDefault(key, int.MaxValue));
             var preemptions = step.Preemptions + (step.IsContinuation ? 1 : 0);
-            if ((index >= plan.Steps.Count || isFirst) && preemptions <= maxPreemptions && step.Alternatives.Count > 0)
+            var actors = step.Alternatives.Where(actor => isFirst || plan.CanBranch(order, index, actor)).ToList();
+            if (preemptions <= maxPreemptions && actors.Count > 0)
             {
-                var cost = _costs.GetValueOrDefault(plan) + (step.IsContinuation ? PreemptionCost : 0) + (index == 0 ? 0 : Rank(order, index));
-                foreach (var actor in step.Alternatives)
+                var cost = _costs.GetValueOrDefault(plan) + (step.IsContinuation ? PreemptionCost : 0) + Rank(order, index);
+                foreach (var actor in actors)
                 {
                     var ownCost = actor[0] == RaceKnowledge.JobLetter ? cost + 1 : cost;
                     Enqueue(new Candidate(plan, order, index, actor, history.State, preemptions, ownCost));
@@ -136,8 +137,7 @@ internal sealed class RaceOrders(int maxPreemptions, RaceConflicts conflicts)
     {
         var first = candidate.Order[candidate.Index];
         var postponed = candidate.Order.Skip(candidate.Index).TakeWhile(step => step.Actor == first.Actor);
-        return (candidate.Index == 0 && candidate.Actor[0] != RaceKnowledge.JobLetter)
-            || postponed.Take(first.IsContinuation ? 1 : int.MaxValue).Any(step => MayConflict(step.Actor, step.Request?.Request));
+        return postponed.Take(first.IsContinuation ? 1 : int.MaxValue).Any(step => MayConflict(step.Actor, step.Request?.Request));
     }
 
     /// <summary>Returns how unlikely a switch before a step is to show a race, from 0 to 3.</summary>

@@ -16,6 +16,9 @@ internal sealed record RaceStep(string Actor)
     /// <summary>The other actors that could have taken this step.</summary>
     public IReadOnlyList<string> Alternatives { get; init; } = [];
 
+    /// <summary>Whether it has started its action. Only then does it show with which parallel requests the action begins.</summary>
+    public bool StartsAction { get; init; }
+
     /// <summary>Whether the actor has also taken the step before, so that an alternative preempts it.</summary>
     public bool IsContinuation { get; init; }
 
@@ -41,6 +44,10 @@ internal sealed record RacePlan(IReadOnlyList<RaceStep> Steps, string Name)
 {
     /// <summary>Whether one action runs after the other.</summary>
     public bool IsSerial => Steps is [] or [{ Action: not RaceKnowledge.JobLetter }];
+
+    /// <summary>Returns whether an actor that could take a step of an order of this plan leads to a plan that no other order leads to.</summary>
+    public bool CanBranch(IReadOnlyList<RaceStep> order, int index, string actor) => index >= Steps.Count
+        || (index == Steps.Count - 1 && order[index] is { StartsAction: true, Actor: [var letter] } && actor[0] == letter);
 
     public static RacePlan StartWith(string actor) => new([new RaceStep(actor)], $"{actor} first");
 

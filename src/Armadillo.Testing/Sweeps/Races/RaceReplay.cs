@@ -26,13 +26,15 @@ internal sealed partial class RaceReplay(string only)
     {
         var (index, actor) = _hasLetters ? FindLetter(order) : FindDeparture(order);
         IsFollowed = actor is null && ChangedRequest is null;
-        if (actor is null || index < plan.Steps.Count || index >= order.Count)
+        if (actor is null || index >= order.Count || !plan.CanBranch(order, index, actor))
         {
             return null;
         }
 
         // Released orders have one letter for all the parallel requests of an action.
-        var chosen = order[index].Alternatives.OrderBy(other => other != actor).FirstOrDefault(other => other.StartsWith(actor, StringComparison.Ordinal));
+        var alternatives = order[index].Alternatives;
+        var chosen = alternatives.FirstOrDefault(other => other == actor)
+            ?? alternatives.FirstOrDefault(other => other == actor[..1] || other[..1] == actor);
         return chosen is null ? null : plan.Branch(order, index, chosen);
     }
 

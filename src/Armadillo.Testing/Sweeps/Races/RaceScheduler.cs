@@ -93,9 +93,15 @@ internal sealed class RaceScheduler : Scheduler
     {
         var ready = ListReady();
         return Traffic.Actions.Append(Traffic.Jobs).All(action => action.IsDone || !action.IsStarted)
-            || ready.Exists(actor => actor.Action.IsStarted || actor.Name == Planned?.Actor)
-            || (Planned is { } planned && !IsKnown(planned.Actor) && FindPoll(planned.Actor) is { } poll && Traffic.FindPoll(poll) is not null);
+            || ready.Exists(actor => actor.Action.IsStarted || IsPlanned(actor))
+            || (FindPlannedPoll() is { } poll && Traffic.FindPoll(poll) is not null);
     }
+
+    private bool IsPlanned(RaceActor actor) =>
+        actor.Name == Planned?.Actor || (!actor.Action.IsStarted && actor.Name[0] == Planned?.Action);
+
+    /// <summary>Returns the poll of the job that the plan starts next; null for other steps.</summary>
+    private RequestPattern? FindPlannedPoll() => Planned is { } planned && !IsKnown(planned.Actor) ? FindPoll(planned.Actor) : null;
 
     private bool IsKnown(string actor) => Traffic.Actors.Any(known => known.Name == actor);
 
@@ -142,10 +148,10 @@ internal sealed class RaceScheduler : Scheduler
     {
         var canGoOn = CanGoOn();
         var ready = ListReady();
-        var chosen = ready.Find(actor => actor.Name == Planned?.Actor);
-        if (Planned is { } planned && !IsKnown(planned.Actor) && FindPoll(planned.Actor) is { } poll)
+        var chosen = ready.Find(IsPlanned);
+        if (FindPlannedPoll() is { } poll)
         {
-            chosen = Traffic.StartJob(planned.Actor, poll);
+            chosen = Traffic.StartJob(Planned!.Actor, poll);
         }
 
         HasDiverged |= Planned is not null && chosen is null;
@@ -175,6 +181,11 @@ internal sealed class RaceScheduler : Scheduler
         {
             Start(actor.Action);
             yield return Do(LetRun(actor));
+            var siblings = actor.Action.Actors.FindAll(Traffic.CanStep);
+            actor = _current = actor.Action.LastActor = siblings.Find(IsPlanned) ?? actor;
+            HasDiverged |= Planned is not null && !IsPlanned(actor);
+            var others = siblings.Select(sibling => sibling.Name).Except([actor.Name]);
+            step = step with { Actor = actor.Name, StartsAction = true, Alternatives = [.. step.Alternatives, .. others] };
         }
         else if (actor.Deferred is { } deferred)
         {
@@ -198,6 +209,7 @@ internal sealed class RaceScheduler : Scheduler
             if (request.State == RaceRequestState.InServer)
             {
                 request.HasWaited = true;
+                _knowledge.Waiters.Add(request.Request.Pattern);
                 yield break;
             }
         }
@@ -271,8 +283,9 @@ internal sealed class RaceScheduler : Scheduler
             yield break;
         }
 
-        // Most responses come sooner than a probe's.
-        yield return Until(IsSettled, request.HasWaited ? TimeSpan.Zero : Timing.Burst / 2);
+        // Most responses come sooner than a probe's, which also takes time from the server.
+        var delay = _knowledge.Waiters.Contains(request.Request.Pattern) ? Timing.Burst / 2 : Timing.Reaction;
+        yield return Until(IsSettled, request.HasWaited ? TimeSpan.Zero : delay);
         if (!IsSettled() && request.Request.HasLockProbe)
         {
             Emit(new SweepCommand.WatchLock(request.Request.Id));

@@ -214,14 +214,18 @@ internal sealed class RaceSweep
 
     private async Task RunFreelyAsync()
     {
+        // Two of three runs have a meeting, so each meeting delays its commits twice.
         var meetings = FindMeetings();
+        var delayedCount = 3 * meetings.Count;
         var budget = Host.Deadlines.Scale(_options.TimeBudget ?? RaceOptions.DefaultTimeBudget) / 4;
         var clock = Stopwatch.StartNew();
         for (var count = 0; count < _options.FreeRuns && (count < MinFreeRuns || clock.Elapsed < budget); count++)
         {
             Host.ShowProgress("race sweep", $"free run {count + 1} of {_options.FreeRuns}");
             HashSet<RequestPattern> meeting = count % 3 == 2 || meetings.Count == 0 ? [] : meetings.Dequeue();
-            var run = await RunAsync(() => new FreeRunScheduler(Host.Timing, _session.Actions.Count, meeting)).ConfigureAwait(false);
+            var delaysCommits = count < delayedCount;
+            var run = await RunAsync(() => new FreeRunScheduler(Host.Timing, _session.Actions.Count, meeting, delaysCommits))
+                .ConfigureAwait(false);
             if (run.Failure is { } failure)
             {
                 throw _report.CreateUnscheduledFailure("a free run", failure, run.Rows, RaceOptions.FreeRunsName);

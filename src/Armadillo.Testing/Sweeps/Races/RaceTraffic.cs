@@ -271,9 +271,12 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
             return expecting ?? (isPoll ? null : Jobs);
         }
 
+        // Only an action with parallel work can send a request while it is held, or after it has returned.
         var knowing = started.FindAll(action => action.Profile.Patterns.Contains(pattern));
-        return knowing.Find(action => action == Running && !action.HasReturned) ?? knowing.Find(action => action.IsSilent)
-            ?? knowing.FirstOrDefault() ?? (Running is { HasReturned: true } ? started.Find(action => action.IsSilent) : null) ?? Running;
+        var running = Running is { HasReturned: false } ? Running : null;
+        return knowing.Find(action => action == running) ?? knowing.Find(action => action.IsSilent)
+            ?? knowing.Find(action => action.Profile.IsParallel && (action == Running || !action.Counts.ContainsKey(pattern)))
+            ?? running ?? started.Find(action => action.IsSilent) ?? Running;
     }
 
     private void Attribute(RaceRequest request, RaceAction action)

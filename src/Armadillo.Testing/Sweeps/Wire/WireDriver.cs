@@ -180,6 +180,7 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
             ContinuesTransaction = connection.HasOpenWork,
             TransactionRole = request.TransactionRole,
             HasLockProbe = request.SessionId is not null && probedServers.Contains(pattern.Server),
+            CommitsSeparately = request.CommitLength > 0,
             Footprint = request.Footprint,
         };
     }
@@ -246,6 +247,10 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
             case SweepCommand.Release release:
                 var held = _exchanges[release.Id];
                 links.Post(held.IsDelivered ? held.ReleaseResponse : held.ReleaseRequest);
+                break;
+            case SweepCommand.ReleaseUncommitted release:
+                var uncommitted = _exchanges[release.Id];
+                links.Post(() => uncommitted.Connection.ForwardUncommitted(uncommitted));
                 break;
             case SweepCommand.FreezeConnection freeze:
                 Freeze(_exchanges[freeze.Id].Connection);

@@ -1,0 +1,117 @@
+using Armadillo.Testing.Postgres;
+using StackExchange.Redis;
+
+namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
+
+public sealed class DerivedVerdictTests(Stores stores, TestDatabase database) : IClassFixture<Stores>
+{
+    private static readonly RaceOptions _options = new() { FreeRuns = 3 };
+
+    [Fact]
+    public async Task A_lost_update_is_found_in_one_line_and_the_message_shows_the_rows_and_the_line_that_accepts_it()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(DepositAsync));
+        var accepted = await stores.SweepRacesAsync(DepositAsync, _options with { Allow = SweepFindings.WrongData });
+
+        Assert.Equal(SweepFindings.WrongData, failure.Findings);
+        Assert.StartsWith("Wrong data after order ABBA, with 1 preemption: ", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            """
+              Compared with A, then B:
+                expected   written to accounts (id=1, balance=120)
+                but found  written to accounts (id=1, balance=110)
+              If that is intended: new RaceOptions { Ignore = ["accounts.balance"] }
+            """,
+            failure.Message,
+            StringComparison.Ordinal);
+        Assert.Contains("Found and allowed:\n  - WrongData, first at order 3", accepted.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Correct_code_with_generated_keys_and_a_trigger_passes_and_says_what_was_compared()
+    {
+        const string Schema = """
+            CREATE TABLE tags (id serial PRIMARY KEY, name text UNIQUE, token uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT now());
+            CREATE TABLE history (tag_id int REFERENCES tags);
+            CREATE FUNCTION remember() RETURNS trigger AS 'BEGIN INSERT INTO history VALUES (NEW.id); RETURN NEW; END' LANGUAGE plpgsql;
+            CREATE TRIGGER remember AFTER INSERT ON tags FOR EACH ROW EXECUTE FUNCTION remember();
+            """;
+
+        var result = await stores.SweepRacesAsync(
+            async token =>
+            {
+                if (await database.CountAsync("tags") == 0)
+                {
+                    await database.ExecuteAsync("INSERT INTO tags (name) VALUES ('tea') ON CONFLICT DO NOTHING", cancellationToken: token);
+                }
+            },
+            _options with { Arrange = token => database.ExecuteAsync(Schema, cancellationToken: token), MaxOrders = 3, FreeRuns = 0 });
+
+        Assert.Contains("Compared: history, tags, and what the callers were told.", result.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_token_in_Redis_that_works_twice_is_a_wrong_response()
+    {
+        await using var redis = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
+        var cache = redis.GetDatabase();
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
+            async token =>
+            {
+                var isValid = await cache.HashGetAsync("token:1", "state") == "new";
+                await database.CountAsync("orders");
+                await cache.HashSetAsync("token:1", "state", "used");
+                return isValid;
+            },
+            new RaceOptions { Arrange = _ => cache.HashSetAsync("token:1", "state", "new") }));
+
+        Assert.Equal(SweepFindings.WrongResponse, failure.Findings);
+        Assert.Matches(@"expected +the response to B \(status=a result, value=false\)\n.*but found .*value=true", failure.Message);
+    }
+
+    [Fact]
+    public async Task A_table_that_only_a_disturbed_run_writes_is_compared_too()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(async token =>
+        {
+            var before = await database.CountAsync("orders");
+            await database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES", cancellationToken: token);
+            if (await database.CountAsync("orders") > before + 1)
+            {
+                await database.ExecuteAsync("INSERT INTO charges VALUES ('extra')", cancellationToken: token);
+            }
+        }));
+
+        Assert.Contains("written to charges (key=extra)", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_sweep_refuses_an_action_that_changes_nothing_and_one_that_remembers()
+    {
+        var count = 0;
+
+        var reading = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(_ => database.CountAsync("orders")));
+        var remembering = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
+            token => database.ExecuteAsync("UPDATE accounts SET balance = $1 WHERE id = 1", [++count], token)));
+
+        Assert.Contains("the action changes nothing that it can read", reading.Message, StringComparison.Ordinal);
+        Assert.Contains("two undisturbed runs differ in more than generated values", remembering.Message, StringComparison.Ordinal);
+        Assert.Empty(reading.BrokenPoints.Concat(remembering.BrokenPoints));
+    }
+
+    [Fact]
+    public async Task Ignore_beside_an_invariant_that_decides_alone_is_refused()
+    {
+        var failure = await Assert.ThrowsAsync<ArgumentException>(
+            () => stores.SweepRacesAsync(DepositAsync, DepositAsync, _ => Task.CompletedTask, new RaceOptions { Ignore = ["audit"] }));
+
+        Assert.Contains("pass the invariant as the option Invariant", failure.Message, StringComparison.Ordinal);
+    }
+
+    private async Task DepositAsync(CancellationToken token)
+    {
+        var balance = await database.ExecuteScalarAsync<int>(SweptProgram.Store.ReadBalance, cancellationToken: token);
+        await database.ExecuteAsync("UPDATE accounts SET balance = $1 WHERE id = 1", [balance + 10], token);
+    }
+}

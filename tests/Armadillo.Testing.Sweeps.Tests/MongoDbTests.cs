@@ -54,7 +54,8 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
     {
         using var client = new MongoClient(mongo["db"].Access["connectionString"]);
         var accounts = GetAccounts(client);
-        var options = new RaceOptions { Arrange = token => accounts.InsertOneAsync(new("balance", 100), cancellationToken: token), FreeRuns = 3 };
+        var options =
+            new RaceOptions { Arrange = token => accounts.InsertOneAsync(new("balance", 100), cancellationToken: token), FreeRuns = 3 };
 
         var failure = await Assert.ThrowsAsync<SweepException>(
             () => mongo.SweepRacesAsync(DepositAsync, IncrementAsync, AssertBalanceAsync, options));

@@ -83,8 +83,11 @@ public static class ArangoDbServiceCollectionExtensions
         _ => topology.Servers.Select(server => new DataBaseline(topology, server)),
     };
 
-    private static Records.ArangoRecords? CreateRecordReader(ArangoTopology topology) =>
-        topology is { Spec.ResetData: true, IsDeployment: false } and not ArangoAgency ? new(GetEntryPoint(topology), topology.Exclusions) : null;
+    private static Records.ArangoRecords? CreateRecordReader(ArangoTopology topology)
+    {
+        var hasData = topology is { Spec.ResetData: true, IsDeployment: false } and not ArangoAgency;
+        return hasData ? new Records.ArangoRecords(GetEntryPoint(topology), topology.Exclusions) : null;
+    }
 
     private static ActivityProbe CreateProbe(ArangoTopology topology) =>
         topology is ArangoAgency agency ? new AgencyProbe(agency) : new DataProbe(topology);

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
@@ -36,9 +35,8 @@ internal sealed class MariaDbRecords(ServerContext server) : RecordReader
 
             // The server formats every type, including the dates and decimals that .NET cannot hold.
             var values = table.Select(column => $"CAST({SqlText.Quote(column[2])} AS BINARY) AS {SqlText.Quote(column[2])}");
-            var query = string.Create(
-                CultureInfo.InvariantCulture,
-                $"SELECT {string.Join(", ", values)} FROM {SqlText.Quote(database)}.{SqlText.Quote(name)} LIMIT {RecordTable.MaxRecords + 1}");
+            var source = $"{SqlText.Quote(database)}.{SqlText.Quote(name)}";
+            var query = $"SELECT {string.Join(", ", values)} FROM {source} LIMIT {RecordTable.MaxRecords + 1}";
             (await session.QueryAsync(query, ToJson, cancellationToken).ConfigureAwait(false)).ForEach(target.Add);
         }
     }

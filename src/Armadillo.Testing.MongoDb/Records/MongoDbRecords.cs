@@ -14,7 +14,8 @@ internal sealed class MongoDbRecords(MongoDbServer server) : RecordReader
     {
         using var primary = await server.ConnectToPrimaryAsync(cancellationToken).ConfigureAwait(false);
         var catalog = await Catalog.ReadAsync(primary, server.Exclusions, withIndexes: false, cancellationToken).ConfigureAwait(false);
-        foreach (var (name, _) in catalog.Collections.Where(entry => !entry.Key.IsSystem && !entry.Value.IsView && records.Wants(entry.Key.Name)))
+        foreach (var (name, _) in catalog.Collections.Where(
+            entry => !entry.Key.IsSystem && !entry.Value.IsView && records.Wants(entry.Key.Name)))
         {
             var find = new BsonDocument { { "find", name.Name }, { "limit", RecordTable.MaxRecords + 1 } };
             var table = records.GetTable(name.Name, name.ToString());

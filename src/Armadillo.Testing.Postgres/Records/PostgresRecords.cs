@@ -13,7 +13,8 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
                 AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = c.oid)
                 AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal),
             (SELECT a.attname::text FROM pg_attribute a LEFT JOIN pg_attrdef d ON (d.adrelid, d.adnum) = (a.attrelid, a.attnum)
-             WHERE a.attrelid = c.oid AND (a.attidentity <> '' OR pg_get_expr(d.adbin, d.adrelid) LIKE 'nextval%') ORDER BY a.attnum LIMIT 1)
+             WHERE a.attrelid = c.oid AND (a.attidentity <> '' OR pg_get_expr(d.adbin, d.adrelid) LIKE 'nextval%')
+             ORDER BY a.attnum LIMIT 1)
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
         WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND c.relpersistence <> 't' AND n.nspname NOT IN ('pg_catalog', 'information_schema')
         """;
@@ -82,7 +83,8 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
         return (tables, references);
 
         void AddTable(NpgsqlDataReader row) => tables[row.GetString(0)] =
-            new Table(row.GetString(0), row.GetString(1), row.GetString(2), row.GetBoolean(3), row.GetBoolean(4), row.GetValue(5) as string);
+            new Table(
+                row.GetString(0), row.GetString(1), row.GetString(2), row.GetBoolean(3), row.GetBoolean(4), row.GetValue(5) as string);
 
         void AddReference(NpgsqlDataReader row)
         {

@@ -15,7 +15,8 @@ internal sealed class RedisRecords(RedisServer server) : RecordReader
         using var connection = await RedisConnection.OpenAsync(server.Instance, cancellationToken).ConfigureAwait(false);
         List<int> databases = server.Lease is { } lease
             ? [lease.Database.Number]
-            : [.. (await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Databases.Select(entry => entry.Number)];
+            : [.. (await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Databases.Select(
+                entry => entry.Number)];
         foreach (var database in databases)
         {
             await connection.ExecuteAsync(new Command("SELECT", database), cancellationToken).ConfigureAwait(false);

@@ -54,9 +54,9 @@ internal static class FixtureSweeps
 
         if (invariant is null || options.CallerRepeats)
         {
+            var advice = isObserved ? "Remove the option Throw, and any activity in Only." : host.AdviceOnObserving;
             throw new InvalidOperationException(
-                $"A sweep of activities needs an invariant, and does not support {nameof(SweepOptions.CallerRepeats)}. "
-                + (isObserved ? $"Remove {nameof(SweepOptions.Throw)}, and any activity in {nameof(SweepOptions.Only)}." : host.AdviceOnObserving));
+                $"A sweep of activities needs an invariant, and does not support {nameof(SweepOptions.CallerRepeats)}. {advice}");
         }
 
         return new ActivitySweep(host, application, action, options).RunAsync();

@@ -25,8 +25,8 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
             + "  Replay: new SweepOptions { Only = \"after INSERT orders\" }$",
             failure.Message);
         Assert.Equal("sweep: point 2 of 3, after INSERT orders", _output[^1]);
-        var diagram = await File.ReadAllTextAsync(shop.Topology.Parts.BundleFiles.Single(file => file.Key.EndsWith(".html", StringComparison.Ordinal)).Value.Path);
-        var events = await File.ReadAllTextAsync(shop.Topology.Parts.BundleFiles.Single(file => file.Key.EndsWith(".txt", StringComparison.Ordinal)).Value.Path);
+        var files = shop.Topology.Parts.BundleFiles.ToDictionary(file => Path.GetExtension(file.Key), file => file.Value.Path);
+        var (diagram, events) = (await File.ReadAllTextAsync(files[".html"]), await File.ReadAllTextAsync(files[".txt"]));
         Assert.Contains(RunLog.ParseEvents(events), happened => happened is SweepEvent.ApplicationKilled);
         Assert.Contains("INSERT INTO orders DEFAULT VALUES <b>[1 row, response lost]</b>", diagram, StringComparison.Ordinal);
     }

@@ -11,7 +11,8 @@ public sealed class EffectSchedulerTests
         {
             var (random, table) = (new Random(seed), 'a');
             var action = Enumerable.Range(0, random.Next(1, 4))
-                .Select(_ => Enumerable.Range(0, random.Next(1, 4)).Select(_ => new Statement(Verb.Write, $"{table++}")).ToArray()).ToArray();
+                .Select(_ => Enumerable.Range(0, random.Next(1, 4)).Select(_ => new Statement(Verb.Write, $"{table++}")).ToArray())
+                .ToArray();
             var setting = CreateSetting(isCrash: true, hasPoller: seed % 2 == 0);
             SimulatedSystem Create() => new([action], random) { HasPoller = seed % 2 == 0 };
             var effects = Record(setting, Create);
@@ -58,10 +59,11 @@ public sealed class EffectSchedulerTests
     public void After_a_lost_response_a_retry_with_a_backoff_is_awaited_for_a_stated_time(int backoff, int writeCount, string decision)
     {
         var setting = CreateSetting(isCrash: false);
-        SimulatedSystem Create() =>
-            new([[[new Statement(Verb.Write, "a")], [new Statement(Verb.Read, "a")]]], new Random(1)) { Backoff = TimeSpan.FromSeconds(backoff), ReturnsEarly = true };
+        Statement[][] action = [[new(Verb.Write, "a")]];
+        SimulatedSystem Create() => new([action], new Random(1)) { Backoff = TimeSpan.FromSeconds(backoff), ReturnsEarly = true };
         var effects = new List<RecordedEffect> { new(new EffectId("db", "Write a", 1), new RequestPattern("db", "Write a", "Write a")) };
-        var (system, scheduler) = (Create(), new FailureScheduler(setting, SweepPoint.ForLostResponses(effects)[0], effects, TimeSpan.Zero));
+        var (system, scheduler) =
+            (Create(), new FailureScheduler(setting, SweepPoint.ForLostResponses(effects)[0], effects, TimeSpan.Zero));
 
         system.Run(scheduler);
         system.Continue(new SweepEvent.InvariantHeld());
@@ -76,7 +78,8 @@ public sealed class EffectSchedulerTests
         var setting = CreateSetting(isCrash: false);
         SimulatedSystem Create() => new([[[new Statement(Verb.Write, "a")]]], new Random(1));
         var effects = Record(setting, Create);
-        var (system, scheduler) = (Create(), new FailureScheduler(setting, SweepPoint.ForLostResponses(effects)[0], effects, TimeSpan.Zero));
+        var (system, scheduler) =
+            (Create(), new FailureScheduler(setting, SweepPoint.ForLostResponses(effects)[0], effects, TimeSpan.Zero));
 
         system.Run(scheduler);
         system.Continue(new SweepEvent.InvariantHeld());

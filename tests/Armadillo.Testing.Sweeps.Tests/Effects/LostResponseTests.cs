@@ -17,7 +17,7 @@ public sealed class LostResponseTests(Backend backend, TestDatabase database) : 
         Assert.Contains("after COMMIT (INSERT lines, INSERT orders): 2 orders", failure.Message, StringComparison.Ordinal);
         Assert.Equal(
             [
-                "during BEGIN, INSERT lines, INSERT orders", "without COMMIT (INSERT lines, INSERT orders)",
+                "during INSERT lines, INSERT orders", "without COMMIT (INSERT lines, INSERT orders)",
                 "after COMMIT (INSERT lines, INSERT orders)",
             ],
             points);
@@ -113,7 +113,8 @@ public sealed class SweepLimitTests(Stores stores, RedisServer cache) : IClassFi
     public async Task A_statement_that_is_repeated_on_a_new_connection_stores_half_of_its_transaction()
     {
         var connectionString = $"{stores["db"].Access["connectionString"]};Pooling=false";
-        string[] transfer = ["BEGIN", "UPDATE accounts SET balance = 90 WHERE id = 1", "UPDATE accounts SET balance = 110 WHERE id = 2", "COMMIT"];
+        string[] transfer =
+            ["BEGIN", "UPDATE accounts SET balance = 90 WHERE id = 1", "UPDATE accounts SET balance = 110 WHERE id = 2", "COMMIT"];
 
         var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
             async token =>
@@ -141,9 +142,10 @@ public sealed class SweepLimitTests(Stores stores, RedisServer cache) : IClassFi
         var runs = 0;
 
         var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
-            _ => ++runs == 1 ? cache.ExecuteAsync("SET", "key", "1") : throw new InvalidOperationException("seen before"), _ => Task.CompletedTask));
+            _ => ++runs == 1 ? cache.ExecuteAsync("SET", "key", "1") : throw new InvalidOperationException("seen before."),
+            _ => Task.CompletedTask));
 
-        Assert.Contains("seen before The first run was correct, so the application probably remembers", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("seen before. The first run was correct, so the application", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -22,7 +22,8 @@ public sealed class SequenceRowTests
     [Fact]
     public void Repeated_steps_are_folded()
     {
-        SequenceRow[] pair = [new("web", "db", "INSERT lines", "1 row", RowStyle.Effect), new("web", "queue", "ack orders", "", RowStyle.Effect)];
+        SequenceRow[] pair =
+            [new("web", "db", "INSERT lines", "1 row", RowStyle.Effect), new("web", "queue", "ack orders", "", RowStyle.Effect)];
         var text = new System.Text.StringBuilder();
 
         StepList.Append(
@@ -31,6 +32,7 @@ public sealed class SequenceRowTests
             new Secrets.SecretMask("none"));
 
         Assert.Equal(
-            "\n    web → db     INSERT lines  [1 row]\n    web → queue  ack orders\n    … these 2 steps 20 times\n  ✖ web is killed", text.ToString());
+            "\n    web → db     INSERT lines  [1 row]\n    web → queue  ack orders\n    … these 2 steps 20 times\n  ✖ web is killed",
+            text.ToString());
     }
 }

@@ -105,13 +105,14 @@ public sealed class RaceSchedulerTests
         Assert.True(
             all.SetEquals(found),
             $"{string.Join(" | ", stages)} with {bound} preemptions\nMissed: {string.Join('\n', all.Except(found))}\n"
-            + $"Impossible: {string.Join('\n', found.Except(all))}\nTried: {string.Join(' ', runs.Select(run => RaceStep.Format(run.Steps)))}");
+            + $"Impossible: {string.Join('\n', found.Except(all))}");
     }
 
     private static Statement[][] Parse(string action) =>
         [.. action.Split(", ").Select(text => new[] { new Statement(Enum.Parse<Verb>(text.Split(' ')[0]), text.Split(' ')[1]) })];
 
-    private static Statement CreateStatement(Random random) => new(random.Next(2) == 0 ? Verb.Read : Verb.Write, random.GetString("aabc", 1));
+    private static Statement CreateStatement(Random random) =>
+        new(random.Next(2) == 0 ? Verb.Read : Verb.Write, random.GetString("aabc", 1));
 
     private static Statement[][] CreateAction(Random random, int length) =>
         [.. Enumerable.Range(0, length).Select(_ => new[] { CreateStatement(random) })];

@@ -4,14 +4,17 @@ using Npgsql;
 
 namespace Armadillo.Testing.Sweeps.Tests.Readers;
 
-/// <summary>Sends random requests. Whenever a second connection sees other data afterwards, the reader must have reported an effect.</summary>
+/// <summary>
+/// Sends random requests. Whenever a second connection sees other data afterwards, the reader must have reported an effect.
+/// </summary>
 public sealed class EffectOracleTests(Stores postgres, Maria maria) : IClassFixture<Stores>, IClassFixture<Maria>
 {
-    private const int RequestCount = 250;
+    private const int RequestCount = 3000;
 
     private static readonly string[] _common =
     [
-        "INSERT INTO t VALUES (1)", "INSERT INTO t VALUES (2) RETURNING v", "UPDATE t SET v = v + 1", "DELETE FROM t WHERE v > 3 RETURNING v",
+        "INSERT INTO t VALUES (1)", "INSERT INTO t VALUES (2) RETURNING v", "UPDATE t SET v = v + 1",
+        "DELETE FROM t WHERE v > 3 RETURNING v",
         "SELECT count(*) FROM t", "SELECT v FROM t FOR UPDATE", "SELECT missing FROM t", "BEGIN", "BEGIN", "COMMIT", "COMMIT", "ROLLBACK",
         "SAVEPOINT s", "ROLLBACK TO s", "SELECT json_import(1)", "CALL batches()",
     ];
@@ -58,7 +61,8 @@ public sealed class EffectOracleTests(Stores postgres, Maria maria) : IClassFixt
             "SELECT concat(count(*), ' ', coalesce(sum(v), 0)) FROM t");
     }
 
-    private static async Task CheckAsync(Transcript transcript, Func<DbConnection> create, string[] schema, string[] statements, string dump)
+    private static async Task CheckAsync(
+        Transcript transcript, Func<DbConnection> create, string[] schema, string[] statements, string dump)
     {
         await using DbConnection client = create(), observer = create();
         await Task.WhenAll(client.OpenAsync(), observer.OpenAsync());
@@ -81,8 +85,11 @@ public sealed class EffectOracleTests(Stores postgres, Maria maria) : IClassFixt
         var reports = string.Join('\n', transcript.ReadOnce()).Split("SELECT mark").Skip(1).ToList();
         Assert.Equal(RequestCount, reports.Count);
         Assert.InRange(requests.Count(request => request.HasChanged), RequestCount / 10, RequestCount);
-        Assert.Empty(requests.Index().Where(request => request.Item.HasChanged && !reports[request.Index].Contains("\n! ", StringComparison.Ordinal))
-            .Select(request => string.Join(" | ", requests.Take(request.Index + 1).TakeLast(3).Select(earlier => earlier.Sql))));
+        var missed = requests.Index()
+            .Where(request => request.Item.HasChanged && !reports[request.Index].Contains("\n! ", StringComparison.Ordinal))
+            .Select(request => string.Join('\n', requests.Take(request.Index + 1).TakeLast(4)) + reports[request.Index])
+            .ToList();
+        Assert.True(missed.Count == 0, $"No effect was reported for the last request of:\n{string.Join("\n\n", missed)}");
     }
 
     private static async Task<object?> RunAsync(DbConnection connection, string sql)

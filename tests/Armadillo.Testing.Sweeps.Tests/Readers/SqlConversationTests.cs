@@ -18,6 +18,9 @@ public sealed class SqlConversationTests
     [InlineData("DO $$ BEGIN DELETE FROM t; END $$", "Write ! DO")]
     [InlineData("BEGIN; DELETE FROM ONLY a; UPDATE b SET c = 1; END", "Write ! COMMIT (DELETE a, UPDATE b)")]
     [InlineData("BEGIN; DELETE FROM a", "Write BEGIN, DELETE a")]
+    [InlineData("RESET ALL; SELECT pg_advisory_unlock_all()", "Session RESET, SELECT")]
+    [InlineData("SELECT log('info', 'paid')", "Write ! SELECT log()")]
+    [InlineData("SELECT jsonb_upsert_order(jsonb_build_object('id', 1))", "Write ! SELECT jsonb_upsert_order()")]
     [InlineData("DISCARD ALL; SET search_path = shop; SAVEPOINT s", "Session DISCARD, SET, SAVEPOINT")]
     public void Statements_are_classified_by_their_words(string sql, string expected) =>
         Assert.Equal(expected, Describe(Read(sql, hasBackslashEscapes: false)));
@@ -37,6 +40,21 @@ public sealed class SqlConversationTests
 
         Assert.Equal(pattern, Read("SELECT a FROM t WHERE b IN (3)  AND c = 'y'", hasBackslashEscapes: true).Pattern);
         Assert.NotEqual(pattern, Read("SELECT a FROM t WHERE b IN (1, 2) AND d = 'x'", hasBackslashEscapes: true).Pattern);
+    }
+
+    [Theory]
+    [InlineData("SELECT * FROM a JOIN b ON true", "")]
+    [InlineData("SELECT * FROM shop.\"A\" FOR UPDATE", "a")]
+    [InlineData("INSERT INTO a (x) SELECT x FROM b ON CONFLICT (x) DO UPDATE SET x = lower('A')", "a")]
+    [InlineData("UPDATE a SET x = 1; DELETE FROM b", "a b")]
+    [InlineData("INSERT INTO a VALUES (next_number())", null)]
+    [InlineData("UPDATE a JOIN b SET b.x = 1", null)]
+    [InlineData("CALL settle()", null)]
+    public void A_footprint_is_complete_only_if_the_text_names_all_that_is_written(string sql, string? writes)
+    {
+        var footprint = Read(sql, hasBackslashEscapes: false).Footprint!;
+
+        Assert.Equal(writes, footprint.IsComplete ? string.Join(' ', footprint.Writes) : null);
     }
 
     private static string Describe(ProtocolRequest request) => $"{request.Kind} {(request.MayHaveEffect ? "! " : "")}{request.Name}";

@@ -109,8 +109,8 @@ internal sealed class Transcript : IDisposable
 
         // A sweep can hold only a request that has announced its effect.
         var request = pending.Dequeue();
-        Assert.True(request.MayHaveEffect || !response.HasEffect, $"{request.Name} has an effect that it did not announce.");
-        return request.Kind == RequestKind.Session ? null : $"{(response.HasEffect ? "! " : "")}{request.Name}: {response.Text}";
+        var remark = response.HasEffect && !request.MayHaveEffect ? ", unannounced" : "";
+        return request.Kind == RequestKind.Session ? null : $"{(response.HasEffect ? "! " : "")}{request.Name}: {response.Text}{remark}";
     }
 
     private async Task AcceptAsync()

@@ -20,7 +20,8 @@ internal static class BruteForce
         return results;
 
         void Visit(
-            ImmutableList<Position> positions, ImmutableSortedDictionary<string, string> tables, ImmutableHashSet<string> locks, int current, int budget)
+            ImmutableList<Position> positions, ImmutableSortedDictionary<string, string> tables, ImmutableHashSet<string> locks,
+            int current, int budget)
         {
             var moves = positions.Index().SelectMany(action => action.Item.Open.Select(statement => (action.Index, Statement: statement)))
                 .Where(move => move.Statement.Verb != Verb.Lock || !locks.Contains(move.Statement.Table)).ToList();
@@ -42,7 +43,8 @@ internal static class BruteForce
                 switch (statement.Verb)
                 {
                     case Verb.Read:
-                        position = position with { Read = position.Read.Add($"{statement.Table}={tables.GetValueOrDefault(statement.Table)}") };
+                        position =
+                            position with { Read = position.Read.Add($"{statement.Table}={tables.GetValueOrDefault(statement.Table)}") };
                         break;
                     case Verb.Write:
                         nextTables = tables.SetItem(statement.Table, $"{action}({string.Join(',', position.Known)})");
@@ -68,5 +70,6 @@ internal static class BruteForce
     /// <param name="Open">Its statements that have not run.</param>
     /// <param name="Known">What it had read when the stage began.</param>
     /// <param name="Read">What it has read so far.</param>
-    private sealed record Position(int Stage, ImmutableList<Statement> Open, ImmutableSortedSet<string> Known, ImmutableSortedSet<string> Read);
+    private sealed record Position(
+        int Stage, ImmutableList<Statement> Open, ImmutableSortedSet<string> Known, ImmutableSortedSet<string> Read);
 }

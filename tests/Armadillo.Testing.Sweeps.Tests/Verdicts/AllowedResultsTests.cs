@@ -30,8 +30,8 @@ public sealed class AllowedResultsTests
     public void New_UUIDs_hashes_and_times_are_masked_and_known_UUIDs_are_not()
     {
         var (owner, random) = (Guid.NewGuid(), new Random(1));
-        ResultRow[] Rows(Guid who) =>
-            [Added(_notes, $"key: '{Guid.NewGuid()}', owner: '{who}', salt: '{random.GetString("abcXYZ019+/", 20)}', at: '2026-01-01T10:00:{random.Next(10, 60)}Z'")];
+        string Random() => $"salt: '{random.GetString("abcXYZ019+/", 20)}', at: '2026-01-01T10:00:{random.Next(10, 60)}Z'";
+        ResultRow[] Rows(Guid who) => [Added(_notes, $"key: '{Guid.NewGuid()}', owner: '{who}', {Random()}")];
         var allowed = LearnAction(() => Rows(owner));
 
         Assert.Null(allowed.Disagreement);
@@ -58,7 +58,8 @@ public sealed class AllowedResultsTests
     [InlineData(0, 500, true, false)]
     [InlineData(2, 409, false, false)]
     [InlineData(2, 409, true, true)]
-    public void After_a_failure_an_action_has_happened_completely_or_not_at_all(int rowCount, int status, bool callerRepeats, bool isAllowed)
+    public void After_a_failure_an_action_has_happened_completely_or_not_at_all(
+        int rowCount, int status, bool callerRepeats, bool isAllowed)
     {
         ResultRow[] rows = [Added(_notes, "text: 'debit'"), Added(_notes, "text: 'credit'")];
 
@@ -93,7 +94,8 @@ public sealed class AllowedResultsTests
     [InlineData(2, 200, 200, SweepFindings.WrongData)]
     [InlineData(1, 200, 200, SweepFindings.WrongResponse)]
     [InlineData(1, 500, 200, SweepFindings.ServerError)]
-    public void After_a_race_the_data_and_the_responses_are_those_of_a_serial_order(int rowCount, int first, int second, SweepFindings? level)
+    public void After_a_race_the_data_and_the_responses_are_those_of_a_serial_order(
+        int rowCount, int first, int second, SweepFindings? level)
     {
         var credit = Added(_notes, "text: 'credit'");
         var samples = new Dictionary<string, List<(int, RunResult)>>
@@ -109,10 +111,12 @@ public sealed class AllowedResultsTests
     }
 
     private static ResultRow Added(RecordTable table, string fields) =>
-        new(RowKind.Added, "db", table, [.. fields.Split(", ").Select(field => field.Split(": ")).Select(field => (field[0], (string?)field[1].Trim('\'')))]);
+        new(RowKind.Added, "db", table, [.. fields.Split(", ").Select(field => field.Split(": "))
+            .Select(field => (field[0], (string?)field[1].Trim('\'')))]);
 
     private static RunResult Result(ResultRow[] rows, params int?[] statuses) =>
-        new(rows, [.. statuses.Select(status => status is null ? null : new ActionOutcome(new HttpResponseMessage((HttpStatusCode)status), null))]);
+        new(rows, [.. statuses.Select(
+            status => status is null ? null : new ActionOutcome(new HttpResponseMessage((HttpStatusCode)status), null))]);
 
     private static AllowedResults LearnAction(Func<ResultRow[]> run, params string[] ignored) =>
         new(new() { ["A"] = [(1, Result(run(), 200)), (2, Result(run(), 200))] }, new ResetExclusions(ignored), areCopies: false);

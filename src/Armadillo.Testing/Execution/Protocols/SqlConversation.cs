@@ -237,7 +237,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             return !batch.GoesOnAfterCommit;
         }
 
-        return batch.RollsBack && !batch.MayCommit && !_hasWarning;
+        return batch.RollsBack && !batch.MayCommit && !batch.MayCommitInside && !_hasWarning;
     }
 
     private void AddFootprint(SqlSummary statement, List<string> tokens)
@@ -304,7 +304,10 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private void Add(SqlSummary statement)
     {
         AddName(_names, statement.Name);
-        _batch.GoesOnAfterCommit |= _batch.CommitName is not null;
+        _batch.GoesOnAfterCommit |= _batch.CommitName is not null || _batch.EndCount > 0;
+
+        // In the dialect with backslashes, the statements of one request are not one transaction: each commits by itself.
+        _batch.MayCommitInside |= hasBackslashEscapes && IsAutocommit && !_isOpen && _writes.Count > 0;
         _batch.RollbackCount += statement.Name.StartsWith("ROLLBACK", StringComparison.Ordinal) ? 1 : 0;
         switch (statement.Role)
         {

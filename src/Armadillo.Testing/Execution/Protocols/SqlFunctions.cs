@@ -39,7 +39,9 @@ internal static class SqlFunctions
         regexp_instr regexp_like regexp_match regexp_matches regexp_replace regexp_split_to_array regexp_split_to_table regexp_substr
         """;
 
-    /// <summary>Built-in functions that an application may overload with a command of its own, which it then calls without a table.</summary>
+    /// <summary>
+    /// Built-in functions that an application may overload with a command of its own, which it then calls without a table.
+    /// </summary>
     private static readonly string[] _verbs =
         ["convert", "decode", "encode", "format", "rank", "repeat", "replace", "round", "translate", "trim", "trunc"];
 

@@ -48,6 +48,9 @@ internal sealed record SqlSummary(SqlRole Role, string Name)
             case "SAVEPOINT" or "RELEASE" or "RESET" or "DISCARD" or "DEALLOCATE" or "PREPARE" or "LISTEN" or "UNLISTEN" or "USE":
             case "CLOSE" or "SHOW":
                 return new(SqlRole.Setting, verb);
+            case "SELECT" when second == "PG_ADVISORY_UNLOCK_ALL":
+                // A pool sends this instead of DISCARD ALL, and only on those connections that have prepared statements.
+                return new(SqlRole.Setting, verb);
             case "LOCK" or "UNLOCK":
                 return new(SqlRole.Locking, verb);
             case "INSERT" or "UPDATE" or "DELETE" or "MERGE" or "REPLACE":
@@ -68,7 +71,9 @@ internal sealed record SqlSummary(SqlRole Role, string Name)
     /// <summary>Returns whether a statement calls a function that may write.</summary>
     public static bool HasCall(List<string> tokens) => FindCall(tokens) is not null;
 
-    /// <summary>Returns whether a word begins a change of the table after it, unlike that of <c>FOR UPDATE</c> or <c>DO UPDATE</c>.</summary>
+    /// <summary>
+    /// Returns whether a word begins a change of the table after it, unlike that of <c>FOR UPDATE</c> or <c>DO UPDATE</c>.
+    /// </summary>
     public static bool IsWritingVerb(List<string> tokens, int index)
     {
         var previous = index > 0 ? GetWord(tokens, index - 1) : "";

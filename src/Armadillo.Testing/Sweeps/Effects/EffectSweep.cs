@@ -3,7 +3,9 @@ using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps;
 
-/// <summary>A sweep whose points are the effects on the connections. At each, it crashes the application or breaks the connection.</summary>
+/// <summary>
+/// A sweep whose points are the effects on the connections. At each, it crashes the application or breaks the connection.
+/// </summary>
 internal sealed class EffectSweep
 {
     /// <summary>A timer of the application, or a cache in its memory, can keep a try from reaching its point.</summary>

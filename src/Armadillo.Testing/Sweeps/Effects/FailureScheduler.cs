@@ -29,7 +29,9 @@ internal sealed class FailureScheduler(
     /// <summary>Whether the failure has happened.</summary>
     public bool HasReachedPoint { get; private set; }
 
-    /// <summary>Whether the application had had a lasting effect by then. What a new process does at its start is not the action's.</summary>
+    /// <summary>
+    /// Whether the application had had a lasting effect by then. What a new process does at its start is not the action's.
+    /// </summary>
     public bool HadBegun { get; private set; }
 
     /// <summary>Whether a retry came only after the invariant had held. It may not have ended yet.</summary>
@@ -173,7 +175,9 @@ internal sealed class FailureScheduler(
         Emit(new SweepCommand.BreakFrozen());
     }
 
-    /// <summary>An application that has not passed the error on to its caller may try again after a backoff, and looks idle until then.</summary>
+    /// <summary>
+    /// An application that has not passed the error on to its caller may try again after a backoff, and looks idle until then.
+    /// </summary>
     private IEnumerable<Wait> WaitForRetry()
     {
         var id = point.After ?? point.Without[0];

@@ -55,7 +55,9 @@ internal sealed class Housekeeping
     public bool Resembles(WireRequest request) =>
         _entries.TryGetValue(request.Pattern, out var entry) && (!entry.HasEffect || entry.Matches(request.Text.Split(_separators)));
 
-    /// <summary>Returns whether a request that has ended was housekeeping. A poll that finds work has another outcome, and is not.</summary>
+    /// <summary>
+    /// Returns whether a request that has ended was housekeeping. A poll that finds work has another outcome, and is not.
+    /// </summary>
     public bool Contains(WireRequest request, ProtocolResponse? response) =>
         Resembles(request) && _entries[request.Pattern].Outcomes.Contains(GetOutcome(response));
 

@@ -43,7 +43,9 @@ internal sealed record SweepTiming(double Multiplier = 1, TimeSpan QuietPeriod =
     /// <summary>How long a run waits for its point after the action has ended. A point is worth more patience than a recording.</summary>
     public TimeSpan LatePoint => Max(10 * Silence, LateEffect);
 
-    /// <summary>After this time, a request counts as waiting for a lock even if the server denies it, which may not know every wait.</summary>
+    /// <summary>
+    /// After this time, a request counts as waiting for a lock even if the server denies it, which may not know every wait.
+    /// </summary>
     public TimeSpan LockTimeout => 5 * Silence;
 
     /// <summary>The least time for a retry after a backoff, and for the late work of an undisturbed action.</summary>

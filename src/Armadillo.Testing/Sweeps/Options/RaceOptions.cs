@@ -87,7 +87,8 @@ public sealed partial record RaceOptions
 
         if (Only is not (null or FreeRunsName) && !NamesOrder(Only, actionCount))
         {
-            problems.Add($"{nameof(Only)} is '{Only}'; it must be what a failed sweep prints, or the letters of its {actionCount} actions.");
+            problems.Add(
+                $"{nameof(Only)} is '{Only}'; it must be what a failed sweep prints, or the letters of its {actionCount} actions.");
         }
 
         if (problems.Count > 0)

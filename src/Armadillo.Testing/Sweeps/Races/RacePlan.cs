@@ -45,7 +45,9 @@ internal sealed record RacePlan(IReadOnlyList<RaceStep> Steps, string Name)
     /// <summary>Whether one action runs after the other.</summary>
     public bool IsSerial => Steps is [] or [{ Action: not RaceKnowledge.JobLetter }];
 
-    /// <summary>Returns whether an actor that could take a step of an order of this plan leads to a plan that no other order leads to.</summary>
+    /// <summary>
+    /// Returns whether an actor that could take a step of an order of this plan leads to a plan that no other order leads to.
+    /// </summary>
     public bool CanBranch(IReadOnlyList<RaceStep> order, int index, string actor) => index >= Steps.Count
         || (index == Steps.Count - 1 && order[index] is { StartsAction: true, Actor: [var letter] } && actor[0] == letter);
 
@@ -72,7 +74,8 @@ internal sealed record RacePlan(IReadOnlyList<RaceStep> Steps, string Name)
         List<RaceStep> steps = [.. order.Take(index), new RaceStep(actor)];
 
         // A message that is held blocks its channel, which the actors may share. So the actor is stopped before it sends the message.
-        if (order[index] is { IsContinuation: true, Request.Request.HasResponse: false } && steps[^2].Request is { Request.IsOutgoing: false })
+        if (order[index] is { IsContinuation: true, Request.Request.HasResponse: false }
+            && steps[^2].Request is { Request.IsOutgoing: false })
         {
             steps[^2] = steps[^2] with { DefersResponse = true };
         }

@@ -43,7 +43,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
 
         if (Host.Topology.Activity.Hosts.Any())
         {
-            foreach (var logged in session.ListRequests().Where(logged => logged is { Request.Route: RequestRoute.Entry, WasDuringCheck: false }))
+            foreach (var logged in session.ListRequests()
+                .Where(logged => logged is { Request.Route: RequestRoute.Entry, WasDuringCheck: false }))
             {
                 session.Coverage.AddGap($"the order of the calls from the test process to {logged.Request.Pattern.Server}");
             }
@@ -73,7 +74,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
     public void ThrowIfActionsNeverMeet(RaceKnowledge knowledge)
     {
         var servers = knowledge.Actions.SelectMany(action => action.Servers.Select(session.Clients.GetGroup).Distinct()).ToList();
-        if (servers.Distinct().Count() == servers.Count && knowledge.Polls.Count == 0 && !knowledge.Actions.Any(action => action.IsParallel))
+        if (servers.Distinct().Count() == servers.Count && knowledge.Polls.Count == 0
+            && !knowledge.Actions.Any(action => action.IsParallel))
         {
             var uses = knowledge.Actions.Select(action => $"{action.Letter} used {List(action.Servers)}");
             throw CreateInconclusive($"the actions never overlapped on a server. {string.Join(", and ", uses)}");
@@ -86,7 +88,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
     {
         var actions = run.Scheduler.Steps.Select(step => step.Action).Distinct().ToList();
         var text = new StringBuilder($"This is no race: the invariant is broken when {actions[^1]} runs after ");
-        text.AppendJoin(" and ", actions[..^1]).Append(actions.Count > 2 ? " have" : " has").Append(" ended. ").Append(Host.Describe(run.Failure!));
+        text.AppendJoin(" and ", actions[..^1]).Append(actions.Count > 2 ? " have" : " has").Append(" ended. ")
+            .Append(Host.Describe(run.Failure!));
         AppendExceptions(text);
         (run.Failure as FindingException)?.AppendDetails(text);
         return new SweepException(Host.Mask(text.ToString()), [], run.Failure);
@@ -101,7 +104,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         var title = $"order {Abbreviate(steps)}, with {SweepText.Count(steps.LastOrDefault()?.Preemptions ?? 0, "preemption")}";
         var table = new RaceTable(steps, conflicts);
         var thrown = run.Outcomes.Index().Where(outcome => outcome.Item?.Exception is not null)
-            .Select(outcome => SequenceRow.Remark($"{SweepActions.GetLetter(outcome.Index)}", $"throws {outcome.Item!.Exception!.GetType().Name}"))
+            .Select(outcome =>
+                SequenceRow.Remark($"{SweepActions.GetLetter(outcome.Index)}", $"throws {outcome.Item!.Exception!.GetType().Name}"))
             .ToList();
         var failed = new FailedRun(title, [.. table.ListRows(), .. thrown], Host.Describe(failure), GetReplay(name))
         {
@@ -165,7 +169,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         }
         else if (isExhausted && _unfollowed.Count + _timedOut.Count == 0)
         {
-            text.Append(": all with ").Append(bound).Append(skippedCount > 0 ? ", except those that only swap steps without a conflict." : ".");
+            text.Append(": all with ").Append(bound)
+                .Append(skippedCount > 0 ? ", except those that only swap steps without a conflict." : ".");
         }
         else
         {

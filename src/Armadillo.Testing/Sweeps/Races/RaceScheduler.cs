@@ -36,7 +36,8 @@ internal sealed class RaceScheduler : Scheduler
     /// <summary>Whether the steps are not those of the plan.</summary>
     public bool HasDiverged { get; private set; }
 
-    private RaceStep? Planned => _plan.Steps.ElementAtOrDefault(Steps.Count);
+    /// <summary>The next step of the plan; null after its end, and when the run has left it.</summary>
+    private RaceStep? Planned => HasDiverged ? null : _plan.Steps.ElementAtOrDefault(Steps.Count);
 
     private bool AreAllDone => Traffic.Actions.Append(Traffic.Jobs).All(action => action.IsDone);
 
@@ -44,8 +45,7 @@ internal sealed class RaceScheduler : Scheduler
 
     protected override IEnumerable<Wait> Run()
     {
-        Traffic.WantedPolls.UnionWith(_knowledge.SharedPolls.Concat(_plan.Steps.Select(step => FindPoll(step.Actor)).OfType<RequestPattern>()));
-        yield return Until(() => Traffic.AreWantedPollsHeld, Timing.PollTimeout);
+        yield return Do(HoldJobs());
         while (Steps.Count < MaxSteps)
         {
             yield return Do(WaitForChoice());
@@ -63,6 +63,20 @@ internal sealed class RaceScheduler : Scheduler
         yield return Until(() => Traffic.Actions.All(action => action.HasReturned));
         yield return Until(() => Traffic.HaveJobsSettled, Timing.Silence);
         Emit(new SweepCommand.Finish());
+    }
+
+    private IEnumerable<Wait> HoldJobs()
+    {
+        Traffic.WantedPolls.UnionWith(_knowledge.SharedPolls);
+        Traffic.WantedPolls.UnionWith(_plan.Steps.Select(step => FindPoll(step.Actor)).OfType<RequestPattern>());
+        yield return Until(() => Traffic.AreWantedPollsHeld, Timing.PollTimeout);
+
+        // The serial orders find out which polls the actions share, so there the fast ones must not arrive after an action has started.
+        for (var count = -1; _plan.IsSerial && _knowledge.Housekeeping.Requests.Count > 0 && count < Traffic.PollCount;)
+        {
+            count = Traffic.PollCount;
+            yield return Until(() => Traffic.PollCount > count, Timing.Delivery);
+        }
     }
 
     private RequestPattern? FindPoll(string actor) =>
@@ -88,7 +102,9 @@ internal sealed class RaceScheduler : Scheduler
         return ready;
     }
 
-    /// <summary>An action that has not started cannot be what the others wait for, and starts only when the plan or their end says so.</summary>
+    /// <summary>
+    /// An action that has not started cannot be what the others wait for, and starts only when the plan or their end says so.
+    /// </summary>
     private bool CanGoOn()
     {
         var ready = ListReady();
@@ -346,7 +362,8 @@ internal sealed class RaceScheduler : Scheduler
     {
         var (profile, pause, start) = (action.Profile, action.Pause, Now);
         var usual = profile.SerialPauses.GetValueOrDefault(pause);
-        var isShort = (ShortPauses.Contains(pause) || profile.Stalls.GetValueOrDefault(pause) >= StallsUntilKnown) && IsAnotherUnderWay(action);
+        var isShort = (ShortPauses.Contains(pause) || profile.Stalls.GetValueOrDefault(pause) >= StallsUntilKnown)
+            && IsAnotherUnderWay(action);
         var patience = isShort ? (2 * usual) + Timing.Reaction : GetStallTime(action);
         yield return Until(() => !action.IsSilent, patience);
         var elapsed = Now - start;
@@ -396,11 +413,14 @@ internal sealed class RaceScheduler : Scheduler
 
         if (action.Profile.IsParallel)
         {
-            TimerDecisions.Add($"the parallel requests of {action.Profile.Letter} counted as complete when no further one came for a moment");
+            TimerDecisions.Add(
+                $"the parallel requests of {action.Profile.Letter} counted as complete when no further one came for a moment");
         }
     }
 
-    /// <summary>An actor spins when it repeats a request more often than in a serial order, although nobody else has done anything.</summary>
+    /// <summary>
+    /// An actor spins when it repeats a request more often than in a serial order, although nobody else has done anything.
+    /// </summary>
     private void DetectSpin(RaceActor actor, RaceRequest? last)
     {
         var action = actor.Action;

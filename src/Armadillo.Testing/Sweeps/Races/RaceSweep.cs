@@ -82,7 +82,8 @@ internal sealed class RaceSweep
 
         if (_undisturbed.Failure is var (letters, failure, rows))
         {
-            throw _report.CreateUnscheduledFailure($"a run of {string.Join(", then ", letters.ToCharArray())}", failure, rows, replay: null);
+            throw _report.CreateUnscheduledFailure(
+                $"a run of {string.Join(", then ", letters.ToCharArray())}", failure, rows, replay: null);
         }
 
         return _report.Finish(isReplayed, isExhausted, _orders.SkippedCount);
@@ -107,7 +108,8 @@ internal sealed class RaceSweep
 
         if (replay.ChangedRequest is { } request)
         {
-            _report.AddRemark($"{nameof(RaceOptions.Only)} names {request}, which the code no longer sends like that. All orders were tried.");
+            _report.AddRemark(
+                $"{nameof(RaceOptions.Only)} names {request}, which the code no longer sends like that. All orders were tried.");
             return false;
         }
 
@@ -209,7 +211,8 @@ internal sealed class RaceSweep
         return runs.TrueForAll(HasFailedAlone);
 
         static bool HasFailedAlone(JudgedRun<RaceScheduler> run) =>
-            run is { Failure: not null, Scheduler.Traffic.HasReleasedJobs: false } && run.Scheduler.Steps.TrueForAll(step => step.Actor.Length == 1);
+            run is { Failure: not null, Scheduler.Traffic.HasReleasedJobs: false }
+                && run.Scheduler.Steps.TrueForAll(step => step.Alternatives.All(other => other[0] != step.Action));
     }
 
     private async Task RunFreelyAsync()

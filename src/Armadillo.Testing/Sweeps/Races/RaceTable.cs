@@ -19,7 +19,8 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
     /// <summary>So many steps of another actor are marked for each side of a preemption.</summary>
     private const int MaxPartners = 2;
 
-    private readonly List<RaceStep> _steps = [.. order.Where(step => step.Request is { } request && (!step.IsResumption || request.HasWaited))];
+    private readonly List<RaceStep> _steps =
+        [.. order.Where(step => step.Request is { } request && (!step.IsResumption || request.HasWaited))];
 
     public List<SequenceRow> ListRows() => _steps.ConvertAll(ToRow);
 
@@ -75,14 +76,17 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
 
             var row = ToRow(step);
             var request = mask.Shorten(Abridge(mask.Apply(namesServer ? $"{row.To}: {row.Text}" : row.Text)), MaxRequestLength);
-            yield return (step.Actor, $"{(marked.Contains(index) ? "► " : "")}{request}{(row.Outcome.Length > 0 ? $" [{row.Outcome}]" : "")}");
+            var outcome = row.Outcome.Length > 0 ? $" [{row.Outcome}]" : "";
+            yield return (step.Actor, $"{(marked.Contains(index) ? "► " : "")}{request}{outcome}");
         }
 
         bool IsShown(int index) => marked.Contains(index) || _steps[index].Request is { HasWaited: true } or { Request.IsOutgoing: true }
             || _steps[index].Request!.Response?.Text.StartsWith("error", StringComparison.Ordinal) == true;
     }
 
-    /// <summary>Returns for each interruption the contested steps on both sides of it, and those in between that conflict with them.</summary>
+    /// <summary>
+    /// Returns for each interruption the contested steps on both sides of it, and those in between that conflict with them.
+    /// </summary>
     private HashSet<int> FindConflictingSteps()
     {
         var marked = new HashSet<int>();

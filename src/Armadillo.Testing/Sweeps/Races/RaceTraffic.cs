@@ -11,6 +11,9 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
 {
     private const int MaxPatience = 8;
 
+    /// <summary>An action that seems to send a poll so often has been confused with the job.</summary>
+    private const int MaxSharedPolls = 8;
+
     private readonly Dictionary<int, RaceRequest> _requests = [];
 
     /// <summary>The held requests of jobs that have not been scheduled.</summary>
@@ -52,6 +55,8 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
 
     /// <summary>The requests of jobs that were held and not scheduled.</summary>
     public List<WireRequest> HeldPolls { get; } = [];
+
+    public int PollCount => _polls.Count;
 
     public bool HasReleasedJobs { get; private set; }
 
@@ -126,11 +131,16 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
 
     public RaceRequest? FindPoll(RequestPattern pattern) => _polls.Find(poll => poll.Request.Pattern == pattern);
 
-    /// <summary>Gives an action that stays silent the last request that looked like a poll, because it may send the same.</summary>
+    /// <summary>Gives an action that stays silent the first request that looked like a poll, because it may send the same.</summary>
     /// <returns>Whether there was one.</returns>
     public bool TryClaimPoll(RaceAction action)
     {
-        if (_recentPolls.LastOrDefault(_polls.Contains) is not { } poll)
+        if (action.Counts.Any(count => count.Value >= MaxSharedPolls && knowledge.SharedPolls.Contains(count.Key)))
+        {
+            return false;
+        }
+
+        if (_recentPolls.Find(_polls.Contains) is not { } poll)
         {
             return false;
         }
@@ -185,12 +195,11 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
     private static RaceActor FindActor(RaceAction action, int connection)
     {
         var actor = action.Actors.Find(actor => actor.Transaction == connection || actor.Next?.Request.Connection == connection);
-        if (action.LastActor is { Next: null, Deferred: null } last)
-        {
-            actor ??= last;
-        }
 
-        actor ??= action.Actors.Find(actor => actor is { Next: null, Deferred: null, Transaction: null });
+        // What comes after an action has returned is work that it has started.
+        var free =
+            action.Actors.FindAll(actor => actor is { Next: null, Deferred: null } && !(action.HasReturned && actor.Name.Length == 1));
+        actor ??= free.Find(actor => actor == action.LastActor) ?? free.Find(actor => actor.Transaction is null);
         if (actor is null)
         {
             // The first numbers of jobs belong to their polls.
@@ -265,7 +274,8 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
         }
 
         var expecting = started.Find(action => (action.IsSilent || (action == Running && IsCollecting && !isPoll))
-            && action.Profile.Transitions.Contains((action.Pause.After, pattern)));
+            && action.Profile.Transitions.Contains((action.Pause.After, pattern))
+            && !(isPoll && action.Counts.GetValueOrDefault(pattern) >= MaxSharedPolls));
         if (expecting is not null || isPoll || Running == Jobs)
         {
             return expecting ?? (isPoll ? null : Jobs);

@@ -63,7 +63,8 @@ internal sealed class UndisturbedRuns(SweepSession session, RaceKnowledge knowle
             await RunAsync(order, letter - 'A', isWatched).ConfigureAwait(false);
             if (session.Verdict is { } verdict)
             {
-                await verdict.AddSampleAsync(order[..(position + 1)], session.ListRequests(), session.Actions.Outcomes).ConfigureAwait(false);
+                await verdict.AddSampleAsync(order[..(position + 1)], session.ListRequests(), session.Actions.Outcomes)
+                    .ConfigureAwait(false);
             }
         }
 

@@ -31,7 +31,8 @@ internal sealed class AllowedResults
         _comparer = new ResultComparer(Generated, ignored);
         _results = samples.ToDictionary(order => order.Key, order => order.Value[0].Result);
         Disagreement = samples
-            .SelectMany(order => order.Value.Skip(1).Select(other => _comparer.Compare(ListAll(_results[order.Key]), ListAll(other.Result))))
+            .SelectMany(
+                order => order.Value.Skip(1).Select(other => _comparer.Compare(ListAll(_results[order.Key]), ListAll(other.Result))))
             .FirstOrDefault(differences => differences.Count > 0);
         ChangesNothing = _results.Values.All(result => ResultComparer.Filter(result.Rows, ignored).Count == 0);
 
@@ -60,7 +61,8 @@ internal sealed class AllowedResults
     public Finding? JudgeRace(RunResult seen)
     {
         var findings = _results
-            .Where(order => order.Value.Outcomes.Index().All(outcome => outcome.Item is not null || !seen.Outcomes[outcome.Index]!.IsSuccess))
+            .Where(
+                order => order.Value.Outcomes.Index().All(outcome => outcome.Item is not null || !seen.Outcomes[outcome.Index]!.IsSuccess))
             .Select(order => Judge(order.Key, order.Value, seen)).ToList();
         if (findings.Contains(null))
         {
@@ -80,17 +82,15 @@ internal sealed class AllowedResults
         if (toDone.Count == 0)
         {
             // Typically a retry within the application has met its own first attempt.
-            var isDenied = outcome.IsRefusal && done.Outcomes[0]!.IsSuccess && !callerRepeats;
-            return isDenied ? new Finding(SweepFindings.WrongResponse, "A", done, _comparer.Compare(done.ListResponses(), seen.ListResponses())) : null;
+            if (outcome.IsRefusal && done.Outcomes[0]!.IsSuccess && !callerRepeats)
+            {
+                return new Finding(SweepFindings.WrongResponse, "A", done, _comparer.Compare(done.ListResponses(), seen.ListResponses()));
+            }
+
+            return null;
         }
 
-        if (outcome.IsSuccess || callerRepeats)
-        {
-            return new Finding(SweepFindings.WrongData, "A", done, toDone);
-        }
-
-        var toUndone = CompareData(_results[""], seen, allowsCopies: false);
-        if (toUndone.Count == 0)
+        if (!outcome.IsSuccess && !callerRepeats && CompareData(_results[""], seen, allowsCopies: false).Count == 0)
         {
             return null;
         }

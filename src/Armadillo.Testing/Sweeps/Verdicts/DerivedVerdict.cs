@@ -81,8 +81,10 @@ internal sealed class DerivedVerdict(
         }
         else if (allowed.ChangesNothing)
         {
-            var statuses = results.SelectMany(result => result.Outcomes).OfType<ActionOutcome>().Select(outcome => outcome.Status).Distinct();
-            text.Append("the action changes nothing that it can read and compare. The caller got ").AppendJoin(" and ", statuses).Append('.');
+            var statuses = results.SelectMany(result => result.Outcomes).OfType<ActionOutcome>().Select(outcome => outcome.Status)
+                .Distinct();
+            text.Append("the action changes nothing that it can read and compare. The caller got ").AppendJoin(" and ", statuses)
+                .Append('.');
             coverage.AppendTo(text);
         }
         else

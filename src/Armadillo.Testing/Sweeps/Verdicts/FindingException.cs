@@ -33,7 +33,7 @@ internal sealed class FindingException : Exception
         _details.Add($"If that is intended: new {options} {{ {remedy} }}");
         if (seen.Outcomes is [{ IsSuccess: false }] && Level == SweepFindings.WrongData)
         {
-            _details.Add($"If callers repeat a failed action, and that repairs it: new {options} {{ {nameof(SweepOptions.CallerRepeats)} = true }}");
+            _details.Add($"If callers repeat a failed action: new {options} {{ {nameof(SweepOptions.CallerRepeats)} = true }}");
         }
     }
 

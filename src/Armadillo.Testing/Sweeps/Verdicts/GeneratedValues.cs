@@ -102,7 +102,8 @@ internal sealed partial class GeneratedValues
 
     /// <summary>A counter or a state that differs between undisturbed runs is no generated value, and makes the sweep refuse.</summary>
     private static bool LooksRandom(string value) => value.Length >= 16
-        || (value.Length >= 5 && value.Any(char.IsAsciiDigit)) || (value.Length >= 6 && value.Skip(1).Any(char.IsUpper) && value.Any(char.IsLower));
+        || (value.Length >= 5 && value.Any(char.IsAsciiDigit))
+        || (value.Length >= 6 && value.Skip(1).Any(char.IsUpper) && value.Any(char.IsLower));
 
     private void LearnFields(List<RunResult> runs)
     {
@@ -128,7 +129,8 @@ internal sealed partial class GeneratedValues
             // The ids that an application counts up in its memory are generated too, however short they are.
             var differing = column.GroupBy(cell => cell.Text).Where(equal => equal.DistinctBy(cell => cell.Run).Count() < runs.Count)
                 .Select(equal => equal.First().Value).ToList();
-            if (differing.Count > 0 && differing.TrueForAll(value => value is not null && (LooksRandom(value) || IdName().IsMatch(column.Key.Field))))
+            if (differing.Count > 0
+                && differing.TrueForAll(value => value is not null && (LooksRandom(value) || IdName().IsMatch(column.Key.Field))))
             {
                 _randomFields.Add(column.Key);
             }

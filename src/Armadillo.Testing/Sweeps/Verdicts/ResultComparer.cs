@@ -22,7 +22,9 @@ internal sealed class ResultComparer(GeneratedValues generated, ResetExclusions 
     /// <summary>References are followed through so many rows.</summary>
     private const int ReferenceDepth = 4;
 
-    /// <summary>Returns the rows that the test has not excluded, without those that have changed only in times and excluded fields.</summary>
+    /// <summary>
+    /// Returns the rows that the test has not excluded, without those that have changed only in times and excluded fields.
+    /// </summary>
     public static List<ResultRow> Filter(IEnumerable<ResultRow> rows, ResetExclusions ignored)
     {
         var kept = rows.Where(row => !IsIgnored(row, "", ignored))
@@ -68,14 +70,17 @@ internal sealed class ResultComparer(GeneratedValues generated, ResetExclusions 
         }
 
         // A field stands for those within it, and a qualified name may be given without its database.
-        string[] tables = [row.Table.Name, row.Table.QualifiedName, row.Table.QualifiedName.Split('.', 2)[^1], $"{row.Server}.{row.Table.Name}"];
+        string[] tables =
+            [row.Table.Name, row.Table.QualifiedName, row.Table.QualifiedName.Split('.', 2)[^1], $"{row.Server}.{row.Table.Name}"];
         var paths = Enumerable.Range(2, Math.Max(0, field.Length - 2)).Where(end => field[end] is '.' or '[').Select(end => field[..end]);
         return paths.Append(field).Any(path => ignored.Contains([.. tables.Select(table => table + path)]))
-            || (field.Length == 0 && row.Kind != RowKind.Response && ignored.Contains(row.Server, row.GetValue(row.Table.CacheKeyField) ?? row.Server));
+            || (field.Length == 0 && row.Kind != RowKind.Response
+                && ignored.Contains(row.Server, row.GetValue(row.Table.CacheKeyField) ?? row.Server));
     }
 
     private static string GetTimelessText(ResultRow row) => string.Join(
-        '\n', row.Fields.Select(field => $"{field.Name}={GeneratedValues.WithoutTimes(field.Value) ?? "\0"}").Prepend($"{row.Server} {row.Table.QualifiedName}"));
+        '\n', row.Fields.Select(field => $"{field.Name}={GeneratedValues.WithoutTimes(field.Value) ?? "\0"}")
+            .Prepend($"{row.Server} {row.Table.QualifiedName}"));
 
     private static List<RowDifference> Compare(List<MaskedRow> expected, List<MaskedRow> seen)
     {
@@ -112,7 +117,8 @@ internal sealed class ResultComparer(GeneratedValues generated, ResetExclusions 
             rows.ForEach(row => row.Color = Hash(row.Symbols.Select(symbol => colors[symbol]).Prepend(row.Text)));
         }
 
-        static string Hash(IEnumerable<string> parts) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts))));
+        static string Hash(IEnumerable<string> parts) =>
+            Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts))));
     }
 
     private List<string> ListNumbering(List<ResultRow> rows) =>

@@ -93,7 +93,8 @@ internal sealed record RunResult(IReadOnlyList<ResultRow> Rows, IReadOnlyList<Ac
         before?.Records.ForEach(record => counts[record] = counts.GetValueOrDefault(record) - 1);
         after?.Records.ForEach(record => counts[record] = counts.GetValueOrDefault(record) + 1);
         return counts.SelectMany(count => Enumerable.Range(0, Math.Abs(count.Value)).Select(_ =>
-            new ResultRow(count.Value < 0 ? RowKind.Removed : RowKind.Added, server, (after ?? before)!, ResultRow.Parse("value", count.Key))));
+            new ResultRow(
+                count.Value < 0 ? RowKind.Removed : RowKind.Added, server, (after ?? before)!, ResultRow.Parse("value", count.Key))));
     }
 
     /// <summary>Returns the messages and the calls to stubs. The work of an application shows in its data instead.</summary>
@@ -110,18 +111,22 @@ internal sealed record RunResult(IReadOnlyList<ResultRow> Rows, IReadOnlyList<Ac
 
             // The content of a call begins with a line that has its path and query.
             var lines = isCall ? content.Split('\n', 2) : ["", content];
-            List<(string Name, string? Value)> fields = [("request", isCall ? $"{request.Text.Split(' ')[0]} {lines[0]}" : request.Pattern.Name)];
+            var target = isCall ? $"{request.Text.Split(' ')[0]} {lines[0]}" : request.Pattern.Name;
+            List<(string Name, string? Value)> fields = [("request", target)];
             fields.AddRange(logged.IdempotencyKey is null ? [] : [("idempotency key", logged.IdempotencyKey)]);
             fields.AddRange(lines[1].Length == 0 ? [] : ResultRow.Parse("body", lines[1]));
             var server = request.Pattern.Server;
             yield return new ResultRow(RowKind.Sent, server, new RecordTable(server, server), fields)
             {
-                MayBeRepeated = !isCall || logged.IdempotencyKey is not null || content.Contains("idempoten", StringComparison.OrdinalIgnoreCase),
+                MayBeRepeated = !isCall || logged.IdempotencyKey is not null
+                    || content.Contains("idempoten", StringComparison.OrdinalIgnoreCase),
             };
         }
     }
 
-    /// <summary>Returns the response of an action. Only that of a success has a body, because errors contain trace ids and the like.</summary>
+    /// <summary>
+    /// Returns the response of an action. Only that of a success has a body, because errors contain trace ids and the like.
+    /// </summary>
     public ResultRow GetResponse(int action)
     {
         var outcome = Outcomes[action]!;
@@ -131,5 +136,6 @@ internal sealed record RunResult(IReadOnlyList<ResultRow> Rows, IReadOnlyList<Ac
         return new ResultRow(RowKind.Response, Outcomes.Count == 1 ? "" : SweepActions.GetLetter(action).ToString(), table, fields);
     }
 
-    public IEnumerable<ResultRow> ListResponses() => Enumerable.Range(0, Outcomes.Count).Where(index => Outcomes[index] is not null).Select(GetResponse);
+    public IEnumerable<ResultRow> ListResponses() =>
+        Enumerable.Range(0, Outcomes.Count).Where(index => Outcomes[index] is not null).Select(GetResponse);
 }

@@ -5,7 +5,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
-/// <summary>Reads the servers' data through their kits. It reads only the tables that the requests of the actions can have changed.</summary>
+/// <summary>
+/// Reads the servers' data through their kits. It reads only the tables that the requests of the actions can have changed.
+/// </summary>
 internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
 {
     /// <summary>Tables whose names differ in each run would be discovered forever, so then all are read.</summary>
@@ -27,7 +29,9 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
     /// <summary>The tables of each server whose kit can read them, after <see cref="ReadSchemasAsync"/>.</summary>
     public IReadOnlyDictionary<string, TableGraph> Schemas => _schemas;
 
-    /// <summary>Reads the schemas once. That must come after the first run, because an application may create tables at first use.</summary>
+    /// <summary>
+    /// Reads the schemas once. That must come after the first run, because an application may create tables at first use.
+    /// </summary>
     public async Task ReadSchemasAsync()
     {
         foreach (var (server, reader) in _hasReadSchemas ? [] : _readers)

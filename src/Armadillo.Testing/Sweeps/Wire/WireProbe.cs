@@ -29,8 +29,10 @@ internal sealed class WireProbe(WireDriver wire, int consumerCount, SweepTiming 
         foreach (var exchange in connections.Select(connection => connection.Pending))
         {
             // A standby may wait for a lock forever, so only a request that writes counts.
-            var writes = exchange?.Request is { MayWait: false } and ({ MayHaveEffect: true } or { TransactionRole: TransactionRole.Write });
-            if (writes && wire.Describe(exchange!) is { Route: not RequestRoute.Internal } request && !activity.Housekeeping.Resembles(request))
+            var writes =
+                exchange?.Request is { MayWait: false } and ({ MayHaveEffect: true } or { TransactionRole: TransactionRole.Write });
+            if (writes && wire.Describe(exchange!) is { Route: not RequestRoute.Internal } request
+                && !activity.Housekeeping.Resembles(request))
             {
                 sample.AddPending($"{request.Pattern.Server} is working on {request.Pattern.Name}");
             }

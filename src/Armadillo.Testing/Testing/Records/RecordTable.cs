@@ -30,7 +30,8 @@ public sealed class RecordTable
 
     /// <summary>Returns bytes as a value of a record: as text if they are UTF-8, and otherwise in hexadecimal.</summary>
     /// <param name="bytes">The bytes.</param>
-    public static string ToText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : Convert.ToHexString(bytes);
+    public static string ToText(ReadOnlySpan<byte> bytes) =>
+        Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : Convert.ToHexString(bytes);
 
     /// <summary>Adds a record.</summary>
     /// <param name="json">A JSON object. Equal records have the same text. Times are in ISO 8601.</param>

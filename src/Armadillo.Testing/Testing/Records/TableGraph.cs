@@ -51,7 +51,8 @@ public sealed class TableGraph
             writes.AddRange([.. _references.Where(key => key.Parent == parent && key.Cascades).Select(key => key.Child).Except(writes)]);
         }
 
-        if (named.Reads.Concat(writes).Any(_opaque.Contains) || writes.Exists(name => name != SqlFootprint.SharedState && !_tables.Contains(name)))
+        if (named.Reads.Concat(writes).Any(_opaque.Contains)
+            || writes.Exists(name => name != SqlFootprint.SharedState && !_tables.Contains(name)))
         {
             return null;
         }

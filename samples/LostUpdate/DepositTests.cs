@@ -20,7 +20,19 @@ public sealed class DepositTests(BankSystem system, TestDatabase database) : ICl
     private readonly Bank _bank = new(database.ConnectionString);
 
     [Fact]
-    public async Task The_sweep_finds_the_lost_update()
+    public async Task One_line_finds_the_lost_update()
+    {
+        // The deposit races against a copy of itself. Both serial orders end with 120, and one other order with 110.
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(token => _bank.DepositAsync(10, token)));
+
+        Assert.Equal(SweepFindings.WrongData, failure.Findings);
+    }
+
+    [Fact]
+    public Task One_line_accepts_the_fix() => system.SweepRacesAsync(token => _bank.DepositWithTokenAsync(10, token));
+
+    [Fact]
+    public async Task An_invariant_finds_the_lost_update()
     {
         var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(
             token => _bank.DepositAsync(10, token),

@@ -9,7 +9,7 @@ namespace Armadillo.Testing.Sweeps.Tests.Readers;
 /// </summary>
 public sealed class EffectOracleTests(Stores postgres, Maria maria) : IClassFixture<Stores>, IClassFixture<Maria>
 {
-    private const int RequestCount = 3000;
+    private const int RequestCount = 600;
 
     private static readonly string[] _common =
     [

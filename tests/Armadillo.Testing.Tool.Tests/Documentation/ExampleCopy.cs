@@ -14,13 +14,12 @@ internal sealed partial record ExampleCopy(string Location, string Page, string 
 {
     private static readonly string[] _projectPatterns = ["Armadillo.Testing.Examples.*Tests", "Armadillo.Testing.Applications.Tests"];
 
+    /// <summary>The regions of the example application count as run: the example tests call its endpoints.</summary>
     public static IEnumerable<ExampleCopy> ReadAll() =>
-        from pattern in _projectPatterns
-        from project in Directory.GetDirectories(Path.Combine(Documentation.Page.Repository, "tests"), pattern)
-        from file in Directory.GetFiles(project, "*.cs", SearchOption.AllDirectories)
-        where Path.GetRelativePath(project, file).Split(Path.DirectorySeparatorChar)[0] is not ("bin" or "obj")
-        from copy in Parse(Path.GetRelativePath(Documentation.Page.Repository, file), File.ReadAllText(file))
-        select copy;
+    [
+        .. _projectPatterns.SelectMany(pattern => ReadProjects("tests", pattern)),
+        .. ReadProjects("tests/apps", "Armadillo.Testing.ExampleShop").Select(copy => copy with { IsRun = true }),
+    ];
 
     public static IEnumerable<ExampleCopy> Parse(string file, string source)
     {
@@ -44,6 +43,13 @@ internal sealed partial record ExampleCopy(string Location, string Page, string 
         var indentation = lines.Where(line => line != "").Select(line => line.Length - line.TrimStart().Length).DefaultIfEmpty().Min();
         return string.Join('\n', lines.Select(line => line == "" ? line : line[indentation..])).Trim('\n');
     }
+
+    private static IEnumerable<ExampleCopy> ReadProjects(string folder, string pattern) =>
+        from project in Directory.GetDirectories(Path.Combine(Documentation.Page.Repository, folder), pattern)
+        from file in Directory.GetFiles(project, "*.cs", SearchOption.AllDirectories)
+        where Path.GetRelativePath(project, file).Split(Path.DirectorySeparatorChar)[0] is not ("bin" or "obj")
+        from copy in Parse(Path.GetRelativePath(Documentation.Page.Repository, file), File.ReadAllText(file))
+        select copy;
 
     /// <summary>Follows names, not symbols: it finds an example that no test uses, and proves nothing about branches.</summary>
     private static bool IsReached(SyntaxNode node, HashSet<SyntaxNode> visited)

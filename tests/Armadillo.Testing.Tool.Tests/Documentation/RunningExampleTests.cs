@@ -6,7 +6,10 @@ public sealed class RunningExampleTests
     private static readonly List<ExampleCopy> _copies = [.. ExampleCopy.ReadAll()];
 
     public static TheoryData<string> Pages =>
-        ["README.md", .. Page.KitNames, "docs/arangodb.md", "docs/cluster.md", "docs/agency.md", "docs/applications.md"];
+    [
+        "README.md", "docs/tutorial.md", .. Page.KitNames,
+        "docs/arangodb.md", "docs/cluster.md", "docs/agency.md", "docs/applications.md",
+    ];
 
     [Theory]
     [MemberData(nameof(Pages))]

@@ -22,6 +22,15 @@ app.MapPost("/orders", async (Order? order) =>
     cache?.GetDatabase().StringSet("last-product", order.Product, flags: CommandFlags.FireAndForget);
     return Results.Created();
 });
+if (app.Configuration.GetValue<bool>("VouchersHaveRace"))
+{
+    Vouchers.MapWithRace(app);
+}
+else
+{
+    Vouchers.MapFixed(app);
+}
+
 await app.RunAsync();
 
 internal sealed record Order(string Product, int Quantity);

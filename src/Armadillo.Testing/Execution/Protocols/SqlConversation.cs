@@ -53,13 +53,13 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <summary>Adds statements to the request that is being read.</summary>
     /// <param name="sql">Their text; <see langword="null"/> when it is unknown.</param>
     /// <param name="isTruncated">Whether the end of the text is missing.</param>
-    public void AddStatements(string? sql, bool isTruncated = false) => AddStatements(sql, isTruncated, shownText: sql);
+    public void AddStatements(string? sql, bool isTruncated = false) => AddBoundStatements(sql, isTruncated, shownText: sql);
 
     /// <summary>Adds statements whose parameters are sent separately to the request that is being read.</summary>
     /// <param name="sql">Their text; <see langword="null"/> when it is unknown.</param>
     /// <param name="isTruncated">Whether the end of the text is missing.</param>
     /// <param name="shownText">The text with the values of the parameters, for reports.</param>
-    public void AddStatements(string? sql, bool isTruncated, string? shownText)
+    public void AddBoundStatements(string? sql, bool isTruncated, string? shownText)
     {
         foreach (var tokens in SqlTokens.Split(sql ?? "", hasBackslashEscapes))
         {
@@ -169,7 +169,9 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             HasEffect = (_hasUncommittedChange || hasChanged) && (hasEnded || batch.MayCommitInside) && !IsDiscarded(batch),
             IsInTransaction = isInTransaction,
         };
-        _hasUncommittedChange = isInTransaction && (hasChanged || (_hasUncommittedChange && !hasEnded));
+
+        // After an error, the server has skipped the remaining statements, which may include the commit.
+        _hasUncommittedChange = isInTransaction && (hasChanged || (_hasUncommittedChange && (!hasEnded || _error is not null)));
         (_affectedRows, _returnedRows, _error, _rollbackCount, _hasWarning) = (0, 0, null, 0, false);
         if (--_unansweredCount == 0 && _names.Count == 0)
         {
@@ -179,6 +181,13 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
                 _writes.Clear();
                 _hasLocks = false;
                 _transactionFootprint = new SqlFootprint();
+            }
+            else if (_hasUncommittedChange && _writes.Count == 0)
+            {
+                // The text of the requests suggested a commit that has not happened.
+                _writes.Add("earlier writes");
+                _hasLocks = true;
+                _transactionFootprint.IsComplete = false;
             }
         }
 
@@ -319,6 +328,9 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
                 _batch.Raise(_hasLocks ? RequestKind.Write : RequestKind.Read);
                 _batch.RollsBack |= statement.Role == SqlRole.Rollback;
                 _batch.MayKeepPart |= hasBackslashEscapes && statement.Role == SqlRole.Rollback && _writes.Count > 0;
+
+                // An error carries no status in that dialect, so the transaction may have ended earlier than it seems.
+                _batch.MayCommitInside |= _batch.MayKeepPart && (_batch.HasChange || _batch.HasUnknown);
                 _batch.EndCount++;
                 EndTransaction($"COMMIT ({Join(_writes)})", commits: statement.Role == SqlRole.Commit);
                 break;

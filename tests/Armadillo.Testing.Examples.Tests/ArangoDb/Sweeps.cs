@@ -1,0 +1,34 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Armadillo.Testing;
+using Armadillo.Testing.ArangoDb;
+using Armadillo.Testing.FailurePoints;
+
+namespace Examples.ArangoDb.Sweeps;
+
+[ObserveConnections]
+public sealed class Bank() : SystemFixture(new SingleServerSpec { Name = "db", ResetData = true })
+{
+    protected override Task OnStartedAsync(CancellationToken cancellationToken) =>
+        GetServer<ArangoServer>().CreateCollectionAsync("accounts", cancellationToken: cancellationToken);
+}
+
+public sealed class SweepTests(Bank bank) : IClassFixture<Bank>
+{
+    [Fact]
+    public async Task A_check_before_an_insert_is_a_race()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => bank.SweepRacesAsync(async token =>
+        {
+            var client = bank["db"].HttpClient;
+            using var query = await client.PostAsJsonAsync("/_api/cursor", new { query = "FOR a IN accounts RETURN a" }, token);
+            if ((await query.Content.ReadFromJsonAsync<JsonObject>(token))!["result"]!.AsArray().Count == 0)
+            {
+                using var insert = await client.PostAsJsonAsync("/_api/document/accounts", new { owner = "ada" }, token);
+            }
+        }));
+
+        Assert.Equal(SweepFindings.WrongData, failure.Findings);
+        Assert.Contains("ada", failure.Message, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,42 @@
+using Npgsql;
+
+namespace ExampleShop;
+
+/// <summary>The endpoint of the tutorial, before and after its fix.</summary>
+internal static class Vouchers
+{
+    public static void MapWithRace(WebApplication app)
+    {
+        #region docs/tutorial.md
+        app.MapPost("/vouchers/{id}/redeem", async (int id, NpgsqlDataSource db) =>
+        {
+            await using var check = db.CreateCommand($"SELECT redeemed FROM vouchers WHERE id = {id}");
+            if (await check.ExecuteScalarAsync() is not false)
+            {
+                return Results.Conflict();
+            }
+
+            await using var redeem = db.CreateCommand($"""
+                UPDATE vouchers SET redeemed = true WHERE id = {id};
+                INSERT INTO credits (voucher) VALUES ({id})
+                """);
+            await redeem.ExecuteNonQueryAsync();
+            return Results.Ok();
+        });
+        #endregion
+    }
+
+    public static void MapFixed(WebApplication app)
+    {
+        #region docs/tutorial.md
+        app.MapPost("/vouchers/{id}/redeem", async (int id, NpgsqlDataSource db) =>
+        {
+            await using var redeem = db.CreateCommand($"""
+                WITH won AS (UPDATE vouchers SET redeemed = true WHERE id = {id} AND NOT redeemed RETURNING id)
+                INSERT INTO credits (voucher) SELECT id FROM won
+                """);
+            return await redeem.ExecuteNonQueryAsync() == 1 ? Results.Ok() : Results.Conflict();
+        });
+        #endregion
+    }
+}

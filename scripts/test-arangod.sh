@@ -4,9 +4,21 @@
 # Usage: ARMADILLO_ARANGOD=docker:arangodb:3.12 scripts/test-arangod.sh [--community] [NAME]
 #   --community   Leaves out the tests of enterprise features, which the Community Edition lacks before 3.12.5.
 #   NAME          Runs only the projects with NAME in their path.
-# JOBS is the number of test classes that run at once (default: 2). The results and logs are in artifacts/arangod.
+# JOBS is the number of test classes that run at once (default: 2). TIMEOUT limits each project (default: 60m).
+# The results and logs are in artifacts/arangod.
 set -uo pipefail
 fail() { echo "$1" >&2; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
+
+check_image() {
+  local engine
+  engine=$(command -v docker || command -v podman) || fail "Neither docker nor podman was found. An image needs one of them."
+  timeout 60 "$engine" info >/dev/null 2>&1 || fail "The container engine does not respond. Check it with: $engine info"
+  if ! timeout 60 "$engine" image inspect "$1" >/dev/null 2>&1; then
+    echo "Pulling $1"
+    timeout 20m "$engine" pull "$1" || fail "The image $1 could not be pulled."
+  fi
+  timeout 120 "$engine" run --rm --network none --entrypoint arangod "$1" --version | sed -n 1p || fail "arangod does not run in the image $1."
+}
 
 arangod=${ARMADILLO_ARANGOD:-}
 filter='Needs!=Emulator'
@@ -21,14 +33,16 @@ name=
 for argument; do
   case $argument in
     --community) filter+='&Needs!=Enterprise' ;;
-    -*) fail "$(sed -n 's/^# Usage: /Usage: /p' "$0")" ;;
+    -*) fail "$(sed -n 's/^# Usage: ARM/Usage: ARM/p' "$0")" ;;
     *) name=$argument ;;
   esac
 done
 
+command -v dotnet >/dev/null || fail "dotnet was not found. Install the .NET SDK."
+[[ $arangod != docker:* ]] || check_image "${arangod#docker:}"
+
 cd "$(dirname "$0")/.." || exit
 results=$PWD/artifacts/arangod
-rm -rf "$results"
 mkdir -p "$results"
 passed=0 failed=0 skipped=0
 
@@ -39,17 +53,24 @@ run() {
   [[ $1 == *"$name"* ]] || return 0
   local report status=0 failures=0 successes=0
   report=$results/$(basename "$1").trx
+  rm -f "$report"
   echo "$1"
-  env -u ARMADILLO_ARANGOD "$3=$arangod" dotnet test "$1" --nologo -v quiet --filter "$2" --logger "trx;LogFileName=$report" \
-    -- "xUnit.MaxParallelThreads=${JOBS:-2}" xUnit.ParallelAlgorithm=conservative > "${report%.trx}.log" 2>&1 || status=$?
+  env -u ARMADILLO_ARANGOD "$3=$arangod" DOTNET_CLI_UI_LANGUAGE=en timeout --signal=INT --kill-after=60 "${TIMEOUT:-60m}" \
+    dotnet test "$1" --nologo -v quiet --filter "$2" --logger "trx;LogFileName=$report" --logger "console;verbosity=normal" \
+    -- "xUnit.MaxParallelThreads=${JOBS:-2}" xUnit.ParallelAlgorithm=conservative 2>&1 </dev/null |
+    tee "${report%.trx}.log" | grep --line-buffered -E '^  (Passed|Failed|Skipped) '
+  status=${PIPESTATUS[0]}
   if [ -f "$report" ]; then
     successes=$(count Passed "$report")
     failures=$(count Failed "$report")
     skipped=$((skipped + $(count NotExecuted "$report")))
     sed -n 's/.*<UnitTestResult .* testName="\([^"]*\)".* outcome="Failed".*/FAILED \1/p' "$report"
   fi
-  # A failed build, a crashed test host or a filter that selects nothing.
-  if [ "$failures" = 0 ] && { [ $status != 0 ] || [ "$successes" = 0 ]; }; then
+  # A timeout, a failed build, a crashed test host or a filter that selects nothing.
+  if [ $status = 124 ] || [ $status = 137 ]; then
+    echo "ABORTED $1: it took longer than ${TIMEOUT:-60m} (TIMEOUT); see ${report%.trx}.log"
+    failures=$((failures + 1))
+  elif [ "$failures" = 0 ] && { [ $status != 0 ] || [ "$successes" = 0 ]; }; then
     echo "ABORTED $1: see ${report%.trx}.log"
     failures=1
   fi

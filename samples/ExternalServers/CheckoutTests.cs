@@ -1,5 +1,8 @@
 using Armadillo.Testing;
 using Armadillo.Testing.FailurePoints;
+using WireMock.RequestBuilders;
+using WireMock.ResponseBuilders;
+using WireMock.Server;
 
 namespace ExternalServers;
 
@@ -17,6 +20,19 @@ public sealed class CheckoutTests(Shop shop, IFaults faults) : IClassFixture<Sho
 
         Assert.Equal(2, shop.Charges.Count);
         await AssertOneOrderAsync(CancellationToken.None);
+    }
+
+    [Theory]
+    [InlineData(500)]
+    [InlineData(503)]
+    public async Task A_mapping_that_a_test_adds_does_not_reach_the_next_one(int status)
+    {
+        var stub = shop["payments"].GetHandle<WireMockServer>();
+        Assert.Single(stub.Mappings);
+
+        stub.Given(Request.Create().WithPath("/charges")).AtPriority(-1).RespondWith(Response.Create().WithStatusCode(status));
+
+        Assert.Equal(status, (int)(await shop["payments"].HttpClient.PostAsync("/charges", null)).StatusCode);
     }
 
     [Fact]

@@ -42,12 +42,18 @@ public sealed class Shop() : SystemFixture(
     private static Task<StartedServer> StartPaymentsAsync(CancellationToken cancellationToken)
     {
         var stub = WireMockServer.Start("http://127.0.0.1:0");
-        stub.Given(Request.Create().WithPath("/charges").UsingPost()).RespondWith(Response.Create().WithStatusCode(201));
+        Reset();
         return Task.FromResult(new StartedServer(new Uri(stub.Url!))
         {
             Handle = stub,
             Stop = token => Task.Run(stub.Stop, token),
-            Reset = token => Task.Run(stub.ResetLogEntries, token),
+            Reset = token => Task.Run(Reset, token),
         });
+
+        void Reset()
+        {
+            stub.Reset();
+            stub.Given(Request.Create().WithPath("/charges").UsingPost()).RespondWith(Response.Create().WithStatusCode(201));
+        }
     }
 }

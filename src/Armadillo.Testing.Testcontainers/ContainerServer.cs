@@ -5,46 +5,30 @@ using DotNet.Testcontainers.Containers;
 namespace Armadillo.Testing.Testcontainers;
 
 /// <summary>Starts one container, again after each stop, and describes it to the core.</summary>
-internal sealed partial class ContainerServer(IContainer container, int? port)
+internal sealed partial class ContainerServer(IContainer container, string name, int? port)
 {
-    private readonly EngineRequests _engine = new(container);
-
-    /// <summary>Whether the first start here has created the container. Only then is it stopped and deleted.</summary>
-    private bool? _isOwn;
-    private bool _isInitialized;
+    private readonly SharedContainer _shared = SharedContainer.Of(container);
 
     public required Func<CancellationToken, Task>? Reset { get; init; }
 
-    public required Func<CancellationToken, Task>? Initialize { get; init; }
+    public required Func<CancellationToken, Task> Initialize { get; init; }
+
+    /// <summary>The user's callback behind <see cref="Initialize"/>, by which fixtures recognize that they would do the same.</summary>
+    public required Delegate? Initializer { get; init; }
 
     public async Task<StartedServer> StartAsync(CancellationToken cancellationToken)
     {
-        var isFirstStart = _isOwn is null;
-        _isOwn ??= container.State == TestcontainersStates.Undefined;
+        // A container of other code outlives its fixtures, and each of them initializes it.
+        var isOwn = _shared.IsOwn || container.State == TestcontainersStates.Undefined;
+        var initializer = isOwn ? Initializer : null;
+        var use = await _shared.StartAsync((object?)initializer ?? this, Initialize, cancellationToken).ConfigureAwait(false);
         try
         {
-            // After a kill or a crash, Testcontainers believes that the container still runs, until it is told to stop it.
-            if (!isFirstStart && !await _engine.IsRunningAsync(cancellationToken).ConfigureAwait(false))
-            {
-                await container.StopAsync(cancellationToken).ConfigureAwait(false);
-            }
-
-            if (container.State != TestcontainersStates.Running)
-            {
-                await container.StartAsync(cancellationToken).ConfigureAwait(false);
-            }
-
-            if (!_isInitialized && Initialize is not null)
-            {
-                await Initialize(cancellationToken).ConfigureAwait(false);
-            }
-
-            _isInitialized = true;
-            return Describe();
+            return await DescribeAsync(use, cancellationToken).ConfigureAwait(false);
         }
-        catch when (isFirstStart && _isOwn == true)
+        catch
         {
-            await container.DisposeAsync().ConfigureAwait(false);
+            await _shared.ReleaseAsync(use, CancellationToken.None).ConfigureAwait(false);
             throw;
         }
     }
@@ -53,7 +37,7 @@ internal sealed partial class ContainerServer(IContainer container, int? port)
     [GeneratedRegex("kafka|redpanda|pulsar", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex AdvertisingImage();
 
-    private StartedServer Describe()
+    private async Task<StartedServer> DescribeAsync(ContainerUse use, CancellationToken cancellationToken)
     {
         var values = new Dictionary<string, string>();
         if (ReadConnectionString() is { } connectionString)
@@ -61,21 +45,59 @@ internal sealed partial class ContainerServer(IContainer container, int? port)
             values["connectionString"] = connectionString;
         }
 
-        var isOwn = _isOwn == true;
+        var description = await _shared.Engine.InspectAsync(cancellationToken).ConfigureAwait(false)
+            ?? throw new InvalidOperationException($"The container of {container.Image.FullName} was removed right after its start.");
+        var startupLog = await _shared.Engine.ReadLogAsync(description, cancellationToken).ConfigureAwait(false);
+        var foreignStops = _shared.ForeignStopCount;
+        var outlivesTopology = !_shared.IsOwn || EngineRequests.IsKept(description);
         return new StartedServer(container.Hostname, FindPort(values.GetValueOrDefault("connectionString")))
         {
             Values = values,
             Handle = container,
             AdvertisesOwnAddress = AdvertisingImage().IsMatch(container.Image.Repository),
-            Stop = isOwn ? container.StopAsync : null,
-            Kill = _engine.KillAsync,
+            LosesDataOnRestart = EngineRequests.LosesDataOnRestart(description),
+            Stop = _shared.IsOwn ? token => _shared.StopAsync(use, token) : null,
+            Kill = token => _shared.KillAsync(use, token),
             Suspend = container.PauseAsync,
             Resume = container.UnpauseAsync,
             Reset = Reset,
-            FollowLog = _engine.FollowLogAsync,
-            WaitForExit = async token => (int)await container.GetExitCodeAsync(token).ConfigureAwait(false),
-            Remove = isOwn ? _ => container.DisposeAsync().AsTask() : static _ => Task.CompletedTask,
+            Verify = token => VerifyAsync(use, foreignStops, token),
+            StartupLog = startupLog,
+            FollowLog = (log, token) => _shared.Engine.FollowLogAsync(description, startupLog.Length, log, token),
+            WaitForExit = token => WaitForCrashAsync(foreignStops, token),
+            Release = token => _shared.ReleaseAsync(use, token),
+
+            // Tells the core that the data remains, so that it resets the server for a fresh topology.
+            Remove = outlivesTopology ? static _ => Task.CompletedTask : null,
         };
+    }
+
+    private async Task<int> WaitForCrashAsync(int foreignStops, CancellationToken cancellationToken)
+    {
+        var exitCode = (int)await container.GetExitCodeAsync(cancellationToken).ConfigureAwait(false);
+        if (_shared.ForeignStopCount != foreignStops)
+        {
+            // This is no crash. VerifyAsync reports it.
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+        }
+
+        return exitCode;
+    }
+
+    private async Task VerifyAsync(ContainerUse use, int foreignStops, CancellationToken cancellationToken)
+    {
+        if (container.State == TestcontainersStates.Paused)
+        {
+            await container.UnpauseAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        if (_shared.ForeignStopCount != foreignStops)
+        {
+            await _shared.ForgetAsync(use, cancellationToken).ConfigureAwait(false);
+            throw new InvalidOperationException(
+                "the test called the container's own StopAsync, after which its clients cannot find it. "
+                + $"Call fixture[\"{name}\"].StopAsync(), StartAsync() or RestartAsync() instead, which keep its address.");
+        }
     }
 
     /// <summary>Most modules have this method, but only those of databases declare it in an interface.</summary>

@@ -7,15 +7,15 @@ namespace Armadillo.Testing.Testcontainers;
 public static class ContainerServerExtensions
 {
     /// <summary>
-    /// Describes a container as a server. The fixture starts it, shows its log, reports its exit as a crash, and disposes it. Tests can
+    /// Describes a container as a server. The fixture starts it, shows its log, reports its exit as a crash, and deletes it. Tests can
     /// kill, suspend and restart it, and disturb its connections. The module's <c>GetConnectionString()</c> becomes
     /// <c>{NAME:connectionString}</c>, and <see cref="Instance.GetHandle{T}"/> returns the container.
     /// </summary>
     /// <typeparam name="TContainer">The type of the module's container.</typeparam>
-    /// <param name="container">The container. If your own code has started it, the fixture neither stops nor disposes it.</param>
+    /// <param name="container">The container. If your own code has started it, the fixture neither stops nor deletes it.</param>
     /// <param name="name">The name in placeholders, messages and reports.</param>
     /// <param name="reset">Resets the server's data after each test, for example with Respawn. Default: the data stays.</param>
-    /// <param name="initialize">Runs once, before the applications start; for example migrations. Default: nothing.</param>
+    /// <param name="initialize">Runs once for each new container, before the applications start. Default: nothing.</param>
     /// <param name="protocol">
     /// The protocol that sweeps read, for example <c>new PostgresProtocol()</c>. Default: see <see cref="CallbackServerSpec.Protocol"/>.
     /// </param>
@@ -30,10 +30,11 @@ public static class ContainerServerExtensions
         where TContainer : IContainer
     {
         ArgumentNullException.ThrowIfNull(container);
-        var server = new ContainerServer(container, port)
+        var server = new ContainerServer(container, name, port)
         {
             Reset = reset is null ? null : token => reset(container, token),
-            Initialize = initialize is null ? null : token => initialize(container, token),
+            Initialize = token => initialize?.Invoke(container, token) ?? Task.CompletedTask,
+            Initializer = initialize,
         };
         return new CallbackServerSpec(name, server.StartAsync) { Protocol = protocol };
     }

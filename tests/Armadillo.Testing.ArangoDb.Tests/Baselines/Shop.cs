@@ -52,6 +52,9 @@ internal static class Shop
             await SendAsync(arango, $$$"""POST /_db/shop/_api/transaction/begin {"collections":{"exclusive":["{{{name}}}"]}}""");
         })
         { IsFast = true },
+        .. WithViews(Fast(
+            "create a view",
+            """POST /_db/shop/_api/view {"name":"new","type":"arangosearch","links":{"products":{"includeAllFields":true}}}""")),
     ];
 
     public static IReadOnlyList<StateChange<ArangoTopology>> SlowChanges { get; } =
@@ -61,6 +64,9 @@ internal static class Shop
         Change("drop a database", "DELETE /_api/database/shop"),
         Change("remove a graph", "DELETE /_db/shop/_api/gharial/taste"),
         Change("use an autoincrement key", "POST /_db/shop/_api/document/numbered {}"),
+        .. WithViews(
+            Change("change a view", """PATCH /_db/shop/_api/view/catalog/properties {"cleanupIntervalStep":7}"""),
+            Change("drop a view", "DELETE /_db/shop/_api/view/catalog")),
     ];
 
     public static async Task SeedAsync(ArangoTopology arango)
@@ -81,6 +87,7 @@ internal static class Shop
             """POST /_api/user {"user":"clerk","passwd":"secret","extra":{"shift":"early"}}""",
             """PUT /_api/user/clerk/database/shop {"grant":"rw"}""",
             """PUT /_api/user/clerk/database/shop/products {"grant":"ro"}""",
+            .. WithViews("""POST /_db/shop/_api/view {"name":"catalog","type":"arangosearch"}"""),
         ];
         foreach (var request in requests)
         {
@@ -97,6 +104,9 @@ internal static class Shop
         Assert.True(response.IsSuccess, $"{request}: {response}");
         return response.Json!;
     }
+
+    /// <summary>The emulator has no views, so only scripts/test-arangod.sh checks their reset.</summary>
+    private static T[] WithViews<T>(params T[] items) => Lab.TestedArangod.IsEmulator ? [] : items;
 
     private static StateChange<ArangoTopology> Fast(string name, params string[] requests) => Change(name, requests) with { IsFast = true };
 

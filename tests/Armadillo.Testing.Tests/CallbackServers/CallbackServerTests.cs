@@ -47,6 +47,16 @@ public sealed class CallbackServerTests
     }
 
     [Fact]
+    public async Task After_a_test_has_stopped_a_stub_the_next_one_finds_what_the_fixture_gave_it()
+    {
+        await using var tests = new TestSeries<PreparedServers>(() => new PreparedServers(new Stub().Spec));
+
+        await tests.RunAsync(() => tests.Fixture["stub"].StopAsync());
+
+        await tests.RunAsync(async () => Assert.Equal(tests.Fixture.PreparedRun, await AskAsync(tests.Fixture["stub"].ClientEndpoint!)));
+    }
+
+    [Fact]
     public async Task Its_connections_are_disturbed_and_what_it_cannot_do_is_refused_by_name()
     {
         await using var tests = new TestSeries<Servers>(() => new Servers(new Stub().Spec));
@@ -143,6 +153,14 @@ public sealed class CallbackServerTests
     }
 
     private sealed class Servers(params ITopologySpec[] servers) : SystemFixture(servers);
+
+    private sealed class PreparedServers(ITopologySpec server) : SystemFixture(server)
+    {
+        public string? PreparedRun { get; private set; }
+
+        protected override async Task OnStartedAsync(CancellationToken cancellationToken) =>
+            PreparedRun = await AskAsync(this["stub"].ClientEndpoint!);
+    }
 
     private sealed class VerifiedServers(ITopologySpec server) : SystemFixture(server)
     {

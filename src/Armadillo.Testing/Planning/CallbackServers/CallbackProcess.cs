@@ -18,6 +18,9 @@ internal sealed class CallbackProcess(string name, StartedServer server) : IServ
     private Task _logCopy = Task.CompletedTask;
     private Task? _stop;
 
+    /// <summary>Before the first launch, nothing but the end of the topology stops the server.</summary>
+    private CancellationToken _topologyStopping = new(canceled: true);
+
     /// <summary>Whether a callback is ending the server. The exit then counts when that callback has returned.</summary>
     private volatile bool _isEnding;
 
@@ -32,11 +35,17 @@ internal sealed class CallbackProcess(string name, StartedServer server) : IServ
 
     public bool SharesDirectories => false;
 
+    private bool AwaitsRelease => server.Release is not null && _topologyStopping.IsCancellationRequested;
+
     /// <summary>Begins to copy the log and to wait for the exit.</summary>
-    public void Watch(string logPath)
+    /// <param name="logPath">The file that gets the log.</param>
+    /// <param name="topologyStopping">Is cancelled before the topology stops its servers.</param>
+    public void Watch(string logPath, CancellationToken topologyStopping)
     {
+        _topologyStopping = topologyStopping;
         var file = new FileStream(logPath, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
         _log = TextWriter.Synchronized(new StreamWriter(file) { AutoFlush = true });
+        _log.Write(server.StartupLog);
         if (server.FollowLog is { } follow)
         {
             _logCopy = RunInBackgroundAsync(nameof(server.FollowLog), () => follow(_log, _ended.Token));
@@ -68,7 +77,7 @@ internal sealed class CallbackProcess(string name, StartedServer server) : IServ
             return;
         }
 
-        if (server.Kill is null || (_stop is null && !IsKillRequested))
+        if (server.Kill is null || AwaitsRelease || (_stop is null && !IsKillRequested))
         {
             await (_stop ??= StopAsync()).WaitAsync(cancellationToken).ConfigureAwait(false);
             return;
@@ -96,7 +105,7 @@ internal sealed class CallbackProcess(string name, StartedServer server) : IServ
         _isEnding = true;
         try
         {
-            await CallAsync(nameof(server.Stop), server.Stop, CancellationToken.None).ConfigureAwait(false);
+            await CallAsync(nameof(server.Stop), AwaitsRelease ? null : server.Stop, CancellationToken.None).ConfigureAwait(false);
             Complete(exitCode: 0, signal: null);
         }
         catch (InvalidOperationException e)

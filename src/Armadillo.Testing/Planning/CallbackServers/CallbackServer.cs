@@ -37,7 +37,8 @@ internal sealed class CallbackServer : IServerLease
 
     /// <summary>Takes over the server that the plan has started. After that, starts it again.</summary>
     /// <exception cref="ProcessLaunchException">The callback has failed.</exception>
-    public async Task<IServerProcess> LaunchAsync(string logPath, Upstream upstream, Deadline deadline, CancellationToken cancellationToken)
+    public async Task<IServerProcess> LaunchAsync(
+        string logPath, Upstream upstream, Deadline deadline, CancellationToken topologyStopping, CancellationToken cancellationToken)
     {
         if (_isLaunched)
         {
@@ -45,7 +46,7 @@ internal sealed class CallbackServer : IServerLease
         }
 
         _isLaunched = true;
-        _process.Watch(logPath);
+        _process.Watch(logPath, topologyStopping);
         return _process;
     }
 
@@ -71,8 +72,15 @@ internal sealed class CallbackServer : IServerLease
     /// <summary>Lets the next kill use the callback instead of a graceful stop.</summary>
     public void RequestKill() => _process.IsKillRequested = true;
 
-    /// <summary>Stops a server whose topology has failed before it could.</summary>
-    public async ValueTask DisposeAsync() => await _process.EndAsync().ConfigureAwait(false);
+    /// <summary>Releases the server, and first stops one whose topology has failed before it could.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _process.EndAsync().ConfigureAwait(false);
+        if (Current.Release is { } release)
+        {
+            await release(CancellationToken.None).ConfigureAwait(false);
+        }
+    }
 
     private static async Task<StartedServer> CallStartAsync(
         Func<CancellationToken, Task<StartedServer>> start, CancellationToken cancellationToken)
@@ -82,7 +90,7 @@ internal sealed class CallbackServer : IServerLease
         if (cancellationToken.IsCancellationRequested || (started.Suspend is not null && started.Resume is null))
         {
             // Nobody else will learn of this server.
-            await (started.Stop?.Invoke(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
+            await ((started.Release ?? started.Stop)?.Invoke(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
             await (started.Remove?.Invoke(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
             throw new InvalidOperationException($"Its {nameof(StartedServer)} has a Suspend callback, but no Resume callback.");

@@ -46,7 +46,8 @@ public sealed record StartedServer
     public bool AdvertisesOwnAddress { get; init; }
 
     /// <summary>
-    /// Stops the server gracefully. The callback is also called when the topology ends. Default: the server keeps running.
+    /// Stops the server gracefully. Without <see cref="Release"/>, the callback is also called when the topology ends. Default: the server
+    /// keeps running.
     /// </summary>
     public Func<CancellationToken, Task>? Stop { get; init; }
 
@@ -79,6 +80,29 @@ public sealed record StartedServer
     /// topology is replaced, so <see cref="Reset"/> is then called after the start. Default: nothing remains.
     /// </summary>
     public Func<CancellationToken, Task>? Remove { get; init; }
+
+    /// <summary>
+    /// Takes the place of <see cref="Stop"/> when the topology ends, whether or not the server is running. It deletes the server with its
+    /// data, so that a fresh topology gets a new one. Default: none.
+    /// </summary>
+    public Func<CancellationToken, Task>? Release { get; init; }
+
+    /// <summary>
+    /// Whether a restart may lose data that the start callback does not bring back. The test after a restart then gets a fresh topology.
+    /// Default: only a server without <see cref="Remove"/> and <see cref="Release"/> loses data, namely what <c>OnStartedAsync</c> gave it.
+    /// </summary>
+    public bool LosesDataOnRestart { get; init; }
+
+    /// <summary>
+    /// Checks the server after each test. An exception fails that test, and the server is restarted for the next one. Default: no check.
+    /// </summary>
+    public Func<CancellationToken, Task>? Verify { get; init; }
+
+    /// <summary>
+    /// What the server has logged until it was ready, and <see cref="FollowLog"/> leaves out. A crash report takes no cause from these
+    /// lines. Default: empty.
+    /// </summary>
+    public string StartupLog { get; init; } = "";
 
     /// <summary>Returns the address. The values may hold passwords.</summary>
     public override string ToString() => $"{nameof(StartedServer)} {{ {nameof(Endpoint)} = {Endpoint.Authority} }}";

@@ -23,6 +23,7 @@ public sealed record CrashReport
     public required string ServerDescription { get; init; }
 
     /// <summary>The process ID and start time of the process.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public required ProcessIdentity Process { get; init; }
 
     /// <summary>How the process ended.</summary>
@@ -98,7 +99,8 @@ public sealed record CrashReport
     /// <summary>The crash in one line: instance, exit, uptime.</summary>
     public string Summary => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Instance} ({Process}) crashed: {Exit}{(Location is null ? "" : $" in {Location}")}{(Meaning is null ? "" : $" ({Meaning})")}, {Uptime.TotalSeconds:0.0} s after its launch");
+        $"{Instance}{(Process.Pid == 0 ? "" : $" ({Process})")} crashed: {Exit}{(Location is null ? "" : $" in {Location}")}"
+            + $"{(Meaning is null ? "" : $" ({Meaning})")}, {Uptime.TotalSeconds:0.0} s after its launch");
 
     /// <summary>Returns the whole report as text: the cause first, the command line last.</summary>
     /// <param name="maxLogLines">The maximum number of log lines.</param>

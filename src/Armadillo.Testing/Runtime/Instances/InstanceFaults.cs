@@ -5,7 +5,11 @@ internal sealed class InstanceFaults(InstanceParts parts)
 {
     public async Task<InstanceStopResult> StopAsync(CancellationToken cancellationToken)
     {
-        parts.Plan.CallbackServer?.Require("stopped", nameof(StartedServer.Stop));
+        if (!parts.Host.StoppingToken.IsCancellationRequested)
+        {
+            parts.Plan.CallbackServer?.Require("stopped", nameof(StartedServer.Stop));
+        }
+
         parts.Host.Use.ThrowIfShared($"Stopping {parts.Name}");
         using var operation = await parts.BeginOperationAsync(cancellationToken).ConfigureAwait(false);
         return await parts.Stop.RunAsync(cancellationToken).ConfigureAwait(false);

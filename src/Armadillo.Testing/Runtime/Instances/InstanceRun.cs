@@ -13,6 +13,9 @@ internal sealed class InstanceRun(IServerProcess process, long launchTimestamp, 
 
     public long LaunchTimestamp { get; } = launchTimestamp;
 
+    /// <summary>The end of the log and the time when a container met its readiness condition.</summary>
+    public (LogMark Mark, DateTimeOffset Time)? Ready { get; set; }
+
     /// <summary>Prints the stacks at a crash, when the options ask for it.</summary>
     public AttachedDebugger? Debugger { get; set; }
 

@@ -64,6 +64,11 @@ internal sealed class InstanceStart(InstanceParts parts)
 
         if (!parts.Plan.Spec.RunsToCompletion)
         {
+            if (run is not null && parts.Plan.Container is not null && !ReferenceEquals(parts.Plan.Spec.Readiness, Condition.Launched))
+            {
+                run.Ready = (parts.Log.Mark(), parts.Host.Time.GetUtcNow());
+            }
+
             BecomeRunning();
             if (parts.State == InstanceState.Crashed && run is not null)
             {
@@ -256,7 +261,7 @@ internal sealed class InstanceStart(InstanceParts parts)
         if (plan.CallbackServer is { } server)
         {
             var deadline = parts.Host.Deadlines.Within(plan.Spec.StartTimeout);
-            return server.LaunchAsync(plan.StandardOutputPath, plan.Upstream!, deadline, cancellationToken);
+            return server.LaunchAsync(plan.StandardOutputPath, plan.Upstream!, deadline, parts.Host.StoppingToken, cancellationToken);
         }
 
         var launcher = plan.Container is null ? parts.Services.Launcher : parts.Host.GetContainerLauncher();

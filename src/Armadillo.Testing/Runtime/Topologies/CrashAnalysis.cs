@@ -11,6 +11,7 @@ namespace Armadillo.Testing.Topologies;
 /// <summary>Creates crash reports.</summary>
 internal static class CrashAnalysis
 {
+    private const int MaxLaterBytes = 4 * 1024 * 1024;
     private const int LastLines = 30;
 
     /// <summary>Limit for code of the spec, because waits are pending until the report is complete.</summary>
@@ -20,6 +21,9 @@ internal static class CrashAnalysis
     private static readonly TimeSpan LaunchMargin = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan ScanTimeout = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>A container that ends sooner after it has become ready may have died of what it logged before.</summary>
+    private static readonly TimeSpan SurvivalTime = TimeSpan.FromSeconds(1);
 
     public static async Task<CrashReport> AnalyzeAsync(TopologyParts parts, Instance instance, ProcessExit exit, TimeSpan uptime, bool isExpected)
     {
@@ -40,6 +44,7 @@ internal static class CrashAnalysis
         }
 
         var causes = FindCauses(instance, tail);
+        RemoveStartupMessages(causes, instance, exit);
         var sanitizerReports = instance.Parts.Run?.SanitizerReports ?? [];
 
         // For an exit that a test expects, nobody needs them, and a .NET exception has its own.
@@ -100,6 +105,24 @@ internal static class CrashAnalysis
         var recent = new[] { LogSource.Output, LogSource.Error }
             .SelectMany(source => FailureMessages.Find([.. tail.Where(line => line.Source == source).Select(line => line.Text)]));
         return [.. FailureMessages.Find(FindEarlyLines(instance, tail)).Concat(recent).Where(cause => !instance.Plan.Spec.HarmlessLogTexts.Any(text => cause.Lines[0].Contains(text, StringComparison.Ordinal)))];
+    }
+
+    /// <summary>The entry points of images, and readiness checks, cause errors that the server survives.</summary>
+    private static void RemoveStartupMessages(List<FailureMessage> causes, Instance instance, ProcessExit exit)
+    {
+        if (instance.Plan.CallbackServer is { } server)
+        {
+            var startup = server.Current.StartupLog.ReplaceLineEndings("\n").Split('\n').Select(TerminalText.Clean).ToList();
+            causes.RemoveAll(cause => startup.Remove(cause.Lines[0]));
+        }
+        else if (causes.Count > 0 && instance.Parts.Run?.Ready is var (mark, readyTime) && exit.Time - readyTime > SurvivalTime)
+        {
+            var later = FileErrors.ReadOr(null, () => instance.Log.ReadOriginalSince(mark, MaxLaterBytes));
+            if (later is { SkippedBytes: 0 })
+            {
+                causes.RemoveAll(cause => later.Lines.All(line => line.Text != cause.Lines[0]));
+            }
+        }
     }
 
     /// <summary>A fatal line may have scrolled out of memory while the program died slowly.</summary>

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.Baselines;
@@ -28,6 +29,14 @@ internal sealed class CallbackBaseline(Topology topology, Instance instance) : S
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
             throw new InvalidOperationException($"the Reset callback of {Instance.Name} threw {e.GetType().Name}: {e.Message}", e);
+        }
+    }
+
+    public override void ClosePooledConnections()
+    {
+        if (Instance.ClientEndpoint is { } endpoint)
+        {
+            ConnectionPools.Clear([endpoint.Port]);
         }
     }
 

@@ -18,6 +18,9 @@ internal sealed class ResetReport
     /// <summary>Why the baseline was not reached, so that the next test needs a fresh topology; null when it was reached.</summary>
     public string? FreshTopologyReason { get; private set; }
 
+    /// <summary>The crash of an instance that the reset tried to start again; null when there was none.</summary>
+    public InstanceCrashedException? Crash { get; set; }
+
     public bool NeedsFreshTopology => FreshTopologyReason is not null;
 
     public void RequestFreshTopology(string reason)

@@ -230,6 +230,7 @@ internal sealed class TopologyBaseline(
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested && topology.CrashReports.FirstUnaccepted is null)
         {
+            report.Crash = e as InstanceCrashedException;
             report.RequestFreshTopology(GetFirstLine(e));
         }
 

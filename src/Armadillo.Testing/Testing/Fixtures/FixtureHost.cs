@@ -177,6 +177,11 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     {
         // What a class creates may depend on its constructor or on what it overrides, so each class creates its own.
         var dataKey = definition.CreatesData ? definition.Fixture.GetType() : typeof(FixtureHost);
+        if (definition.CreatesData)
+        {
+            testBed.HasFixtureData = true;
+        }
+
         try
         {
             await testBed.CreateDataAsync(definition.Fixture, dataKey, CallOnStartedAsync, _stopping.Token).ConfigureAwait(false);

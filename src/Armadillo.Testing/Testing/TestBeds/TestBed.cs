@@ -64,6 +64,9 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Whether the next test needs a fresh topology, so that restoring this one would be in vain.</summary>
     public bool NeedsReplacement => _replacementReason is not null;
 
+    /// <summary>Whether a fixture overrides <c>OnStartedAsync</c>, and so may have put something into the servers.</summary>
+    public bool HasFixtureData { get; set; }
+
     /// <summary>Whether its only fixture is being disposed. The stop then reports a crash, and no test comes after.</summary>
     public bool IsStopping { get; private set; }
 

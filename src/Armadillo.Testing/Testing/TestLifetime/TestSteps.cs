@@ -24,6 +24,7 @@ internal static class TestSteps
         new BaselineReset(lease),
         new ClientState(lease),
         new TestResources(lease),
+        new ServersWithoutKit(lease),
         new ServerState(lease),
         new FailurePointResults(lease),
     ];

@@ -99,6 +99,14 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
             lease.TestBed.RequestReplacement(reason);
         }
 
+        // After the reset of a kit, the data is known to be right, so the application is one that cannot start twice.
+        if (report.Crash is { } crash && baseline.Servers.OfType<CallbackBaseline>().FirstOrDefault() is { } server)
+        {
+            var message = $"{crash.Report.Instance} died when it was started again. The reset of {server.Instance.Name} may delete what it "
+                + $"needs, such as the journal of its migrations (with Respawn, set TablesToIgnore).\n{crash.Message}";
+            end.Problems.Add(new TestCleanupException(lease.Topology.Name, message, crash));
+        }
+
         foreach (var line in report.Lines.Select(lease.Topology.Parts.Secrets.ApplyWithNewFiles))
         {
             lease.Topology.Events.Append(new Note($"cleaned up: {line}"));

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.MariaDb.Sql;
 
@@ -13,23 +14,33 @@ internal sealed partial class DatabaseReferences(string database, IReadOnlySet<s
     /// <summary>Replaces the name of the database with its quotes, except in strings and comments.</summary>
     /// <param name="definitions">The statements.</param>
     /// <param name="target">The new name. It gets backticks, which are valid in every SQL mode.</param>
-    public string Redirect(string definitions, string target) => _token.Replace(definitions, match =>
+    public string Redirect(string definitions, string target)
     {
-        var member = match.Groups["member"];
-        var name = member.Value.Trim('`', '"').Replace("``", "`", StringComparison.Ordinal);
-        return match.Groups["database"].Success && (!member.Success || name == "*" || objects.Contains(name))
-            ? SqlText.Quote(target)
-            : match.Value;
-    });
+        var isInsideToken = new BitArray(definitions.Length);
+        foreach (var (start, token) in SqlText.FindCommentsAndQuotes(definitions))
+        {
+            for (var position = start + 1; position < token.End; position++)
+            {
+                isInsideToken[position] = true;
+            }
+        }
+
+        return _token.Replace(definitions, match =>
+        {
+            var member = match.Groups["member"];
+            var name = member.Value.Trim('`', '"').Replace("``", "`", StringComparison.Ordinal);
+            var isReference = !isInsideToken[match.Index] && (!member.Success || name == "*" || objects.Contains(name));
+            return isReference ? SqlText.Quote(target) : match.Value;
+        });
+    }
 
     private static Regex CreateToken(string database)
     {
         var bare = PlainName().IsMatch(database) ? $@"|{Regex.Escape(database)}(?![\w$\x80-\xff])" : "";
         var name = $"({Regex.Escape(SqlText.Quote(database))}(?!`)|\"{Regex.Escape(database.Replace("\"", "\"\""))}\"{bare})";
         return new Regex(
-            $@"(?<=\bDATABASE )(?<database>{name})"
-                + $@"|(?<![\w$.@])(?<database>{name})(?=\s*\.\s*(?<member>(`[^`]*`)+|""[^""]*""|[\w$\x80-\xff]+|\*(?= TO )))"
-                + $"|{SqlText.Comment}|{SqlText.StringLiteral}|{SqlText.QuotedName}",
+            $@"(?<=\bDATABASE ){name}"
+                + $@"|(?<![\w$.@]){name}(?=\s*\.\s*(?<member>(`[^`]*`)+|""[^""]*""|[\w$\x80-\xff]+|\*(?= TO )))",
             RegexOptions.ExplicitCapture);
     }
 

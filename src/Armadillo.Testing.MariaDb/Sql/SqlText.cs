@@ -1,19 +1,10 @@
-using System.Text.RegularExpressions;
+using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.MariaDb.Sql;
 
 /// <summary>Writes names and values so that they mean the same in every SQL mode, and tells code from strings and comments.</summary>
-internal static partial class SqlText
+internal static class SqlText
 {
-    /// <summary>Matches a comment, but not one that the server executes.</summary>
-    public const string Comment = @"--(?=\s)[^\n]*|\#[^\n]*|/\*(?!M?!)[\s\S]*?\*/";
-
-    /// <summary>Matches a string in single quotes.</summary>
-    public const string StringLiteral = @"'(?>[^'\\]+|\\[\s\S])*'";
-
-    /// <summary>Matches text in backticks or double quotes.</summary>
-    public const string QuotedName = @"`[^`]*`|""(?>[^""\\]+|\\[\s\S])*""";
-
     public static string Quote(string name) => $"`{name.Replace("`", "``", StringComparison.Ordinal)}`";
 
     public static string Literal(byte[]? value) => value is null ? "NULL" : $"x'{Convert.ToHexString(value)}'";
@@ -29,13 +20,45 @@ internal static partial class SqlText
         $"CAST({column} AS BINARY) = {Literal(System.Text.Encoding.UTF8.GetBytes(name))}";
 
     /// <summary>Replaces comments with spaces and quoted text with underscores. All offsets stay the same.</summary>
-    public static string Mask(string script) =>
-        CommentOrQuotedText().Replace(script, match => new string(match.Groups["comment"].Success ? ' ' : '_', match.Length));
+    public static string Mask(string script) => Fill(script, static (kind, _) => kind == SqlTokenKind.Comment ? ' ' : '_');
 
     /// <summary>Replaces comments and strings in single quotes with spaces. Quoted names and all offsets stay the same.</summary>
-    public static string MaskValues(string script) =>
-        CommentOrQuotedText().Replace(script, match => match.ValueSpan[0] is '`' or '"' ? match.Value : new string(' ', match.Length));
+    public static string MaskValues(string script) => Fill(script, static (_, first) => first is '`' or '"' ? null : ' ');
 
-    [GeneratedRegex($"(?<comment>{Comment})|{StringLiteral}|{QuotedName}")]
-    private static partial Regex CommentOrQuotedText();
+    /// <summary>Returns the start of each comment and quoted text, with its token.</summary>
+    public static IEnumerable<(int Start, SqlToken Token)> FindCommentsAndQuotes(string script)
+    {
+        var position = 0;
+        while (position < script.Length)
+        {
+            var token = SqlLexer.Read(script, position, SqlDialect.MySql);
+            if (token.IsUnclosed)
+            {
+                // It may be part of a command of the client, so what follows is still code.
+                position++;
+                continue;
+            }
+
+            if (token.Kind is SqlTokenKind.Comment or SqlTokenKind.String or SqlTokenKind.QuotedName)
+            {
+                yield return (position, token);
+            }
+
+            position = token.End;
+        }
+    }
+
+    private static string Fill(string script, Func<SqlTokenKind, char, char?> chooseFiller)
+    {
+        var result = script.ToCharArray();
+        foreach (var (start, token) in FindCommentsAndQuotes(script))
+        {
+            if (chooseFiller(token.Kind, script[start]) is { } filler)
+            {
+                result.AsSpan(start..token.End).Fill(filler);
+            }
+        }
+
+        return new string(result);
+    }
 }

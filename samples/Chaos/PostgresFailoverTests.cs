@@ -6,7 +6,7 @@ using Npgsql;
 namespace ChaosRuns;
 
 [AllowLinkFaults]
-public sealed class ReplicatedPostgres() : PostgresFixture(Migration.FromSql("CREATE TABLE sets (name text, item text)"))
+public sealed class ReplicatedPostgres() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE sets (name text, item text)"))
 {
     protected override PostgresSpec Configure(PostgresSpec spec) =>
         spec with { Replicas = 2, Settings = new Dictionary<string, string> { ["synchronous_standby_names"] = "*" } };

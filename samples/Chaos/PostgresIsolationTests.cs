@@ -5,7 +5,7 @@ using Npgsql;
 
 namespace ChaosRuns;
 
-public sealed class PostgresLists() : PostgresFixture(Migration.FromSql(SqlLists.Schema))
+public sealed class PostgresLists() : PostgresFixture(SqlMigration.FromSql(SqlLists.Schema))
 {
     // Random transactions often deadlock, and would then wait for a second.
     protected override PostgresSpec Configure(PostgresSpec spec) =>

@@ -2,13 +2,16 @@ using System.Net;
 using System.Net.Http.Json;
 using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
+using Npgsql;
 
 namespace Shop.Tests;
 
 /// <summary>The shop's web application as a process with a database. It keeps running, and each test finds the database as the migrations made it.</summary>
-public sealed class ShopApplication() : ApplicationFixture<Program>(Migration.FromDirectory("migrations"));
+public sealed class ShopApplication() : SystemFixture(
+    new PostgresSpec { Name = "db", Migrations = [.. SqlMigration.FromDirectory("migrations")] },
+    new ApplicationSpec<Program>("web") { Environment = { ["ConnectionStrings__Shop"] = "{db:connectionString}" } });
 
-public sealed class ApplicationTests(ShopApplication shop, TestDatabase database) : IClassFixture<ShopApplication>
+public sealed class ApplicationTests(ShopApplication shop) : IClassFixture<ShopApplication>
 {
     [Theory]
     [InlineData("tea", 3)]
@@ -16,10 +19,11 @@ public sealed class ApplicationTests(ShopApplication shop, TestDatabase database
     [InlineData("coffee", 1)]
     public async Task An_order_is_the_first_one(string product, int quantity)
     {
-        var answer = await shop.HttpClient.PostAsJsonAsync("/orders", new { Product = product, Quantity = quantity });
+        var answer = await shop["web"].HttpClient.PostAsJsonAsync("/orders", new { Product = product, Quantity = quantity });
 
         Assert.Equal(HttpStatusCode.Created, answer.StatusCode);
-        Assert.Equal("1", await shop.HttpClient.GetStringAsync("/orders"));
-        Assert.Equal(quantity, await database.ExecuteScalarAsync<int>("SELECT quantity FROM orders WHERE id = 1"));
+        Assert.Equal("1", await shop["web"].HttpClient.GetStringAsync("/orders"));
+        await using var database = NpgsqlDataSource.Create(shop["db"].Access["connectionString"]);
+        Assert.Equal(quantity, await database.CreateCommand("SELECT quantity FROM orders WHERE id = 1").ExecuteScalarAsync());
     }
 }

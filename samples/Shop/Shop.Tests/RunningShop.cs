@@ -4,7 +4,7 @@ using Armadillo.Testing.Postgres;
 namespace Shop.Tests;
 
 /// <summary>The whole system: PostgreSQL, PgBouncer and the shop's web application, which has a database of its own.</summary>
-public sealed class RunningShop() : PostgresFixture(Migration.FromDirectory("migrations"))
+public sealed class RunningShop() : PostgresFixture(SqlMigration.FromDirectory("migrations"))
 {
     public PostgresApplication Web { get; private set; } = null!;
 

@@ -8,7 +8,7 @@ namespace Shop.Tests;
 
 /// <summary>The shop with everything that it needs in production. Each server finds the others by their names.</summary>
 public sealed class ShopSystem() : SystemFixture(
-    new PostgresSpec { Name = "db", Migrations = Migration.FromDirectory("migrations") },
+    new PostgresSpec { Name = "db", Migrations = [.. SqlMigration.FromDirectory("migrations")] },
     new RedisSpec { Name = "cache" },
     new ApplicationSpec<Program>("web")
     {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Ownership;
@@ -6,6 +7,7 @@ using Armadillo.Testing.MariaDb.Scripts;
 namespace Armadillo.Testing.MariaDb;
 
 /// <summary>A step that creates tables and data. Migrations run once; each test then gets a copy of the result.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MariaDbMigration
 {
     private readonly string? _path;

@@ -10,7 +10,7 @@ namespace Armadillo.Testing.Postgres;
 /// </summary>
 /// <example>
 /// <code>
-/// public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
+/// public sealed class Shop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 ///
 /// public sealed class OrderTests(TestDatabase database) : IClassFixture&lt;Shop&gt;
 /// </code>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -11,6 +12,7 @@ namespace Armadillo.Testing.Postgres;
 /// A step that creates tables and data. Migrations run once; each test then gets a copy of the result. Later runs reuse the result until
 /// a migration, a setting or the server changes.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Migration : IEquatable<Migration>
 {
     /// <summary>Changes when a build has changed a file beside the test assembly. Migration code may depend on any of them.</summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Armadillo.Testing;
 
 /// <summary>Something needs attention although the topology keeps running. With the option <c>Tests:FailOnAlerts</c> the running test fails.</summary>
 /// <param name="Alert">The kind of alert.</param>
 /// <param name="Text">A description of what was observed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AlertRaised(AlertKind Alert, string Text) : LifecycleEvent
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Armadillo.Testing;
@@ -5,6 +6,7 @@ namespace Armadillo.Testing;
 /// <summary>The state of the topology changed.</summary>
 /// <param name="From">The name of the previous state.</param>
 /// <param name="To">The name of the new state.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TopologyStateChanged(string From, string To) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -14,6 +16,7 @@ public sealed record TopologyStateChanged(string From, string To) : LifecycleEve
 /// <summary>An instance was planned.</summary>
 /// <param name="Endpoint">The address on which the instance will listen; empty when it has no port.</param>
 /// <param name="Directory">The instance's directory.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstancePlanned(string Endpoint, string Directory) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -24,6 +27,7 @@ public sealed record InstancePlanned(string Endpoint, string Directory) : Lifecy
 /// <param name="From">The name of the previous state.</param>
 /// <param name="To">The name of the new state.</param>
 /// <param name="Reason">The reason, when the state alone does not explain it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceStateChanged(string From, string To, string? Reason) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -32,6 +36,7 @@ public sealed record InstanceStateChanged(string From, string To, string? Reason
 
 /// <summary>The process of an instance was started.</summary>
 /// <param name="Pid">The process ID.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceLaunched(int Pid) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -44,6 +49,7 @@ public sealed record InstanceLaunched(int Pid) : LifecycleEvent
 /// Whether the exit was requested or the executable ran to completion. A value of <see langword="false"/> means a crash, which a test may
 /// expect.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceExited(string Exit, bool WasRequested) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -52,6 +58,7 @@ public sealed record InstanceExited(string Exit, bool WasRequested) : LifecycleE
 
 /// <summary>A crash was analysed.</summary>
 /// <param name="Summary">The crash report in one line.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceCrashed(string Summary) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -61,6 +68,7 @@ public sealed record InstanceCrashed(string Summary) : LifecycleEvent
 /// <summary>A pending condition was checked with a new result.</summary>
 /// <param name="Condition">A description of the condition.</param>
 /// <param name="Observation">A description of what was observed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConditionObserved(string Condition, string Observation) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -71,6 +79,7 @@ public sealed record ConditionObserved(string Condition, string Observation) : L
 /// <param name="Condition">A description of the condition.</param>
 /// <param name="Observation">A description of what was observed.</param>
 /// <param name="Duration">The duration of the wait.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConditionMet(string Condition, string Observation, TimeSpan Duration) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -80,6 +89,7 @@ public sealed record ConditionMet(string Condition, string Observation, TimeSpan
 
 /// <summary>An instance was disturbed on purpose, or resumed.</summary>
 /// <param name="Fault">The action, for example <c>kill</c> or <c>suspend</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FaultChanged(string Fault) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -88,6 +98,7 @@ public sealed record FaultChanged(string Fault) : LifecycleEvent
 
 /// <summary>A link fault has begun.</summary>
 /// <param name="Fault">The kind of fault and its instances, for example <c>partition of agent-1 from agent-2, agent-3</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinkFaultApplied(string Fault) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -97,6 +108,7 @@ public sealed record LinkFaultApplied(string Fault) : LifecycleEvent
 /// <summary>A link fault was healed.</summary>
 /// <param name="Fault">The kind of fault and its instances.</param>
 /// <param name="Duration">How long the fault was active.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LinkHealed(string Fault, TimeSpan Duration) : LifecycleEvent
 {
     /// <summary>The number of connections that the fault has affected; null when that is not known.</summary>
@@ -120,6 +132,7 @@ public sealed record LinkHealed(string Fault, TimeSpan Duration) : LifecycleEven
 
 /// <summary>A note from a kit or a test.</summary>
 /// <param name="Text">The remark.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Note(string Text) : LifecycleEvent
 {
     /// <summary>Whether the text is also written to the output of the running test. Default: false.</summary>
@@ -135,6 +148,7 @@ public sealed record Note(string Text) : LifecycleEvent
 /// <param name="Limit">The maximum number of restarts.</param>
 /// <param name="Pause">The pause before the next attempt.</param>
 /// <param name="Reason">A one-line description of the failure.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceRetried(string Operation, int Number, int Limit, TimeSpan Pause, string Reason) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -146,6 +160,7 @@ public sealed record InstanceRetried(string Operation, int Number, int Limit, Ti
 /// <param name="From">The name of the previous health state.</param>
 /// <param name="To">The name of the new health state.</param>
 /// <param name="Detail">The result of the last check.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HealthChanged(string From, string To, string Detail) : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -153,6 +168,7 @@ public sealed record HealthChanged(string From, string To, string Detail) : Life
 }
 
 /// <summary>A test began.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TestStarted : LifecycleEvent
 {
     /// <inheritdoc/>
@@ -161,6 +177,7 @@ public sealed record TestStarted : LifecycleEvent
 
 /// <summary>A test ended.</summary>
 /// <param name="Outcome">The outcome of the test.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TestEnded(string Outcome) : LifecycleEvent
 {
     /// <inheritdoc/>

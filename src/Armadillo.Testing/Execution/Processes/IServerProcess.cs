@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
 
@@ -78,6 +79,7 @@ internal sealed record CommandResult(int ExitCode, string Output);
 /// <summary>Identifies a process by PID and start time, because the kernel reuses PIDs.</summary>
 /// <param name="Pid">The process ID.</param>
 /// <param name="StartTicks">The start time as the system counts it: on Linux, clock ticks since boot (proc(5), stat field 22).</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ProcessIdentity(int Pid, long StartTicks)
 {
     /// <inheritdoc/>

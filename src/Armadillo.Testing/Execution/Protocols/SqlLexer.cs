@@ -9,7 +9,8 @@ internal static class SqlLexer
     /// <summary>Returns the token that begins at a position.</summary>
     public static SqlToken Read(string sql, int start, SqlDialect dialect)
     {
-        if ((dialect == SqlDialect.MySql ? ReadMySql(sql, start) : ReadPostgres(sql, start)) is { } token)
+        var special = dialect == SqlDialect.Backticks ? ReadWithBackticks(sql, start) : ReadWithDollarQuotes(sql, start);
+        if (special is { } token)
         {
             return token;
         }
@@ -24,7 +25,7 @@ internal static class SqlLexer
 
     public static bool IsWordCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character is '_' or > '\x7F';
 
-    private static SqlToken? ReadPostgres(string sql, int start) => sql.AsSpan(start) switch
+    private static SqlToken? ReadWithDollarQuotes(string sql, int start) => sql.AsSpan(start) switch
     {
         ['-', '-', ..] => new(SqlTokenKind.Comment, SkipWhile(sql, start, static character => character is not ('\r' or '\n'))),
         ['/', '*', ..] => ReadNestedComment(sql, start),
@@ -35,7 +36,7 @@ internal static class SqlLexer
         _ => null,
     };
 
-    private static SqlToken? ReadMySql(string sql, int start) => sql.AsSpan(start) switch
+    private static SqlToken? ReadWithBackticks(string sql, int start) => sql.AsSpan(start) switch
     {
         ['-', '-'] or ['-', '-', <= ' ', ..] or ['#', ..] =>
             new(SqlTokenKind.Comment, SkipWhile(sql, start, static character => character != '\n')),
@@ -137,6 +138,9 @@ internal enum SqlTokenKind
 
 internal enum SqlDialect
 {
-    Postgres,
-    MySql,
+    /// <summary>That of PostgreSQL.</summary>
+    DollarQuotes,
+
+    /// <summary>That of MySQL and MariaDB.</summary>
+    Backticks,
 }

@@ -34,7 +34,7 @@ internal static class SqlTokens
     private static string? Read(string sql, ref int position, bool hasBackslashEscapes)
     {
         var start = position;
-        (var kind, position, _) = SqlLexer.Read(sql, start, hasBackslashEscapes ? SqlDialect.MySql : SqlDialect.Postgres);
+        (var kind, position, _) = SqlLexer.Read(sql, start, hasBackslashEscapes ? SqlDialect.Backticks : SqlDialect.DollarQuotes);
         return kind switch
         {
             SqlTokenKind.Comment or SqlTokenKind.VersionMark => null,

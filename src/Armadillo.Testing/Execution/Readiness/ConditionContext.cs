@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net.Sockets;
 
 namespace Armadillo.Testing;
@@ -49,6 +50,7 @@ public sealed class ConditionContext
 }
 
 /// <summary>An instance, as conditions see it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IInstanceInfo
 {
     /// <summary>The name of the instance.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Armadillo.Testing.Applications;
 using Armadillo.Testing.Identity;
 using Armadillo.Testing.Specs;
@@ -7,6 +8,7 @@ namespace Armadillo.Testing;
 /// <summary>
 /// A .NET application under test, which runs as a process, and the servers that it uses. The spec is immutable; change it with <c>with</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DotnetApplicationSpec : ITopologySpec
 {
     /// <summary>The servers that the application uses, for example a <c>PostgresSpec</c>. Default: none.</summary>

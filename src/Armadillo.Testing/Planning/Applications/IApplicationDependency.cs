@@ -17,6 +17,7 @@ public interface IApplicationDependency
 }
 
 /// <summary>The servers that an application under test uses. Kits implement it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IApplicationBackend
 {
     /// <summary>Registers the services of the kit.</summary>
@@ -38,6 +39,7 @@ public interface IApplicationBackend
 }
 
 /// <summary>What a kit needs to know about a .NET application under test.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IApplicationInfo
 {
     /// <summary>Name of its assembly.</summary>

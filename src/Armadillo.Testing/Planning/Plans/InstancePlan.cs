@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Armadillo.Testing.CallbackServers;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Network;
@@ -8,6 +9,7 @@ using Armadillo.Testing.Specs;
 namespace Armadillo.Testing;
 
 /// <summary>Everything decided for an instance before its launch: ports, directories, executable, command line, environment.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstancePlan
 {
     /// <summary>The spec.</summary>

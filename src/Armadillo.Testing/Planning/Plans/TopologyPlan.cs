@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using Armadillo.Testing.Network;
@@ -9,6 +10,7 @@ namespace Armadillo.Testing;
 /// A topology whose ports are leased, directories created and command lines built, but whose processes have not started. Dispose the plan
 /// to release its ports and its directory.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TopologyPlan : IDisposable
 {
     private readonly IReadOnlyList<PortLease> _leases;

@@ -3,6 +3,7 @@ using System.ComponentModel;
 namespace Armadillo.Testing;
 
 /// <summary>The ports and directories of an instance, from which command lines are built.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InstanceAllocation
 {
     /// <summary>The name of the instance.</summary>
@@ -127,6 +128,7 @@ public sealed record InstanceAllocation
 /// <param name="Self">The instance whose command line is built.</param>
 /// <param name="Instances">All instances, itself included, in the order of the spec.</param>
 /// <param name="Directory">The directory of the topology.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PlanContext(InstanceAllocation Self, IReadOnlyList<InstanceAllocation> Instances, string Directory)
 {
     /// <summary>The results of <see cref="InstanceSpec.Questions"/>, in their order.</summary>

@@ -269,6 +269,7 @@ public sealed record InstanceSpec
 /// <summary>A port that an instance needs.</summary>
 /// <param name="Name">The name by which arguments refer to the port. Readiness checks use an instance's first port.</param>
 /// <param name="Number">A fixed port, 1 to 65535. Default: any free one is leased.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PortSpec(string Name, int? Number = null)
 {
     /// <summary>Leases the first free port from this number on, so that people can find it in a browser. Default: any free port.</summary>

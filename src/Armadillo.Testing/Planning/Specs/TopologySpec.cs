@@ -105,6 +105,7 @@ public sealed record TopologySpec
 }
 
 /// <summary>A condition about several instances that must be met before others are launched, for example: the agents agree on a leader.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GateSpec
 {
     /// <summary>The name, unique among the gates.</summary>
@@ -126,4 +127,5 @@ public sealed record GateSpec
 /// <summary>Creates data or settings in a topology that is ready. A failure fails the start.</summary>
 /// <param name="Name">The name of the step in messages.</param>
 /// <param name="RunAsync">The code of the step, which receives the instances in the order of the spec.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SeedStep(string Name, Func<IReadOnlyList<IInstanceInfo>, CancellationToken, Task> RunAsync);

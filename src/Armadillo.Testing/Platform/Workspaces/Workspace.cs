@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing;
 
 /// <summary>The directory of one topology. It is owned by the process that holds the lock on its owner file.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Workspace
 {
     private readonly Retention _retention;

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Armadillo.Testing;
 
 /// <summary>
 /// Adds a text to the failure bundle of each failed test, for example what the test changed on the servers. Kits and fixtures register it in the
 /// container.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IBundleSection
 {
     /// <summary>Heading, also the name of its file.</summary>

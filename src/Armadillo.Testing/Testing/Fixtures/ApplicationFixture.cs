@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Applications;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,6 +16,7 @@ namespace Armadillo.Testing;
 /// </example>
 /// <typeparam name="TProgram">Any type of the application's project, usually <c>Program</c>.</typeparam>
 [ExclusiveAccess]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ApplicationFixture<TProgram> : TopologyFixture<DotnetApplicationSpec>
 {
     private readonly IApplicationBackend? _backend;

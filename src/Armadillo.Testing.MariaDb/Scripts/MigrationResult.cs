@@ -7,9 +7,17 @@ namespace Armadillo.Testing.MariaDb.Scripts;
 internal static class MigrationResult
 {
     /// <summary>Looks at a server that the library has started, after its migrations.</summary>
-    /// <exception cref="InvalidDataException">They have left the main database empty, and filled another one.</exception>
-    public static async Task ThrowIfTablesAreElsewhereAsync(ServerContext server, CancellationToken cancellationToken)
+    /// <param name="server">The server.</param>
+    /// <param name="used">The databases that they switch to. A script that qualifies its names means another database.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <exception cref="InvalidDataException">They have left the main database empty, and filled one of those.</exception>
+    public static async Task ThrowIfTablesAreElsewhereAsync(ServerContext server, List<string> used, CancellationToken cancellationToken)
     {
+        if (used.Count == 0)
+        {
+            return;
+        }
+
         var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
         await using var disposesSession = session.ConfigureAwait(false);
         var own = await session.GetStoredNameAsync(server.Database, cancellationToken).ConfigureAwait(false);
@@ -20,11 +28,11 @@ internal static class MigrationResult
             """,
             cancellationToken).ConfigureAwait(false);
         var filled = rows.Select(row => row[0]).ToList();
-        if (filled.Count > 0 && !filled.Contains(own))
+        if (!filled.Contains(own) && filled.Intersect(used, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } other)
         {
             throw new InvalidDataException(
-                $"The migrations have created their tables in the database {filled[0]}, so the tests' database {server.Database} would be "
-                + $"empty. Set Database = \"{filled[0]}\" in the spec, or remove CREATE DATABASE and USE.");
+                $"The migrations have created their tables in the database {other}, so the tests' database {server.Database} would be "
+                + $"empty. Set Database = \"{other}\" in the spec, or remove CREATE DATABASE and USE.");
         }
     }
 }

@@ -32,6 +32,10 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
     public bool CreatesDatabaseAgain() =>
         ReadScripts(FindIncludes()).Exists(script => ScriptReach.CreatesDatabaseAgain(Encoding.Latin1.GetString(script.Content)));
 
+    public IEnumerable<string> FindUsedDatabases() => ReadScripts(FindIncludes())
+        .SelectMany(script => UseCommand().Matches(SqlText.MaskValues(Encoding.UTF8.GetString(script.Content))))
+        .Select(match => match.Groups["name"].Value);
+
     public async Task RunAsync(ServerContext server, CancellationToken cancellationToken)
     {
         var includes = FindIncludes();
@@ -114,6 +118,11 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
 
     [GeneratedRegex(@"Incorrect string value|Invalid \w+ character string")]
     private static partial Regex InvalidText();
+
+    [GeneratedRegex(
+        @"(^|;)\s*(USE\b|\\u)\s*(`(?<name>[^`]+)`|(?<name>[\w$]+))",
+        RegexOptions.IgnoreCase | RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    private static partial Regex UseCommand();
 
     [GeneratedRegex(@";\s*END\b", RegexOptions.IgnoreCase)]
     private static partial Regex BlockEnd();

@@ -74,5 +74,8 @@ public sealed record MariaDbMigration
         return _sql is null && own.Length == 0 ? [] : own.Concat(ReadScript().FindIncludes().Select(file => file.Path));
     }
 
+    /// <summary>Returns the databases that it switches to.</summary>
+    internal IEnumerable<string> FindUsedDatabases() => _code is null ? ReadScript().FindUsedDatabases() : [];
+
     private MigrationScript ReadScript() => _sql is null ? MigrationScript.FromFile(_path!) : MigrationScript.FromText(_sql);
 }

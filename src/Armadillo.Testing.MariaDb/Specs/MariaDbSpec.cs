@@ -112,7 +112,7 @@ public sealed record MariaDbSpec : ITopologySpec
             ? [CreateStep("privileges", static (server, token) => new MainDatabase(server).PromoteUserAsync(token))]
             : [];
         SeedStep[] result = existing is null && Migrations.Count > 0
-            ? [CreateStep("check of the migrations", MigrationResult.ThrowIfTablesAreElsewhereAsync)]
+            ? [CreateStep("check of the migrations", CheckMigrationsAsync)]
             : [];
         var topology = new TopologySpec
         {
@@ -170,6 +170,10 @@ public sealed record MariaDbSpec : ITopologySpec
         };
         return new MariaDbServer(context, SqlBaseline.Create(topology, context, services.GetRequiredService<TimeProvider>()));
     }
+
+    private Task CheckMigrationsAsync(ServerContext server, CancellationToken cancellationToken) =>
+        MigrationResult.ThrowIfTablesAreElsewhereAsync(
+            server, [.. Migrations.SelectMany(migration => migration.FindUsedDatabases())], cancellationToken);
 
     private SeedStep CreateStep(string name, Func<ServerContext, CancellationToken, Task> runAsync) =>
         new(name, (instances, token) => runAsync(GetContext((Instance)instances[0]), token));

@@ -147,7 +147,7 @@ internal sealed class PostgresReader : ProtocolReader
             case 'E':
                 var portal = TakeString(ref body, out _);
                 var statement = _portals.Find(portal);
-                _sql.AddStatements(statement?.Sql, statement?.IsTruncated ?? false, (_boundTexts.Find(portal) ?? statement)?.Sql);
+                _sql.AddBoundStatements(statement?.Sql, statement?.IsTruncated ?? false, (_boundTexts.Find(portal) ?? statement)?.Sql);
                 return null;
             case 'C' when body is [var kind, .. var rest]:
                 var closed = TakeString(ref rest, out _);

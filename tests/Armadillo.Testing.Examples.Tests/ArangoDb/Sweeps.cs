@@ -1,4 +1,6 @@
+using System.Net.Http.Headers;
 using System.Net.Http.Json;
+using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb;
@@ -18,9 +20,13 @@ public sealed class SweepTests(Bank bank) : IClassFixture<Bank>
     [Fact]
     public async Task A_check_before_an_insert_is_a_race()
     {
+        var access = bank["db"].Access;
+        using var client = new HttpClient { BaseAddress = new Uri(access["url"]) };
+        var login = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{access["user"]}:{access["password"]}"));
+        client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", login);
+
         var failure = await Assert.ThrowsAsync<SweepException>(() => bank.SweepRacesAsync(async token =>
         {
-            var client = bank["db"].HttpClient;
             using var query = await client.PostAsJsonAsync("/_api/cursor", new { query = "FOR a IN accounts RETURN a" }, token);
             if ((await query.Content.ReadFromJsonAsync<JsonObject>(token))!["result"]!.AsArray().Count == 0)
             {
@@ -28,7 +34,7 @@ public sealed class SweepTests(Bank bank) : IClassFixture<Bank>
             }
         }));
 
+        Assert.Contains("owner=", failure.Message, StringComparison.Ordinal);
         Assert.Equal(SweepFindings.WrongData, failure.Findings);
-        Assert.Contains("ada", failure.Message, StringComparison.Ordinal);
     }
 }

@@ -24,7 +24,7 @@ public class ShopHost : WebApplicationFactory<Program>, IAsyncLifetime
     }
 
     protected override void ConfigureWebHost(IWebHostBuilder builder) =>
-        builder.UseSetting("ConnectionStrings:Shop", Servers["db"].ConnectionString);
+        builder.UseSetting("ConnectionStrings:Shop", Servers["db"].Access["connectionString"]);
 }
 #endregion
 

@@ -1,4 +1,5 @@
 using System.Data;
+using Armadillo.Testing;
 using Armadillo.Testing.Chaos;
 using Armadillo.Testing.Postgres;
 using Npgsql;

@@ -1,5 +1,4 @@
 using System.Net.Http.Headers;
-using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing;
@@ -27,14 +26,23 @@ public sealed class SweepTests(Bank bank) : IClassFixture<Bank>
 
         var failure = await Assert.ThrowsAsync<SweepException>(() => bank.SweepRacesAsync(async token =>
         {
-            using var query = await client.PostAsJsonAsync("/_api/cursor", new { query = "FOR a IN accounts RETURN a" }, token);
-            if ((await query.Content.ReadFromJsonAsync<JsonObject>(token))!["result"]!.AsArray().Count == 0)
+            var accounts = await PostAsync(client, "/_api/cursor", """{ "query": "FOR a IN accounts RETURN a" }""", token);
+            if (accounts["result"]!.AsArray().Count == 0)
             {
-                using var insert = await client.PostAsJsonAsync("/_api/document/accounts", new { owner = "ada" }, token);
+                await PostAsync(client, "/_api/document/accounts", """{ "owner": "ada" }""", token);
             }
         }));
 
+        Assert.True(failure.Findings == SweepFindings.WrongData, failure.Message);
         Assert.Contains("owner=", failure.Message, StringComparison.Ordinal);
-        Assert.Equal(SweepFindings.WrongData, failure.Findings);
+    }
+
+    private static async Task<JsonObject> PostAsync(HttpClient client, string path, string json, CancellationToken cancellationToken)
+    {
+        using var content = new StringContent(json, Encoding.UTF8, "application/json");
+        using var response = await client.PostAsync(path, content, cancellationToken);
+        var body = await response.Content.ReadAsStringAsync(cancellationToken);
+        Assert.True(response.IsSuccessStatusCode, body);
+        return JsonNode.Parse(body)!.AsObject();
     }
 }

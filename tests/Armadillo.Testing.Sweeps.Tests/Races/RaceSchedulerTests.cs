@@ -144,7 +144,7 @@ public sealed class RaceSchedulerTests
         return (RaceStep.Format(run.Steps), replay);
     }
 
-    private static List<Run> Search(IReadOnlyList<Statement[][]> actions, int bound, Random random, bool hasPoller = false)
+    private static List<Run> Search(List<Statement[][]> actions, int bound, Random random, bool hasPoller = false)
     {
         var knowledge = CreateKnowledge(actions.Count, hasPoller);
         var orders = new RaceOrders(bound, new RaceConflicts(server => server, new Dictionary<string, TableGraph>()));

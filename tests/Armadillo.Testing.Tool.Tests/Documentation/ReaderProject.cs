@@ -21,6 +21,7 @@ internal sealed class ReaderProject
     [
         "System.Net", "System.Net.Http.Json", "System.Text", "System.Text.Json.Nodes",
         "Armadillo.Testing.FailurePoints", "Armadillo.Testing.Kits",
+        "Microsoft.AspNetCore.Builder", "Microsoft.AspNetCore.Http",
         "Microsoft.AspNetCore.Hosting", "Microsoft.AspNetCore.Mvc.Testing", "Microsoft.EntityFrameworkCore",
         "Microsoft.Extensions.DependencyInjection", "Microsoft.Extensions.Logging", "MongoDB.Bson", "MongoDB.Driver", "Npgsql",
     ];

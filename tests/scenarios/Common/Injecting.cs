@@ -25,7 +25,7 @@ public sealed partial class Injecting(
         Check.Equal("yes", (await fixture.Agency.ReadAsync("arango/Testing/injected"))!.ToString());
         await agency.DeleteAsync("arango/Testing/injected");
         Check.Empty(faults.Active);
-        Check.True(!await failurePoints.AreAvailableAsync());
+        Check.True(await failurePoints.AreAvailableAsync());
         Check.Empty(crashes.All);
         Check.True(logger.IsEnabled(LogLevel.Critical));
         Check.Equal("hello from the assembly", greeting.Text);

@@ -38,7 +38,11 @@ public sealed class SmtpTests(Smtp smtp) : IClassFixture<Smtp>
 
         await client.SendAsync(message);
 
-        var page = await smtp["mail"].HttpClient.GetFromJsonAsync<JsonElement>("/api/messages");
+        // The server stores a message after it has accepted it.
+        var page = await smtp.Topology.WaitForAsync(
+            "the message is in the inbox",
+            token => smtp["mail"].HttpClient.GetFromJsonAsync<JsonElement>("/api/messages", token),
+            until: inbox => inbox.GetProperty("results").GetArrayLength() > 0);
         Assert.Equal(subject, Assert.Single(page.GetProperty("results").EnumerateArray()).GetProperty("subject").GetString());
     }
 }

@@ -18,7 +18,9 @@ public sealed class SqlConversationTests
     [InlineData("DO $$ BEGIN DELETE FROM t; END $$", "Write ! DO")]
     [InlineData("BEGIN; DELETE FROM ONLY a; UPDATE b SET c = 1; END", "Write ! COMMIT (DELETE a, UPDATE b)")]
     [InlineData("BEGIN; DELETE FROM a", "Write BEGIN, DELETE a")]
-    [InlineData("RESET ALL; SELECT pg_advisory_unlock_all()", "Session RESET, SELECT")]
+    [InlineData(
+        "SET SESSION AUTHORIZATION DEFAULT;RESET ALL;CLOSE ALL;UNLISTEN *;SELECT pg_advisory_unlock_all();DISCARD SEQUENCES;DISCARD TEMP",
+        "Session SET, RESET, CLOSE, UNLISTEN, SELECT, DISCARD")]
     [InlineData("SELECT log('info', 'paid')", "Write ! SELECT log()")]
     [InlineData("SELECT jsonb_upsert_order(jsonb_build_object('id', 1))", "Write ! SELECT jsonb_upsert_order()")]
     [InlineData("DISCARD ALL; SET search_path = shop; SAVEPOINT s", "Session DISCARD, SET, SAVEPOINT")]

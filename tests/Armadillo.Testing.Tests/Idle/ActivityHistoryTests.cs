@@ -143,6 +143,21 @@ public sealed class ActivityHistoryTests
         Assert.Equal(IdleVerdict.Undecided, history.EndRound(TimeSpan.FromSeconds(5)));
     }
 
+    [Fact]
+    public void A_slow_first_read_is_no_part_of_the_quiet_period()
+    {
+        var history = new ActivityHistory(_test);
+        int[] roundEnds = [2000, 2025, 2050, 2075, 2300];
+
+        var verdicts = roundEnds.Select(end => TimeSpan.FromMilliseconds(end)).Select(now =>
+        {
+            history.Add("worker", new ActivitySample(), now);
+            return history.EndRound(now);
+        }).ToList();
+
+        Assert.Equal(roundEnds.Length - 1, verdicts.IndexOf(IdleVerdict.Idle));
+    }
+
     private static void Write(ActivitySample sample, string table, bool isWritten)
     {
         if (isWritten)

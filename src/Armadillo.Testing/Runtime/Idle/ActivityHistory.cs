@@ -13,6 +13,9 @@ internal sealed class ActivityHistory(IdleRules rules)
     private readonly HashSet<string> _newHeartbeats = [];
     private TimeSpan _lastProgress;
     private TimeSpan _lastMove;
+
+    /// <summary>When the last source had its first sample. Nothing is known about the time before, however long that read took.</summary>
+    private TimeSpan _watchedSince;
     private int _quietRounds;
     private bool _hasRoundMoved;
 
@@ -41,6 +44,11 @@ internal sealed class ActivityHistory(IdleRules rules)
 
         var previous = _lastValues.GetValueOrDefault(source);
         var current = _lastValues[source] = [];
+        if (previous is null)
+        {
+            _watchedSince = now;
+        }
+
         foreach (var mark in sample.Marks)
         {
             if (mark.Kind == ActivityMarkKind.Computing)
@@ -99,7 +107,8 @@ internal sealed class ActivityHistory(IdleRules rules)
         }
 
         _quietRounds++;
-        var isIdle = _quietRounds >= rules.MinQuietRounds && roundStart - _lastMove >= rules.QuietPeriod;
+        var quietSince = _lastMove > _watchedSince ? _lastMove : _watchedSince;
+        var isIdle = _quietRounds >= rules.MinQuietRounds && roundStart - quietSince >= rules.QuietPeriod;
         return isIdle ? IdleVerdict.Idle : IdleVerdict.Undecided;
     }
 

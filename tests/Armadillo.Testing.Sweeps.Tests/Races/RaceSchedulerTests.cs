@@ -98,6 +98,40 @@ public sealed class RaceSchedulerTests
         Assert.Equal(["A counted as waiting within the application when it was silent after its start"], scheduler.TimerDecisions);
     }
 
+    [Fact]
+    public void An_action_that_stays_silent_gets_the_request_that_only_the_other_was_known_to_send()
+    {
+        Statement[][][] actions = [[[new(Verb.Write, "a"), new(Verb.Write, "b")]], Parse("Lock l, Unlock l")];
+        var knowledge = CreateKnowledge(2);
+        knowledge.Actions[0].IsParallel = true;
+        knowledge.Actions[0].Patterns.Add(SimulatedSystem.Describe(new Statement(Verb.Lock, "l"), id: 0).Pattern);
+
+        var run = Follow(actions, knowledge, new RacePlan([new RaceStep("A"), new RaceStep("B")], ""), new Random(1), hasPoller: false);
+
+        Assert.Equal(["A Write a", "B Lock l", "B Unlock l", "A2 Write b"], run.Steps.Select(step => $"{step.Actor} {step.Name}"));
+        Assert.Equal(1, knowledge.Actions[0].Patience);
+    }
+
+    [Fact]
+    public void A_step_after_which_the_code_branches_needs_no_timer_once_both_branches_are_known()
+    {
+        Statement[] check = [new(Verb.Read, "a"), new(Verb.Read, "b")];
+        Statement[][] accepted = [check, [new(Verb.Write, "a"), new(Verb.Write, "b")]];
+        Statement[][] refused = [check, [new(Verb.Write, "audit")]];
+        var (knowledge, plan, random) = (CreateKnowledge(1), RacePlan.StartWith("A"), new Random(1));
+        knowledge.Actions[0].IsParallel = true;
+
+        var runs = new[] { refused, accepted, refused, accepted }.Select(branch =>
+        {
+            var scheduler = new RaceScheduler(knowledge, plan);
+            new SimulatedSystem([branch], random).Run(scheduler);
+            return scheduler;
+        }).ToList();
+
+        Assert.All(runs, run => Assert.False(run.Traffic.HasLearned));
+        Assert.All(runs[2..], run => Assert.Empty(run.TimerDecisions));
+    }
+
     private static void AssertSameResults(List<Statement[][]> actions, int bound, List<Run> runs)
     {
         var (all, found) = (BruteForce.ListResults(actions, bound), runs.Select(run => run.Result).ToHashSet());

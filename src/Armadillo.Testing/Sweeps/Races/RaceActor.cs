@@ -67,7 +67,8 @@ internal sealed class RaceAction
     /// <summary>Whether it has stopped waiting within the application because of another action's step.</summary>
     public bool HasWoken { get; set; }
 
-    public int ArrivalCount { get; set; }
+    /// <summary>All its requests so far, in the order of their arrival.</summary>
+    public List<RaceRequest> Sent { get; } = [];
 
     /// <summary>The actor that has taken its last step.</summary>
     public RaceActor? LastActor { get; set; }

@@ -72,7 +72,7 @@ internal sealed class ActionProfile(char letter)
     public HashSet<(RequestPattern? Previous, RequestPattern Next)> Transitions { get; } = [];
 
     /// <summary>What has followed each step, so that later runs wait for these events and not for a timer.</summary>
-    public Dictionary<StepKey, (int RequestCount, bool Returns)> Successors { get; } = [];
+    public Dictionary<StepKey, List<StepSequel>> Sequels { get; } = [];
 
     /// <summary>How often it sends each request in a serial order. More than that is a retry.</summary>
     public Dictionary<RequestPattern, int> SerialCounts { get; } = [];

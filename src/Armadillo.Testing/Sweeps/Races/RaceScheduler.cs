@@ -328,34 +328,54 @@ internal sealed class RaceScheduler : Scheduler
         }
 
         var key = new StepKey(pattern, pattern is null ? 0 : action.Counts[pattern], outcome, action.UnderWayCount);
-        var (arrivalCount, hadReturned) = (action.ArrivalCount, action.HasReturned);
+        var (sentCount, canReturn) = (action.Sent.Count, !action.HasReturned && key.OthersUnderWay == 0);
         Traffic.IsCollecting = true;
         yield return Do(WaitWhileSilent(action));
-        if (!action.IsSilent && profile.Successors.TryGetValue(key, out var expected))
+        if (!action.IsSilent)
         {
-            bool HaveAllCome() => action.ArrivalCount - arrivalCount >= expected.RequestCount && (action.HasReturned || !expected.Returns);
-
-            yield return Until(HaveAllCome, GetStallTime(action));
-            if (!HaveAllCome())
-            {
-                profile.Successors.Remove(key);
-                TimerDecisions.Add($"{profile.Letter} counted as having sent all requests after {pattern?.Name ?? "its start"}, "
-                    + "although an earlier run had more");
-            }
-        }
-        else if (!action.IsSilent)
-        {
-            yield return Do(CollectFurtherRequests(action, GetCollectingTime(action, last)));
-            var returns = action.HasReturned && !hadReturned && key.OthersUnderWay == 0;
-            if (profile.IsParallel || last is { Request.HasResponse: false } || _plan.IsSerial)
-            {
-                profile.Successors[key] = profile.IsParallel ? (action.ArrivalCount - arrivalCount, returns) : (0, false);
-            }
+            yield return Do(WaitForSequel(action, key, GetSequel));
         }
 
         Traffic.IsCollecting = false;
         Traffic.AssignArrivals();
         DetectSpin(actor, last);
+
+        StepSequel GetSequel() =>
+            new([.. action.Sent.Skip(sentCount).Select(sent => sent.Request.Pattern)], returns: canReturn && action.HasReturned);
+    }
+
+    /// <summary>Waits for what has followed a step in earlier runs. Only where these leave the end open does a timer decide.</summary>
+    /// <param name="action">The action that has taken the step.</param>
+    /// <param name="key">The step.</param>
+    /// <param name="getSequel">Returns what has followed it so far.</param>
+    private IEnumerable<Wait> WaitForSequel(RaceAction action, StepKey key, Func<StepSequel> getSequel)
+    {
+        var (profile, last) = (action.Profile, action.Last);
+        if (profile.Sequels.TryGetValue(key, out var known) && !profile.IsParallel)
+        {
+            yield break;
+        }
+
+        known ??= [];
+        bool IsComplete(StepSequel sequel) => sequel.RequestCount == getSequel().RequestCount && (action.HasReturned || !sequel.Returns);
+        List<StepSequel> ListPossible() => known.FindAll(sequel => sequel.Includes(getSequel()));
+        bool IsSettled() => ListPossible() is var possible && (possible.Count == 0 || possible.Exists(IsComplete));
+
+        yield return Until(IsSettled, GetStallTime(action));
+        if (!IsSettled())
+        {
+            known.RemoveAll(ListPossible().Contains);
+            TimerDecisions.Add($"{profile.Letter} counted as having sent all requests after {key.Pattern?.Name ?? "its start"}, "
+                + "although an earlier run had more");
+        }
+        else if (ListPossible().Count != 1)
+        {
+            yield return Do(CollectFurtherRequests(action, GetCollectingTime(action, last)));
+            if (!ListPossible().Exists(IsComplete) && (profile.IsParallel || last is { Request.HasResponse: false } || _plan.IsSerial))
+            {
+                profile.Sequels[key] = [.. known, getSequel()];
+            }
+        }
     }
 
     private IEnumerable<Wait> WaitWhileSilent(RaceAction action)
@@ -367,6 +387,11 @@ internal sealed class RaceScheduler : Scheduler
         var patience = isShort ? (2 * usual) + Timing.Reaction : GetStallTime(action);
         yield return Until(() => !action.IsSilent, patience);
         var elapsed = Now - start;
+        if (action.IsSilent)
+        {
+            Traffic.ClaimDoubtfulRequest();
+        }
+
         if (action.IsSilent)
         {
             profile.Stalls[pause] = profile.Stalls.GetValueOrDefault(pause) + 1;
@@ -405,10 +430,10 @@ internal sealed class RaceScheduler : Scheduler
     {
         var deadline = Now + GetStallTime(action);
         var count = -1;
-        while (count < action.ArrivalCount && Now < deadline)
+        while (count < action.Sent.Count && Now < deadline)
         {
-            count = action.ArrivalCount;
-            yield return Until(() => action.ArrivalCount > count, quietTime);
+            count = action.Sent.Count;
+            yield return Until(() => action.Sent.Count > count, quietTime);
         }
 
         if (action.Profile.IsParallel)

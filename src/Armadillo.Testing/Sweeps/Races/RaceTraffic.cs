@@ -25,6 +25,9 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
     /// <summary>The requests of jobs that were let through and have not ended their transaction, by connection.</summary>
     private readonly HashSet<int> _busyConnections = [];
 
+    /// <summary>A request that was given to a held action while the running one was silent, with the former's patience before.</summary>
+    private (RaceRequest Request, RaceAction Holder, int Patience)? _doubtful;
+
     private bool _isOver;
 
     public IReadOnlyList<RaceAction> Actions { get; } = [.. knowledge.Actions.Select(profile => new RaceAction(profile))];
@@ -90,6 +93,7 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
     {
         (Running, AreJobsRunning, actor.Action.LastActor) = (actor.Action, false, actor);
         _recentPolls.Clear();
+        _doubtful = null;
     }
 
     /// <summary>Returns whether an actor can start, send a request, or get a response.</summary>
@@ -150,6 +154,23 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
         HasLearned = true;
         Attribute(poll, action);
         return true;
+    }
+
+    /// <summary>
+    /// Gives the running action, which has stayed silent, a request that only another action was known to send. Code that meets a held
+    /// lock sends statements that no serial order has shown for it.
+    /// </summary>
+    public void ClaimDoubtfulRequest()
+    {
+        if (_doubtful is not var (request, holder, patience) || !holder.Arrivals.Remove(request))
+        {
+            return;
+        }
+
+        holder.Sent.Remove(request);
+        holder.Profile.Patience = patience;
+        holder.Profile.Transitions.Remove((holder.Pause.After, request.Request.Pattern));
+        Attribute(request, Running!);
     }
 
     public void RunJobs()
@@ -295,19 +316,24 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
         var isAwaited = action == Running && IsCollecting;
         action.HasWoken |= action.IsSilent && !isAwaited;
         var isBeside = action.UnderWayCount > 0 || action.HasReturned;
+        if (isBeside && IsCollecting && Running is { IsSilent: true } && !profile.HasLateWork)
+        {
+            _doubtful ??= (request, action, profile.Patience);
+        }
+
         if (isBeside && (!profile.IsParallel || !(isAwaited || action.HasWoken)))
         {
-            // The scheduler has gone on before this request came, so what it knows about the successors of steps is wrong.
+            // The scheduler has gone on before this request came, so what it knows about the sequels of steps is wrong.
             profile.Patience = profile.IsParallel ? Math.Min(MaxPatience, 2 * profile.Patience) : 1;
             profile.IsParallel = true;
-            profile.Successors.Clear();
+            profile.Sequels.Clear();
             HasLearned = true;
         }
 
         profile.Patterns.Add(request.Request.Pattern);
         profile.Transitions.Add((action.Pause.After, request.Request.Pattern));
         action.Arrivals.Add(request);
-        action.ArrivalCount++;
+        action.Sent.Add(request);
     }
 
     private void OnResponse(SweepEvent.ResponseArrived arrived)

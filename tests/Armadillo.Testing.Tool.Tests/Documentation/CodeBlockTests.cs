@@ -40,7 +40,8 @@ public sealed class CodeBlockTests
         var project = new ReaderProject(page);
 
         // A block may use a type of a later one. Of several types with one name, it means the last one before it.
-        var earlierTypes = page.Blocks.SelectMany(block => FindTypes(block.Code)).DistinctBy(type => type.Key).ToDictionary();
+        var earlierTypes = page.Blocks.SelectMany(block => FindTypes(block.Code)).Concat(FindLinkedTypes(page))
+            .DistinctBy(type => type.Key).ToDictionary();
         var problems = new List<string>();
         foreach (var block in page.Blocks)
         {
@@ -57,6 +58,10 @@ public sealed class CodeBlockTests
 
         return problems;
     }
+
+    /// <summary>Returns the types that a page takes from another by a link with their name, such as the fixture <c>Shop</c>.</summary>
+    private static IEnumerable<KeyValuePair<string, string>> FindLinkedTypes(Page page) => page.CodeLinks.SelectMany(link =>
+        Page.Read(link.Page).Blocks.SelectMany(block => FindTypes(block.Code)).Where(type => type.Key == link.Name));
 
     private static IEnumerable<KeyValuePair<string, string>> FindTypes(string code) => CSharpSyntaxTree.ParseText(code).GetRoot()
         .DescendantNodes(node => node is not BaseTypeDeclarationSyntax).OfType<BaseTypeDeclarationSyntax>()

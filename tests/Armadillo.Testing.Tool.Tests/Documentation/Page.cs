@@ -24,6 +24,10 @@ internal sealed partial record Page(string Name, string Text)
     /// <summary>What can be the name of a package: a word in backticks, or the argument of <c>dotnet add package</c>.</summary>
     public IEnumerable<string> PackageNames => PackageName().Matches(CSharpBlock().Replace(Text, "")).Select(name => name.Value);
 
+    /// <summary>The links to other pages of the docs whose text is one name in backticks.</summary>
+    public IEnumerable<(string Name, string Page)> CodeLinks =>
+        CodeLink().Matches(Text).Select(link => (link.Groups["name"].Value, $"docs/{link.Groups["page"].Value}"));
+
     public static Page Read(string name) => new(name, File.ReadAllText(Path.Combine(Repository, name)));
 
     private static string GetThisFilePath([CallerFilePath] string path = "") => path;
@@ -33,6 +37,9 @@ internal sealed partial record Page(string Name, string Text)
 
     [GeneratedRegex(@"(?<=`)[\w.]+(?=`)|(?<=dotnet add package )[\w.]+")]
     private static partial Regex PackageName();
+
+    [GeneratedRegex(@"\[`(?<name>\w+)`\]\((?<page>[a-z-]+\.md)[#)]")]
+    private static partial Regex CodeLink();
 }
 
 /// <summary>A C# example.</summary>

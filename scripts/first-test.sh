@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Does what a new user does: packs the packages, creates a test project for each framework from the template, and runs its first test, which is
-# that of the README. It must pass, and without a server fail and say why. With servers: the template's other servers in one run. With xunit4: the
+# Does what a new user does: packs the packages, creates a test project for each framework from the template, and runs its tests.
+# They must pass, and without a server fail and say why. With servers: the template's other servers in one run. With xunit4: the
 # latest xUnit v3, on the Microsoft testing platform. With postgres and efcore8: the first test of docs/postgres.md. With submodule: project references
-# instead of packages. Then it makes the mistakes that new users make, those in first-test-mistakes.cs in one run, and checks what they are told.
+# instead of packages, and the first test of the README. Then it makes the mistakes that new users make, those in first-test-mistakes.cs in one run, and checks what they are told.
 # Usage: scripts/first-test.sh [xunit|xunit3|xunit4|nunit|mstest|tunit|servers|postgres|efcore8|submodule ...]     Default: all.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -64,8 +64,7 @@ add() { for package in "$@"; do dotnet add package "$package" >/dev/null; done; 
 create_project() {
     case $1 in
         xunit | xunit3 | nunit | mstest | tunit)
-            new armadillo-tests -o . --framework "$1"
-            [ "$1" != xunit ] || diff <(first_test "using Xunit;") FailoverTests.cs ;;
+            new armadillo-tests -o . --framework "$1" ;;
         xunit4)
             new armadillo-tests -o . --framework xunit3
             for package in xunit.runner.visualstudio Microsoft.NET.Test.Sdk; do dotnet remove package "$package" >/dev/null; done
@@ -86,7 +85,8 @@ create_project() {
             dotnet add reference ../armadillo/src/Armadillo.Testing.Xunit ../armadillo/src/Armadillo.Testing.ArangoDb >/dev/null
             sed -i 's|</Project>|  <Import Project="../armadillo/emulator/InRepository.targets" />\n</Project>|' ./*.csproj
             echo "[assembly: Armadillo.Testing.ArmadilloTestFramework]" > Assembly.cs
-            first_test "using Xunit;" > UnitTest1.cs ;;
+            printf 'using %s;\n' System.Text.Json.Nodes Armadillo.Testing Armadillo.Testing.ArangoDb Xunit > UnitTest1.cs
+            first_test "IClassFixture<ClusterFixture>" >> UnitTest1.cs ;;
         *) echo "Unknown framework '$1'. Use xunit, xunit3, xunit4, nunit, mstest, tunit, servers, postgres, efcore8 or submodule." >&2; exit 64 ;;
     esac
 }

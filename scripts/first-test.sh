@@ -2,7 +2,8 @@
 # Does what a new user does: packs the packages, creates a test project for each framework from the template, and runs its tests.
 # They must pass, and without a server fail and say why. With servers: the template's other servers in one run. With xunit4: the
 # latest xUnit v3, on the Microsoft testing platform. With postgres and efcore8: the first test of docs/postgres.md. With submodule: project references
-# instead of packages, and the first test of the README. Then it makes the mistakes that new users make, those in first-test-mistakes.cs in one run, and checks what they are told.
+# instead of packages, and the first test of the README. Then it makes the mistakes that new users make,
+# those in first-test-mistakes.cs in one run, and checks what they are told.
 # Usage: scripts/first-test.sh [xunit|xunit3|xunit4|nunit|mstest|tunit|servers|postgres|efcore8|submodule ...]     Default: all.
 set -euo pipefail
 cd "$(dirname "$0")/.."

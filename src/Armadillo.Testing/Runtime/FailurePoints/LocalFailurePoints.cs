@@ -34,7 +34,8 @@ internal sealed class LocalFailurePoints : IFailurePointTarget
     public bool IsSuspended => false;
 
     public string Advice =>
-        "Only code that the test calls sees its points; for a WebApplicationFactory, set Server.PreserveExecutionContext to true.";
+        "Only code that the test calls sees its points; for a WebApplicationFactory, set Server.PreserveExecutionContext to true "
+        + "before you create the client.";
 
     public TimeProvider Time { get; }
 

@@ -19,7 +19,7 @@ internal sealed class HostProbe(Func<IEnumerable<ApplicationHost>> findHosts, bo
             sample.HasClients = true;
             if (isStartup && ApplicationThreads.HasBlockedPoolThread(host))
             {
-                sample.AddRecurring($"{host.Name} blocks a thread of the pool", exclusion: null);
+                sample.AddRecurring($"{host.Name} blocks a thread of the pool, as Run() does after an await", exclusion: null);
             }
 
             if (!ApplicationThreads.IsWorking(host))

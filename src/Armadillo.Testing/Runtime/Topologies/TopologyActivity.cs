@@ -100,7 +100,7 @@ internal sealed class TopologyActivity(Topology topology)
         {
             _heartbeats = _heartbeats.Union(result.NewHeartbeats);
             var names = topology.HideSecrets(string.Join("; ", result.NewHeartbeats));
-            lines.Add($"counts as a heartbeat, which no wait for an idle system sees: {names}");
+            lines.Add($"waits for an idle system ignore what has kept repeating since the start: {names}");
         }
 
         return lines;

@@ -22,7 +22,9 @@ internal sealed class SweepSession : IAsyncDisposable
         Wire = new WireDriver(links, Clients, Locks.Servers) { AllowsOvertaking = subject.Actions.Count > 1 };
         Actions = new SweepActions(host, subject.Actions, needsBodies: subject.Rules is not null);
         Data = new ServerData(host, Coverage);
-        Verdict = subject.Rules is null ? null : new DerivedVerdict(host, Data, Coverage, subject.Rules, Clients.GetGroup);
+        Verdict = subject.Rules is null
+            ? null
+            : new DerivedVerdict(host, Data, Coverage, subject.Rules, Clients.GetGroup, Housekeeping.Resembles);
     }
 
     public SweepHost Host { get; }

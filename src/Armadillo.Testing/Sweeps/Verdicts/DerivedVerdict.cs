@@ -17,8 +17,14 @@ internal sealed record VerdictRules(IReadOnlyList<string> Ignore, SweepFindings 
 /// <param name="coverage">Gets what cannot be read.</param>
 /// <param name="rules">What the test says.</param>
 /// <param name="getGroup">Returns the same name for servers that may hold the same data.</param>
+/// <param name="isPoll">Returns whether the idle system sends requests like this one.</param>
 internal sealed class DerivedVerdict(
-    SweepHost host, ServerData data, SweepCoverage coverage, VerdictRules rules, Func<string, string> getGroup)
+    SweepHost host,
+    ServerData data,
+    SweepCoverage coverage,
+    VerdictRules rules,
+    Func<string, string> getGroup,
+    Func<WireRequest, bool> isPoll)
 {
     /// <summary>A run that discovers a table does not count, and <see cref="ServerData"/> limits the discoveries.</summary>
     public const int MaxRunsPerOrder = 12;
@@ -113,6 +119,7 @@ internal sealed class DerivedVerdict(
 
         if ((outcomes.Count > 1 ? _allowed.JudgeRace(seen) : _allowed.JudgeFailure(seen, rules.CallerRepeats)) is not { } finding)
         {
+            NoteRelayedCopies(seen);
             return null;
         }
 
@@ -137,6 +144,18 @@ internal sealed class DerivedVerdict(
         }
     }
 
+    /// <summary>A stub does not show what the real receiver does with a copy.</summary>
+    private void NoteRelayedCopies(RunResult seen)
+    {
+        foreach (var calls in ResultComparer.Filter(seen.Rows.Where(row => row.IsRelayed), _ignored).GroupBy(row => row.Server))
+        {
+            if (ResultComparer.WithoutCopies([.. calls]).Count < calls.Count())
+            {
+                coverage.AddGap($"whether {calls.Key} drops the copy of a call that a job sends again with the same id in its path");
+            }
+        }
+    }
+
     /// <returns>Null when the data before the run is unknown.</returns>
     private async Task<RunResult?> ReadResultAsync(List<LoggedRequest> requests, IReadOnlyList<ActionOutcome?> outcomes)
     {
@@ -147,7 +166,7 @@ internal sealed class DerivedVerdict(
         }
 
         var end = await data.ReadAsync().ConfigureAwait(false);
-        var rows = RunResult.ListSent(requests).ToList();
+        var rows = new List<ResultRow>();
         foreach (var key in _start.Keys.Union(end.Keys))
         {
             var (before, after) = (_start.GetValueOrDefault(key), end.GetValueOrDefault(key));
@@ -161,6 +180,6 @@ internal sealed class DerivedVerdict(
             }
         }
 
-        return new RunResult(rows, [.. outcomes]);
+        return new RunResult([.. RunResult.ListSent(requests, rows, isPoll), .. rows], [.. outcomes]);
     }
 }

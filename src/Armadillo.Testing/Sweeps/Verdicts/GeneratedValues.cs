@@ -29,7 +29,7 @@ internal sealed partial class GeneratedValues
                      from row in ListRows(sample.Result)
                      from field in row.Fields
                      where field.Value is not null
-                     from value in Identifier().Matches(field.Value!).Select(match => match.Value).Append(field.Value!)
+                     from value in FindIdentifiers(field.Value!).Append(field.Value!)
                      group sample.Run by value;
         _stable.UnionWith(values.Where(runs => runs.Distinct().Count() > 1).Select(runs => runs.Key));
         foreach (var order in samples)
@@ -47,6 +47,17 @@ internal sealed partial class GeneratedValues
         var keys = rows.Where(row => row.Table.SequenceField is not null)
             .ToLookup(row => row.Kind, row => (row.Table.QualifiedName, row.GetValue(row.Table.SequenceField)));
         return [.. keys[RowKind.Added].Except(keys[RowKind.Removed])];
+    }
+
+    /// <summary>Returns the UUIDs, ObjectIds and hashes in a text.</summary>
+    public static IEnumerable<string> FindIdentifiers(string text) => Identifier().Matches(text).Select(match => match.Value);
+
+    /// <summary>Returns the identifiers that the changed records have only after the change.</summary>
+    public static HashSet<string> FindNewIdentifiers(IEnumerable<ResultRow> rows)
+    {
+        var ids = rows.SelectMany(row => row.Fields.SelectMany(field => FindIdentifiers(field.Value ?? "")), (row, id) => (row.Kind, id))
+            .ToLookup(use => use.Kind, use => use.id);
+        return [.. ids[RowKind.Added].Except(ids[RowKind.Removed])];
     }
 
     /// <summary>Returns a value with a placeholder for each generated part, and adds what identifies these parts to a list.</summary>

@@ -24,8 +24,14 @@ internal enum RowKind
 /// <param name="Fields">Its values as text.</param>
 internal sealed record ResultRow(RowKind Kind, string Server, RecordTable Table, IReadOnlyList<(string Name, string? Value)> Fields)
 {
-    /// <summary>Whether its receiver must cope with an exact copy: it is a message, or a call with an idempotency key.</summary>
+    /// <summary>Whether its receiver must cope with an exact copy: it is a message, or a call that is idempotent or relayed.</summary>
     public bool MayBeRepeated { get; init; }
+
+    /// <summary>
+    /// Whether it is a call as the relay of an outbox makes it: after a poll that has found work, and with the id of a new record at the
+    /// end of its path. No relay can avoid a copy, and the receiver can recognize it by that id.
+    /// </summary>
+    public bool IsRelayed { get; init; }
 
     /// <summary>Returns the fields of a JSON text, or the text as one field.</summary>
     public static List<(string Name, string? Value)> Parse(string name, string text)
@@ -98,9 +104,14 @@ internal sealed record RunResult(IReadOnlyList<ResultRow> Rows, IReadOnlyList<Ac
     }
 
     /// <summary>Returns the messages and the calls to stubs. The work of an application shows in its data instead.</summary>
-    public static IEnumerable<ResultRow> ListSent(IEnumerable<LoggedRequest> requests)
+    /// <param name="requests">The requests of a run, without the polls that have found nothing.</param>
+    /// <param name="changes">The records that the run has changed.</param>
+    /// <param name="isPoll">Returns whether the idle system sends requests like this one.</param>
+    public static IEnumerable<ResultRow> ListSent(List<LoggedRequest> requests, List<ResultRow> changes, Func<WireRequest, bool> isPoll)
     {
-        foreach (var logged in requests.Where(logged => logged is { HasArrived: true, Content: not null }))
+        var newIds = GeneratedValues.FindNewIdentifiers(changes);
+        var beforePoll = requests.TakeWhile(logged => logged.Request.Route != RequestRoute.Store || !isPoll(logged.Request)).Count();
+        foreach (var (index, logged) in requests.Index().Where(logged => logged.Item is { HasArrived: true, Content: not null }))
         {
             var (request, content) = (logged.Request, logged.Content!);
             var isCall = request.Route == RequestRoute.Stub && !logged.WasDuringCheck;
@@ -111,15 +122,20 @@ internal sealed record RunResult(IReadOnlyList<ResultRow> Rows, IReadOnlyList<Ac
 
             // The content of a call begins with a line that has its path and query.
             var lines = isCall ? content.Split('\n', 2) : ["", content];
-            var target = isCall ? $"{request.Text.Split(' ')[0]} {lines[0]}" : request.Pattern.Name;
+            var method = request.Text.Split(' ')[0];
+            var target = isCall ? $"{method} {lines[0]}" : request.Pattern.Name;
             List<(string Name, string? Value)> fields = [("request", target)];
             fields.AddRange(logged.IdempotencyKey is null ? [] : [("idempotency key", logged.IdempotencyKey)]);
             fields.AddRange(lines[1].Length == 0 ? [] : ResultRow.Parse("body", lines[1]));
             var server = request.Pattern.Server;
+            var isIdempotent = !isCall || method is "PUT" or "DELETE" || logged.IdempotencyKey is not null
+                || content.Contains("idempoten", StringComparison.OrdinalIgnoreCase);
+            var lastSegment = lines[0].Split('?')[0].Split('/')[^1];
+            var isRelayed = !isIdempotent && index > beforePoll && GeneratedValues.FindIdentifiers(lastSegment).Any(newIds.Contains);
             yield return new ResultRow(RowKind.Sent, server, new RecordTable(server, server), fields)
             {
-                MayBeRepeated = !isCall || logged.IdempotencyKey is not null
-                    || content.Contains("idempoten", StringComparison.OrdinalIgnoreCase),
+                MayBeRepeated = isIdempotent || isRelayed,
+                IsRelayed = isRelayed,
             };
         }
     }

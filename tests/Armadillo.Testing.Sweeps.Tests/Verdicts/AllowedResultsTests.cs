@@ -40,6 +40,16 @@ public sealed class AllowedResultsTests
     }
 
     [Fact]
+    public void A_web_token_is_masked_although_the_undisturbed_runs_have_got_it_within_one_second()
+    {
+        static ResultRow[] Rows(string claims) => [Added(_notes, $"token: 'eyJhbGciOiJIUzI1NiJ9.{claims}.c2ln-_'")];
+
+        var allowed = LearnAction(() => Rows("eyJleHAiOjF9"));
+
+        Assert.Null(allowed.JudgeFailure(Result(Rows("eyJleHAiOjJ9"), 200), callerRepeats: false));
+    }
+
+    [Fact]
     public void Runs_that_differ_in_a_counter_are_no_specification_unless_it_is_ignored()
     {
         var counter = 0;

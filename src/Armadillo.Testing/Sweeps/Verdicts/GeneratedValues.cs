@@ -87,7 +87,7 @@ internal sealed partial class GeneratedValues
             return "*";
         }
 
-        var timeless = TimeStamp().Replace(value.Replace(Placeholder, '?'), Time);
+        var timeless = WebToken().Replace(TimeStamp().Replace(value.Replace(Placeholder, '?'), Time), "(token)");
         if (_randomFields.Contains(key) && !_stable.Contains(value) && timeless != Time)
         {
             symbols.Add(value);
@@ -153,6 +153,10 @@ internal sealed partial class GeneratedValues
         @"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d(:?\d\d)?)?|^(1[5-9]|2[0-4])\d{8}(\d{3}|\.\d+)?$|^6[34]\d{16}$",
         RegexOptions.ExplicitCapture)]
     private static partial Regex TimeStamp();
+
+    /// <summary>A JSON Web Token. It contains its time in seconds, so whether two are equal is chance.</summary>
+    [GeneratedRegex(@"eyJ[\w-]+\.eyJ[\w-]+\.[\w-]*")]
+    private static partial Regex WebToken();
 
     /// <summary>A UUID, an ObjectId, or a hash in hexadecimal.</summary>
     [GeneratedRegex("[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}|(?<![0-9A-Za-z])[0-9A-Fa-f]{24,}", RegexOptions.ExplicitCapture)]

@@ -1,6 +1,7 @@
 using System.Net;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Records;
+using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
@@ -76,6 +77,20 @@ public sealed class AllowedResultsTests
         var finding = LearnAction(() => rows).JudgeFailure(Result(rows[..rowCount], status), callerRepeats);
 
         Assert.Equal(isAllowed, finding is null);
+    }
+
+    [Theory]
+    [InlineData(1, "is half done")]
+    [InlineData(3, "has not happened exactly once")]
+    public void A_failed_action_is_called_half_done_only_if_something_is_missing(int rowCount, string expected)
+    {
+        var row = Added(_notes, "text: 'credit'");
+        var seen = Result([.. Enumerable.Repeat(row, rowCount)], 500);
+
+        var finding = LearnAction(() => [row, row]).JudgeFailure(seen, callerRepeats: false);
+
+        var exception = new FindingException(finding!, seen, new SecretMask("/topology"));
+        Assert.EndsWith(expected, exception.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -133,7 +133,8 @@ internal sealed class FindingException : Exception
         if (seen.Outcomes is [{ } outcome])
         {
             var state = finding.Level == SweepFindings.WrongResponse ? "has happened" : "has not happened exactly once";
-            var isPartial = !outcome.IsSuccess && finding.Level == SweepFindings.WrongData;
+            var isPartial = !outcome.IsSuccess && finding.Level == SweepFindings.WrongData
+                && finding.Differences.Exists(difference => difference.IsExpected);
             return $"the caller got {outcome.Status}, but the action {(isPartial ? "is half done" : state)}";
         }
 

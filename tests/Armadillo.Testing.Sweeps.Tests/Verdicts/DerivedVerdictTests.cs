@@ -1,3 +1,4 @@
+using System.Net;
 using Armadillo.Testing.Postgres;
 using StackExchange.Redis;
 
@@ -98,6 +99,15 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database) : 
         Assert.Contains("the action changes nothing that it can read", reading.Message, StringComparison.Ordinal);
         Assert.Contains("two undisturbed runs differ in more than generated values", remembering.Message, StringComparison.Ordinal);
         Assert.Empty(reading.BrokenPoints.Concat(remembering.BrokenPoints));
+    }
+
+    [Fact]
+    public async Task A_refusal_names_Arrange_when_the_action_always_fails()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(
+            () => stores.SweepRacesAsync(_ => Task.FromResult(new HttpResponseMessage(HttpStatusCode.NotFound))));
+
+        Assert.Matches("The caller got 404.*create the action's data in the option Arrange", failure.Message);
     }
 
     [Fact]

@@ -87,10 +87,14 @@ internal sealed class DerivedVerdict(
         }
         else if (allowed.ChangesNothing)
         {
-            var statuses = results.SelectMany(result => result.Outcomes).OfType<ActionOutcome>().Select(outcome => outcome.Status)
-                .Distinct();
-            text.Append("the action changes nothing that it can read and compare. The caller got ").AppendJoin(" and ", statuses)
-                .Append('.');
+            var outcomes = results.SelectMany(result => result.Outcomes).OfType<ActionOutcome>().ToList();
+            text.Append("the action changes nothing that it can read and compare. The caller got ")
+                .AppendJoin(" and ", outcomes.Select(outcome => outcome.Status).Distinct()).Append('.');
+            if (!outcomes.Exists(outcome => outcome.IsSuccess))
+            {
+                text.Append(" Each run begins with a reset, so create the action's data in the option Arrange, and not before the sweep.");
+            }
+
             coverage.AppendTo(text);
         }
         else

@@ -132,6 +132,72 @@ public sealed class RaceSchedulerTests
         Assert.All(runs[2..], run => Assert.Empty(run.TimerDecisions));
     }
 
+    [Fact]
+    public void A_serial_order_ends_beside_a_job_that_polls_on_a_timer_and_says_that_a_timer_has_decided()
+    {
+        var scheduler = new RaceScheduler(CreateKnowledge(2, hasPoller: true), RacePlan.StartWith("A"));
+
+        new SimulatedSystem([Parse("Write a"), Parse("Write a")], new Random(1)) { HasPoller = true, PollsOnTimer = true }.Run(scheduler);
+
+        Assert.Equal("AB", RaceStep.Format(scheduler.Steps));
+        Assert.Equal(["the background jobs counted as held after 1 s, although polls kept coming"], scheduler.TimerDecisions);
+    }
+
+    [Fact]
+    public void Every_wait_of_a_race_and_of_a_free_run_has_a_timer()
+    {
+        Scheduler[] schedulers =
+        [
+            new RaceScheduler(CreateKnowledge(2), RacePlan.StartWith("A")),
+            new FreeRunScheduler(new SweepTiming(), actionCount: 2, meeting: new HashSet<RequestPattern>(), delaysCommits: false),
+        ];
+
+        foreach (var scheduler in schedulers)
+        {
+            var now = TimeSpan.Zero;
+            var commands = scheduler.Handle(new SweepEvent.RunStarted());
+            while (!commands.Contains(new SweepCommand.Finish()))
+            {
+                var timer = Assert.Single(commands.OfType<SweepCommand.SetTimer>());
+                now += timer.Delay;
+                Assert.InRange(timer.Number, 1, 1000);
+                commands = scheduler.Handle(new SweepEvent.TimerElapsed(timer.Number) { At = now });
+            }
+        }
+    }
+
+    [Fact]
+    public void Work_of_queues_in_memory_is_ordered_without_the_reads_that_conflict_with_nothing()
+    {
+        var load = Enumerable.Repeat(new Statement(Verb.Read, "settings"), 8).ToArray();
+        Statement[] request = [.. load, new(Verb.Write, "issues"), .. load];
+        Statement[][] queues =
+            [[.. load, new(Verb.Read, "issues"), .. load, new(Verb.Write, "notices")], [new(Verb.Read, "issues"), .. load]];
+        Statement[][] action = [.. request.Select(statement => new[] { statement })];
+        var (knowledge, random) = (CreateKnowledge(2), new Random(1));
+        var conflicts = new RaceConflicts(server => server, new Dictionary<string, TableGraph>());
+        var sent = request.Concat(queues.SelectMany(queue => queue)).Select(statement => SimulatedSystem.Describe(statement, 0)).ToList();
+        knowledge.Learn(0, sent.ConvertAll(one => new LoggedRequest(one, null, RequestFate.Completed)), hasLateWork: true);
+        knowledge.Learn(1, sent.ConvertAll(one => new LoggedRequest(one, null, RequestFate.Completed)), hasLateWork: true);
+        knowledge.PassingReads = new PassingReads([.. "AB".SelectMany(letter => sent.Select(one => (letter, one)))], knowledge, conflicts);
+        var (orders, runs) = (new RaceOrders(maxPreemptions: 1, conflicts), new List<RaceScheduler>());
+
+        for (var plan = RacePlan.StartWith("A"); plan is not null; plan = orders.TakeNext())
+        {
+            runs.Add(new RaceScheduler(knowledge, plan));
+            new SimulatedSystem([action, action], random) { Queues = queues }.Run(runs[^1]);
+            orders.AddBranches(plan, runs[^1].Steps, isFirst: runs.Count == 1);
+        }
+
+        Assert.All(runs, run => Assert.Equal((false, false, 8), (run.HasDiverged, run.Traffic.HasLearned, run.Steps.Count)));
+        Assert.Contains(runs, run => run.Steps[1].Name == "Write issues");
+        Assert.Contains("the work that A leaves to a queue counted as started when no request came for a moment", runs[0].TimerDecisions);
+        Assert.Empty(knowledge.ListGaps());
+
+        new SimulatedSystem([Parse("Write settings"), action], random).Run(new RaceScheduler(knowledge, RacePlan.StartWith("A")));
+        Assert.StartsWith("the order of Write settings and the reads", Assert.Single(knowledge.ListGaps()), StringComparison.Ordinal);
+    }
+
     private static void AssertSameResults(List<Statement[][]> actions, int bound, List<Run> runs)
     {
         var (all, found) = (BruteForce.ListResults(actions, bound), runs.Select(run => run.Result).ToHashSet());

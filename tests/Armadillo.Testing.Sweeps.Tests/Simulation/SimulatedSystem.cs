@@ -34,6 +34,7 @@ internal sealed class SimulatedSystem(IReadOnlyList<Statement[][]> actions, Rand
     private readonly HashSet<int> _waiting = [];
     private readonly HashSet<int> _watched = [];
     private readonly SortedSet<string>[] _knowledge = [.. actions.Select(_ => new SortedSet<string>(StringComparer.Ordinal))];
+    private readonly Dictionary<Statement[], Queue<int>> _backlogs = [];
     private Scheduler _scheduler = null!;
     private TimeSpan _now;
     private int _sequence;
@@ -45,6 +46,12 @@ internal sealed class SimulatedSystem(IReadOnlyList<Statement[][]> actions, Rand
     public SortedDictionary<string, string> Tables { get; } = new(StringComparer.Ordinal);
 
     public bool HasPoller { get; init; }
+
+    /// <summary>Whether the poller sends its next poll without waiting for the response to the last.</summary>
+    public bool PollsOnTimer { get; init; }
+
+    /// <summary>The statements of each queue in memory. An action fills all when it ends, and each has one worker.</summary>
+    public IReadOnlyList<Statement[]> Queues { get; init; } = [];
 
     /// <summary>The time after which an action repeats a request whose connection has broken; null when it fails instead.</summary>
     public TimeSpan? Backoff { get; init; }
@@ -109,7 +116,44 @@ internal sealed class SimulatedSystem(IReadOnlyList<Statement[][]> actions, Rand
 
     private void Soon(Action action) => After(TimeSpan.FromMilliseconds(random.NextDouble() * 3), action);
 
-    private void SendPoll() => After(TimeSpan.FromMilliseconds(20), () => Send(Poll, action: -1, _ => SendPoll()));
+    private void SendPoll() => After(TimeSpan.FromMilliseconds(20), () =>
+    {
+        Send(Poll, action: -1, _ => SendPollIf(!PollsOnTimer));
+        SendPollIf(PollsOnTimer);
+    });
+
+    private void SendPollIf(bool isDue)
+    {
+        if (isDue)
+        {
+            SendPoll();
+        }
+    }
+
+    private void Enqueue(Statement[] queue, int action)
+    {
+        _backlogs.TryAdd(queue, []);
+        _backlogs[queue].Enqueue(action);
+        if (_backlogs[queue].Count == 1)
+        {
+            Work(queue, position: 0);
+        }
+    }
+
+    private void Work(Statement[] queue, int position)
+    {
+        var backlog = _backlogs[queue];
+        if (position == queue.Length)
+        {
+            backlog.Dequeue();
+            position = 0;
+        }
+
+        if (backlog.TryPeek(out var action))
+        {
+            Soon(() => Send(queue[position], action, _ => Work(queue, position + 1)));
+        }
+    }
 
     /// <summary>Tells the scheduler of a request or a response, and goes on when that may pass.</summary>
     private void Offer(SweepEvent happened, int id, Action pass)
@@ -231,6 +275,10 @@ internal sealed class SimulatedSystem(IReadOnlyList<Statement[][]> actions, Rand
         {
             Tables[$"told {action}"] = string.Join(',', _knowledge[action]);
             Tell(new SweepEvent.ActionEnded(action, hasFailed));
+            foreach (var queue in Queues)
+            {
+                After(TimeSpan.FromMilliseconds(100), () => Enqueue(queue, action));
+            }
         }
     }
 

@@ -35,7 +35,7 @@ internal sealed class FreeRunScheduler(SweepTiming timing, int actionCount, IRea
             Emit(new SweepCommand.StartAction(index));
         }
 
-        yield return Until(() => _held.Count > 0 || _endedCount == actionCount);
+        yield return Until(() => _held.Count > 0 || _endedCount == actionCount, Timing.Standstill);
         yield return Until(() => _held.Count > 1 || _endedCount >= actionCount - 1, Timing.Delivery);
         (_isOver, HaveMet) = (true, _held.Count > 1);
         if (HaveMet && delaysCommits && _held.TrueForAll(request => request.CommitsSeparately))
@@ -45,7 +45,7 @@ internal sealed class FreeRunScheduler(SweepTiming timing, int actionCount, IRea
         }
 
         _held.ForEach(request => Emit(new SweepCommand.Release(request.Id)));
-        yield return Until(() => _endedCount == actionCount);
+        yield return Until(() => _endedCount == actionCount, Timing.Standstill);
         Emit(new SweepCommand.Finish());
     }
 }

@@ -27,6 +27,8 @@ internal sealed class RaceKnowledge(SweepTiming timing, Housekeeping housekeepin
     /// <summary>The requests that have waited for a lock in any run.</summary>
     public HashSet<RequestPattern> Waiters { get; } = [];
 
+    public PassingReads PassingReads { get; set; } = new();
+
     /// <summary>Returns whether a request can be a step.</summary>
     public static bool IsScheduled(WireRequest request)
     {
@@ -36,6 +38,10 @@ internal sealed class RaceKnowledge(SweepTiming timing, Housekeeping housekeepin
 
     public static string GetJobName(int index) => $"{JobLetter}{index + 1}";
 
+    /// <summary>Returns what the runs could not put into an order.</summary>
+    public IEnumerable<string> ListGaps() => PassingReads.LateWriters.Order(StringComparer.Ordinal)
+        .Select(name => $"the order of {name} and the reads of its data, because no undisturbed run has sent it");
+
     /// <summary>Notes what an action has caused when it ran undisturbed.</summary>
     /// <param name="index">The action.</param>
     /// <param name="requests">All requests until the system was idle.</param>
@@ -44,6 +50,7 @@ internal sealed class RaceKnowledge(SweepTiming timing, Housekeeping housekeepin
     {
         var action = Actions[index];
         action.Patterns.UnionWith(requests.Select(logged => logged.Request.Pattern));
+        action.UndisturbedRunCount++;
         action.HasLateWork |= hasLateWork;
         action.IsParallel |= hasLateWork || requests.Any(logged => logged.Overlaps);
     }
@@ -56,6 +63,8 @@ internal sealed class ActionProfile(char letter)
 
     /// <summary>How long it takes alone.</summary>
     public TimeSpan Duration { get; set; }
+
+    public int UndisturbedRunCount { get; set; }
 
     /// <summary>Whether it can have several requests under way, by itself or through a consumer.</summary>
     public bool IsParallel { get; set; }
@@ -99,4 +108,8 @@ internal sealed record ActionPause(char Action, RequestPattern? After);
 /// <param name="Number">How often the action has sent that request.</param>
 /// <param name="Outcome">The response.</param>
 /// <param name="OthersUnderWay">The number of further requests that the action has under way.</param>
-internal sealed record StepKey(RequestPattern? Pattern, int Number, string? Outcome, int OthersUnderWay);
+internal sealed record StepKey(RequestPattern? Pattern, int Number, string? Outcome, int OthersUnderWay)
+{
+    /// <summary>The order up to the step, where the actions share workers, so that its sequel depends on all of them.</summary>
+    public string? Order { get; init; }
+}

@@ -39,6 +39,9 @@ internal sealed class RaceScheduler : Scheduler
     /// <summary>The next step of the plan; null after its end, and when the run has left it.</summary>
     private RaceStep? Planned => HasDiverged ? null : _plan.Steps.ElementAtOrDefault(Steps.Count);
 
+    /// <summary>Whether workers in the application's memory take the work of all actions, whenever their own timers say so.</summary>
+    private bool HasQueuesInMemory => !_knowledge.PassingReads.IsEmpty;
+
     private bool AreAllDone => Traffic.Actions.Append(Traffic.Jobs).All(action => action.IsDone);
 
     protected override void Observe(SweepEvent happened) => Traffic.Observe(happened);
@@ -60,7 +63,7 @@ internal sealed class RaceScheduler : Scheduler
         HasDiverged |= !AreAllDone || Planned is not null;
         Traffic.End();
         Traffic.Actions.Where(action => !action.IsStarted).ToList().ForEach(Start);
-        yield return Until(() => Traffic.Actions.All(action => action.HasReturned));
+        yield return Until(() => Traffic.Actions.All(action => action.HasReturned), Timing.Standstill);
         yield return Until(() => Traffic.HaveJobsSettled, Timing.Silence);
         Emit(new SweepCommand.Finish());
     }
@@ -72,8 +75,26 @@ internal sealed class RaceScheduler : Scheduler
         yield return Until(() => Traffic.AreWantedPollsHeld, Timing.PollTimeout);
 
         // The serial orders find out which polls the actions share, so there the fast ones must not arrive after an action has started.
-        for (var count = -1; _plan.IsSerial && _knowledge.Housekeeping.Requests.Count > 0 && count < Traffic.PollCount;)
+        if (_plan.IsSerial && _knowledge.Housekeeping.Requests.Count > 0)
         {
+            yield return Do(CollectPolls());
+        }
+    }
+
+    /// <summary>Waits until no further poll comes. A job on a timer never stops sending, although its polls are held.</summary>
+    private IEnumerable<Wait> CollectPolls()
+    {
+        var deadline = Now + Timing.PollInterval;
+        var count = -1;
+        while (count < Traffic.PollCount)
+        {
+            if (Now >= deadline)
+            {
+                TimerDecisions.Add(
+                    $"the background jobs counted as held after {SweepTiming.Format(Timing.PollInterval)}, although polls kept coming");
+                yield break;
+            }
+
             count = Traffic.PollCount;
             yield return Until(() => Traffic.PollCount > count, Timing.Delivery);
         }
@@ -327,13 +348,19 @@ internal sealed class RaceScheduler : Scheduler
             yield break;
         }
 
-        var key = new StepKey(pattern, pattern is null ? 0 : action.Counts[pattern], outcome, action.UnderWayCount);
+        var key = new StepKey(pattern, pattern is null ? 0 : action.Counts[pattern], outcome, action.UnderWayCount)
+        {
+            Order = HasQueuesInMemory ? RaceStep.Format(Steps) : null,
+        };
+        var hadReturned = action.HasReturned;
         var (sentCount, canReturn) = (action.Sent.Count, !action.HasReturned && key.OthersUnderWay == 0);
         Traffic.IsCollecting = true;
         yield return Do(WaitWhileSilent(action));
         if (!action.IsSilent)
         {
-            yield return Do(WaitForSequel(action, key, GetSequel));
+            yield return Do(HasQueuesInMemory
+                ? WaitForWorkers(action, key, GetSequel, hadReturned)
+                : WaitForSequel(action, key, GetSequel));
         }
 
         Traffic.IsCollecting = false;
@@ -375,6 +402,32 @@ internal sealed class RaceScheduler : Scheduler
             {
                 profile.Sequels[key] = [.. known, getSequel()];
             }
+        }
+    }
+
+    /// <summary>
+    /// Waits for what has followed the same order before, and then until the workers are quiet. A worker may still be busy with passing
+    /// reads when the sequel is complete, and the timer of a queue must elapse in the same step of every run.
+    /// </summary>
+    /// <param name="action">The action that has taken the step.</param>
+    /// <param name="key">The step.</param>
+    /// <param name="getSequel">Returns what has followed it so far.</param>
+    /// <param name="hadReturned">Whether the action had returned before the step.</param>
+    private IEnumerable<Wait> WaitForWorkers(RaceAction action, StepKey key, Func<StepSequel> getSequel, bool hadReturned)
+    {
+        var profile = action.Profile;
+        if (profile.Sequels.GetValueOrDefault(key) is [var known])
+        {
+            yield return Until(() => getSequel().RequestCount >= known.RequestCount, GetStallTime(action));
+        }
+
+        var mayStartWork = profile.HasLateWork && action.HasReturned && (!hadReturned || action.IsDone);
+        var quietTime = (mayStartWork ? Timing.Delivery : Timing.Reaction) * profile.Patience;
+        yield return Do(CollectFurtherRequests(action, quietTime));
+        profile.Sequels[key] = [getSequel()];
+        if (mayStartWork)
+        {
+            TimerDecisions.Add($"the work that {profile.Letter} leaves to a queue counted as started when no request came for a moment");
         }
     }
 
@@ -430,10 +483,11 @@ internal sealed class RaceScheduler : Scheduler
     {
         var deadline = Now + GetStallTime(action);
         var count = -1;
-        while (count < action.Sent.Count && Now < deadline)
+        while (count < CountRequests() && Now < deadline)
         {
-            count = action.Sent.Count;
-            yield return Until(() => action.Sent.Count > count, quietTime);
+            count = CountRequests();
+            yield return Until(() => !Traffic.IsReadPassing, deadline - Now);
+            yield return Until(() => CountRequests() > count, quietTime);
         }
 
         if (action.Profile.IsParallel)
@@ -441,6 +495,8 @@ internal sealed class RaceScheduler : Scheduler
             TimerDecisions.Add(
                 $"the parallel requests of {action.Profile.Letter} counted as complete when no further one came for a moment");
         }
+
+        int CountRequests() => action.Sent.Count + Traffic.PassedCount;
     }
 
     /// <summary>

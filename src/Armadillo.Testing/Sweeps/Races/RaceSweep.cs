@@ -60,6 +60,7 @@ internal sealed class RaceSweep
             _orders.AddKnown(RaceKnowledge.GetJobName(index), poll);
         }
 
+        _knowledge.PassingReads = new PassingReads(_undisturbed.Requests, _knowledge, _conflicts);
         var serial = new List<(RacePlan Plan, List<RaceStep>? Order)>();
         foreach (var action in _knowledge.Actions)
         {
@@ -86,6 +87,7 @@ internal sealed class RaceSweep
                 $"a run of {string.Join(", then ", letters.ToCharArray())}", failure, rows, replay: null);
         }
 
+        _knowledge.ListGaps().ToList().ForEach(_session.Coverage.AddGap);
         return _report.Finish(isReplayed, isExhausted, _orders.SkippedCount);
 
         bool IsSchedulable(WireRequest poll) => poll is { IsOutgoing: false, MayWait: false } && _orders.IsContested("", poll);

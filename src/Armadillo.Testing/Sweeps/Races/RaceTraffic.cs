@@ -25,6 +25,12 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
     /// <summary>The requests of jobs that were let through and have not ended their transaction, by connection.</summary>
     private readonly HashSet<int> _busyConnections = [];
 
+    /// <summary>The passing reads that have no response yet.</summary>
+    private readonly HashSet<int> _passing = [];
+
+    /// <summary>The connections whose transaction a passing read has begun, so that it is an action's although it has no actor.</summary>
+    private readonly HashSet<int> _passedTransactions = [];
+
     /// <summary>A request that was given to a held action while the running one was silent, with the former's patience before.</summary>
     private (RaceRequest Request, RaceAction Holder, int Patience)? _doubtful;
 
@@ -61,14 +67,23 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
 
     public int PollCount => _polls.Count;
 
+    /// <summary>The number of reads that were no steps.</summary>
+    public int PassedCount { get; private set; }
+
+    public bool IsReadPassing => _passing.Count > 0;
+
     public bool HasReleasedJobs { get; private set; }
 
     public void Observe(SweepEvent happened)
     {
         switch (happened)
         {
-            case SweepEvent.RequestQueued queued:
+            case SweepEvent.RequestQueued queued when !Passes(queued.Request):
                 Add(queued.Request, RaceRequestState.Queued);
+                break;
+            case SweepEvent.RequestArrived arrived when Passes(arrived.Request):
+                PassedCount++;
+                _passing.Add(arrived.Request.Id);
                 break;
             case SweepEvent.RequestArrived arrived:
                 Add(arrived.Request, RaceRequestState.Held);
@@ -79,6 +94,9 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
             case SweepEvent.RequestAbandoned abandoned when _requests.TryGetValue(abandoned.Id, out var request):
                 _busyConnections.Remove(request.Request.Connection);
                 Release(request);
+                break;
+            case SweepEvent.RequestAbandoned abandoned:
+                _passing.Remove(abandoned.Id);
                 break;
             case SweepEvent.LockWaitFound found when _requests.TryGetValue(found.Id, out var request):
                 request.IsWaiting = true;
@@ -232,6 +250,8 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
         return actor;
     }
 
+    private bool Passes(WireRequest request) => knowledge.PassingReads.Contains(request) && !knowledge.Housekeeping.Resembles(request);
+
     private void Add(WireRequest request, RaceRequestState state)
     {
         // A blocking pop of a worker is sent before its work exists, and must be in the server when the work comes.
@@ -263,7 +283,7 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
         var owner = Actors.FirstOrDefault(actor => actor.Transaction == request.Connection)?.Action;
 
         // The transaction of a job may end, because an action could wait for its locks.
-        var isInTransactionOfJob = owner is null && request.ContinuesTransaction;
+        var isInTransactionOfJob = owner is null && request.ContinuesTransaction && !_passedTransactions.Contains(request.Connection);
         if (!isInTransactionOfJob && (owner ?? FindAction(request)) is { } action)
         {
             Attribute(added, action);
@@ -330,6 +350,7 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
             HasLearned = true;
         }
 
+        knowledge.PassingReads.CheckAgainst(request.Request);
         profile.Patterns.Add(request.Request.Pattern);
         profile.Transitions.Add((action.Pause.After, request.Request.Pattern));
         action.Arrivals.Add(request);
@@ -341,8 +362,14 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
         var connection = arrived.Request.Connection;
         var request = _requests.GetValueOrDefault(arrived.Request.Id);
         request?.Response = arrived.Response;
+        if (_passing.Remove(arrived.Request.Id) && !arrived.Request.ContinuesTransaction)
+        {
+            _passedTransactions.Add(connection);
+        }
+
         if (!arrived.Response.IsInTransaction)
         {
+            _passedTransactions.Remove(connection);
             _busyConnections.Remove(connection);
             Actors.FirstOrDefault(actor => actor.Transaction == connection)?.Transaction = null;
         }

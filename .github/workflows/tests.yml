@@ -5,6 +5,8 @@ on:
     branches: [main]
     tags: ["v*"]
   pull_request:
+  # On a tag, this publishes too.
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -20,7 +22,7 @@ env:
 jobs:
   linux:
     name: All tests on Linux
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     # test.sh installs Debian's packages and starts a container engine of its own, whose data cannot be on an overlay file system.
     container:
@@ -31,20 +33,20 @@ jobs:
     steps:
       - name: Install what the checkout and .NET need
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The checks of line width and released API compare with earlier commits.
           fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 10.0.x
       - name: Install micromamba, with which test.sh installs MySQL and MongoDB
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: ~/.nuget/packages
           key: nuget-${{ hashFiles('Directory.Packages.props') }}
@@ -62,7 +64,7 @@ jobs:
           exit 1
       - run: ./test.sh --strict
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: failure-bundles
           path: "**/TestFailures"
@@ -78,10 +80,10 @@ jobs:
     timeout-minutes: 30
     # One command for each step, because PowerShell reports only the exit code of the last. The shell is that of the system.
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           path: armadillo
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 10.0.x
       - run: dotnet run --project samples/ClusterTour
@@ -104,11 +106,11 @@ jobs:
           - image: arangodb:3.11
             options: --community
           - image: arangodb:3.12
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 10.0.x
       - run: docker pull ${{ matrix.image }}
@@ -116,7 +118,7 @@ jobs:
         env:
           ARMADILLO_ARANGOD: docker:${{ matrix.image }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: arangod-${{ strategy.job-index }}
           path: artifacts/arangod
@@ -132,13 +134,13 @@ jobs:
           - { image: "mongo:8", kit: MONGODB, project: MongoDb, tests: ResetTests.Every_kind_of_change }
           - { image: "redis:7", kit: REDIS, project: Redis, tests: RedisResetTests.Every_kind_of_change }
           - { image: "rabbitmq:4-management", kit: RABBITMQ, project: RabbitMq, tests: RabbitMqConformanceTests.Every_kind_of_change }
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     env:
       PROJECT: tests/Armadillo.Testing.${{ matrix.project }}.Tests
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 10.0.x
       - run: docker pull ${{ matrix.image }}
@@ -149,11 +151,30 @@ jobs:
       - name: Fail if the suite was skipped or not found
         run: grep -q '<UnitTestResult .* outcome="Passed"' conformance.trx
 
+  sql-server:
+    name: SQL Server recipe
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
+        with:
+          dotnet-version: 10.0.x
+      - run: >-
+          dotnet test tests/Armadillo.Testing.Testcontainers.Tests -p:TestsSqlServer=true --filter SqlServerRecipeTests
+          --logger "trx;LogFileName=$PWD/recipe.trx"
+      - name: Fail if the test was skipped or not found
+        run: grep -q '<UnitTestResult .* outcome="Passed"' recipe.trx
+
   publish:
     name: Publish the packages
     if: startsWith(github.ref, 'refs/tags/v')
-    needs: [linux, first-test, arangod, conformance]
-    runs-on: ubuntu-latest
+    # A release promises what docs/platforms.md calls tested, which is Linux. The other jobs only report.
+    needs: [linux]
+    permissions:
+      contents: read
+      id-token: write
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     # The native executables need the C library of the system that builds them, so that must not be too new.
     container:
@@ -161,9 +182,9 @@ jobs:
     steps:
       - name: Install what the checkout, .NET and the native compiler need
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72 g++ zlib1g-dev
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 10.0.x
       - name: Check that scripts/release.sh has prepared this version
@@ -171,7 +192,12 @@ jobs:
           grep -F "<Version>${GITHUB_REF_NAME#v}</Version>" build.props
           grep -F "## [${GITHUB_REF_NAME#v}] - " CHANGELOG.md
       - run: scripts/pack.sh artifacts/release "${GITHUB_REF_NAME#v}"
-      - run: dotnet nuget push "artifacts/release/*.nupkg" --source "$NUGET_SOURCE" --api-key "$NUGET_API_KEY" --skip-duplicate
+      # The key lasts for an hour, so it is requested after the packages are built.
+      - id: login
+        uses: NuGet/login@v1
+        with:
+          user: ${{ vars.NUGET_USER }}
+      - run: scripts/publish.sh artifacts/release "${GITHUB_REF_NAME#v}" "$NUGET_SOURCE"
         env:
           NUGET_SOURCE: ${{ vars.NUGET_SOURCE }}
-          NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}
+          NUGET_API_KEY: ${{ steps.login.outputs.NUGET_API_KEY }}

@@ -23,6 +23,14 @@ internal static class DebianImage
     /// <param name="programs">Paths of programs.</param>
     /// <param name="directories">Directories that they need.</param>
     /// <param name="searchPath">Where the image finds programs first.</param>
-    public static Task CreateAsync(string name, string programs, string directories, string searchPath = "/usr/sbin") =>
-        ImportedImage.CreateAsync(name, Copy, [$"ENV PATH={searchPath}:/usr/sbin:/usr/bin", "ENTRYPOINT [\"/usr/bin/false\"]"], ("PROGRAMS", programs), ("DIRECTORIES", directories));
+    /// <param name="script">Makes further changes to the directory <c>root</c>.</param>
+    /// <param name="instruction">A further line of its Dockerfile.</param>
+    public static Task CreateAsync(
+        string name, string programs, string directories, string searchPath = "/usr/sbin", string script = "", string? instruction = null)
+    {
+        string?[] instructions =
+            [$"ENV PATH={searchPath}:/usr/sbin:/usr/bin", "ENTRYPOINT [\"/usr/bin/false\"]", "USER nobody", instruction];
+        return ImportedImage.CreateAsync(
+            name, $"{Copy}\n{script}", instructions.OfType<string>(), ("PROGRAMS", programs), ("DIRECTORIES", directories));
+    }
 }

@@ -76,10 +76,10 @@ public sealed class KitImageTests : ContainerTest
 
     [Fact]
     [Needs("container-engine")]
-    public async Task An_image_of_Redis_needs_no_shell()
+    public async Task An_image_of_Redis_needs_no_shell_and_may_have_a_user_of_its_own()
     {
         const string Image = "armadillo-tests/redis-only:7";
-        await ImportedImage.CreateAsync(Image, CopyRedis, ["ENV PATH=/usr/bin"]);
+        await ImportedImage.CreateAsync(Image, CopyRedis, ["ENV PATH=/usr/bin", "USER 65534"]);
 
         await UseAsync<TestRedis>(new RedisSpec { Image = Image }, async redis => Assert.Equal("PONG", await redis.ExecuteAsync("PING")));
     }
@@ -112,7 +112,7 @@ public sealed class KitImageTests : ContainerTest
         {
             await using var connection = await new ConnectionFactory { Uri = new Uri(virtualHost.ConnectionString) }.CreateConnectionAsync();
             await using var channel = await connection.CreateChannelAsync(new CreateChannelOptions(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true));
-            await channel.QueueDeclareAsync("orders", exclusive: false);
+            await channel.QueueDeclareAsync("orders", durable: true, exclusive: false);
             await channel.BasicPublishAsync("", "orders", Encoding.UTF8.GetBytes("one"));
 
             Assert.Equal(1, (await virtualHost.GetQueueLengthsAsync())["orders"]);
@@ -121,12 +121,23 @@ public sealed class KitImageTests : ContainerTest
 
     [Fact]
     [Needs("container-engine")]
-    public async Task A_test_has_a_MariaDB_database_in_a_container()
+    public async Task A_test_has_a_MariaDB_database_in_a_container_whose_installation_stays_as_it_is()
     {
         const string Image = "armadillo-tests/mariadb:10";
         const string Programs = "/usr/sbin/mariadbd /usr/bin/mariadb-install-db /usr/bin/my_print_defaults /usr/bin/resolveip "
             + "/usr/bin/mariadb /usr/bin/mariadb-dump";
-        await DebianImage.CreateAsync(Image, Programs, "/usr/share/mysql /usr/lib/mysql/plugin");
+
+        // The installer goes on when it cannot change an owner, so this chown ends it.
+        const string GuardInstallation = """
+            mkdir -p root/opt/guard root/usr/lib/mysql/plugin/auth_pam_tool_dir
+            cat > root/opt/guard/chown <<'END'
+            #!/bin/sh
+            case "$2" in /usr/*) echo "The owner of $2 was changed." >&2; kill $PPID; exit 1 ;; esac
+            exec /usr/bin/chown "$@"
+            END
+            chmod +x root/opt/guard/chown
+            """;
+        await DebianImage.CreateAsync(Image, Programs, "/usr/share/mysql /usr/lib/mysql/plugin", "/opt/guard", GuardInstallation);
 
         await UseAsync<TestMariaDb>(new MariaDbSpec { Image = Image, Migrations = [MariaDbMigration.FromSql("CREATE TABLE t (id int); INSERT INTO t VALUES (42)")] }, async database =>
         {
@@ -162,13 +173,25 @@ public sealed class KitImageTests : ContainerTest
 
     [Fact]
     [Needs("container-engine", "mongod")]
-    public async Task A_test_has_a_MongoDB_database_in_a_container()
+    public async Task A_test_has_a_MongoDB_database_in_a_container_on_a_kernel_that_needs_restartable_sequences()
     {
         const string Image = "armadillo-tests/mongo:8";
         var executable = new FileInfo(Prerequisites.GetPath("mongod")) is { LinkTarget: not null } link
             ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName
             : Prerequisites.GetPath("mongod");
-        await DebianImage.CreateAsync(Image, executable, "/usr/share/zoneinfo/Asia/Tokyo", Path.GetDirectoryName(executable)!);
+
+        // Refuses what the server refuses on such a kernel.
+        var wrapper = $"""
+            mkdir -p root/opt/kernel
+            cat > root/opt/kernel/mongod <<'END'
+            #!/bin/sh
+            case "$GLIBC_TUNABLES" in *rseq=0*) echo "MongoDB cannot start"; exit 1 ;; esac
+            exec {executable} "$@"
+            END
+            chmod +x root/opt/kernel/mongod
+            """;
+        await DebianImage.CreateAsync(
+            Image, executable, "/usr/share/zoneinfo/Asia/Tokyo", "/opt/kernel", wrapper, "ENV GLIBC_TUNABLES=glibc.pthread.rseq=0");
 
         await UseAsync<TestMongoDb>(new MongoDbSpec { Image = Image }, async database =>
         {

@@ -12,7 +12,8 @@ public sealed class PostgresImageTests : ContainerTest
 
     /// <summary>
     /// The parts of the official entry point that matter: it fills an empty directory, and starts the server once without a port. With
-    /// <c>ROWS</c>, the start after the immediate stop has much to do before it takes clients.
+    /// <c>ROWS</c>, the start after the immediate stop has much to do before it takes clients. Like that of TimescaleDB, the image
+    /// preloads a library in its configuration, and its first start needs that.
     /// </summary>
     private const string EntryPoint = """
         #!/bin/bash
@@ -21,9 +22,12 @@ public sealed class PostgresImageTests : ContainerTest
         case "$1" in -*) set -- postgres "$@" ;; esac
         if [ "$1" = postgres ] && [ ! -s "$PGDATA/PG_VERSION" ]; then
           initdb --username=postgres --pwfile=<(echo "$POSTGRES_PASSWORD") -D "$PGDATA" $POSTGRES_INITDB_ARGS
+          echo "shared_preload_libraries = 'pg_stat_statements'" >> "$PGDATA/postgresql.conf"
+          echo "logging_collector = on" >> "$PGDATA/postgresql.conf"
           pg_ctl -D "$PGDATA" -o "$(printf '%q ' "${@:2}" -c listen_addresses='' -p 5432)" -w start
           psql -v ON_ERROR_STOP=1 --username postgres --no-password --no-psqlrc -c 'CREATE TABLE numbers (n int)' \
-            -c "INSERT INTO numbers SELECT generate_series(1, ${ROWS:-1})" -c 'DROP TABLE numbers'
+            -c "INSERT INTO numbers SELECT generate_series(1, ${ROWS:-1})" -c 'DROP TABLE numbers' \
+            -c 'CREATE EXTENSION pg_stat_statements' -c 'SELECT count(*) FROM pg_stat_statements' -c 'DROP EXTENSION pg_stat_statements'
           pg_ctl -D "$PGDATA" -m immediate -w stop
         fi
         exec "$@"
@@ -131,6 +135,7 @@ public sealed class PostgresImageTests : ContainerTest
             Assert.Equal(Image, server.Topology.ServerDescription);
             await using var database = await server.CreateDatabaseAsync();
             Assert.Equal("42,43", await database.ExecuteScalarAsync<string>("SELECT string_agg(id::text, ',' ORDER BY id) FROM v WHERE 'happy'::mood IS NOT NULL"));
+            Assert.NotNull(await database.ExecuteScalarAsync<string>("SHOW pg_stat_statements.track"));
             await using var pooled = new NpgsqlConnection(database.PooledConnectionString);
             await pooled.OpenAsync();
 

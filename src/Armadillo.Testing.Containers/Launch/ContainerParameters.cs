@@ -23,7 +23,7 @@ internal static partial class ContainerParameters
             Entrypoint = launch.FileName.Length > 0 ? [container.Paths.Map(launch.FileName)] : null!,
             Cmd = launch.Arguments.Count > 0 ? [.. launch.Arguments.Select(container.Paths.MapText)] : null!,
             Env = [.. launch.Environment.Select(variable => $"{variable.Key}={container.Paths.MapText(variable.Value)}")],
-            User = container.Spec.User ?? (container.RunsAsHostUser ? GetHostUser(connection) : null)!,
+            User = GetUser(container, connection)!,
             WorkingDir = container.WorkingDirectory is { } directory ? container.Paths.Map(directory) : null!,
             Labels = container.Spec.Labels.Concat(connection.GetLabels(name)).ToDictionary(),
             AttachStdout = true,
@@ -109,6 +109,19 @@ internal static partial class ContainerParameters
     /// <summary>The user of this machine, in a rootless engine: Podman can keep its number, and Docker shows it as root.</summary>
     private static bool KeepsHostUser(ContainerLaunch container, EngineConnection connection) =>
         connection is { IsRootless: true, IsPodman: true } && container.RunsAsHostUser && container.Spec.User is null && GetHostUser(connection) is not null;
+
+    /// <returns>Null for the user of the image.</returns>
+    private static string? GetUser(ContainerLaunch container, EngineConnection connection)
+    {
+        if (container.Spec.User is not null || !container.RunsAsHostUser)
+        {
+            return container.Spec.User;
+        }
+
+        // The user of an image cannot enter the private directory of root.
+        var needsRoot = container.SharedDirectory is not null && HostPlatform.IsPosix && Posix.GetEffectiveUserId() == 0;
+        return needsRoot ? "0:0" : GetHostUser(connection);
+    }
 
     private static string? GetHostUser(EngineConnection connection) => !HostPlatform.IsPosix || Posix.GetEffectiveUserId() == 0 ? null
         : connection is { IsRootless: true, IsPodman: false } ? "0:0"

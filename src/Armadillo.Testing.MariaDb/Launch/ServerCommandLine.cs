@@ -10,11 +10,14 @@ namespace Armadillo.Testing.MariaDb.Launch;
 /// </summary>
 internal static partial class ServerCommandLine
 {
-    /// <summary>Gets the data directory, the file with the users, the installer and its options, and the server's command line.</summary>
+    /// <summary>
+    /// Gets the data directory, the file with the users, the installer and its options, and the server's command line. Without
+    /// <c>--rpm</c>, the installer gives the PAM helper of the machine's own installation to the user.
+    /// </summary>
     private const string MariaDbScript =
         "if [ ! -d \"$0/mysql\" ]; then PATH=\"${4%/*}:$PATH\"; \"$2\" --no-defaults --datadir=\"$0\" "
         + "--auth-root-authentication-method=normal --skip-test-db --skip-name-resolve --innodb-log-file-size=16M --loose-debug-no-sync "
-        + "--force --user=$(id -u) $3 >&2 || exit; set -- \"$@\" --init-file=\"$1\"; fi; shift 3; exec \"$@\" --user=$(id -u)";
+        + "--force --rpm --user=$(id -u) $3 >&2 || exit; set -- \"$@\" --init-file=\"$1\"; fi; shift 3; exec \"$@\" --user=$(id -u)";
 
     /// <summary>Gets the data directory, the file with the users, the lock that a kill leaves, and the server's command line.</summary>
     private const string MySqlScript =

@@ -18,6 +18,8 @@ internal sealed class ServerLaunch(ServerOptions options)
     private const string ClientFile = "client.cnf";
     private const string RootPasswordFile = "root-password";
 
+    private static readonly string[] _tlsWords = ["ssl", "tls", "transport"];
+
     private bool IsRoot => options.User == ServerOptions.Root;
 
     private string[] ImageExecutables => options.Executable is null ? ["mariadbd", "mysqld"] : [options.Executable];
@@ -47,6 +49,7 @@ internal sealed class ServerLaunch(ServerOptions options)
                     options,
                     plan.Self.Directories,
                     GetRootSecretPath(plan, UsersFile)),
+                .. TurnsTlsOff(plan) ? ["--skip-ssl"] : Array.Empty<string>(),
                 .. server.Arguments(plan),
                 $"--bind-address={plan.Self.ListenAddress}",
             ],
@@ -84,6 +87,14 @@ internal sealed class ServerLaunch(ServerOptions options)
                 : account.GrantAsync(session, options.Database, cancellationToken)).ConfigureAwait(false);
         }
     }
+
+    /// <summary>
+    /// Since 11.4, MariaDB offers TLS without any option, and clients accept the offer. MySQL keeps it, because its default authentication
+    /// fails without TLS unless the client has an option for that.
+    /// </summary>
+    private bool TurnsTlsOff(PlanContext plan) => plan.ObservesConnections && !GetProduct(plan).IsMySql
+        && !options.Arguments.Select(argument => argument.Split('=')[0])
+            .Any(option => _tlsWords.Any(word => option.Contains(word, StringComparison.OrdinalIgnoreCase)));
 
     private string GetAdministrator(Instance server)
     {

@@ -33,6 +33,12 @@ internal static class MongoDbTopologyBuilder
         ["maxTransactionLockRequestTimeoutMillis"] = "5000",
     };
 
+    /// <summary>
+    /// The official image sets this to 0, with which MongoDB 8 refuses to start on the kernels 6.19 to 7.0.13. See
+    /// https://jira.mongodb.org/browse/SERVER-121912.
+    /// </summary>
+    private static readonly Dictionary<string, string> _imageEnvironment = new() { ["GLIBC_TUNABLES"] = "glibc.pthread.rseq=1" };
+
     public static IEnumerable<string> GetMemberNames(MongoDbSpec spec) => Enumerable.Range(1, spec.Members)
         .Select(number => number == 1 ? spec.Name : string.Create(CultureInfo.InvariantCulture, $"{spec.Name}-{number}"));
 
@@ -56,6 +62,7 @@ internal static class MongoDbTopologyBuilder
             Scheme = "mongodb",
             CreateProtocol = static () => new MongoProtocol(),
             Arguments = plan => GetArguments(spec, plan.Self),
+            Environment = _ => spec.Image is null ? [] : _imageEnvironment,
             Access = plan => GetAccess(spec, plan),
             Readiness = isListening.Then(spec.Members == 1 ? ReplicaSet.FormedAlone : Condition.Tcp()),
             Leader = ReplicaSet.IsPrimary,

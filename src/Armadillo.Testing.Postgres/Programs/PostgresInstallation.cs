@@ -9,7 +9,7 @@ namespace Armadillo.Testing.Postgres.Programs;
 /// <param name="Version">Its major version.</param>
 internal sealed partial record PostgresInstallation(string ProgramDirectory, int Version = 0)
 {
-    private const int MinVersion = 15;
+    public const int MinVersion = 15;
 
     /// <summary>Where distributions install it, in addition to PATH; the asterisk stands for the version.</summary>
     private static readonly string[] _searchPatterns =

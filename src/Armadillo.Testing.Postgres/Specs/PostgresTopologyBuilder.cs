@@ -47,6 +47,16 @@ internal static partial class PostgresTopologyBuilder
         ["log_line_prefix"] = "%m [%p] %d ",
     };
 
+    /// <summary>What the kit relies on, and the configuration of an image may change.</summary>
+    private static readonly Dictionary<string, string> _imageSettings = new(StringComparer.Ordinal)
+    {
+        ["logging_collector"] = "off",
+        ["log_destination"] = "stderr",
+        ["log_min_messages"] = "warning",
+        ["archive_mode"] = "off",
+        ["ssl"] = "off",
+    };
+
     /// <summary>
     /// The entry point of an image first starts a temporary server without a port, which logs that it is ready. The next one accepts
     /// connections before it serves them.
@@ -93,9 +103,30 @@ internal static partial class PostgresTopologyBuilder
 
         async Task SeedAsync(Instance instance, CancellationToken token)
         {
+            if (spec.Image is not null)
+            {
+                await CheckImageVersionAsync(spec.Image, instance, token).ConfigureAwait(false);
+            }
+
             var plan = new MigrationPlan(spec.Extensions, spec.Migrations, spec.CreateDataSource, () => installation);
             await TemplateDatabase.CreateAsync(plan, data, instance, token).ConfigureAwait(false);
             await ApplyChoicesAsync(spec, PostgresAccess.FromInstance(instance), token).ConfigureAwait(false);
+        }
+    }
+
+    /// <exception cref="SpecException">The server is too old.</exception>
+    private static async Task CheckImageVersionAsync(string image, Instance server, CancellationToken cancellationToken)
+    {
+        var client = new SuperuserClient(server, PostgresAccess.FromInstance(server));
+        await using var closesClient = client.ConfigureAwait(false);
+        var versions = await client.QueryAsync(
+            "SELECT current_setting('server_version_num')::int / 10000", row => row.GetInt32(0), cancellationToken).ConfigureAwait(false);
+        if (versions[0] < PostgresInstallation.MinVersion)
+        {
+            var (found, needed) = (versions[0], PostgresInstallation.MinVersion);
+            var problem =
+                string.Create(CultureInfo.InvariantCulture, $"Image '{image}' has PostgreSQL {found}; {needed} or later is needed.");
+            throw new SpecException("Postgres", [problem]);
         }
     }
 
@@ -230,6 +261,13 @@ internal static partial class PostgresTopologyBuilder
         PostgresSpec spec, PlanContext plan, string primaryData, Dictionary<string, string> replicaSettings)
     {
         var settings = new Dictionary<string, string>(_fastSettings, StringComparer.Ordinal);
+        if (spec.Image is not null)
+        {
+            // First, so that all other settings override it. It has what the image needs, such as its shared_preload_libraries.
+            var imageFile = plan.Self.GetServerPath(Path.Combine(plan.Self.Directories.Data, "postgresql.conf"));
+            settings = new([new("include_if_exists", imageFile), .. _imageSettings, .. _fastSettings], StringComparer.Ordinal);
+        }
+
         settings["default_text_search_config"] =
             spec.Image is null ? FindTextSearchConfiguration(primaryData) : DefaultTextSearchConfiguration;
         if (AllowsReplication(spec))

@@ -6,5 +6,8 @@ namespace Armadillo.Testing.Postgres.Wire;
 public sealed class PostgresProtocol : IWireProtocol
 {
     /// <inheritdoc/>
+    string IWireProtocol.PlainTextSettings => "SSL Mode=Disable";
+
+    /// <inheritdoc/>
     public ProtocolReader CreateReader() => new PostgresReader();
 }

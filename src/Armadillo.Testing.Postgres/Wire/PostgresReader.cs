@@ -33,6 +33,9 @@ internal sealed class PostgresReader : ProtocolReader
     private bool _isLoggedIn;
     private bool _wasLastRequestSimple;
 
+    /// <summary>The last statement that the client has executed, until a message makes the server respond to it.</summary>
+    private (string Sql, string Text)? _executed;
+
     /// <summary>The request whose COPY is receiving data.</summary>
     private ProtocolRequest? _copy;
 
@@ -61,7 +64,7 @@ internal sealed class PostgresReader : ProtocolReader
         {
             if (data[0] != 'N')
             {
-                throw new InvalidDataException("it uses TLS");
+                throw new InvalidDataException(data[0] == 'G' ? "it uses GSS encryption" : "it uses TLS");
             }
 
             _awaitsEncryptionChoice = false;
@@ -130,7 +133,7 @@ internal sealed class PostgresReader : ProtocolReader
         {
             case 'Q':
                 _sql.AddStatements(TakeString(ref body, out var isQueryTruncated), isQueryTruncated);
-                _wasLastRequestSimple = true;
+                (_wasLastRequestSimple, _executed) = (true, null);
                 return _sql.EndRequest();
             case 'F':
                 _sql.AddStatements("SELECT fastpath_function()");
@@ -148,7 +151,12 @@ internal sealed class PostgresReader : ProtocolReader
                 var portal = TakeString(ref body, out _);
                 var statement = _portals.Find(portal);
                 _sql.AddBoundStatements(statement?.Sql, statement?.IsTruncated ?? false, (_boundTexts.Find(portal) ?? statement)?.Sql);
+                _executed = (statement?.Sql ?? "?", (_boundTexts.Find(portal) ?? statement)?.Sql ?? "?");
                 return null;
+            case 'H' when _executed is var (executed, text):
+                // The server runs the statement now, but only the Sync commits it and completes its response.
+                _executed = null;
+                return new ProtocolRequest(RequestKind.Write, "flushed statement") { Text = text, Pattern = executed, HasResponse = false };
             case 'C' when body is [var kind, .. var rest]:
                 var closed = TakeString(ref rest, out _);
                 (kind == 'S' ? _statements : _portals).Set(closed, null);
@@ -157,7 +165,7 @@ internal sealed class PostgresReader : ProtocolReader
             case 'D':
                 return null;
             case 'S' when _copy is null:
-                _wasLastRequestSimple = false;
+                (_wasLastRequestSimple, _executed) = (false, null);
                 return _sql.EndRequest(commitLength: HeaderLength);
             case 'c' or 'f' when _copy is not null:
                 return EndCopy();

@@ -12,7 +12,8 @@ namespace Armadillo.Testing.Tool.Tests.Documentation;
 /// <param name="IsRun">Whether a test of its file reaches all that it declares.</param>
 internal sealed partial record ExampleCopy(string Location, string Page, string Code, bool IsRun)
 {
-    private static readonly string[] _projectPatterns = ["Armadillo.Testing.Examples.*Tests", "Armadillo.Testing.Applications.Tests"];
+    private static readonly string[] _projectPatterns =
+        ["Armadillo.Testing.Examples.*Tests", "Armadillo.Testing.Applications.Tests", "Armadillo.Testing.Testcontainers.Tests"];
 
     /// <summary>The regions of the example application count as run: the example tests call its endpoints.</summary>
     public static IEnumerable<ExampleCopy> ReadAll() =>

@@ -97,6 +97,7 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         if (kind != LinkChunkKind.Data && direction == LinkDirections.Requests)
         {
             (_hasClientEnded, _clientEnding) = (true, kind);
+            ReportFarewell();
         }
         else if (kind != LinkChunkKind.Data)
         {
@@ -172,6 +173,7 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     {
         var rest = data;
         ProtocolRequest? request;
+        (_reader as OpaqueReader)?.FindsTurns = _gate?.NeedsTurns(this) ?? false;
         try
         {
             request = _reader.ReadRequest(ref rest);
@@ -219,6 +221,8 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
             return 0;
         }
 
+        OfferRestOfResponse();
+
         // What the server sends without a request stays behind the response before it.
         var count = data.Length - rest.Length;
         if ((pending ?? _lastAnswered) is { IsForwarded: false } carrier && !CanPassAtOnce(carrier))
@@ -240,6 +244,25 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         }
 
         return count;
+    }
+
+    /// <summary>A server may respond to the beginning of a turn at once, and to its end only after it has waited for a lock.</summary>
+    private void OfferRestOfResponse()
+    {
+        if (UnreadableReason is not null && _unforwarded.Count == 0 && _lastAnswered is { IsForwarded: true } last
+            && _gate?.HoldsRestOfResponse(last) == true)
+        {
+            (last.IsForwarded, last.IsResponseHeld) = (false, true);
+            _unforwarded.Enqueue(last);
+        }
+    }
+
+    private void ReportFarewell()
+    {
+        if (UnreadableReason is not null && _unforwarded.LastOrDefault() is { Response: null, IsAbandoned: false } last)
+        {
+            _gate?.OnFarewell(last);
+        }
     }
 
     /// <summary>Without a gate, bytes need a buffer only to stay behind others.</summary>

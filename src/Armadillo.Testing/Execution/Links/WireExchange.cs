@@ -12,6 +12,9 @@ internal interface IWireGate
     /// <summary>Returns whether connections through a port must wait until their caller is known.</summary>
     bool NeedsCaller(LinkTarget target);
 
+    /// <summary>Returns whether the traffic of a connection that cannot be read is divided into turns, which have responses.</summary>
+    bool NeedsTurns(ConnectionTap connection);
+
     /// <summary>Is called when a request could be delivered.</summary>
     /// <returns>Whether it is held until <see cref="WireExchange.ReleaseRequest"/>.</returns>
     bool HoldsRequest(WireExchange exchange);
@@ -27,6 +30,13 @@ internal interface IWireGate
     /// <summary>Is called when a response is complete.</summary>
     /// <returns>Whether it is held until <see cref="WireExchange.ReleaseResponse"/>.</returns>
     bool HoldsResponse(WireExchange exchange);
+
+    /// <summary>Is called when a server sends more after the response to a turn has been forwarded.</summary>
+    /// <returns>Whether that is held until <see cref="WireExchange.ReleaseResponse"/>.</returns>
+    bool HoldsRestOfResponse(WireExchange exchange);
+
+    /// <summary>Is called when a client closes its connection without waiting for the response to its turn.</summary>
+    void OnFarewell(WireExchange exchange);
 }
 
 /// <summary>One request on an observed connection, with its response. Only the loop changes it.</summary>

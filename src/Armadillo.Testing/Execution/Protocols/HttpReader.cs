@@ -138,7 +138,7 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         // A query string may contain secrets, so only the comparison of results gets it.
         var (method, target) = _requestLine!.Value;
         var path = target.Split('?')[0];
-        var isSafe = method is "GET" or "HEAD" or "OPTIONS" or "TRACE";
+        var isSafe = method is "GET" or "HEAD" or "OPTIONS" or "TRACE" or "QUERY";
         var request = new ProtocolRequest(isSafe ? RequestKind.Read : RequestKind.Write, $"{method} {RequestNames.Generalize(path)}")
         {
             Text = $"{method} {path}",

@@ -3,6 +3,12 @@ namespace Armadillo.Testing.Protocols;
 /// <summary>The protocol of one server, through which sweeps understand its connections.</summary>
 public interface IWireProtocol
 {
+    /// <summary>
+    /// The settings with which a connection string turns encryption off, for example <c>SSL Mode=Disable</c>. A local server of a callback
+    /// gets them if its connections are observed, and its connection string says nothing about encryption. Default: none.
+    /// </summary>
+    string? PlainTextSettings => null;
+
     /// <summary>Creates the reader for a new connection. All readers of a server run on one thread, so they may share state.</summary>
     ProtocolReader CreateReader();
 }

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Armadillo.Testing.CallbackServers;
 using Armadillo.Testing.Identity;
 using Armadillo.Testing.Protocols;
@@ -42,9 +43,12 @@ public sealed record CallbackServerSpec : ITopologySpec
 
     /// <summary>
     /// The protocol that sweeps read on its connections, for example <c>new PostgresProtocol()</c> from a kit. Default: HTTP/1.1 is
-    /// tried, and with any other protocol every request is a point.
+    /// tried, and with any other protocol every request is a point, and a race sweep orders the turns.
     /// </summary>
     public IWireProtocol? Protocol { get; init; }
+
+    /// <inheritdoc cref="InstanceSpec.CreateConnection"/>
+    public Func<IReadOnlyDictionary<string, string>, DbConnection>? CreateConnection { get; init; }
 
     /// <summary>
     /// The time limit for the start, which may include pulling an image. Default: 5 minutes; multiplied by the option TimeoutMultiplier.
@@ -57,7 +61,6 @@ public sealed record CallbackServerSpec : ITopologySpec
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
-        var start = (Func<CancellationToken, Task<StartedServer>>)_start.Target;
         var instance = new InstanceSpec
         {
             Name = Name,
@@ -65,7 +68,9 @@ public sealed record CallbackServerSpec : ITopologySpec
             Program = "",
             IsStartedByCallback = true,
             CreateProtocol = Protocol is null ? null : () => Protocol,
-            AcquireLease = async (context, token) => await CallbackServer.StartAsync(context.Self.Name, start, token).ConfigureAwait(false),
+            CreateConnection = CreateConnection,
+            AcquireLease = async (context, token) =>
+                await CallbackServer.StartAsync(context.Self.Name, GetStart(context), token).ConfigureAwait(false),
         };
         var topology = new TopologySpec { Name = Name, Instances = [instance], AllowLinkFaults = true };
         return Adjust(topology.WithStartTimeout(StartTimeout)) with { Source = this };
@@ -73,4 +78,15 @@ public sealed record CallbackServerSpec : ITopologySpec
 
     /// <summary>Returns the name.</summary>
     public override string ToString() => $"{nameof(CallbackServerSpec)} {{ {nameof(Name)} = {Name} }}";
+
+    private Func<CancellationToken, Task<StartedServer>> GetStart(PlanContext context)
+    {
+        var start = (Func<CancellationToken, Task<StartedServer>>)_start.Target;
+        if (Protocol is null || !context.ObservesConnections)
+        {
+            return start;
+        }
+
+        return async token => await start(token).ConfigureAwait(false) is { } started ? PlainText.Prefer(started, Protocol) : null!;
+    }
 }

@@ -95,7 +95,8 @@ internal static class ContainerPlanner
         {
             yield return $"--user {InstancePlan.Quote(user)}";
         }
-        else if (container.RunsAsHostUser && HostPlatform.IsPosix && Posix.GetEffectiveUserId() != 0)
+        else if (container.RunsAsHostUser && HostPlatform.IsPosix
+            && (container.SharedDirectory is not null || Posix.GetEffectiveUserId() != 0))
         {
             yield return "--user $(id -u):$(id -g)";
         }

@@ -59,7 +59,7 @@ internal sealed class TopologyPlanner(
             foreach (var index in DependencyGraph.GetPlanningOrder(spec))
             {
                 // A copy, because the spec may keep the context.
-                var context = new PlanContext(allocations[index], [.. allocations], workspace.Directory) { Parts = spec.Parts };
+                var context = CreateContext(spec, allocations[index], [.. allocations], workspace);
                 plans[index] = await PlanInstanceAsync(spec.Instances[index], context, programs, callbacks, isRunning: earlier is not null).ConfigureAwait(false);
                 allocations[index] = plans[index].Allocation;
             }
@@ -110,7 +110,7 @@ internal sealed class TopologyPlanner(
         {
             var allocation = _allocator.Allocate(spec, [instance], workspace, leases, await IsHostNetworkLocalAsync([instance]).ConfigureAwait(false))[0];
             allocation = Complete(allocation, instance, others, workspace);
-            var context = new PlanContext(allocation, [.. others, allocation], workspace.Directory) { Parts = spec.Parts };
+            var context = CreateContext(spec, allocation, [.. others, allocation], workspace);
             return (await PlanInstanceAsync(instance, context, programs, callbacks).ConfigureAwait(false), leases);
         }
         catch
@@ -211,12 +211,16 @@ internal sealed class TopologyPlanner(
 
         foreach (var level in servers.GroupBy(server => DependencyGraph.GetDependencies(spec, server).Count).OrderBy(level => level.Key))
         {
-            await Task.WhenAll(level.Select(server => AcquireLeaseAsync(server, CreateContext(server), callbacks))).ConfigureAwait(false);
+            await Task.WhenAll(level.Select(server => AcquireLeaseAsync(server, GetContext(server), callbacks))).ConfigureAwait(false);
         }
 
-        PlanContext CreateContext(InstanceSpec server) =>
-            new(allocations.First(allocation => allocation.Name == server.Name), [.. allocations], workspace.Directory);
+        PlanContext GetContext(InstanceSpec server) =>
+            CreateContext(spec, allocations.First(allocation => allocation.Name == server.Name), [.. allocations], workspace);
     }
+
+    private static PlanContext CreateContext(
+        TopologySpec spec, InstanceAllocation self, IReadOnlyList<InstanceAllocation> instances, Workspace workspace) =>
+        new(self, instances, workspace.Directory) { Parts = spec.Parts, ObservesConnections = spec.ObservesConnections };
 
     private async Task<HeldLease?> AcquireLeaseAsync(InstanceSpec instance, PlanContext context, SpecCallbacks callbacks)
     {

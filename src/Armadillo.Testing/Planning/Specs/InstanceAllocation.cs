@@ -135,6 +135,9 @@ public sealed record PlanContext(InstanceAllocation Self, IReadOnlyList<Instance
     [EditorBrowsable(EditorBrowsableState.Never)]
     public IReadOnlyList<ProgramAnswer> Answers { get; init; } = [];
 
+    /// <summary>Whether links read the traffic for sweeps, so that a kit should not let its clients choose TLS. Default: no.</summary>
+    public bool ObservesConnections { get; init; }
+
     /// <summary>What the topology was combined from. Default: nothing.</summary>
     internal IReadOnlyList<TopologySpec> Parts { get; init; } = [];
 

@@ -83,6 +83,13 @@ public sealed record InstanceSpec
     /// <summary>Creates the protocol of its first port, which sweeps read. Called once per instance. Default: HTTP/1.1.</summary>
     public Func<IWireProtocol>? CreateProtocol { get; init; }
 
+    /// <summary>
+    /// Creates an ADO.NET connection through which a sweep reads the rows of a server without a kit, so that it needs no invariant. The
+    /// callback gets the server's own values, such as <c>connectionString</c>, <c>host</c> and <c>port</c>, which lead past its link. The
+    /// sweep opens and disposes the connection, and finds the tables in <c>INFORMATION_SCHEMA</c>. Default: none.
+    /// </summary>
+    public Func<IReadOnlyDictionary<string, string>, System.Data.Common.DbConnection>? CreateConnection { get; init; }
+
     /// <summary>Dependencies that must be ready before the launch. Default: none.</summary>
     public IReadOnlyList<Dependency> DependsOn { get; init; } = [];
 

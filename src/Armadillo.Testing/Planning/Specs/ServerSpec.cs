@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Globalization;
 using Armadillo.Testing.Identity;
 using Armadillo.Testing.Specs;
@@ -117,6 +118,9 @@ public sealed record ServerSpec : ITopologySpec
     /// <inheritdoc cref="InstanceSpec.Reset"/>
     public Func<IInstanceInfo, CancellationToken, Task>? Reset { get; init; }
 
+    /// <inheritdoc cref="InstanceSpec.CreateConnection"/>
+    public Func<IReadOnlyDictionary<string, string>, DbConnection>? CreateConnection { get; init; }
+
     /// <summary>The time limit for the start. Default: 60 s; multiplied by the option TimeoutMultiplier.</summary>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
@@ -185,6 +189,7 @@ public sealed record ServerSpec : ITopologySpec
             RestartAfterEachTest = RestartAfterEachTest,
             ResetDataDirectory = ResetDataDirectory,
             Reset = Reset,
+            CreateConnection = CreateConnection,
             Prepare = Files.Count == 0 ? null : WriteFilesAsync,
             Readiness = Readiness ?? (ports.Count == 0 ? Condition.Launched : Condition.Tcp()),
         };

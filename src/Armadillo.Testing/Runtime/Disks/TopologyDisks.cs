@@ -59,7 +59,8 @@ internal sealed class TopologyDisks(bool isAllowed)
         }
 
         var reason = FindObstacle(instance) ?? (_failures.TryGetValue(instance.Name, out var failure)
-            ? $"this machine does not let the tests mount a tmpfs in a namespace of their own ({failure})"
+            ? $"this machine does not let the tests mount a tmpfs in a namespace of their own ({failure}). "
+                + "Ubuntu 24.04 allows it after: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0"
             : throw new InvalidOperationException($"The topology of {instance.Name} is not running; it has no disks."));
         throw new TestSkippedException($"The disk of {instance.Name} cannot be filled: {reason}.");
     }

@@ -10,6 +10,7 @@ namespace Armadillo.Testing.Sweeps;
 [JsonDerivedType(typeof(RequestArrived), nameof(RequestArrived))]
 [JsonDerivedType(typeof(RequestDelivered), nameof(RequestDelivered))]
 [JsonDerivedType(typeof(ResponseArrived), nameof(ResponseArrived))]
+[JsonDerivedType(typeof(ResponseContinued), nameof(ResponseContinued))]
 [JsonDerivedType(typeof(RequestAbandoned), nameof(RequestAbandoned))]
 [JsonDerivedType(typeof(LockWaitFound), nameof(LockWaitFound))]
 [JsonDerivedType(typeof(ActionEnded), nameof(ActionEnded))]
@@ -37,6 +38,9 @@ internal abstract record SweepEvent
 
     /// <summary>A response goes to its client unless the scheduler holds it. Its request may be older than the run.</summary>
     public sealed record ResponseArrived(WireRequest Request, ProtocolResponse Response) : SweepEvent;
+
+    /// <summary>The server has sent more in response to a turn. It goes to the client unless the scheduler holds it.</summary>
+    public sealed record ResponseContinued(int Id) : SweepEvent;
 
     /// <summary>The connection of a request has closed or has become unreadable.</summary>
     public sealed record RequestAbandoned(int Id) : SweepEvent;

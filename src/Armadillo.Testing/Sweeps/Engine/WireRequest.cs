@@ -51,6 +51,18 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
 
     public bool IsUnreadable { get; init; }
 
+    /// <summary>
+    /// Whether it is unreadable, and a step of a race: what its client sends until the server responds. All turns to a server have the same
+    /// pattern, because their sizes change with the values in them.
+    /// </summary>
+    public bool IsTurn { get; init; }
+
+    /// <summary>Whether its connection was first used in this run. The first turns of such a connection are a login.</summary>
+    public bool IsOnNewConnection { get; init; }
+
+    /// <summary>Whether its client has sent it without waiting for the response to a turn of an earlier run.</summary>
+    public bool FollowsUnansweredTurn { get; init; }
+
     /// <summary>Whether its connection has an open transaction that has read or written.</summary>
     public bool ContinuesTransaction { get; init; }
 
@@ -65,5 +77,5 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
     public RequestFootprint? Footprint { get; init; }
 
     /// <summary>Whether it is a message or an HTTP call, whose receiver does the work.</summary>
-    public bool IsOutgoing => !HasResponse || Route != RequestRoute.Store;
+    public bool IsOutgoing => !HasResponse || Route != RequestRoute.Store || (IsUnreadable && !IsTurn);
 }

@@ -82,12 +82,18 @@ internal sealed class RaceAction
     /// <summary>Its requests since the last step of another action.</summary>
     public List<RequestPattern> Uninterrupted { get; } = [];
 
-    public ActionPause Pause => new(Profile.Letter, Last?.Request.Pattern);
+    public ActionPause Pause => new(Profile.Letter, Last?.Request.Pattern)
+    {
+        Turn = Last is { Request.IsTurn: true } turn ? Counts[turn.Request.Pattern] : 0,
+    };
 
     public int UnderWayCount => Arrivals.Count + Actors.Sum(actor => actor.Requests.Count + (actor.Deferred is null ? 0 : 1));
 
     /// <summary>Whether it is computing or waiting within the application.</summary>
     public bool IsSilent => IsStarted && !HasReturned && UnderWayCount == 0;
+
+    /// <summary>Whether it is silent after a turn, so that it may be waiting for the rest of the response.</summary>
+    public bool IsSilentAfterTurn => IsSilent && Last is { Request.IsTurn: true };
 
     public bool IsDone => HasReturned && UnderWayCount == 0;
 }

@@ -27,20 +27,42 @@ internal sealed class RaceKnowledge(SweepTiming timing, Housekeeping housekeepin
     /// <summary>The requests that have waited for a lock in any run.</summary>
     public HashSet<RequestPattern> Waiters { get; } = [];
 
+    /// <summary>The servers that have left a turn without a response, so that their traffic cannot be ordered by turns.</summary>
+    public HashSet<string> OneWayServers { get; } = [];
+
+    /// <summary>Whether the last run has had a turn on a new connection.</summary>
+    public bool HadLogin { get; set; }
+
     public PassingReads PassingReads { get; set; } = new();
 
     /// <summary>Returns whether a request can be a step.</summary>
     public static bool IsScheduled(WireRequest request)
     {
         var touchesNothing = request.Footprint is { IsComplete: true, Reads: [], Writes: [] } && !request.HasResponse;
-        return request is { IsUnreadable: false, Route: not (RequestRoute.Entry or RequestRoute.Internal) } && !touchesNothing;
+        return request is { Route: not (RequestRoute.Entry or RequestRoute.Internal) } and ({ IsUnreadable: false } or { IsTurn: true })
+            && !touchesNothing;
     }
 
     public static string GetJobName(int index) => $"{JobLetter}{index + 1}";
 
     /// <summary>Returns what the runs could not put into an order.</summary>
-    public IEnumerable<string> ListGaps() => PassingReads.LateWriters.Order(StringComparer.Ordinal)
-        .Select(name => $"the order of {name} and the reads of its data, because no undisturbed run has sent it");
+    public IEnumerable<string> ListGaps()
+    {
+        foreach (var name in PassingReads.LateWriters.Order(StringComparer.Ordinal))
+        {
+            yield return $"the order of {name} and the reads of its data, because no undisturbed run has sent it";
+        }
+
+        foreach (var server in OneWayServers.Order(StringComparer.Ordinal))
+        {
+            yield return $"the order of the turns to {server}, because it does not respond to each of them";
+        }
+
+        foreach (var server in housekeeping.Requests.Where(poll => poll.IsUnreadable).Select(poll => poll.Pattern.Server).Distinct())
+        {
+            yield return $"races with the background jobs that use {server}; turns with the size of one of their polls were not held";
+        }
+    }
 
     /// <summary>Notes what an action has caused when it ran undisturbed.</summary>
     /// <param name="index">The action.</param>
@@ -101,7 +123,11 @@ internal sealed class ActionProfile(char letter)
 /// <summary>The time between a response and the next request of an action, or its end.</summary>
 /// <param name="Action">Its letter.</param>
 /// <param name="After">The request before; null for the start.</param>
-internal sealed record ActionPause(char Action, RequestPattern? After);
+internal sealed record ActionPause(char Action, RequestPattern? After)
+{
+    /// <summary>The number of that request if it is a turn, because all turns have the same pattern; otherwise 0.</summary>
+    public int Turn { get; init; }
+}
 
 /// <summary>Identifies a step across runs.</summary>
 /// <param name="Pattern">Its request; null for the start.</param>

@@ -35,6 +35,12 @@ internal sealed class RaceOrders(int maxPreemptions, RaceConflicts conflicts)
     /// <summary>The number of orders that were left out, because they only swap steps that cannot conflict.</summary>
     public int SkippedCount => _duplicateCount + _deferred.Count;
 
+    /// <summary>
+    /// Whether the limit of <see cref="TakeNext"/> also counts the choices after the end of an actor. The workers of queues add many of
+    /// those, and each of their orders is slow.
+    /// </summary>
+    public bool LimitsAllSwitches { get; set; }
+
     /// <summary>Notes a request that an actor can send.</summary>
     public void AddKnown(string actor, WireRequest? request)
     {
@@ -112,7 +118,7 @@ internal sealed class RaceOrders(int maxPreemptions, RaceConflicts conflicts)
             {
                 _deferred.Add(next);
             }
-            else if (next.Preemptions > preemptionLimit)
+            else if ((LimitsAllSwitches ? next.Parent.DepartureCount + 1 : next.Preemptions) > preemptionLimit)
             {
                 later.Add(next);
             }

@@ -42,6 +42,9 @@ internal sealed record RaceStep(string Actor)
 /// <param name="Name">Says by their requests where the order departs from that rule, so it survives a further query in the code.</param>
 internal sealed record RacePlan(IReadOnlyList<RaceStep> Steps, string Name)
 {
+    /// <summary>The number of departures that its name lists.</summary>
+    public int DepartureCount { get; private init; }
+
     /// <summary>Whether one action runs after the other.</summary>
     public bool IsSerial => Steps is [] or [{ Action: not RaceKnowledge.JobLetter }];
 
@@ -80,6 +83,6 @@ internal sealed record RacePlan(IReadOnlyList<RaceStep> Steps, string Name)
             steps[^2] = steps[^2] with { DefersResponse = true };
         }
 
-        return new RacePlan(steps, $"{Name}; {actor} before {Identify(order, index)}");
+        return new RacePlan(steps, $"{Name}; {actor} before {Identify(order, index)}") { DepartureCount = DepartureCount + 1 };
     }
 }

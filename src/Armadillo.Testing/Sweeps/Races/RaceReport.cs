@@ -74,7 +74,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
     public void ThrowIfActionsNeverMeet(RaceKnowledge knowledge)
     {
         var servers = knowledge.Actions.SelectMany(action => action.Servers.Select(session.Clients.GetGroup).Distinct()).ToList();
-        if (servers.Distinct().Count() == servers.Count && knowledge.Polls.Count == 0
+        if (servers.Distinct().Count() == servers.Count && knowledge.Polls.Count == 0 && knowledge.OneWayServers.Count == 0
             && !knowledge.Actions.Any(action => action.IsParallel))
         {
             var uses = knowledge.Actions.Select(action => $"{action.Letter} used {List(action.Servers)}");
@@ -115,6 +115,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         var text = new StringBuilder($"{FindingException.Introduce(failure)} {title}: {failed.Verdict}\n");
         table.AppendTo(text, thrown, Host.GetMask());
         AppendFinding(text, failure);
+        ListUnreadable().ForEach(gap => text.Append("\n\nNot shown: ").Append(gap));
         text.Append("\n\nReplay: ").Append(failed.Replay);
         if (!hasRecurred)
         {
@@ -151,7 +152,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
     /// <exception cref="SweepException">No interleaved order could be followed.</exception>
     public RaceSweepResult Finish(bool isReplay, bool isExhausted, int skippedCount)
     {
-        if (!isReplay && _unfollowed.Count > 0 && _tried.Count <= session.Actions.Count)
+        if (!isReplay && _unfollowed.Count > 0 && _tried.Count <= session.Actions.Count && ListUnreadable().Count == 0)
         {
             throw CreateInconclusive("no interleaved order could be followed. The actions must send the same requests after each reset");
         }
@@ -224,6 +225,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         }
     }
 
+    private List<string> ListUnreadable() => session.Wire.Invoke(session.Wire.ListOrderGaps);
+
     private SweepException CreateException(StringBuilder text, FailedRun run, string point, Exception failure)
     {
         SequenceDiagram.AddToBundle(Host, [run]);
@@ -265,11 +268,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
             coverage.AddGap($"races with these requests of background jobs, which were held: {string.Join("; ", _heldPolls)}");
         }
 
-        foreach (var (server, reason) in session.Wire.Invoke(session.Wire.Unreadable.ToList))
-        {
-            coverage.AddGap($"the order of the requests to {server}, because {reason}");
-        }
-
+        ListUnreadable().ForEach(coverage.AddGap);
         coverage.AppendTo(text);
     }
 }

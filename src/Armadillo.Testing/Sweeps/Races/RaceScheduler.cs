@@ -68,6 +68,13 @@ internal sealed class RaceScheduler : Scheduler
         Emit(new SweepCommand.Finish());
     }
 
+    private static string Name(RaceRequest? request) => request?.Request switch
+    {
+        null => "its start",
+        { IsTurn: true } turn => $"a turn to {turn.Pattern.Server}",
+        var readable => readable.Pattern.Name,
+    };
+
     private IEnumerable<Wait> HoldJobs()
     {
         Traffic.WantedPolls.UnionWith(_knowledge.SharedPolls);
@@ -151,6 +158,11 @@ internal sealed class RaceScheduler : Scheduler
             yield return Do(WaitForServer(request!));
         }
 
+        foreach (var action in Traffic.Actions.Where(action => action != Traffic.Running))
+        {
+            yield return Until(() => !action.IsSilentAfterTurn, Timing.Reaction);
+        }
+
         if (Planned is { } planned && Traffic.Actions.FirstOrDefault(action => action.Profile.Letter == planned.Action) is { } wanted
             && (wanted.IsSilent || wanted is { IsStarted: true, Profile.IsParallel: true }))
         {
@@ -164,6 +176,11 @@ internal sealed class RaceScheduler : Scheduler
             if (silent is not [var only] || only != Traffic.Running || only.LastActor!.IsSpinning || Traffic.AreJobsRunning)
             {
                 yield return Until(CanGoOn, silent.Select(GetStallTime).Append(Timing.Silence).Max());
+            }
+
+            if (!CanGoOn())
+            {
+                Traffic.DropUnansweredTurns(isAlone: _plan.IsSerial);
             }
 
             // The server ends a deadlock by itself. Anything else that all wait for may be up to a background job.
@@ -333,7 +350,7 @@ internal sealed class RaceScheduler : Scheduler
         if (!IsSettled())
         {
             request.IsOverdue = true;
-            TimerDecisions.Add($"{request.Request.Pattern.Name} counted as waiting for a lock after {SweepTiming.Format(timeout)}");
+            TimerDecisions.Add($"{Name(request)} counted as waiting for a lock after {SweepTiming.Format(timeout)}");
         }
     }
 
@@ -435,8 +452,10 @@ internal sealed class RaceScheduler : Scheduler
     {
         var (profile, pause, start) = (action.Profile, action.Pause, Now);
         var usual = profile.SerialPauses.GetValueOrDefault(pause);
-        var isShort = (ShortPauses.Contains(pause) || profile.Stalls.GetValueOrDefault(pause) >= StallsUntilKnown)
-            && IsAnotherUnderWay(action);
+
+        // A turn that comes late would be taken for another action's, because nothing tells them apart.
+        var isKnownStall = profile.Stalls.GetValueOrDefault(pause) >= StallsUntilKnown && !action.IsSilentAfterTurn;
+        var isShort = (ShortPauses.Contains(pause) || isKnownStall) && IsAnotherUnderWay(action);
         var patience = isShort ? (2 * usual) + Timing.Reaction : GetStallTime(action);
         yield return Until(() => !action.IsSilent, patience);
         var elapsed = Now - start;
@@ -448,8 +467,8 @@ internal sealed class RaceScheduler : Scheduler
         if (action.IsSilent)
         {
             profile.Stalls[pause] = profile.Stalls.GetValueOrDefault(pause) + 1;
-            TimerDecisions.Add($"{profile.Letter} counted as waiting within the application when it was silent after "
-                + (pause.After?.Name ?? "its start"));
+            var place = action.IsSilentAfterTurn ? "for a lock or within the application" : "within the application";
+            TimerDecisions.Add($"{profile.Letter} counted as waiting {place} when it was silent after {Name(action.Last)}");
         }
 
         if (_plan.IsSerial)
@@ -510,11 +529,18 @@ internal sealed class RaceScheduler : Scheduler
             return;
         }
 
+        // Only its size shows that a turn is a repetition.
+        var isTurn = actor.Next.Request.IsTurn;
+        if (isTurn && action.Sent.Count(sent => sent.Request.Text == actor.Next.Request.Text) == 1)
+        {
+            return;
+        }
+
         // A serial order has nothing to compare with, but a loop that repeats the very same read waits for a job.
         var isRepeated = action.Uninterrupted.Count(next.Equals) > MaxSpins && !actor.Next.Request.MayHaveEffect
             && actor.Next.Request.Text == last?.Request.Text;
         actor.IsSpinning = _plan.IsSerial ? isRepeated : action.Counts[next] >= action.Profile.SerialCounts.GetValueOrDefault(next);
-        if (actor.IsSpinning && !_plan.IsSerial && last?.Request.Pattern == next && IsAnotherUnderWay(action))
+        if (actor.IsSpinning && !isTurn && !_plan.IsSerial && last?.Request.Pattern == next && IsAnotherUnderWay(action))
         {
             action.Profile.Spins.Add((next, last.Response?.Text));
         }

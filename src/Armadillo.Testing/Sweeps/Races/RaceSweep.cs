@@ -61,6 +61,7 @@ internal sealed class RaceSweep
         }
 
         _knowledge.PassingReads = new PassingReads(_undisturbed.Requests, _knowledge, _conflicts);
+        _orders.LimitsAllSwitches = !_knowledge.PassingReads.IsEmpty;
         var serial = new List<(RacePlan Plan, List<RaceStep>? Order)>();
         foreach (var action in _knowledge.Actions)
         {

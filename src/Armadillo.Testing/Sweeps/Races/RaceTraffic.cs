@@ -35,6 +35,7 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
     private (RaceRequest Request, RaceAction Holder, int Patience)? _doubtful;
 
     private bool _isOver;
+    private bool _hasLogin;
 
     public IReadOnlyList<RaceAction> Actions { get; } = [.. knowledge.Actions.Select(profile => new RaceAction(profile))];
 
@@ -90,6 +91,9 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
                 break;
             case SweepEvent.ResponseArrived arrived:
                 OnResponse(arrived);
+                break;
+            case SweepEvent.ResponseContinued continued:
+                OnResponseContinued(continued.Id);
                 break;
             case SweepEvent.RequestAbandoned abandoned when _requests.TryGetValue(abandoned.Id, out var request):
                 _busyConnections.Remove(request.Request.Connection);
@@ -191,6 +195,19 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
         Attribute(request, Running!);
     }
 
+    /// <summary>Gives up on the overdue turns of actions that have returned, and so did not wait for a response.</summary>
+    /// <param name="isAlone">Whether no other action can hold a lock, so that the server must be one that does not respond.</param>
+    public void DropUnansweredTurns(bool isAlone)
+    {
+        var turns = Actions.Where(action => action.HasReturned).SelectMany(action => action.Actors).SelectMany(actor => actor.Requests)
+            .Where(request => request is { Request.IsTurn: true, IsOverdue: true, State: RaceRequestState.InServer }).ToList();
+        foreach (var turn in turns)
+        {
+            Remove(turn);
+            HasLearned |= isAlone && knowledge.OneWayServers.Add(turn.Request.Pattern.Server);
+        }
+    }
+
     public void RunJobs()
     {
         AreJobsRunning = true;
@@ -221,6 +238,10 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
     public void End()
     {
         _isOver = true;
+
+        // The turns of a login are steps that the next run, with a pooled connection, does not have. A client without a pool always does.
+        HasLearned |= _hasLogin && !knowledge.HadLogin;
+        knowledge.HadLogin = _hasLogin;
         HeldPolls.AddRange(_polls.Select(poll => poll.Request));
         _polls.ToList().ForEach(ReleasePoll);
         AssignArrivals();
@@ -254,12 +275,23 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
 
     private void Add(WireRequest request, RaceRequestState state)
     {
+        if (request.FollowsUnansweredTurn)
+        {
+            HasLearned |= knowledge.OneWayServers.Add(request.Pattern.Server);
+        }
+
         // A blocking pop of a worker is sent before its work exists, and must be in the server when the work comes.
         if (_isOver || !RaceKnowledge.IsScheduled(request) || (request.MayWait && FindAction(request) is not { HasReturned: false }))
         {
             return;
         }
 
+        if (request.IsTurn && knowledge.OneWayServers.Contains(request.Pattern.Server))
+        {
+            return;
+        }
+
+        _hasLogin |= request.IsOnNewConnection;
         if (!_requests.TryGetValue(request.Id, out var known))
         {
             known = _requests[request.Id] = new RaceRequest(request);
@@ -383,6 +415,20 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
                 Actors.First(actor => actor.Requests.Contains(request)).Transaction = connection;
             }
         }
+    }
+
+    /// <summary>Makes the rest of a response a step, if its action has waited for it while others went on.</summary>
+    private void OnResponseContinued(int id)
+    {
+        var action = Actions.FirstOrDefault(action => action.IsSilent && action.Last?.Request.Id == id);
+        if (_isOver || action is null || (action == Running && IsCollecting))
+        {
+            return;
+        }
+
+        (action.Last!.State, action.Last.HasWaited) = (RaceRequestState.Answered, true);
+        action.LastActor!.Requests.Add(action.Last);
+        emit(new SweepCommand.Hold(id));
     }
 
     private void ReleasePoll(RaceRequest poll)

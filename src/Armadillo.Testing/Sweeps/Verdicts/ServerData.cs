@@ -16,7 +16,8 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
     private static readonly TimeSpan _readTimeout = TimeSpan.FromSeconds(60);
 
     private readonly Dictionary<string, RecordReader> _readers = host.Topology.Parts.Services.Provider.GetServices<KitRecordReaders>()
-        .SelectMany(kit => kit.Create()).ToDictionary(entry => entry.Server, entry => entry.Reader);
+        .SelectMany(kit => kit.Create()).UnionBy(DbConnectionRecords.CreateAll(host.Topology), entry => entry.Server)
+        .ToDictionary(entry => entry.Server, entry => entry.Reader);
 
     private readonly Dictionary<string, TableGraph> _schemas = [];
 
@@ -59,7 +60,7 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
             var holders = _readers.Keys.Where(other => getGroup(other) == getGroup(server)).ToList();
             if (holders.Count == 0 && logged.Request is { Route: RequestRoute.Store, HasResponse: true } or { IsUnreadable: true })
             {
-                coverage.AddGap($"the data of {server}, which no kit can read");
+                coverage.AddGap($"the data of {server}, which no kit can read; its spec can provide CreateConnection");
             }
 
             foreach (var holder in holders)

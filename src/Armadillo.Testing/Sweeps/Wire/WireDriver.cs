@@ -25,11 +25,13 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
     private readonly Dictionary<int, WireExchange> _exchanges = [];
 
     private readonly HashSet<ConnectionTap> _frozen = [];
+    private readonly UnreadableConnections _unreadable = new();
     private Scheduler? _scheduler;
     private ChannelWriter<SweepCommand>? _others;
     private IDisposable? _timer;
     private long _start;
     private int _lastNumber;
+    private int _lastNumberBeforeRun;
     private bool _isApplicationFrozen;
 
     public bool AllowsOvertaking { get; init; }
@@ -63,6 +65,7 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
         Invoke(() =>
         {
             (_scheduler, _others, _start) = (scheduler, others.Writer, Stopwatch.GetTimestamp());
+            _lastNumberBeforeRun = _lastNumber;
             Dispatch(new SweepEvent.RunStarted());
         });
         return others.Reader;
@@ -97,9 +100,16 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
 
     public WireRequest Describe(WireExchange exchange) => _requests.GetValue(exchange, Create);
 
+    /// <summary>Says for each server with connections that could not be read what a race sweep has missed there.</summary>
+    public List<string> ListOrderGaps() => [.. Unreadable.Select(server => _unreadable.Describe(server.Key, server.Value))];
+
     public void Dispose() => _timers.Dispose();
 
     bool IWireGate.NeedsCaller(LinkTarget target) => clients.NeedsCaller(target);
+
+    /// <summary>The work of a call between applications is ordered where it reaches a server.</summary>
+    bool IWireGate.NeedsTurns(ConnectionTap connection) =>
+        AllowsOvertaking && clients.GetRoute(connection) is RequestRoute.Store or RequestRoute.Stub;
 
     bool IWireGate.HoldsRequest(WireExchange exchange)
     {
@@ -150,6 +160,18 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
         return Dispatch(new SweepEvent.ResponseArrived(request, exchange.Response!), exchange);
     }
 
+    bool IWireGate.HoldsRestOfResponse(WireExchange exchange) =>
+        Describe(exchange) is { IsTurn: true } request && Dispatch(new SweepEvent.ResponseContinued(request.Id), exchange);
+
+    void IWireGate.OnFarewell(WireExchange exchange)
+    {
+        if (Describe(exchange) is { IsTurn: true } request)
+        {
+            _unreadable.AddFarewell(request.Pattern with { Pattern = exchange.Request.Pattern });
+            Dispatch(new SweepEvent.RequestAbandoned(request.Id));
+        }
+    }
+
     void IWireGate.OnAbandoned(WireExchange exchange)
     {
         if (IsOfInterest(exchange))
@@ -166,7 +188,7 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
         var (connection, request) = (exchange.Connection, exchange.Request);
         var pattern = Names.Apply(new RequestPattern(connection.Target.Server, request.Name, request.Pattern));
         var number = _connectionNumbers.GetValue(connection, _ => new StrongBox<int>(++_lastNumber)).Value;
-        return new WireRequest(++_lastNumber, number, pattern, request.Kind)
+        var described = new WireRequest(++_lastNumber, number, pattern, request.Kind)
         {
             Text = request.Text,
             ShortText = request.ShortText == request.Name ? pattern.Name : request.ShortText,
@@ -177,13 +199,33 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
             HasResponse = request.HasResponse,
             MayWait = request.MayWait,
             IsUnreadable = connection.UnreadableReason is not null,
+            FollowsUnansweredTurn = connection.Pending is { } pending && _requests.TryGetValue(pending, out var earlier)
+                && earlier.IsTurn && earlier.Id <= _lastNumberBeforeRun,
             ContinuesTransaction = connection.HasOpenWork,
             TransactionRole = request.TransactionRole,
             HasLockProbe = request.SessionId is not null && probedServers.Contains(pattern.Server),
             CommitsSeparately = request.CommitLength > 0,
             Footprint = request.Footprint,
         };
+        if (!IsTurn(described))
+        {
+            return described;
+        }
+
+        _unreadable.AddOrdered(connection);
+        return described with
+        {
+            Pattern = pattern with { Pattern = pattern.Name },
+            Route = RequestRoute.Store,
+            IsTurn = true,
+            IsOnNewConnection = number > _lastNumberBeforeRun,
+        };
     }
+
+    /// <summary>Only its size tells a poll. It is never held, because it may belong to a transaction that has locks.</summary>
+    private bool IsTurn(WireRequest request) => AllowsOvertaking
+        && request is { IsUnreadable: true, HasResponse: true, Route: RequestRoute.Store or RequestRoute.Stub }
+        && !Activity.IsLearning && !Activity.Housekeeping.Resembles(request) && !_unreadable.IsFarewell(request.Pattern);
 
     private void OnEnded(WireRequest request, WireExchange exchange)
     {

@@ -31,7 +31,9 @@ internal sealed class WireProbe(WireDriver wire, int consumerCount, SweepTiming 
             // A standby may wait for a lock forever, so only a request that writes counts.
             var writes =
                 exchange?.Request is { MayWait: false } and ({ MayHaveEffect: true } or { TransactionRole: TransactionRole.Write });
-            if (writes && wire.Describe(exchange!) is { Route: not RequestRoute.Internal } request
+
+            // An unreadable request may get no response at all.
+            if (writes && wire.Describe(exchange!) is { Route: not RequestRoute.Internal, IsUnreadable: false } request
                 && !activity.Housekeeping.Resembles(request))
             {
                 sample.AddPending($"{request.Pattern.Server} is working on {request.Pattern.Name}");

@@ -15,7 +15,7 @@ internal sealed class MariaDbRecords(ServerContext server) : RecordReader
         await using var closesSession = session.ConfigureAwait(false);
         var columns = await session.QueryAsync(
             $"""
-            SELECT c.table_schema, c.table_name, c.column_name, c.extra, c.data_type
+            SELECT c.table_schema, c.table_name, c.column_name, c.extra, c.data_type, c.column_key
             FROM information_schema.columns c JOIN information_schema.tables t USING (table_schema, table_name)
             WHERE {IsOwn(session, "c.table_schema")} AND t.table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY c.ordinal_position
             """,
@@ -24,13 +24,21 @@ internal sealed class MariaDbRecords(ServerContext server) : RecordReader
         foreach (var table in columns.GroupBy(column => (Database: column[0], Name: column[1])))
         {
             var (database, name) = table.Key;
-            if (!records.Wants(name) || server.IsExcluded(database, name))
+            if (!records.Wants(name))
             {
                 continue;
             }
 
+            if (server.IsExcluded(database, name))
+            {
+                records.AddExcluded(name);
+                continue;
+            }
+
             var target = records.GetTable(name, $"{database}.{name}");
-            target.SequenceField = table.FirstOrDefault(column => column[3].Contains("auto_increment", StringComparison.Ordinal))?[2];
+            var counted = table.FirstOrDefault(column => column[3].Contains("auto_increment", StringComparison.Ordinal));
+            target.SequenceField = counted?[2];
+            target.KeyFields = [.. table.Where(column => column[5] == "PRI").Select(column => column[2])];
             references.FindAll(key => (key[0], key[1]) == table.Key).ForEach(key => target.AddReference(key[2], $"{key[3]}.{key[4]}"));
 
             // The server formats every type, including the dates and decimals that .NET cannot hold.
@@ -38,6 +46,10 @@ internal sealed class MariaDbRecords(ServerContext server) : RecordReader
             var source = $"{SqlText.Quote(database)}.{SqlText.Quote(name)}";
             var query = $"SELECT {string.Join(", ", values)} FROM {source} LIMIT {RecordTable.MaxRecords + 1}";
             (await session.QueryAsync(query, ToJson, cancellationToken).ConfigureAwait(false)).ForEach(target.Add);
+            if (records.KeyRanges is { } ranges && records.IsWritten(name) && counted is [.., "int" or "bigint", _])
+            {
+                await MoveCounterAsync(session, source, counted[2], ranges, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 
@@ -59,6 +71,30 @@ internal sealed class MariaDbRecords(ServerContext server) : RecordReader
         }
 
         return graph;
+    }
+
+    /// <summary>The counter stays where it is if the table has large keys already, or if an open transaction uses it.</summary>
+    private static async Task MoveCounterAsync(
+        SqlSession session, string table, string column, KeyRanges ranges, CancellationToken cancellationToken)
+    {
+        var large = await session.QueryAsync(
+            FormattableString.Invariant($"SELECT 1 FROM {table} WHERE {SqlText.Quote(column)} >= {KeyRanges.Minimum} LIMIT 1"),
+            cancellationToken).ConfigureAwait(false);
+        if (large.Count > 0)
+        {
+            return;
+        }
+
+        try
+        {
+            await session.QueryAsync(
+                FormattableString.Invariant($"SET SESSION lock_wait_timeout = 1; ALTER TABLE {table} AUTO_INCREMENT = {ranges.Take()}"),
+                cancellationToken).ConfigureAwait(false);
+        }
+        catch (MySqlException e) when (e.ErrorCode == MySqlErrorCode.LockWaitTimeout)
+        {
+            // The summary of the sweep names the tables whose new keys are not from a range.
+        }
     }
 
     private static string IsOwn(SqlSession session, string column) => $"{session.Covers(column)} AND {column} NOT IN ('mysql', 'sys')";

@@ -14,7 +14,9 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
                 AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal),
             (SELECT a.attname::text FROM pg_attribute a LEFT JOIN pg_attrdef d ON (d.adrelid, d.adnum) = (a.attrelid, a.attnum)
              WHERE a.attrelid = c.oid AND (a.attidentity <> '' OR pg_get_expr(d.adbin, d.adrelid) LIKE 'nextval%')
-             ORDER BY a.attnum LIMIT 1)
+             ORDER BY a.attnum LIMIT 1),
+            ARRAY(SELECT a.attname::text FROM pg_index i JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = ANY (i.indkey)
+                WHERE i.indrelid = c.oid AND i.indisprimary ORDER BY a.attnum)
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
         WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND c.relpersistence <> 't' AND n.nspname NOT IN ('pg_catalog', 'information_schema')
         """;
@@ -36,12 +38,15 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
             var connection = await server.Access.OpenForResetAsync(database, cancellationToken).ConfigureAwait(false);
             await using var closesConnection = connection.ConfigureAwait(false);
             var (all, references) = await ReadCatalogAsync(connection, cancellationToken).ConfigureAwait(false);
-            var tables = all.Values.Where(table => table.HasRows && records.Wants(table.Name))
-                .Where(table => !server.Exclusions.Contains(table.Name, $"{table.Schema}.{table.Name}")).ToList();
+            var tables = all.Values.Where(table => table.HasRows && records.Wants(table.Name)).ToList();
+            tables.FindAll(IsExcluded).ForEach(table => records.AddExcluded(table.Name));
+            tables.RemoveAll(IsExcluded);
+            await MovableSequences.MoveAsync(connection, records, server.Exclusions, cancellationToken).ConfigureAwait(false);
             var targets = tables.ConvertAll(table => records.GetTable(table.Name, Qualify(table)));
             foreach (var (table, target) in tables.Zip(targets))
             {
                 target.SequenceField = table.SequenceColumn;
+                target.KeyFields = table.KeyColumns;
                 foreach (var reference in references.Where(reference => reference.Child == table))
                 {
                     target.AddReference(reference.Column, Qualify(reference.Parent));
@@ -74,6 +79,8 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
         return graph;
     }
 
+    private bool IsExcluded(Table table) => server.Exclusions.Contains(table.Name, $"{table.Schema}.{table.Name}");
+
     private static async Task<(Dictionary<string, Table> Tables, List<Reference> References)> ReadCatalogAsync(
         NpgsqlConnection connection, CancellationToken cancellationToken)
     {
@@ -84,7 +91,10 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
 
         void AddTable(NpgsqlDataReader row) => tables[row.GetString(0)] =
             new Table(
-                row.GetString(0), row.GetString(1), row.GetString(2), row.GetBoolean(3), row.GetBoolean(4), row.GetValue(5) as string);
+                row.GetString(0), row.GetString(1), row.GetString(2), row.GetBoolean(3), row.GetBoolean(4), row.GetValue(5) as string)
+            {
+                KeyColumns = row.GetFieldValue<string[]>(6),
+            };
 
         void AddReference(NpgsqlDataReader row)
         {
@@ -112,7 +122,10 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
         }
     }
 
-    private sealed record Table(string Sql, string Schema, string Name, bool HasRows, bool IsPlain, string? SequenceColumn);
+    private sealed record Table(string Sql, string Schema, string Name, bool HasRows, bool IsPlain, string? SequenceColumn)
+    {
+        public string[] KeyColumns { get; init; } = [];
+    }
 
     private sealed record Reference(Table Child, Table Parent, string Column, bool Cascades);
 }

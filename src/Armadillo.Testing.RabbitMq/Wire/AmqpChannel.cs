@@ -21,13 +21,21 @@ internal sealed class AmqpChannel
     /// <summary>What the next commit makes last; null when the channel has no transactions.</summary>
     private List<ProtocolRequest>? _uncommitted;
 
+    private ContentBuffer? _uncommittedMessages;
+
     public int ConsumerCount { get; set; }
 
     /// <summary>The name of the publish whose content is being sent.</summary>
     public string Publish { get; set; } = "publish";
 
-    /// <summary>The beginning of that content.</summary>
-    public List<byte> Body { get; } = [];
+    /// <summary>The same with the whole names of the exchange and the routing key.</summary>
+    public string Destination { get; set; } = "publish";
+
+    /// <summary>The properties of that message, as they are encoded.</summary>
+    public string Properties { get; set; } = "";
+
+    /// <summary>Its content so far.</summary>
+    public ContentBuffer Body { get; set; } = new();
 
     public long MissingBytes { get; set; }
 
@@ -89,10 +97,12 @@ internal sealed class AmqpChannel
     {
         MayHaveEffect = true,
         HasResponse = false,
-        Content = Encoding.UTF8.GetString([.. Body]),
+        Content = Body.ToString(),
+        Destination = Destination,
+        Headers = [KeyValuePair.Create("properties", Properties)],
     });
 
-    public void BeginTransaction() => _uncommitted = [];
+    public void BeginTransaction() => (_uncommitted, _uncommittedMessages) = ([], null);
 
     /// <returns>Null when there is nothing to commit.</returns>
     public ProtocolRequest? Commit()
@@ -102,14 +112,14 @@ internal sealed class AmqpChannel
             return null;
         }
 
+        var messages = _uncommittedMessages?.ToString();
         BeginTransaction();
         var names = effects.Select(effect => effect.Name).Distinct().Take(MaxNames);
-        var messages = effects.Select(effect => effect.Content).OfType<string>().ToList();
         return new ProtocolRequest(RequestKind.Write, $"commit ({string.Join(", ", names)})")
         {
             MayHaveEffect = true,
             HasResponse = false,
-            Content = messages.Count > 0 ? string.Join('\n', messages) : null,
+            Content = messages,
         };
     }
 
@@ -118,6 +128,12 @@ internal sealed class AmqpChannel
         if (_uncommitted is null)
         {
             return effect;
+        }
+
+        if (effect.Content is { } content)
+        {
+            _uncommittedMessages ??= new ContentBuffer();
+            _uncommittedMessages.Append(Encoding.UTF8.GetBytes($"{effect.Destination} {content}\n"));
         }
 
         // A long transaction keeps its first effects, and one of each further name.

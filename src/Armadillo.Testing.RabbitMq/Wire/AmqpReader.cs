@@ -50,8 +50,15 @@ internal sealed class AmqpReader : ProtocolReader
             return ReadProtocolHeader(ref data);
         }
 
+        var before = data;
+        var isComplete = _requests.TryReadMessage(ref data, HeaderLength, GetLength);
+        if (NeedsDetails && _requests.Length > HeaderLength && _requests.Kept[0] == BodyFrame)
+        {
+            KeepBody(before[..^data.Length], isComplete);
+        }
+
         // A message counts with its last frame, because the broker ignores one that is incomplete.
-        return _requests.TryReadMessage(ref data, HeaderLength, GetLength) ? ReadFrame(_requests.Kept) ?? ProtocolRequest.Passing : null;
+        return isComplete ? ReadFrame(_requests.Kept) ?? ProtocolRequest.Passing : null;
     }
 
     public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
@@ -91,9 +98,10 @@ internal sealed class AmqpReader : ProtocolReader
         switch (method)
         {
             case Method.Publish:
-                string[] parts = [TakeName(ref names), TakeName(ref names)];
-                channel.Publish = $"publish {string.Join('/', parts.Where(part => part.Length > 0))}";
-                channel.Body.Clear();
+                var parts = new[] { TakeString(ref names), TakeString(ref names) }.Where(part => part.Length > 0).ToList();
+                channel.Publish = $"publish {string.Join('/', parts.Select(RequestNames.Generalize))}";
+                channel.Destination = $"publish {string.Join('/', parts)}";
+                channel.Body = new ContentBuffer();
                 return null;
             case Method.Ack or Method.Nack or Method.Reject:
                 var isMultiple = method != Method.Reject && (arguments[sizeof(long)] & 1) != 0;
@@ -130,6 +138,13 @@ internal sealed class AmqpReader : ProtocolReader
         return _hasStarted ? ProtocolRequest.Passing : null;
     }
 
+    /// <summary>A frame may be longer than what the scanner keeps, so its payload is taken from the slices.</summary>
+    private void KeepBody(ReadOnlySpan<byte> slice, bool endsFrame)
+    {
+        var payload = slice[^(int)Math.Min(slice.Length, _requests.Length - HeaderLength)..];
+        GetChannel(_requests.Kept).Body.Append(endsFrame ? payload[..^1] : payload);
+    }
+
     private ProtocolRequest? ReadFrame(ReadOnlySpan<byte> frame)
     {
         var channel = GetChannel(frame);
@@ -141,14 +156,10 @@ internal sealed class AmqpReader : ProtocolReader
                 return ReadMethod(GetMethod(frame), payload[sizeof(int)..], channel);
             case ContentHeaderFrame:
                 channel.MissingBytes = BinaryPrimitives.ReadInt64BigEndian(payload[4..]);
+                channel.Properties = NeedsDetails ? ContentBuffer.ToText(payload[(4 + sizeof(long))..]) : "";
                 break;
             case BodyFrame:
                 channel.MissingBytes -= _requests.Length - HeaderLength - 1;
-                if (NeedsDetails && channel.Body.Count < ByteScanner.Capacity)
-                {
-                    channel.Body.AddRange(payload[..^1]);
-                }
-
                 break;
             default:
                 return null;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.Records;
 using Armadillo.Testing.Redis.Protocol;
@@ -9,6 +10,9 @@ namespace Armadillo.Testing.Redis.Records;
 internal sealed class RedisRecords(RedisServer server) : RecordReader
 {
     private const int ScanCount = 1000;
+
+    /// <summary>The end of the year 9999.</summary>
+    private const long MaxUnixMilliseconds = 253_402_300_799_999;
 
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {
@@ -27,7 +31,13 @@ internal sealed class RedisRecords(RedisServer server) : RecordReader
                     .ConfigureAwait(false)).Items!;
                 cursor = page[0].Text!;
                 var keys = page[1].Items!.Where(key => records.Wants(CommandKinds.GetGroup(key.Text!)))
-                    .Where(key => !server.Exclusions.Contains(key.Text!) && seen.Add(ToText(key))).ToList();
+                    .Where(key => seen.Add(ToText(key))).ToList();
+                foreach (var excluded in keys.Where(key => server.Exclusions.Contains(key.Text!)))
+                {
+                    records.AddExcluded(CommandKinds.GetGroup(excluded.Text!));
+                }
+
+                keys.RemoveAll(key => server.Exclusions.Contains(key.Text!));
                 await AddAsync(connection, database, keys, records, cancellationToken).ConfigureAwait(false);
             }
             while (cursor != "0");
@@ -39,23 +49,47 @@ internal sealed class RedisRecords(RedisServer server) : RecordReader
     {
         var types = await SendAsync(keys.Select(key => new Command("TYPE", key.Bytes!))).ConfigureAwait(false);
         var lives = await SendAsync(keys.Select(key => new Command("PTTL", key.Bytes!))).ConfigureAwait(false);
+        var ends = await SendAsync(keys.Select(key => new Command("PEXPIRETIME", key.Bytes!))).ConfigureAwait(false);
         var values = await SendAsync(keys.Zip(types, (key, type) => GetReadCommand(key.Bytes!, type.Text!))).ConfigureAwait(false);
-        foreach (var (index, key) in keys.Index().Where(key => types[key.Index].Text != "none" && values[key.Index].Error is null))
+        foreach (var (index, key) in keys.Index().Where(key => types[key.Index].Text != "none"))
         {
             var group = CommandKinds.GetGroup(key.Text!);
+            if (values[index].Error is not null)
+            {
+                records.AddGap($"a key of {group} whose value cannot be read");
+                continue;
+            }
+
             var table = records.GetTable(group, $"{database}.{group}");
             table.CacheKeyField = "key";
+            table.KeyFields = ["key"];
             var record = new JsonObject
             {
                 ["key"] = ToText(key),
                 ["value"] = ToJson(types[index].Text!, values[index]),
-                ["expires"] = lives[index].Number >= 0,
+                ["expires"] = DescribeExpiry(lives[index], ends[index]),
             };
+            if (lives[index].Number >= 0 && ends[index].Error is not null)
+            {
+                records.AddGap($"the lifetimes of the keys of {group}, which need Redis 7,");
+            }
+
             table.Add(record.ToJsonString());
         }
 
         async Task<IReadOnlyList<Reply>> SendAsync(IEnumerable<Command> commands) =>
             keys.Count == 0 ? [] : await connection.SendAsync([.. commands], cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The time that is left changes between two reads, and the time at which a key expires does not.</summary>
+    private static JsonNode DescribeExpiry(Reply life, Reply end)
+    {
+        if (life.Number < 0 || end.Error is not null || end.Number is not (> 0 and < MaxUnixMilliseconds))
+        {
+            return life.Number >= 0;
+        }
+
+        return DateTimeOffset.FromUnixTimeMilliseconds((long)end.Number).ToString("O", CultureInfo.InvariantCulture);
     }
 
     /// <summary>The type of a module is compared in the server's own serialization.</summary>
@@ -75,11 +109,17 @@ internal sealed class RedisRecords(RedisServer server) : RecordReader
         (_, null) => value.Bytes is null ? null : ToText(value),
         ("hash", var items) => ToObject(items),
         ("set", var items) => new JsonArray([.. items.Select(ToText).Order(StringComparer.Ordinal).Select(text => (JsonNode)text)]),
-
-        // The id of an entry is a time.
-        ("stream", var items) => new JsonArray([.. items.Select(entry => ToObject(entry.Items![1].Items!))]),
+        ("stream", var items) => new JsonArray([.. items.Select(ToStreamEntry)]),
         (_, var items) => new JsonArray([.. items.Select(item => (JsonNode)ToText(item))]),
     };
+
+    /// <summary>The id of an entry is a time, and a number that counts the entries within one millisecond.</summary>
+    private static JsonObject ToStreamEntry(Reply entry)
+    {
+        var fields = ToObject(entry.Items![1].Items!);
+        fields["(time of its id)"] = ToText(entry.Items[0]).Split('-')[0];
+        return fields;
+    }
 
     private static JsonObject ToObject(IReadOnlyList<Reply> pairs)
     {

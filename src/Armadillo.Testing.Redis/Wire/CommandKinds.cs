@@ -49,7 +49,18 @@ internal static class CommandKinds
     /// <summary>Returns null for a command that may use further keys.</summary>
     public static RequestFootprint? GetFootprint(string command, IReadOnlyList<string> words)
     {
-        var hasOneKey = _withOneKey.Contains(command) || (command is "DEL" or "UNLINK" or "EXISTS" && words.Count == 2);
+        if (command is "DEL" or "UNLINK" && words.Count > 1)
+        {
+            string[] deleted = [.. words.Skip(1).Select(GetGroup).Distinct()];
+            return new RequestFootprint(deleted, deleted) { IsComplete = words.Count == 2, OnlyDeletes = true };
+        }
+
+        if (command is "PUBLISH" or "SPUBLISH")
+        {
+            return new RequestFootprint([], []) { IsBroadcast = true };
+        }
+
+        var hasOneKey = _withOneKey.Contains(command) || (command == "EXISTS" && words.Count == 2);
         if (!hasOneKey || words.Count < 2)
         {
             return null;

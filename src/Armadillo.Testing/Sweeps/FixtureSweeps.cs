@@ -38,7 +38,7 @@ internal static class FixtureSweeps
         ArgumentNullException.ThrowIfNull(application);
         ArgumentNullException.ThrowIfNull(action);
         options ??= new SweepOptions();
-        var rules = GetRules(invariant, new VerdictRules(options.Ignore, options.Allow, options.CallerRepeats), nameof(options));
+        var rules = GetRules(invariant, ToRules(options), nameof(options));
         var host = CreateHost(fixture, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
         var (spec, isObserved) = (application.Plan.Spec, host.Topology.Plan.Spec.ObservesConnections);
         if (!isObserved && !spec.HasFailurePoints)
@@ -78,7 +78,7 @@ internal static class FixtureSweeps
             throw new ArgumentException($"{nameof(SweepOptions.Throw)} has no effect on a sweep of lost responses.", nameof(options));
         }
 
-        var rules = GetRules(invariant, new VerdictRules(options.Ignore, options.Allow, options.CallerRepeats), nameof(options));
+        var rules = GetRules(invariant, ToRules(options), nameof(options));
         var host = CreateHost(fixture, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
         return EffectSweep.RunAsync(host, new SweepSubject([action], application, rules), options, isCrash: false);
     }
@@ -99,10 +99,22 @@ internal static class FixtureSweeps
 
         options ??= new RaceOptions();
         options.Validate(nameof(options), actions.Count);
-        var rules = GetRules(invariant, new VerdictRules(options.Ignore, options.Allow, CallerRepeats: false), nameof(options));
+        var rules = GetRules(invariant, ToRules(options), nameof(options));
         var host = CreateHost(fixture, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
         return RaceSweep.RunAsync(host, new SweepSubject([.. actions], Application: null, rules), options);
     }
+
+    private static VerdictRules ToRules(SweepOptions options) => new()
+    {
+        Ignore = options.Ignore,
+        Allow = options.Allow,
+        Disallow = options.Disallow,
+        IsRefusal = options.IsRefusal,
+        CallerRepeats = options.CallerRepeats,
+    };
+
+    private static VerdictRules ToRules(RaceOptions options) =>
+        new() { Ignore = options.Ignore, Allow = options.Allow, Disallow = options.Disallow, IsRefusal = options.IsRefusal };
 
     /// <returns>Null when the test has passed an invariant, which then decides alone.</returns>
     private static VerdictRules? GetRules(Check? invariant, VerdictRules rules, string parameter)
@@ -112,10 +124,11 @@ internal static class FixtureSweeps
             return rules;
         }
 
-        if (rules.Ignore.Count > 0 || rules.Allow != SweepFindings.None)
+        if (rules is not { Ignore.Count: 0, Allow: SweepFindings.None, Disallow: SweepTolerances.None, IsRefusal: null })
         {
             throw new ArgumentException(
-                $"{nameof(SweepOptions.Ignore)} and {nameof(SweepOptions.Allow)} have no effect when an invariant decides alone. "
+                $"{nameof(SweepOptions.Ignore)}, {nameof(SweepOptions.Allow)}, {nameof(SweepOptions.Disallow)} and "
+                + $"{nameof(SweepOptions.IsRefusal)} have no effect when an invariant decides alone. "
                 + $"To compare the results too, pass the invariant as the option {nameof(SweepOptions.Invariant)}.",
                 parameter);
         }

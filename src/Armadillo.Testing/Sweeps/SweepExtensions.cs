@@ -3,6 +3,33 @@ namespace Armadillo.Testing.FailurePoints;
 /// <summary>Runs an action again and again, with a failure at each of its points.</summary>
 public static class SweepExtensions
 {
+    /// <summary>Returns what a crash sweep or a sweep of lost responses has compared, masked, accepted and left out.</summary>
+    /// <param name="points">What the sweep has returned.</param>
+    /// <exception cref="ArgumentException">The list is not the result of a sweep that observes the connections.</exception>
+    public static SweepSummary GetSweepSummary(this IReadOnlyList<string> points)
+    {
+        if (points is not SweptPoints swept)
+        {
+            throw new ArgumentException("The list is not the result of a sweep that observes the connections.", nameof(points));
+        }
+
+        return swept.Summary;
+    }
+
+    /// <summary>Begins a sweep whose actions get a value, such as an id or a client that is logged in.</summary>
+    /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
+    /// <typeparam name="TValue">What the actions get.</typeparam>
+    /// <param name="fixture">The fixture, which is reset.</param>
+    /// <param name="arrange">Creates what the actions need, after each reset, and after the option <c>Arrange</c>.</param>
+    public static ArrangedSweep<TSpec, TValue> Arrange<TSpec, TValue>(
+        this TopologyFixture<TSpec> fixture, Func<CancellationToken, Task<TValue>> arrange)
+        where TSpec : ITopologySpec, new()
+    {
+        ArgumentNullException.ThrowIfNull(fixture);
+        ArgumentNullException.ThrowIfNull(arrange);
+        return new ArrangedSweep<TSpec, TValue>(fixture, arrange, invariants: []);
+    }
+
     /// <summary>
     /// Records the points of an action. Then, for each of them: resets the servers, runs the action, crashes the application there,
     /// restarts it, and checks the invariant.

@@ -5,10 +5,12 @@ namespace Armadillo.Testing.Protocols;
 
 /// <summary>Reads the headers of an HTTP/1.1 message, and then its body. See https://www.rfc-editor.org/rfc/rfc9112#section-6.3.</summary>
 /// <param name="scanner">The scanner of its direction.</param>
-/// <param name="keepsText">Whether it keeps a body that fits into the scanner.</param>
+/// <param name="keepsText">Whether it keeps the headers and the body.</param>
 internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
 {
-    private List<byte>? _bytes = keepsText ? [] : null;
+    /// <summary>Servers refuse a request with a tenth of that.</summary>
+    private const int MaxHeaders = 1000;
+
     private long? _length;
     private bool _isChunked;
     private bool _isInTrailers;
@@ -21,8 +23,10 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
 
     public string? IdempotencyKey { get; private set; }
 
-    /// <summary>The body; null when it was not kept.</summary>
-    public string? Text => _bytes is null ? null : Encoding.UTF8.GetString([.. _bytes]);
+    public List<KeyValuePair<string, string>> Headers { get; } = [];
+
+    /// <summary>The body so far; null when it is not kept.</summary>
+    public ContentBuffer? Content { get; } = keepsText ? new ContentBuffer() : null;
 
     /// <returns>Whether the headers have ended.</returns>
     public bool TryReadHeaders(ref ReadOnlySpan<byte> data)
@@ -37,6 +41,11 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
             }
 
             var parts = line.Split(':', 2, StringSplitOptions.TrimEntries);
+            if (keepsText && Headers.Count < MaxHeaders)
+            {
+                Headers.Add(KeyValuePair.Create(parts[0], parts[^1]));
+            }
+
             switch (parts[0].ToUpperInvariant())
             {
                 case "CONTENT-LENGTH":
@@ -48,7 +57,7 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
                 case "EXPECT":
                     ExpectsContinue = true;
                     break;
-                case var name when name.Contains("IDEMPOTENCY", StringComparison.Ordinal):
+                case var name when name.Contains("IDEMPOTENCY", StringComparison.Ordinal) && parts is [_, { Length: > 0 }]:
                     IdempotencyKey = parts[^1];
                     break;
             }
@@ -104,18 +113,12 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
 
     private bool TryReadData(ref ReadOnlySpan<byte> data, long length, int suffixLength)
     {
-        if (!scanner.TryReadBlock(ref data, length + suffixLength))
-        {
-            return false;
-        }
-
-        if (_bytes?.Count + length + suffixLength > ByteScanner.Capacity)
-        {
-            _bytes = null;
-        }
-
-        _bytes?.AddRange(scanner.Kept[..(int)length]);
-        return true;
+        var before = data;
+        var isComplete = scanner.TryReadBlock(ref data, length + suffixLength);
+        var taken = before[..^data.Length];
+        var suffixCount = (int)Math.Clamp(scanner.Length - length, 0, taken.Length);
+        Content?.Append(taken[..^suffixCount]);
+        return isComplete;
     }
 
     private string GetLine() => Encoding.Latin1.GetString(scanner.Kept).TrimEnd('\r', '\n');

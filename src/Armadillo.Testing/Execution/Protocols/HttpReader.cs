@@ -18,6 +18,9 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
     private (string Method, string Target)? _requestLine;
     private string _status = "";
 
+    /// <summary>The request whose body follows the server's interim response.</summary>
+    private ProtocolRequest? _announced;
+
     private enum Part
     {
         StartLine,
@@ -54,7 +57,7 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
             if (_requestBody.ExpectsContinue)
             {
                 // The server may respond without the body, so the headers are the request.
-                return CreateRequest(body: null);
+                return _announced = CreateRequest(body: null);
             }
         }
 
@@ -64,7 +67,13 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         }
 
         _requestPart = Part.StartLine;
-        return _requestBody.ExpectsContinue ? ProtocolRequest.Passing : CreateRequest(_requestBody.Text);
+        if (!_requestBody.ExpectsContinue)
+        {
+            return CreateRequest(_requestBody.Content);
+        }
+
+        _announced!.AppendContent($"{_requestBody.Content}");
+        return ProtocolRequest.Passing;
     }
 
     public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
@@ -133,8 +142,10 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         return (method, target);
     }
 
-    private ProtocolRequest CreateRequest(string? body)
+    private ProtocolRequest CreateRequest(ContentBuffer? body)
     {
+        var text = body?.ToString();
+
         // A query string may contain secrets, so only the comparison of results gets it.
         var (method, target) = _requestLine!.Value;
         var path = target.Split('?')[0];
@@ -143,11 +154,12 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         {
             Text = $"{method} {path}",
             MayHaveEffect = !isSafe,
-            Content = isSafe ? null : $"{target}\n{body}",
-            IdempotencyKey = _requestBody!.IdempotencyKey,
+            Content = isSafe ? null : $"{target}\n{text}",
+            Headers = _requestBody!.Headers,
+            IdempotencyKey = _requestBody.IdempotencyKey,
             ExpectsInterimResponse = _requestBody.ExpectsContinue,
         };
-        return protocol?.Describe(request, body) ?? request;
+        return protocol?.Describe(request, body is { IsKept: true } ? text : null) ?? request;
     }
 
     private bool TryReadStatus(ref ReadOnlySpan<byte> data, ProtocolRequest? request)

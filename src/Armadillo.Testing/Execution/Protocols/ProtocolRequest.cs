@@ -5,6 +5,8 @@ namespace Armadillo.Testing.Protocols;
 /// <param name="name">A short name without values that change from run to run, for example <c>INSERT orders</c>.</param>
 public class ProtocolRequest(RequestKind kind, string name)
 {
+    private string? _content;
+
     /// <summary>Stands for bytes that pass at once and get no response of their own, such as a part of a login.</summary>
     public static ProtocolRequest Passing { get; } = new(RequestKind.Session, "") { HasResponse = false };
 
@@ -60,11 +62,26 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// What it delivers to somebody else, as a published message does. A sweep without an invariant counts that as a result of the action.
     /// Default: nothing.
     /// </summary>
-    public string? Content { get; init; }
+    public string? Content { get => _content; init => _content = value; }
+
+    /// <summary>Where <see cref="Content"/> goes, with the values that <see cref="Name"/> leaves out. Default: the name.</summary>
+    public string? Destination { get; init; }
+
+    /// <summary>The headers or properties that go with <see cref="Content"/>. Reports never show their values. Default: none.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Headers { get; init; } = [];
 
     /// <summary>The key with which the receiver of an HTTP request recognizes a copy.</summary>
     internal string? IdempotencyKey { get; init; }
 
     /// <summary>Whether the client waits for a first part of the response before it goes on.</summary>
     internal bool ExpectsInterimResponse { get; init; }
+
+    /// <summary>Adds the content that has followed the interim response, unless the request has none.</summary>
+    internal void AppendContent(string text)
+    {
+        if (_content is not null)
+        {
+            _content += text;
+        }
+    }
 }

@@ -13,4 +13,10 @@ public sealed record RequestFootprint(IReadOnlyList<string> Reads, IReadOnlyList
 
     /// <summary>Whether views, triggers and foreign keys may lead to further data, which only the schema tells. Default: no.</summary>
     public bool DependsOnSchema { get; init; }
+
+    /// <summary>Whether it deletes keys without returning their values, as the eviction from a cache does. Default: no.</summary>
+    public bool OnlyDeletes { get; init; }
+
+    /// <summary>Whether it passes a message to other clients and stores nothing, so that no comparison sees it. Default: no.</summary>
+    public bool IsBroadcast { get; init; }
 }

@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Protocols;
 /// <summary>Makes the names of requests the same in every run.</summary>
 public static partial class RequestNames
 {
-    private const int MaxLength = 80;
+    internal const int MaxLength = 80;
 
     /// <summary>Returns a key, a path or the name of a queue with <c>*</c> in place of each number and generated identifier.</summary>
     /// <param name="text">For example <c>/orders/17/lines</c>, which becomes <c>/orders/*/lines</c>.</param>

@@ -118,6 +118,23 @@ internal sealed class SecretMask(string directory)
         return text;
     }
 
+    /// <summary>Returns a function that hides the known secrets in texts that were rewritten, and perhaps cut at a length.</summary>
+    /// <param name="rewrite">The rewriting.</param>
+    /// <param name="cutLength">A text of at least this length may end within a secret.</param>
+    public Func<string, string> ForRewritten(Func<string, string> rewrite, int cutLength)
+    {
+        var rewritten = new SecretMask(directory);
+        var spellings = _spellings.Where(spelling => !IsShort(spelling)).SelectMany(spelling => new[] { spelling, rewrite(spelling) })
+            .SelectMany(spelling => new[] { spelling, spelling.ToLowerInvariant() });
+        rewritten._spellings = [.. spellings.Where(spelling => spelling.Count(char.IsLetterOrDigit) >= MinLengthWithinWords)
+            .Distinct().OrderByDescending(spelling => spelling.Length)];
+        return text =>
+        {
+            var hidden = rewritten.HideKnownValues(text);
+            return text.Length >= cutLength ? rewritten.HideCutSecret(hidden) : hidden;
+        };
+    }
+
     private static int KeepPairTogether(string text, int end) => end > 0 && char.IsHighSurrogate(text[end - 1]) ? end - 1 : end;
 
     private static bool IsShort(string secret) =>

@@ -54,22 +54,6 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
         return effects.ConvertAll(effect => held.Contains(effect.Id) ? effect : effect with { FollowsResponse = true });
     }
 
-    /// <summary>Makes the undisturbed runs that a verdict without an invariant still lacks, and derives it.</summary>
-    public async Task DeriveVerdictAsync()
-    {
-        if (session.Verdict is not { } verdict)
-        {
-            return;
-        }
-
-        for (var runs = 0; verdict.NeedsSample("A") && runs < Verdicts.DerivedVerdict.MaxRunsPerOrder; runs++)
-        {
-            await RecordOnceAsync([]).ConfigureAwait(false);
-        }
-
-        verdict.Derive();
-    }
-
     private async Task LearnHousekeepingAsync()
     {
         Application?.FailurePoints.Passed += OnPassed;
@@ -124,7 +108,7 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
         {
             using var run = new ScheduledRun(session, scheduler);
             await run.ContinueAsync().ConfigureAwait(false);
-            await CheckAsync().ConfigureAwait(false);
+            await CheckAsync(isUndisturbed: toHold.Count == 0).ConfigureAwait(false);
         }
         finally
         {
@@ -143,7 +127,7 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
         }
     }
 
-    private async Task CheckAsync()
+    private async Task CheckAsync(bool isUndisturbed)
     {
         var advice = _hasRecorded ? AdviceOnMemory : "";
         if (session.Actions.Outcomes[0]!.Exception is { } thrown)
@@ -158,9 +142,9 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
             throw new SweepException($"The invariant is broken even without a failure: {Host.Describe(failure)}{advice}", [], failure);
         }
 
-        if (session.Verdict is { } verdict)
+        if (isUndisturbed && session.Controls is { } controls)
         {
-            await verdict.AddSampleAsync("A", session.ListRequests(), session.Actions.Outcomes).ConfigureAwait(false);
+            await controls.AddAsync("A").ConfigureAwait(false);
         }
     }
 

@@ -45,7 +45,9 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         (outcome is null ? _unreached : _tried).Add(point.Id);
         if (outcome?.Failure is not null)
         {
-            _broken.Add((point.Id, outcome));
+            // Wrong data and broken invariants come first.
+            var position = IsMinor(outcome) ? -1 : _broken.FindIndex(entry => IsMinor(entry.Outcome));
+            _broken.Insert(position < 0 ? _broken.Count : position, (point.Id, outcome));
         }
     }
 
@@ -88,11 +90,25 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             throw new SweepException(Host.Mask(text.ToString()), []);
         }
 
-        text.AppendList($"{Holds} after {Failure} at {SweepText.Count(_tried.Count, "point")}:", _tried);
-        session.Verdict?.AppendSummary(text);
+        var reservation = session.Verdict?.Summary.Reservation;
+        text.AppendList($"{Holds}{reservation} after {Failure} at {SweepText.Count(_tried.Count, "point")}:", _tried);
+        var summary = session.AppendVerdict(text);
         session.Coverage.AppendTo(text, Invisible);
-        Host.Write(text.ToString().TrimStart());
-        return _tried;
+        session.Publish(summary, text);
+        return new SweptPoints(_tried, summary);
+    }
+
+    private static bool IsMinor(PointOutcome outcome) => FindingException.IsMinor(outcome.Failure!);
+
+    /// <summary>A request without an effect is shown after the failure if it is the retry of a lost one, or has got an error.</summary>
+    private static List<SequenceRow> SelectRows(List<SequenceRow> rows)
+    {
+        var failure = rows.FindIndex(row => row.Style == RowStyle.Failure);
+        var lost = rows.Where(row => row.Style == RowStyle.Lost).Select(row => (row.To, row.ShortText)).ToHashSet();
+        return [.. rows.Where((row, index) => row.Style != RowStyle.Plain || (index > failure && ExplainsOutcome(row)))];
+
+        bool ExplainsOutcome(SequenceRow row) =>
+            lost.Contains((row.To, row.ShortText)) || row.Outcome is "0 rows" || row.Outcome.StartsWith("error", StringComparison.Ordinal);
     }
 
     private static string GetReplay(string point) =>
@@ -144,7 +160,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
 
     private void AppendDetails(StringBuilder text, PointOutcome outcome)
     {
-        var rows = outcome.Rows.FindAll(row => row.Style != RowStyle.Plain);
+        var rows = SelectRows(outcome.Rows);
         StepList.Append(text, rows, Host.GetMask());
         if (!rows.SkipWhile(row => row.Style != RowStyle.Failure).Any(row => row.Style == RowStyle.Effect))
         {
@@ -152,5 +168,9 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         }
 
         (outcome.Failure as FindingException)?.AppendDetails(text);
+        foreach (var line in (outcome.Failure as ApplicationExitException)?.Lines ?? [])
+        {
+            text.Append("\n  | ").Append(line);
+        }
     }
 }

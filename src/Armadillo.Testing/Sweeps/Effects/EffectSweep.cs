@@ -58,11 +58,14 @@ internal sealed class EffectSweep
             _session.Coverage.AddGap($"{SweepText.Count(all.Count - points.Count, "point")} in the middle of a series of equal requests");
         }
 
-        await recorder.DeriveVerdictAsync().ConfigureAwait(false);
+        if (_session.Controls is { } controls)
+        {
+            await controls.LearnAsync(_options.RecoveryTimeout).ConfigureAwait(false);
+        }
+
         foreach (var (index, point) in points.Index())
         {
-            Host.ShowProgress("sweep", $"point {index + 1} of {points.Count}, {point.Id}");
-            _report.Add(point, await TryAsync(point).ConfigureAwait(false));
+            _report.Add(point, await TryAndExplainAsync(point, $"point {index + 1} of {points.Count}, {point.Id}").ConfigureAwait(false));
             if (_report.HasFailed && _options.StopAtFirstFailure)
             {
                 break;
@@ -70,6 +73,26 @@ internal sealed class EffectSweep
         }
 
         return _report.Finish(points.Count);
+    }
+
+    /// <summary>Tries a point, and has further controls made if its result is wrong.</summary>
+    /// <returns>Null when the point was not reached.</returns>
+    private async Task<PointOutcome?> TryAndExplainAsync(SweepPoint point, string step)
+    {
+        while (true)
+        {
+            Host.ShowProgress("sweep", step);
+            var outcome = await TryAsync(point).ConfigureAwait(false);
+            if (outcome?.Failure is not FindingException finding)
+            {
+                return outcome;
+            }
+
+            if (await _session.Controls!.ExplainAsync(finding).ConfigureAwait(false) is { NeedsRepetition: false } explanation)
+            {
+                return outcome with { Failure = explanation.Failure };
+            }
+        }
     }
 
     /// <returns>Null when the point was not reached.</returns>
@@ -87,7 +110,7 @@ internal sealed class EffectSweep
             do
             {
                 await _session.PrepareAsync().ConfigureAwait(false);
-                outcome = await TryOnceAsync(point).ConfigureAwait(false);
+                outcome = await TryAndWatchAsync(point).ConfigureAwait(false);
             }
             while (_session.Verdict is { HasMissedData: true });
 
@@ -98,6 +121,29 @@ internal sealed class EffectSweep
         }
 
         return null;
+    }
+
+    /// <summary>An application that exits because a response was lost has failed at that point. It is started again for the next.</summary>
+    private async Task<PointOutcome?> TryAndWatchAsync(SweepPoint point)
+    {
+        if (_setting.IsCrash || _session.Application is not { Plan.Spec: { External: null, IsStartedByCallback: false } } application)
+        {
+            return await TryOnceAsync(point).ConfigureAwait(false);
+        }
+
+        using var exit = Host.Topology.Parts.Crashes.Expect(application);
+        var run = application.Parts.Run;
+        var outcome = await TryOnceAsync(point).ConfigureAwait(false);
+        if (run?.Process.Exited.IsCompleted != true)
+        {
+            return outcome;
+        }
+
+        var report = await exit.WaitAsync(cancellationToken: Host.CancellationToken).ConfigureAwait(false);
+        var rows = SequenceRow.Of(_session.ListLog());
+        await application.RestartAsync(Host.CancellationToken).ConfigureAwait(false);
+        await _session.WaitUntilIdleAsync().ConfigureAwait(false);
+        return new PointOutcome(new ApplicationExitException(report), rows);
     }
 
     private async Task<PointOutcome?> TryOnceAsync(SweepPoint point)

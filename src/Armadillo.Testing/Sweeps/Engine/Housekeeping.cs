@@ -48,6 +48,14 @@ internal sealed class Housekeeping
         }
     }
 
+    /// <summary>Returns the tables that its effects name as written, in lower case.</summary>
+    public HashSet<string> ListWrittenTables()
+    {
+        var writes = Requests.Where(request => _entries[request.Pattern].HasEffect
+            || (request.TransactionRole == TransactionRole.Write && Effects.Count > 0));
+        return [.. writes.SelectMany(request => request.Footprint?.Writes ?? [])];
+    }
+
     public static bool HasEffect(WireRequest request, ProtocolResponse? response) =>
         request.HasResponse ? response is { HasEffect: true } : request.MayHaveEffect;
 

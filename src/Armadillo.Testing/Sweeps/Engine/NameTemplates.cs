@@ -16,6 +16,9 @@ internal sealed partial class NameTemplates
     private readonly HashSet<(string Server, string Name)> _fixedNames = [];
     private readonly List<(string Server, string Name, Regex Expression)> _templates = [];
 
+    /// <summary>Hides the secrets in a name, which a reader has rewritten so that no later mask would recognize them.</summary>
+    public Func<string, string> HideSecrets { get; set; } = name => name;
+
     /// <summary>Compares the requests of two runs.</summary>
     /// <returns>Whether names of these runs turn out to be random.</returns>
     public bool Learn(IEnumerable<RequestPattern> first, IEnumerable<RequestPattern> second)
@@ -46,6 +49,11 @@ internal sealed partial class NameTemplates
 
     public RequestPattern Apply(RequestPattern pattern)
     {
+        if (HideSecrets(pattern.Name) is var hidden && hidden != pattern.Name)
+        {
+            pattern = new RequestPattern(pattern.Server, hidden, pattern.Pattern.Replace(pattern.Name, hidden, StringComparison.Ordinal));
+        }
+
         if (_fixedNames.Contains((pattern.Server, pattern.Name)))
         {
             return pattern;

@@ -22,8 +22,9 @@ public sealed partial record RaceOptions
     public int MaxOrders { get; init; } = 200;
 
     /// <summary>
-    /// The time after which no further order begins, multiplied by the option TimeoutMultiplier. The free runs get a quarter more.
-    /// Default: 20 s, and 2 minutes for the orders with one preemption.
+    /// The time after which no further interleaved order begins, multiplied by the option TimeoutMultiplier. The free runs after the first
+    /// ten get a quarter more. The undisturbed runs and the serial orders come before it. Default: 20 s, and 2 minutes for the orders with
+    /// one preemption.
     /// </summary>
     public TimeSpan? TimeBudget { get; init; }
 
@@ -50,6 +51,12 @@ public sealed partial record RaceOptions
 
     /// <inheritdoc cref="SweepOptions.Allow"/>
     public SweepFindings Allow { get; init; }
+
+    /// <inheritdoc cref="SweepOptions.Disallow"/>
+    public SweepTolerances Disallow { get; init; }
+
+    /// <inheritdoc cref="SweepOptions.IsRefusal"/>
+    public Func<HttpResponseMessage, string, bool>? IsRefusal { get; init; }
 
     /// <inheritdoc cref="SweepOptions.Invariant"/>
     public Func<CancellationToken, Task>? Invariant { get; init; }

@@ -3,10 +3,11 @@ namespace Armadillo.Testing.FailurePoints;
 /// <summary>What a race sweep that has passed has covered.</summary>
 public sealed class RaceSweepResult
 {
-    private readonly string _summary;
+    internal RaceSweepResult(IReadOnlyList<string> orders, bool isComplete, SweepSummary summary) =>
+        (Orders, IsComplete, Summary) = (orders, isComplete, summary);
 
-    internal RaceSweepResult(IReadOnlyList<string> orders, bool isComplete, string summary) =>
-        (Orders, IsComplete, _summary) = (orders, isComplete, summary);
+    /// <summary>What the sweep has compared, masked, accepted and left out.</summary>
+    public SweepSummary Summary { get; }
 
     /// <summary>The orders that were tried, as <see cref="RaceOptions.Only"/> takes them. The serial ones come first.</summary>
     public IReadOnlyList<string> Orders { get; }
@@ -18,5 +19,5 @@ public sealed class RaceSweepResult
     public bool IsComplete { get; }
 
     /// <summary>Returns the summary, which also says what is not covered.</summary>
-    public override string ToString() => _summary;
+    public override string ToString() => Summary.Text;
 }

@@ -14,5 +14,8 @@ public sealed class SweepException : Exception, IExplainedFailure
     /// <summary>What a sweep without an invariant has found. It is none when only an invariant is broken.</summary>
     public SweepFindings Findings { get; internal init; }
 
+    /// <summary>Whether the sweep has refused because the action changes nothing.</summary>
+    internal bool ChangesNothing { get; init; }
+
     bool IExplainedFailure.IsExplained => BrokenPoints.Count > 0;
 }

@@ -35,13 +35,22 @@ public sealed record SweepOptions
 
     /// <summary>
     /// What a sweep without an invariant does not compare: tables, collections, groups of keys and servers, or their fields, as in
-    /// <c>audit</c> and <c>outbox.attempts</c>. <c>response.NAME</c> is a field of the responses, and <c>*</c> stands for any text.
-    /// Default: nothing.
+    /// <c>audit</c> and <c>outbox.attempts</c>. <c>options[name=cron]</c> is a row by its key, <c>response.NAME</c> is a field of the
+    /// responses, and <c>*</c> stands for any text. Default: nothing.
     /// </summary>
     public IReadOnlyList<string> Ignore { get; init; } = [];
 
     /// <summary>The levels of findings that do not fail a sweep without an invariant. Its summary lists them. Default: none.</summary>
     public SweepFindings Allow { get; init; }
+
+    /// <summary>The tolerances that are findings in a sweep without an invariant. Default: none.</summary>
+    public SweepTolerances Disallow { get; init; }
+
+    /// <summary>
+    /// Gets a response below 400 and its body, and returns whether the application has refused the action, as a form with an error does.
+    /// Default: the serial runs and the form of the response tell.
+    /// </summary>
+    public Func<HttpResponseMessage, string, bool>? IsRefusal { get; init; }
 
     /// <summary>A further check for a sweep without an invariant. It throws while the data is inconsistent. Default: none.</summary>
     public Func<CancellationToken, Task>? Invariant { get; init; }

@@ -23,6 +23,9 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
 
     public bool IsReplayFollowed { get; set; }
 
+    /// <summary>Whether the budget has ended before the orders with one preemption, which find most races.</summary>
+    public bool HasLeftOutEarlyOrders { get; set; }
+
     private SweepHost Host => session.Host;
 
     /// <param name="run">The run.</param>
@@ -91,7 +94,6 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         text.AppendJoin(" and ", actions[..^1]).Append(actions.Count > 2 ? " have" : " has").Append(" ended. ")
             .Append(Host.Describe(run.Failure!));
         AppendExceptions(text);
-        (run.Failure as FindingException)?.AppendDetails(text);
         return new SweepException(Host.Mask(text.ToString()), [], run.Failure);
     }
 
@@ -102,7 +104,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
     {
         var (steps, failure) = (run.Scheduler.Steps, run.Failure!);
         var title = $"order {Abbreviate(steps)}, with {SweepText.Count(steps.LastOrDefault()?.Preemptions ?? 0, "preemption")}";
-        var table = new RaceTable(steps, conflicts);
+        var table = new RaceTable(steps, conflicts, ListWrongTables(failure));
         var thrown = run.Outcomes.Index().Where(outcome => outcome.Item?.Exception is not null)
             .Select(outcome =>
                 SequenceRow.Remark($"{SweepActions.GetLetter(outcome.Index)}", $"throws {outcome.Item!.Exception!.GetType().Name}"))
@@ -158,7 +160,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         }
 
         var holds = session.Verdict is null ? "The invariant holds" : "The result equals that of a serial order";
-        var text = new StringBuilder($"{holds} in {SweepText.Count(_tried.Count, "order")}");
+        var text = new StringBuilder($"{holds}{session.Verdict?.Summary.Reservation} in {SweepText.Count(_tried.Count, "order")}");
         var bound = $"at most {SweepText.Count(options.MaxPreemptions, "preemption")}";
         if (isReplay)
         {
@@ -173,6 +175,10 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
             text.Append(": all with ").Append(bound)
                 .Append(skippedCount > 0 ? ", except those that only swap steps without a conflict." : ".");
         }
+        else if (HasLeftOutEarlyOrders || _unfollowed.Exists(plan => plan.Count(character => character == ';') <= 1))
+        {
+            text.Append(", but orders with one preemption were left out, and those find most races.");
+        }
         else
         {
             text.Append(", which are not all with ").Append(bound).Append('.');
@@ -185,11 +191,10 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         }
 
         _remarks.ForEach(remark => text.Append('\n').Append(remark));
-        session.Verdict?.AppendSummary(text);
+        var summary = session.AppendVerdict(text);
         AppendExceptions(text);
         AppendCoverage(text);
-        var summary = Host.Mask(text.ToString());
-        Host.Write(summary);
+        session.Publish(summary, text);
         return new RaceSweepResult(_tried, isExhausted && session.Coverage.Gaps.Count == 0, summary);
     }
 
@@ -216,6 +221,9 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
 
     private static string ListOrders(List<string> orders) =>
         string.Join(", ", orders.Take(MaxListedOrders)) + (orders.Count > MaxListedOrders ? ", …" : "");
+
+    private static HashSet<string> ListWrongTables(Exception failure) =>
+        [.. (failure as FindingException)?.Judgement.Differences.Select(row => row.Row.Table.Name.ToLowerInvariant()) ?? []];
 
     private static void AppendFinding(StringBuilder text, Exception failure)
     {

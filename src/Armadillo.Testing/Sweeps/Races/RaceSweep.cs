@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Races;
 
@@ -22,6 +23,9 @@ internal sealed class RaceSweep
     private readonly RaceConflicts _conflicts;
     private readonly RaceOrders _orders;
     private readonly RaceReport _report;
+
+    /// <summary>The worst finding so far whose data is right. The search goes on, because another order may leave wrong data.</summary>
+    private (SweepFindings Level, Func<SweepException> Report)? _minorFinding;
 
     private RaceSweep(SweepSession session, RaceOptions options, RaceConflicts conflicts)
     {
@@ -85,7 +89,12 @@ internal sealed class RaceSweep
         if (_undisturbed.Failure is var (letters, failure, rows))
         {
             throw _report.CreateUnscheduledFailure(
-                $"a run of {string.Join(", then ", letters.ToCharArray())}", failure, rows, replay: null);
+                $"a run of {SerialOrders.Describe(letters)}", failure, rows, replay: null);
+        }
+
+        if (_minorFinding is { } minor)
+        {
+            throw minor.Report();
         }
 
         _knowledge.ListGaps().ToList().ForEach(_session.Coverage.AddGap);
@@ -136,10 +145,13 @@ internal sealed class RaceSweep
             }
         }
 
-        if (_orders.TakeNext() is not { } next)
+        var early = _orders.TakeNext(preemptionLimit: 1);
+        if ((early ?? _orders.TakeNext()) is not { } next)
         {
             return true;
         }
+
+        _report.HasLeftOutEarlyOrders = early is not null;
 
         var limit = _report.PlanCount < _options.MaxOrders
             ? $"{nameof(RaceOptions.TimeBudget)}, which is {SweepTiming.Format(budget)}"
@@ -156,9 +168,8 @@ internal sealed class RaceSweep
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
             var run = await RunAsync(() => new RaceScheduler(_knowledge, plan)).ConfigureAwait(false);
-            if (run.Failure is not null)
+            if (run.Failure is not null && await HasOnlyTimedOutAsync(plan, run).ConfigureAwait(false))
             {
-                await ConfirmAsync(plan, run).ConfigureAwait(false);
                 _report.AddTimedOut(RaceStep.Format(run.Scheduler.Steps));
                 return null;
             }
@@ -176,14 +187,24 @@ internal sealed class RaceSweep
         return null;
     }
 
-    /// <summary>Returns only when the result was wrong because the sweep held one action until another gave up waiting for it.</summary>
-    /// <exception cref="SweepException">The failure is real.</exception>
-    private async Task ConfirmAsync(RacePlan plan, JudgedRun<RaceScheduler> run)
+    /// <summary>Repeats an order that has failed, and reports the failure unless it has another cause.</summary>
+    /// <returns>Whether the result was wrong because the sweep held one action until another gave up waiting for it.</returns>
+    /// <exception cref="SweepException">The failure is real, and no worse one is possible.</exception>
+    private async Task<bool> HasOnlyTimedOutAsync(RacePlan plan, JudgedRun<RaceScheduler> run)
     {
         var name = run.Scheduler.HasDiverged ? RaceStep.Format(run.Scheduler.Steps) : plan.Name;
         var exact = plan.IsSerial ? plan : new RacePlan(run.Scheduler.Steps, name);
         var repeated = await RunAsync(() => new RaceScheduler(_knowledge, exact), isRepetition: true).ConfigureAwait(false);
-        if (plan.IsSerial && await FailsAloneAsync(plan, [run, repeated]).ConfigureAwait(false))
+        if (repeated.Failure is null && run.Failure is FindingException rare)
+        {
+            run = run with { Failure = (await _session.Controls!.ExplainAsync(rare, isRare: true).ConfigureAwait(false)).Failure };
+            if (run.Failure is null)
+            {
+                return false;
+            }
+        }
+
+        if (plan.IsSerial && run.Failure is not FindingException && await FailsAloneAsync(plan, [run, repeated]).ConfigureAwait(false))
         {
             throw _report.CreateSerialFailure(run);
         }
@@ -196,12 +217,27 @@ internal sealed class RaceSweep
             var prompt = await RunAsync(() => new RaceScheduler(_knowledge, exact) { ShortPauses = pauses }).ConfigureAwait(false);
             if (prompt.Failure is null)
             {
-                return;
+                return true;
             }
         }
 
-        throw _report.CreateFailure(run, name, hasRecurred: repeated.Failure is not null || pauses.Count > 0);
+        Report(run.Failure!, () => _report.CreateFailure(run, name, hasRecurred: repeated.Failure is not null || pauses.Count > 0));
+        return false;
     }
+
+    private void Report(Exception failure, Func<SweepException> createReport)
+    {
+        if (!FindingException.IsMinor(failure))
+        {
+            throw createReport();
+        }
+
+        _minorFinding = (FindingException.GetLevel(failure), createReport);
+    }
+
+    /// <summary>Returns whether a failure is no worse than one that will be reported anyway.</summary>
+    private bool IsCovered(Exception? failure) =>
+        failure is not null && FindingException.IsMinor(failure) && FindingException.GetLevel(failure) <= _minorFinding?.Level;
 
     /// <summary>Returns whether a serial order fails every time, with nothing running beside the actions.</summary>
     private async Task<bool> FailsAloneAsync(RacePlan plan, List<JudgedRun<RaceScheduler>> runs)
@@ -234,7 +270,7 @@ internal sealed class RaceSweep
                 .ConfigureAwait(false);
             if (run.Failure is { } failure)
             {
-                throw _report.CreateUnscheduledFailure("a free run", failure, run.Rows, RaceOptions.FreeRunsName);
+                Report(failure, () => _report.CreateUnscheduledFailure("a free run", failure, run.Rows, RaceOptions.FreeRunsName));
             }
 
             _report.AddFreeRun();
@@ -281,18 +317,36 @@ internal sealed class RaceSweep
             }
 
             _report.AddOutcomes(_session.Actions.Outcomes);
-            var failure = _undisturbed.HasLateEffects ? null : await _session.CheckAsync().ConfigureAwait(false);
-
-            // A background job that was held may still repair it.
-            if (_undisturbed.HasLateEffects || (failure is not null && !isRepetition))
+            var judged = JudgedRun<TScheduler>.Of(_session, scheduler, await JudgeAsync(isRepetition).ConfigureAwait(false));
+            if (_session.Verdict is { HasMissedData: true })
             {
-                failure = await _session.JudgeAsync(_options.RecoveryTimeout).ConfigureAwait(false);
+                continue;
             }
 
-            if (_session.Verdict is not { HasMissedData: true })
+            if (isRepetition || judged.Failure is not FindingException finding)
             {
-                return JudgedRun<TScheduler>.Of(_session, scheduler, failure);
+                return judged;
+            }
+
+            var explanation = await _session.Controls!.ExplainAsync(finding, isRare: scheduler is FreeRunScheduler).ConfigureAwait(false);
+            if (!explanation.NeedsRepetition)
+            {
+                return judged with { Failure = IsCovered(explanation.Failure) ? null : explanation.Failure };
             }
         }
+    }
+
+    private async Task<Exception?> JudgeAsync(bool isRepetition)
+    {
+        var hasLateEffects = _undisturbed.HasLateEffects || _session.LateWork.IsExpected;
+        var failure = hasLateEffects ? null : await _session.CheckAsync().ConfigureAwait(false);
+
+        // A background job that was held may still repair it.
+        if (hasLateEffects || (failure is not null && !isRepetition && !IsCovered(failure)))
+        {
+            failure = await _session.JudgeAsync(_options.RecoveryTimeout).ConfigureAwait(false);
+        }
+
+        return IsCovered(failure) ? null : failure;
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Sweeps.Races;
@@ -7,7 +8,8 @@ namespace Armadillo.Testing.Sweeps.Races;
 /// <summary>Shows an order with one column for each actor. In a long one, it marks the steps that conflict and folds the others.</summary>
 /// <param name="order">The steps.</param>
 /// <param name="conflicts">Tells which steps conflict.</param>
-internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConflicts conflicts)
+/// <param name="wrongTables">The tables with wrong rows, in lower case. The writes to them are never folded.</param>
+internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConflicts conflicts, IReadOnlySet<string> wrongTables)
 {
     private const int TotalWidth = 124;
     private const int MinColumnWidth = 30;
@@ -58,10 +60,23 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
     /// <summary>The table and the condition tell a query. A long list of columns only hides them.</summary>
     private static string Abridge(string text) => text.Length > MaxRequestLength ? ColumnList().Replace(text, "$1 … $2") : text;
 
+    /// <summary>The name of a batch lists its writes, which the cut may have removed.</summary>
+    private static string Shorten(string text, string name, SecretMask mask)
+    {
+        var abridged = Abridge(text);
+        var isCutBatch = abridged.Length > MaxRequestLength && abridged.Contains(';', StringComparison.Ordinal);
+        return mask.Shorten(abridged, MaxRequestLength) + (isCutBatch ? $" ({name})" : "");
+    }
+
     private IEnumerable<(string Actor, string Cell)> ListCells(SecretMask mask)
     {
         var namesServer = _steps.Select(step => step.Pattern!.Server).Distinct().Count() > 1;
         var marked = _steps.Count > MaxPlainSteps ? FindConflictingSteps() : [];
+        if (marked.Count > 0)
+        {
+            marked.UnionWith(FindConflictingWrites());
+        }
+
         for (var index = 0; index < _steps.Count; index++)
         {
             var step = _steps[index];
@@ -75,7 +90,7 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
             }
 
             var row = ToRow(step);
-            var request = mask.Shorten(Abridge(mask.Apply(namesServer ? $"{row.To}: {row.Text}" : row.Text)), MaxRequestLength);
+            var request = Shorten(mask.Apply(namesServer ? $"{row.To}: {row.Text}" : row.Text), step.Pattern!.Name, mask);
             var outcome = row.Outcome.Length > 0 ? $" [{row.Outcome}]" : "";
             yield return (step.Actor, $"{(marked.Contains(index) ? "► " : "")}{request}{outcome}");
         }
@@ -111,6 +126,22 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
         }
 
         return marked;
+    }
+
+    /// <summary>Returns the writes to the wrong tables; without such tables, those to which another actor writes too.</summary>
+    private List<int> FindConflictingWrites()
+    {
+        var writes = Enumerable.Range(0, _steps.Count).Where(index => _steps[index].Request!.Request.Kind == RequestKind.Write).ToList();
+        var wrong = writes.FindAll(index => ListWrites(index).Any(wrongTables.Contains));
+        if (wrong.Count > 0)
+        {
+            return wrong;
+        }
+
+        return writes.FindAll(index =>
+            writes.Exists(other => _steps[other].Actor != _steps[index].Actor && ListWrites(other).Intersect(ListWrites(index)).Any()));
+
+        IReadOnlyList<string> ListWrites(int index) => _steps[index].Request!.Request.Footprint?.Writes ?? [];
     }
 
     private bool AreContested(int one, int other) =>

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Races;
 
@@ -13,6 +12,9 @@ namespace Armadillo.Testing.Sweeps.Races;
 internal sealed class UndisturbedRuns(SweepSession session, RaceKnowledge knowledge, TimeSpan recoveryTimeout)
 {
     private readonly Dictionary<(string Order, int Action), List<RequestPattern>> _patterns = [];
+
+    /// <summary>The controls that explain a finding must not change what the search has been planned with.</summary>
+    private bool _isLearning = true;
 
     /// <summary>Whether the actions start work that ends after them, so that every check must wait for an idle system.</summary>
     public bool HasLateEffects { get; private set; }
@@ -36,35 +38,26 @@ internal sealed class UndisturbedRuns(SweepSession session, RaceKnowledge knowle
 
         // A second look at one order shows the names with random identifiers.
         await RunAsync(letters, isWatched: false).ConfigureAwait(false);
-        if (session.Verdict is not { } verdict)
+        if (session.Controls is { } controls)
         {
-            return;
+            controls.RunAction = (order, index) => RunAsync(order, index, isWatched: false);
+            await controls.LearnAsync(recoveryTimeout).ConfigureAwait(false);
+            _isLearning = false;
         }
-
-        foreach (var order in session.Actions.AreCopies ? [letters] : DerivedVerdict.Permute(letters))
-        {
-            for (var runs = 0; verdict.NeedsSample(order) && runs < DerivedVerdict.MaxRunsPerOrder; runs++)
-            {
-                await RunAsync(order, isWatched: false).ConfigureAwait(false);
-            }
-        }
-
-        verdict.Derive(session.Actions.AreCopies);
     }
 
     /// <param name="order">The letters of the actions.</param>
     /// <param name="isWatched">Whether it waits for an idle system after each action even if no late work is known.</param>
     private async Task RunAsync(string order, bool isWatched)
     {
-        session.Host.ShowProgress("race sweep", string.Join(", then ", order.ToCharArray()));
+        session.Host.ShowProgress("race sweep", SerialOrders.Describe(order));
         await session.PrepareAsync().ConfigureAwait(false);
         foreach (var (position, letter) in order.Index())
         {
             await RunAsync(order, letter - 'A', isWatched).ConfigureAwait(false);
-            if (session.Verdict is { } verdict)
+            if (session.Controls is { } controls)
             {
-                await verdict.AddSampleAsync(order[..(position + 1)], session.ListRequests(), session.Actions.Outcomes)
-                    .ConfigureAwait(false);
+                await controls.AddAsync(order[..(position + 1)]).ConfigureAwait(false);
             }
         }
 
@@ -84,6 +77,11 @@ internal sealed class UndisturbedRuns(SweepSession session, RaceKnowledge knowle
         if (isWatched || HasLateEffects)
         {
             await session.WaitUntilIdleAsync().ConfigureAwait(false);
+        }
+
+        if (!_isLearning)
+        {
+            return;
         }
 
         var requests = ListNew();

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>Runs the actions of a sweep, and keeps their outcomes until the next reset.</summary>
@@ -10,6 +12,12 @@ internal sealed class SweepActions(SweepHost host, IReadOnlyList<Func<Cancellati
 
     public int Count => actions.Count;
 
+    /// <summary>Gets a response and its body, and returns whether it is a refusal; null when only the status tells.</summary>
+    public Func<HttpResponseMessage, string, bool>? IsRefusal { get; init; }
+
+    /// <summary>Whether an action has run more than once since the last reset.</summary>
+    public bool IsRepeated { get; private set; }
+
     /// <summary>Whether all are the same action, so that one serial order stands for all.</summary>
     public bool AreCopies => actions.All(action => action == actions[0]);
 
@@ -18,7 +26,11 @@ internal sealed class SweepActions(SweepHost host, IReadOnlyList<Func<Cancellati
 
     public static char GetLetter(int index) => (char)('A' + index);
 
-    public void Clear() => Array.Clear(_outcomes);
+    public void Clear()
+    {
+        Array.Clear(_outcomes);
+        IsRepeated = false;
+    }
 
     public async Task<ActionOutcome> RunAsync(int index)
     {
@@ -27,6 +39,19 @@ internal sealed class SweepActions(SweepHost host, IReadOnlyList<Func<Cancellati
             actions.Count == 1 ? "The action" : $"Action {GetLetter(index)}",
             async token => outcome = await ActionOutcome.OfAsync(actions[index](token), needsBodies, token).ConfigureAwait(false))
             .ConfigureAwait(false);
-        return _outcomes[index] = failure is null ? outcome! : new ActionOutcome(Value: null, failure);
+        outcome = failure is null ? outcome! : new ActionOutcome(Value: null, failure);
+        outcome = outcome with { EndTimestamp = Stopwatch.GetTimestamp() };
+        if (IsRefusal is not null && outcome is { IsSuccess: true, Value: HttpResponseMessage response })
+        {
+            var body = outcome.Body ?? "";
+            await host.CallAsync($"The option {nameof(IsRefusal)}", _ =>
+            {
+                outcome = outcome with { IsDeclaredRefusal = IsRefusal(response, body) };
+                return Task.CompletedTask;
+            }).ConfigureAwait(false);
+        }
+
+        IsRepeated |= _outcomes[index] is not null;
+        return _outcomes[index] = outcome;
     }
 }

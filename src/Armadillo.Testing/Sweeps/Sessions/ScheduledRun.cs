@@ -108,7 +108,7 @@ internal sealed class ScheduledRun : IDisposable
         }
 
         Send(new SweepEvent.ApplicationKilled());
-        _session.AddRemark(application.Name, "restarts");
+        _session.NoteKill();
         await application.RestartAsync(Token).ConfigureAwait(false);
     }
 }

@@ -1,6 +1,9 @@
+using System.Text;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Idle;
 using Armadillo.Testing.Links;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps;
@@ -20,12 +23,19 @@ internal sealed class SweepSession : IAsyncDisposable
         Clients = new WireClients(host.Topology, subject.Application);
         Locks = new LockWaits(host.Topology, host.Timing);
         Wire = new WireDriver(links, Clients, Locks.Servers) { AllowsOvertaking = subject.Actions.Count > 1 };
-        Actions = new SweepActions(host, subject.Actions, needsBodies: subject.Rules is not null);
+        Wire.Names.HideSecrets = host.GetMask().ForRewritten(RequestNames.Generalize, RequestNames.MaxLength);
+        Actions = new SweepActions(host, subject.Actions, needsBodies: subject.Rules is not null) { IsRefusal = subject.Rules?.IsRefusal };
         Data = new ServerData(host, Coverage);
-        Verdict = subject.Rules is null
-            ? null
-            : new DerivedVerdict(host, Data, Coverage, subject.Rules, Clients.GetGroup, Housekeeping.Resembles);
+        LateWork = new LateWork(this);
+        if (subject.Rules is { } rules)
+        {
+            Verdict = new DerivedVerdict(host, new ResultReader(Data, Coverage, Clients.GetGroup), Coverage, rules);
+            Controls = new ControlRuns(this, Verdict);
+        }
     }
+
+    /// <summary>The name of the sweep in lines of progress.</summary>
+    public string Name => Actions.Count > 1 ? "race sweep" : "sweep";
 
     public SweepHost Host { get; }
 
@@ -44,6 +54,14 @@ internal sealed class SweepSession : IAsyncDisposable
 
     /// <summary>Null when only the test's invariant decides.</summary>
     public DerivedVerdict? Verdict { get; }
+
+    /// <summary>Null when only the test's invariant decides.</summary>
+    public ControlRuns? Controls { get; }
+
+    public LateWork LateWork { get; }
+
+    /// <summary>Whether the sweep has killed the application in some run.</summary>
+    public bool HasCrashed { get; private set; }
 
     public SweepCoverage Coverage { get; } = new();
 
@@ -80,10 +98,11 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>Resets the servers, creates what the actions need, and forgets the run before.</summary>
     public async Task PrepareAsync()
     {
+        var resetTime = TimeProvider.System.GetUtcNow();
         await Host.PrepareAsync().ConfigureAwait(false);
         if (Verdict is not null)
         {
-            await Verdict.ReadStartAsync().ConfigureAwait(false);
+            await Verdict.ReadStartAsync(resetTime).ConfigureAwait(false);
         }
 
         Actions.Clear();
@@ -111,31 +130,55 @@ internal sealed class SweepSession : IAsyncDisposable
         Coverage.AddTimerDecisions(probe.GivenUp.Select(reason => $"the system counted as idle, although {reason}"));
     }
 
+    /// <summary>Waits until the system is idle, and the work that is known to come later still has been done.</summary>
+    public async Task WaitUntilSettledAsync()
+    {
+        await LateWork.WaitAsync().ConfigureAwait(false);
+        await WaitUntilIdleAsync().ConfigureAwait(false);
+    }
+
     /// <summary>Checks the result on an idle system. It counts as correct only if nothing has happened since the system was idle.</summary>
     /// <param name="recoveryTimeout">How long a wrong result is checked again.</param>
     /// <returns>What is wrong; null for nothing.</returns>
     public async Task<Exception?> JudgeAsync(TimeSpan recoveryTimeout)
     {
+        var wasWrong = false;
+        await LateWork.WaitAsync().ConfigureAwait(false);
         for (var checks = 1; ; checks++)
         {
             await WaitUntilIdleAsync().ConfigureAwait(false);
             var effectCount = EffectCount;
-            var failure = await Host.WaitForInvariantAsync(recoveryTimeout, CheckAsync).ConfigureAwait(false);
+            var failure = await Host.WaitForInvariantAsync(recoveryTimeout, CheckAndNoteAsync).ConfigureAwait(false);
+            if (failure is null && wasWrong)
+            {
+                Coverage.AddTimerDecisions([$"the result of {Host.Step} was wrong on the idle system, and became right within RecoveryTimeout"]);
+            }
+
             if (failure is not null || checks == MaxChecks || EffectCount == effectCount)
             {
                 return failure;
             }
+        }
+
+        async Task<Exception?> CheckAndNoteAsync()
+        {
+            var failure = await CheckAsync().ConfigureAwait(false);
+            wasWrong |= failure is FindingException;
+            return failure;
         }
     }
 
     /// <summary>Checks the result once, as it is now.</summary>
     public async Task<Exception?> CheckAsync()
     {
-        if (Verdict is not null && await Verdict.CheckAsync(ListRequests(), Actions.Outcomes).ConfigureAwait(false) is { } finding)
-        {
-            return finding;
-        }
+        var finding = Verdict is null ? null : await Verdict.CheckAsync(Observe()).ConfigureAwait(false);
+        var failure = await CheckInvariantAsync().ConfigureAwait(false);
+        finding?.InvariantFailure = failure;
+        return finding ?? failure;
+    }
 
+    public async Task<Exception?> CheckInvariantAsync()
+    {
         SetChecking(true);
         var failure = await Host.CheckInvariantAsync(Actions.Outcomes).ConfigureAwait(false);
         SetChecking(false);
@@ -146,6 +189,38 @@ internal sealed class SweepSession : IAsyncDisposable
     public List<RunLogEntry> ListLog() => Wire.Invoke(Wire.Log.List);
 
     public List<LoggedRequest> ListRequests() => [.. ListLog().OfType<LoggedRequest>()];
+
+    public ObservedRun Observe() => new(ListRequests(), [.. Actions.Outcomes], Actions.IsRepeated);
+
+    /// <summary>Notes that the application was killed, so that what it sends from now on may be the work of its start.</summary>
+    public void NoteKill()
+    {
+        HasCrashed = true;
+        Wire.Invoke(() => Wire.Log.HasKilled = true);
+        AddRemark(Application!.Name, "restarts");
+    }
+
+    /// <summary>Appends what a sweep that has passed has compared, and returns the same as values.</summary>
+    public SweepSummary AppendVerdict(StringBuilder text)
+    {
+        var summary = new SweepSummary();
+        if (Housekeeping.Effects.Count > 0 && Actions.Count > 1)
+        {
+            Verdict?.Summary.AddNotCompared($"what the idle system does too ({string.Join(", ", Housekeeping.Effects)})");
+        }
+
+        Verdict?.AppendSummary(text, summary);
+        return summary;
+    }
+
+    /// <summary>Completes a summary, and writes it to the output of the test.</summary>
+    public void Publish(SweepSummary summary, StringBuilder text)
+    {
+        summary.Text = Host.Mask(text.ToString().TrimStart());
+        summary.Accepted = [.. summary.Accepted.Select(Host.Mask)];
+        summary.NotCovered = [.. summary.NotCovered.Concat(Coverage.Gaps).Select(Host.Mask)];
+        Host.Write(summary.Text);
+    }
 
     public void AddRemark(string about, string text) => Wire.Invoke(() => Wire.Log.Add(new LoggedRemark(about, text)));
 

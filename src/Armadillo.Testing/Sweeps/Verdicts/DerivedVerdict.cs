@@ -1,189 +1,189 @@
 using System.Text;
 using Armadillo.Testing.FailurePoints;
-using Armadillo.Testing.Kits;
-using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
-/// <summary>What the test says about a verdict without an invariant.</summary>
-/// <param name="Ignore">The tables and fields that are not compared.</param>
-/// <param name="Allow">The findings that do not fail the sweep.</param>
-/// <param name="CallerRepeats">Whether a failed action is repeated.</param>
-internal sealed record VerdictRules(IReadOnlyList<string> Ignore, SweepFindings Allow, bool CallerRepeats);
-
-/// <summary>Takes the undisturbed runs of a sweep as its specification: reads what each run has changed, and has it judged.</summary>
-/// <param name="host">The fixture.</param>
-/// <param name="data">Reads the servers.</param>
-/// <param name="coverage">Gets what cannot be read.</param>
-/// <param name="rules">What the test says.</param>
-/// <param name="getGroup">Returns the same name for servers that may hold the same data.</param>
-/// <param name="isPoll">Returns whether the idle system sends requests like this one.</param>
-internal sealed class DerivedVerdict(
-    SweepHost host,
-    ServerData data,
-    SweepCoverage coverage,
-    VerdictRules rules,
-    Func<string, string> getGroup,
-    Func<WireRequest, bool> isPoll)
+/// <summary>Takes the undisturbed runs of a sweep as its specification: keeps their results, and has the other runs judged by them.</summary>
+internal sealed class DerivedVerdict
 {
-    /// <summary>A run that discovers a table does not count, and <see cref="ServerData"/> limits the discoveries.</summary>
-    public const int MaxRunsPerOrder = 12;
+    private readonly SweepHost _host;
+    private readonly SweepCoverage _coverage;
+    private readonly VerdictRules _rules;
+    private readonly IgnoreList _ignored;
+    private readonly List<Control> _controls = [];
+    private Judge? _judge;
 
-    /// <summary>Two runs of an order show which values are generated.</summary>
-    private const int SamplesPerOrder = 2;
+    /// <summary>The result of the current run so far.</summary>
+    private RunResult? _previous;
 
-    private readonly Dictionary<string, List<(int Run, RunResult Result)>> _samples = [];
-    private readonly ResetExclusions _ignored = new(rules.Ignore);
-    private readonly SortedSet<string> _compared = new(StringComparer.Ordinal);
-    private readonly Dictionary<SweepFindings, string> _allowedFindings = [];
-    private Dictionary<(string Server, string Table), RecordTable> _start = [];
-    private AllowedResults? _allowed;
-    private int _runNumber;
-
-    /// <summary>Whether the run has written a table that was not read before it. It must be repeated.</summary>
-    public bool HasMissedData { get; private set; }
-
-    public static IEnumerable<string> Permute(string letters) => letters.Length <= 1
-        ? [letters]
-        : letters.Index().SelectMany(first => Permute(letters.Remove(first.Index, 1)).Select(rest => first.Item + rest));
-
-    /// <summary>Reads the data before a run.</summary>
-    public async Task ReadStartAsync()
+    /// <param name="host">The fixture.</param>
+    /// <param name="reader">Reads the results.</param>
+    /// <param name="coverage">Gets what cannot be compared.</param>
+    /// <param name="rules">What the test says.</param>
+    public DerivedVerdict(SweepHost host, ResultReader reader, SweepCoverage coverage, VerdictRules rules)
     {
-        _start = await data.ReadAsync().ConfigureAwait(false);
-        HasMissedData = false;
-        _runNumber++;
+        (_host, Reader, _coverage, _rules) = (host, reader, coverage, rules);
+        _ignored = new IgnoreList(rules.Ignore);
+        Summary = new VerdictSummary(_ignored);
     }
 
-    public bool NeedsSample(string order) => !_samples.TryGetValue(order, out var runs) || runs.Count < SamplesPerOrder;
+    public ResultReader Reader { get; }
+
+    public VerdictSummary Summary { get; }
+
+    /// <summary>Null until the controls have been evaluated.</summary>
+    public AllowedResults? Allowed { get; private set; }
+
+    /// <summary>Whether the run has written a table that was not read before it. It must be repeated.</summary>
+    public bool HasMissedData => Reader.HasMissedData;
+
+    /// <summary>Reads the data before a run.</summary>
+    /// <param name="resetTime">When the reset began.</param>
+    public Task ReadStartAsync(DateTimeOffset resetTime)
+    {
+        _previous = null;
+        return Reader.ReadStartAsync(resetTime);
+    }
+
+    public int CountControls(string order) => _controls.Count(control => control.Order == order && !control.HasRestart);
+
+    public void DropControls(Predicate<Control> isObsolete) => _controls.RemoveAll(isObsolete);
 
     /// <summary>Notes the result of an undisturbed run so far.</summary>
     /// <param name="order">The letters of the actions that have run.</param>
-    /// <param name="requests">The requests since the reset.</param>
-    /// <param name="outcomes">What the callers were told.</param>
-    public async Task AddSampleAsync(string order, List<LoggedRequest> requests, IReadOnlyList<ActionOutcome?> outcomes)
+    /// <param name="run">What has happened since the reset.</param>
+    /// <param name="hasRestart">Whether the application has been restarted since the reset.</param>
+    public async Task AddControlAsync(string order, ObservedRun run, bool hasRestart = false)
     {
-        if (await ReadResultAsync(requests, outcomes).ConfigureAwait(false) is { } result)
+        if (await ReadAsync(run).ConfigureAwait(false) is { } result)
         {
-            _samples.TryAdd(order, []);
-            _samples[order].Add((_runNumber, result));
+            _controls.Add(new Control(order, result) { HasRestart = hasRestart, Previous = _previous });
+            _previous = result;
         }
     }
 
-    /// <summary>Ends the undisturbed runs.</summary>
-    /// <param name="areCopies">Whether all actions are the same.</param>
-    /// <exception cref="SweepException">They are no specification.</exception>
-    public void Derive(bool areCopies = false)
+    /// <summary>Notes what the action has written again, after it has been repeated in the run of the last control.</summary>
+    public async Task AddRepetitionAsync(ObservedRun run)
     {
-        var allowed = new AllowedResults(_samples, _ignored, areCopies);
-        var results = _samples.Values.Select(runs => runs[0].Result).ToList();
-        var text = new StringBuilder("The sweep needs an invariant, because ");
-        if (allowed.Disagreement is { } differences)
+        var earlier = _previous?.Requests.Select(logged => logged.Request.Id).ToHashSet() ?? [];
+        if (await ReadAsync(run).ConfigureAwait(false) is { } result)
         {
-            text.Append("two undisturbed runs differ in more than generated values:");
-            text.AppendJoin("", FindingException.ListRows(differences, "one run", "another", host.GetMask()).Select(line => $"\n{line}"));
-            text.Append("\nThe application may remember something that a reset does not clear. If the difference does not matter: ")
-                .Append(FindingException.SuggestIgnore(differences));
-        }
-        else if (allowed.ChangesNothing)
-        {
-            var outcomes = results.SelectMany(result => result.Outcomes).OfType<ActionOutcome>().ToList();
-            text.Append("the action changes nothing that it can read and compare. The caller got ")
-                .AppendJoin(" and ", outcomes.Select(outcome => outcome.Status).Distinct()).Append('.');
-            if (!outcomes.Exists(outcome => outcome.IsSuccess))
-            {
-                text.Append(" Each run begins with a reset, so create the action's data in the option Arrange, and not before the sweep.");
-            }
-
-            coverage.AppendTo(text);
+            NoteRepetition(new Control("AA", result) { Previous = _previous });
         }
         else
         {
-            _allowed = allowed;
-            _compared.UnionWith(results.SelectMany(result => ResultComparer.Filter(result.Rows, _ignored)).Select(row => row.Table.Name));
-            if (results.Exists(result => result.Outcomes.Any(outcome => outcome is { IsSuccess: true, Value: not null, Body: null })))
-            {
-                coverage.AddGap("what the actions return, because the response was disposed or the value cannot be serialized");
-            }
+            var effects = run.Requests.Where(logged => logged.HasEffect && !earlier.Contains(logged.Request.Id));
+            Summary.WrittenAgain.UnionWith(effects.Select(logged => logged.Name));
+        }
+    }
 
-            return;
+    /// <summary>Evaluates the controls so far.</summary>
+    /// <param name="areCopies">Whether all actions of a race are the same.</param>
+    /// <param name="housekeepingTables">The tables that the idle system writes.</param>
+    public AllowedResults Derive(bool areCopies, IReadOnlySet<string> housekeepingTables)
+    {
+        Allowed = new AllowedResults([.. _controls], areCopies, new BackgroundRows(housekeepingTables, _rules.Disallow));
+        _judge = new Judge(Allowed, _rules);
+        return Allowed;
+    }
+
+    /// <summary>Ends the first controls.</summary>
+    /// <param name="areCopies">Whether all actions of a race are the same.</param>
+    /// <exception cref="SweepException">They are no specification.</exception>
+    public void Confirm(bool areCopies)
+    {
+        var allowed = Allowed!;
+        var outcomes = _controls.SelectMany(control => control.Result.Outcomes).OfType<ActionOutcome>().ToList();
+        var changesNothing = Refusals.ChangesNothing(allowed);
+        if (changesNothing)
+        {
+            Reader.ListExcluded().ToList().ForEach(_coverage.AddGap);
         }
 
-        var cause = results.SelectMany(result => result.Outcomes).FirstOrDefault(outcome => outcome?.Exception is not null)?.Exception;
-        throw new SweepException(host.Mask(text.ToString()), [], cause);
+        var refusal = changesNothing
+            ? Refusals.DescribeNoChange(allowed, _coverage)
+            : Refusals.DescribeDisagreement(allowed, _rules.Disallow, _host.GetMask());
+        if (refusal is not null)
+        {
+            var cause = outcomes.Find(outcome => outcome.Exception is not null)?.Exception;
+            throw new SweepException(_host.Mask(refusal), [], cause) { ChangesNothing = changesNothing };
+        }
+
+        if (outcomes.Exists(outcome => outcome is { Value: not null, Body: null }))
+        {
+            _coverage.AddGap("what the actions return, because the response was disposed or the value cannot be serialized");
+        }
+
+        if (areCopies && _controls.FindLast(control => control.Order.Length == 2) is { } repeated)
+        {
+            NoteRepetition(repeated);
+        }
     }
 
     /// <returns>The finding; null when the result is allowed, or cannot be judged yet.</returns>
-    public async Task<Exception?> CheckAsync(List<LoggedRequest> requests, IReadOnlyList<ActionOutcome?> outcomes)
+    public async Task<FindingException?> CheckAsync(ObservedRun run)
     {
-        if (_allowed is null || await ReadResultAsync(requests, outcomes).ConfigureAwait(false) is not { } seen)
+        if (_judge is null || await ReadAsync(run).ConfigureAwait(false) is not { } seen)
         {
             return null;
         }
 
-        if ((outcomes.Count > 1 ? _allowed.JudgeRace(seen) : _allowed.JudgeFailure(seen, rules.CallerRepeats)) is not { } finding)
+        return Check(seen);
+    }
+
+    /// <summary>Judges a result by the controls that have been evaluated so far.</summary>
+    /// <returns>The finding; null when the result is allowed.</returns>
+    public FindingException? Check(RunResult seen)
+    {
+        var judgement = _judge!.Decide(seen);
+        if (judgement.Level != SweepFindings.None)
         {
-            NoteRelayedCopies(seen);
-            return null;
+            var finding = new FindingMessage(judgement, seen).ToException(Allowed!, _host.GetMask());
+            if (!_rules.Allow.HasFlag(judgement.Level))
+            {
+                return finding;
+            }
+
+            Summary.AddAllowed(finding, _host.Step);
         }
 
-        var exception = new FindingException(finding, seen, host.GetMask());
-        if (!rules.Allow.HasFlag(finding.Level))
-        {
-            return exception;
-        }
-
-        _allowedFindings.TryAdd(finding.Level, $"{finding.Level}, first at {host.Step}: {exception.Message}");
+        Summary.Add(judgement.Accepted);
         return null;
     }
 
     /// <summary>Says what a sweep that has passed has compared.</summary>
-    public void AppendSummary(StringBuilder text)
+    public void AppendSummary(StringBuilder text, SweepSummary summary)
     {
-        text.Append("\nCompared: ").AppendJoin(", ", _compared).Append(", and what the callers were told. Masked: ")
-            .AppendJoin(", ", ["times", "new keys", .. _allowed!.Generated.RandomFields]).Append('.');
-        if (_allowedFindings.Count > 0)
-        {
-            text.AppendList("Found and allowed:", _allowedFindings.Values);
-        }
+        Reader.ListExcluded().ToList().ForEach(_coverage.AddGap);
+        Summary.AppendTo(text, Allowed!, summary);
     }
 
-    /// <summary>A stub does not show what the real receiver does with a copy.</summary>
-    private void NoteRelayedCopies(RunResult seen)
+    private void NoteRepetition(Control control)
     {
-        foreach (var calls in ResultComparer.Filter(seen.Rows.Where(row => row.IsRelayed), _ignored).GroupBy(row => row.Server))
-        {
-            if (ResultComparer.WithoutCopies([.. calls]).Count < calls.Count())
-            {
-                coverage.AddGap($"whether {calls.Key} drops the copy of a call that a job sends again with the same id in its path");
-            }
-        }
+        var changes = control.ListLastChanges().Where(Allowed!.Background.GetFilter(control.Result));
+        Summary.WrittenAgain.UnionWith(changes.Select(row => row.Subject));
     }
 
-    /// <returns>Null when the data before the run is unknown.</returns>
-    private async Task<RunResult?> ReadResultAsync(List<LoggedRequest> requests, IReadOnlyList<ActionOutcome?> outcomes)
+    private async Task<RunResult?> ReadAsync(ObservedRun run)
     {
-        HasMissedData |= await data.WatchAsync(requests, getGroup).ConfigureAwait(false);
-        if (HasMissedData)
+        if (await Reader.ReadAsync(run.Requests, run.Outcomes).ConfigureAwait(false) is not { } result)
         {
             return null;
         }
 
-        var end = await data.ReadAsync().ConfigureAwait(false);
-        var rows = new List<ResultRow>();
-        foreach (var key in _start.Keys.Union(end.Keys))
+        Summary.AddUncomparedRequests(result);
+        foreach (var table in result.Rows.Select(row => row.Table).Distinct().Where(table => table.SequenceField is not null)
+            .IntersectBy(new NewKeys(result).UnmovedTables, table => table.QualifiedName))
         {
-            var (before, after) = (_start.GetValueOrDefault(key), end.GetValueOrDefault(key));
-            if (before?.Records.Count > RecordTable.MaxRecords || after?.Records.Count > RecordTable.MaxRecords)
-            {
-                coverage.AddGap($"the data of {key.Table} on {key.Server}, which has more than {RecordTable.MaxRecords} records");
-            }
-            else
-            {
-                rows.AddRange(RunResult.ListChanges(key.Server, before, after));
-            }
+            Summary.AddNotCompared($"references to new rows of {table.Name} that have no foreign key, because its sequence was not moved");
         }
 
-        return new RunResult([.. RunResult.ListSent(requests, rows, isPoll), .. rows], [.. outcomes]);
+        return _ignored.Apply(result with { IsRepeated = run.IsRepeated });
     }
 }
+
+/// <summary>What has happened since the last reset.</summary>
+/// <param name="Requests">The requests, without the housekeeping.</param>
+/// <param name="Outcomes">What the callers were told.</param>
+/// <param name="IsRepeated">Whether an action has run more than once.</param>
+internal sealed record ObservedRun(List<LoggedRequest> Requests, IReadOnlyList<ActionOutcome?> Outcomes, bool IsRepeated);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Armadillo.Testing.Links;
@@ -31,7 +32,24 @@ internal sealed record LoggedRequest(WireRequest Request, ProtocolResponse? Resp
 
     public string? Content { get; init; }
 
+    public string? Destination { get; init; }
+
+    public IReadOnlyList<KeyValuePair<string, string>> Headers { get; init; } = [];
+
     public string? IdempotencyKey { get; init; }
+
+    /// <summary>When it was sent, as a timestamp of the system.</summary>
+    public long Timestamp { get; init; }
+
+    /// <summary>Whether the sweep had killed the application before.</summary>
+    public bool FollowsRestart { get; init; }
+
+    /// <summary>For example <c>INSERT orders to db</c>.</summary>
+    public string Name => $"{Request.Pattern.Name} to {Request.Pattern.Server}";
+
+    /// <summary>Whether it has had a lasting effect on a server. The effects of a call to an application are requests of their own.</summary>
+    public bool HasEffect => HasArrived && Request.Route is RequestRoute.Store or RequestRoute.Stub
+        && (Response is null ? Request.MayHaveEffect : Housekeeping.HasEffect(Request, Response));
 
     public bool HasArrived => Fate is not (RequestFate.NeverArrived or RequestFate.ServerWasDown);
 }
@@ -56,6 +74,9 @@ internal sealed class RunLog(Housekeeping housekeeping)
 
     public bool IsChecking { get; set; }
 
+    /// <summary>Whether the sweep has killed the application since the last reset.</summary>
+    public bool HasKilled { get; set; }
+
     /// <summary>Reads the result of <see cref="FormatEvents"/>, for a test that repeats a run without servers.</summary>
     public static List<SweepEvent> ParseEvents(string text) =>
         [.. text.Split('\n').Where(line => line.StartsWith('{')).Select(line => JsonSerializer.Deserialize<SweepEvent>(line, _json)!)];
@@ -72,6 +93,7 @@ internal sealed class RunLog(Housekeeping housekeeping)
 
     public void Clear()
     {
+        HasKilled = false;
         _entries.Clear();
         _logged.Clear();
         _shown.Clear();
@@ -93,7 +115,10 @@ internal sealed class RunLog(Housekeeping housekeeping)
         {
             WasDuringCheck = IsChecking,
             Overlaps = isWork && _inServer.Count > 0,
-            Content = exchange.Request.Content,
+            Timestamp = Stopwatch.GetTimestamp(),
+            FollowsRestart = HasKilled,
+            Destination = exchange.Request.Destination,
+            Headers = exchange.Request.Headers,
             IdempotencyKey = exchange.Request.IdempotencyKey,
         };
         _entries.Add((entry, exchange));
@@ -133,7 +158,13 @@ internal sealed class RunLog(Housekeeping housekeeping)
             else if (_shown.Contains(exchange!) || !IsHousekeeping(logged.Request, exchange!))
             {
                 var isOwn = logged.WasDuringCheck && !_shown.Contains(exchange!);
-                entries.Add(logged with { Response = exchange!.Response, Fate = GetFate(exchange), WasDuringCheck = isOwn });
+                entries.Add(logged with
+                {
+                    Response = exchange!.Response,
+                    Fate = GetFate(exchange),
+                    WasDuringCheck = isOwn,
+                    Content = exchange.Request.Content,
+                });
             }
         }
 

@@ -9,7 +9,7 @@ namespace Armadillo.Testing.Records;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class RecordReader
 {
-    /// <summary>Reads the tables that are wanted. It leaves out what the spec excludes from the reset.</summary>
+    /// <summary>Reads the tables that are wanted. It leaves out, and reports, what the spec excludes from the reset.</summary>
     /// <param name="records">Says which tables are wanted, and gets them.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     public abstract Task ReadAsync(RecordSet records, CancellationToken cancellationToken);

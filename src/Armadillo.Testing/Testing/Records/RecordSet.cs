@@ -13,7 +13,31 @@ public sealed class RecordSet
 
     internal Dictionary<string, RecordTable> Tables { get; } = [];
 
-    internal List<string> Gaps { get; } = [];
+    internal HashSet<string> Gaps { get; } = [];
+
+    /// <summary>The tables that were left out because the spec excludes them from the reset.</summary>
+    internal HashSet<string> Excluded { get; } = [];
+
+    /// <summary>The names of the tables that the actions are known to write, in lower case.</summary>
+    internal IReadOnlySet<string> Written { get; init; } = new HashSet<string>();
+
+    /// <summary>
+    /// The ranges to which the reader moves the sequences of the tables that <see cref="IsWritten"/> names, and those of no table. It moves
+    /// only what the reset sets back. It is <see langword="null"/> when nothing may be moved.
+    /// </summary>
+    public KeyRanges? KeyRanges { get; internal init; }
+
+    /// <summary>Returns whether the actions are known to write a table.</summary>
+    /// <param name="name">Its name, in any letter case.</param>
+    public bool IsWritten(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return Written.Contains(name.ToLowerInvariant());
+    }
+
+    /// <summary>Reports a wanted table that is not read, because the spec excludes it from the reset.</summary>
+    /// <param name="name">Its name.</param>
+    public void AddExcluded(string name) => Excluded.Add(name);
 
     /// <summary>Returns whether a table must be read. One that no action writes need not.</summary>
     /// <param name="name">Its name as the footprints of requests have it, in any letter case.</param>

@@ -19,6 +19,9 @@ public sealed class RecordTable
     /// <summary>The field with the key, if the table may be a cache from which an action evicts entries. Default: none.</summary>
     public string? CacheKeyField { get; set; }
 
+    /// <summary>The fields that identify a record, so that a changed one can be told from a new one. Default: none.</summary>
+    public IReadOnlyList<string> KeyFields { get; set; } = [];
+
     internal string Name { get; }
 
     internal string QualifiedName { get; }

@@ -24,11 +24,20 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
     /// <summary>The tables to read on each server that was written; null for all.</summary>
     private readonly Dictionary<string, HashSet<string>?> _watched = [];
 
+    /// <summary>The names of the tables that requests name as written, or in which new rows were seen.</summary>
+    private readonly HashSet<string> _written = [];
+
+    /// <summary>The servers that have got a write whose tables are unknown.</summary>
+    private readonly HashSet<string> _writtenAnywhere = [];
+
     private bool _hasReadSchemas;
     private int _discoveryCount;
 
     /// <summary>The tables of each server whose kit can read them, after <see cref="ReadSchemasAsync"/>.</summary>
     public IReadOnlyDictionary<string, TableGraph> Schemas => _schemas;
+
+    /// <summary>For each server, the tables that the actions may write and that are not read, because the reset leaves them alone.</summary>
+    public SortedDictionary<string, List<string>> ExcludedTables { get; } = new(StringComparer.Ordinal);
 
     /// <summary>
     /// Reads the schemas once. That must come after the first run, because an application may create tables at first use.
@@ -63,9 +72,16 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
                 coverage.AddGap($"the data of {server}, which no kit can read; its spec can provide CreateConnection");
             }
 
+            _written.UnionWith(logged.Request.Footprint?.Writes ?? []);
             foreach (var holder in holders)
             {
                 var proven = TableGraph.Prove(logged.Request.Footprint, _schemas.GetValueOrDefault(holder));
+                if (proven is null)
+                {
+                    _writtenAnywhere.Add(holder);
+                }
+
+                _written.UnionWith(proven?.Writes ?? []);
                 isNew |= Watch(holder, _discoveryCount < MaxDiscoveries ? proven?.Writes : null);
             }
         }
@@ -74,15 +90,20 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
         return isNew;
     }
 
+    /// <summary>Notes a table that a trigger or a procedure writes.</summary>
+    /// <returns>Whether that is news.</returns>
+    public bool AddWritten(string table) => _written.Add(table.ToLowerInvariant());
+
     /// <summary>Returns the watched tables by their server and qualified name.</summary>
-    public async Task<Dictionary<(string Server, string Table), RecordTable>> ReadAsync()
+    /// <param name="ranges">Where sequences are moved to; null to leave them alone.</param>
+    public async Task<Dictionary<(string Server, string Table), RecordTable>> ReadAsync(KeyRanges? ranges)
     {
         var tables = new Dictionary<(string Server, string Table), RecordTable>();
         foreach (var (server, wanted) in _watched)
         {
-            var records = new RecordSet(wanted);
+            var records = new RecordSet(wanted) { KeyRanges = ranges, Written = _written };
             await CallAsync(server, Callback.WithResult(token => _readers[server].ReadAsync(records, token))).ConfigureAwait(false);
-            records.Gaps.ForEach(gap => coverage.AddGap($"{gap} on {server}"));
+            ReportGaps(server, records);
             foreach (var (name, table) in records.Tables)
             {
                 tables[(server, name)] = table;
@@ -92,8 +113,22 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
         return tables;
     }
 
+    private void ReportGaps(string server, RecordSet records)
+    {
+        foreach (var gap in records.Gaps)
+        {
+            coverage.AddGap($"{gap} on {server}");
+        }
+
+        var excluded = records.Excluded.Where(name => records.IsWritten(name) || _writtenAnywhere.Contains(server)).Order().ToList();
+        if (excluded.Count > 0)
+        {
+            ExcludedTables[server] = excluded;
+        }
+    }
+
     private static bool MayChangeData(WireRequest request) =>
-        request is { Kind: RequestKind.Write, Route: RequestRoute.Store or RequestRoute.Stub }
+        request is { Kind: RequestKind.Write, Route: RequestRoute.Store or RequestRoute.Stub, Footprint: not { IsBroadcast: true } }
         && request.TransactionRole != TransactionRole.Commit && (request.MayHaveEffect || request.TransactionRole == TransactionRole.Write);
 
     private bool Watch(string server, IReadOnlyList<string>? tables)

@@ -1,0 +1,40 @@
+namespace Armadillo.Testing.FailurePoints;
+
+/// <summary>What a sweep that has passed has compared, masked, accepted and left out.</summary>
+public sealed class SweepSummary
+{
+    internal SweepSummary()
+    {
+    }
+
+    /// <summary>The tables, and the servers of calls and messages. It is empty when an invariant decides alone.</summary>
+    public IReadOnlyList<string> Compared { get; internal set; } = [];
+
+    /// <summary>The fields whose generated values were masked, such as <c>orders.created</c>.</summary>
+    public IReadOnlyList<string> Masked { get; internal set; } = [];
+
+    /// <summary>The tolerances that were used.</summary>
+    public SweepTolerances Tolerances { get; internal set; }
+
+    /// <summary>The differences that a tolerance or the option <c>Allow</c> has accepted, each with its reason.</summary>
+    public IReadOnlyList<string> Accepted { get; internal set; } = [];
+
+    /// <summary>What the sweep could not see, try or compare.</summary>
+    public IReadOnlyList<string> NotCovered { get; internal set; } = [];
+
+    /// <summary>What the action writes or sends again when it is repeated. It is empty for a race of different actions.</summary>
+    public IReadOnlyList<string> WrittenAgain { get; internal set; } = [];
+
+    internal string Text { get; set; } = "";
+
+    /// <summary>Returns the summary as the sweep writes it to the output of the test.</summary>
+    public override string ToString() => Text;
+}
+
+/// <summary>The points of a sweep that has passed. The released methods return them as a plain list.</summary>
+internal sealed class SweptPoints(IEnumerable<string> points, SweepSummary summary) : List<string>(points)
+{
+    public SweepSummary Summary => summary;
+
+    public override string ToString() => summary.Text;
+}

@@ -1,0 +1,47 @@
+using System.Globalization;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>The distances from their runs that the times of one field have in the controls. Rounding would split equal ones.</summary>
+internal sealed class ClockDistances
+{
+    /// <summary>Distances that differ by less, beyond the duration of the run, are equal.</summary>
+    public static readonly TimeSpan Resolution = TimeSpan.FromMinutes(1);
+
+    private readonly List<TimeSpan> _known = [TimeSpan.Zero];
+
+    public void Learn(DateTimeOffset time, RunResult run)
+    {
+        if (FindNearest(time, run) is null)
+        {
+            _known.Add(time - run.End);
+        }
+    }
+
+    /// <summary>Returns a text such as <c>now + 30 d</c>.</summary>
+    public string Describe(DateTimeOffset time, RunResult run)
+    {
+        var distance = FindNearest(time, run) ?? (time - run.End);
+        var rounded = TimeSpan.FromMinutes(Math.Round(Math.Abs(distance.TotalMinutes)));
+        if (rounded == TimeSpan.Zero)
+        {
+            return "now";
+        }
+
+        (int Count, string Unit)[] units = [(rounded.Days, "d"), (rounded.Hours, "h"), (rounded.Minutes, "min")];
+        var words = units.Where(unit => unit.Count > 0).Select(unit => string.Create(CultureInfo.InvariantCulture, $"{unit.Count} {unit.Unit}"));
+        return $"now {(distance < TimeSpan.Zero ? '-' : '+')} {string.Join(' ', words)}";
+    }
+
+    private TimeSpan? FindNearest(DateTimeOffset time, RunResult run)
+    {
+        var (least, most) = (time - run.End - Resolution, time - run.Start + Resolution);
+        var matching = _known.FindAll(distance => distance >= least && distance <= most);
+        if (matching.Count == 0)
+        {
+            return null;
+        }
+
+        return matching.MinBy(distance => (time - run.End - distance).Duration());
+    }
+}

@@ -1,0 +1,124 @@
+using System.Globalization;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>What the controls show about a column that varies: which of its parts stay the same, and how the others behave.</summary>
+internal sealed class FieldVariation
+{
+    /// <summary>Two random words of this length are not equal by chance.</summary>
+    public const int MinIdentifierLength = 5;
+
+    private readonly HashSet<(Feature Feature, string Text)> _stable = [];
+    private readonly bool _repeats;
+
+    public FieldVariation(List<FieldSeries> samples)
+    {
+        var varying = samples.SelectMany(series => series.FindVarying(ListFeatures)).Select(entry => (entry.Feature, entry.Text));
+        var uses = samples.SelectMany(series => series.Uses).ToList();
+        _stable.UnionWith(uses.SelectMany(ListFeatures).Select(entry => (entry.Feature, entry.Text)).Except(varying));
+        _stable.ExceptWith(FindClockReadings(uses).Select(text => (Feature.Part, text)));
+        foreach (var use in uses)
+        {
+            foreach (var part in Split(use).Where(part => part.Shape == PartShape.Time && !IsStable(part)))
+            {
+                Distances.Learn(ClockTime.Parse(part.Text)!.Value, use.Run.Result);
+            }
+        }
+
+        var generated = samples.ConvertAll(series => series.Runs.ConvertAll(ListGenerated));
+        _repeats = generated.Exists(HasRepetition);
+        IsCounter = generated.Exists(runs => runs[0].Count > 0) && generated.TrueForAll(OnlyGrows);
+    }
+
+    private enum Feature
+    {
+        WholeValue,
+        Part,
+        Prefix,
+        Suffix,
+    }
+
+    public ClockDistances Distances { get; } = new();
+
+    /// <summary>Whether each control has higher numbers than the one before, as ids that an application counts up have.</summary>
+    public bool IsCounter { get; }
+
+    public bool IsStable(ValuePart part) => !part.MayVary || _stable.Contains((Feature.Part, part.Text));
+
+    public bool IsStable(string? value) => _stable.Contains((Feature.WholeValue, value ?? MaskedCell.Null));
+
+    /// <summary>Returns a varying word as its stable beginning, its generated middle and its stable end.</summary>
+    public (string Prefix, string Core, string Suffix) Trim(ValuePart word)
+    {
+        var prefix = word.ListPrefixes().FirstOrDefault(text => _stable.Contains((Feature.Prefix, text))) ?? "";
+        var rest = word with { Text = word.Text[prefix.Length..] };
+        var suffix = rest.ListSuffixes().FirstOrDefault(text => _stable.Contains((Feature.Suffix, text))) ?? "";
+        return (prefix, rest.Text[..^suffix.Length], suffix);
+    }
+
+    /// <summary>Returns whether a generated text equals another only if one was copied from the other.</summary>
+    public bool IsIdentifier(string core)
+    {
+        var isFraction = core.Contains('.', StringComparison.Ordinal) && double.TryParse(core, CultureInfo.InvariantCulture, out _);
+        return !_repeats && !isFraction && core.Length >= MinIdentifierLength;
+    }
+
+    private static List<ValuePart> Split(FieldUse use) => use.Field.Value is { } value ? ValuePart.Split(value, use.Run.Keys) : [];
+
+    /// <summary>The name of the field is a part of each feature, so that an array in a random order varies.</summary>
+    private static IEnumerable<(string Field, Feature Feature, string Text)> ListFeatures(FieldUse use)
+    {
+        var name = use.Field.Name;
+        yield return (name, Feature.WholeValue, use.Field.Value ?? MaskedCell.Null);
+        foreach (var part in Split(use).Where(part => part.MayVary))
+        {
+            yield return (name, Feature.Part, part.Text);
+            foreach (var prefix in part.ListPrefixes())
+            {
+                yield return (name, Feature.Prefix, prefix);
+            }
+
+            foreach (var suffix in part.ListSuffixes())
+            {
+                yield return (name, Feature.Suffix, suffix);
+            }
+        }
+    }
+
+    /// <summary>Returns the times that lie within every run that has them. They are equal only because the runs fell into one second.</summary>
+    private static IEnumerable<string> FindClockReadings(List<FieldUse> uses)
+    {
+        var times = uses.SelectMany(use => Split(use).Where(part => part.Shape == PartShape.Time), (use, part) => (use.Run, part.Text));
+        return times.GroupBy(time => time.Text, time => time.Run.Result)
+            .Where(runs => runs.All(run => IsWithin(ClockTime.Parse(runs.Key)!.Value, run))).Select(runs => runs.Key);
+
+        static bool IsWithin(DateTimeOffset time, RunResult run) => time > run.Start.AddSeconds(-1) && time <= run.End;
+    }
+
+    /// <summary>A value that is constant within one process repeats, and so does a duration.</summary>
+    private static bool HasRepetition(List<List<string>> runs) =>
+        runs.SelectMany(run => run.Distinct()).CountBy(core => core).Any(count => count.Value > 1);
+
+    private static bool OnlyGrows(List<List<string>> runs)
+    {
+        var highest = long.MinValue;
+        foreach (var run in runs.Where(run => run.Count > 0))
+        {
+            var numbers = run.ConvertAll(core => long.TryParse(core, CultureInfo.InvariantCulture, out var number) ? number : long.MinValue);
+            if (numbers.Min() <= highest)
+            {
+                return false;
+            }
+
+            highest = numbers.Max();
+        }
+
+        return true;
+    }
+
+    private List<string> ListGenerated(List<FieldUse> run) =>
+    [
+        .. run.SelectMany(Split).Where(part => part.Shape is PartShape.Word or PartShape.Number && !IsStable(part))
+            .Select(part => Trim(part).Core),
+    ];
+}

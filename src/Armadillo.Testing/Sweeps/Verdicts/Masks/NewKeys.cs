@@ -1,0 +1,68 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Records;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>The numbers that sequences have handed out during one run.</summary>
+internal sealed partial class NewKeys
+{
+    /// <summary>Transactions that were rolled back have used up numbers too.</summary>
+    private const int SpareCount = 200;
+
+    private readonly IReadOnlyList<long> _starts;
+    private readonly long _usedCount;
+
+    /// <summary>The new numbers of the tables whose sequences were not moved.</summary>
+    private readonly HashSet<(string Table, string? Number)> _unmoved;
+
+    public NewKeys(RunResult result)
+    {
+        _starts = result.KeyRanges;
+        _usedCount = result.Rows.Count + SpareCount;
+        var numbers = result.Rows.Where(row => row.Table.SequenceField is not null)
+            .ToLookup(row => row.Kind, row => (Table: row.Table.QualifiedName, Number: row.GetValue(row.Table.SequenceField)));
+        _unmoved = [.. numbers[RowKind.Added].Except(numbers[RowKind.Removed]).Where(key => key.Number is { } text && !IsMoved(text))];
+    }
+
+    /// <summary>The tables whose new numbers are known only in their own column and through foreign keys.</summary>
+    public IEnumerable<string> UnmovedTables => _unmoved.Select(key => key.Table).Distinct();
+
+    /// <summary>Returns the symbol of a number of a table whose sequence was not moved; null when that table has no such new row.</summary>
+    public string? FindUnmoved(string? table, string number) => _unmoved.Contains((table ?? "", number)) ? $"{table} {number}" : null;
+
+    /// <summary>Returns the symbol of a field that the schema declares as a key or a foreign key, if it has an unmoved number.</summary>
+    public string? FindDeclared(ResultRow row, Field field)
+    {
+        if (field.Name == row.Table.SequenceField)
+        {
+            return FindUnmoved(row.Table.QualifiedName, field.Value!);
+        }
+
+        return FindUnmoved(row.Table.References.GetValueOrDefault(field.Name), field.Value!);
+    }
+
+    /// <summary>Returns the keys in a value, without leading zeros, and the texts between them.</summary>
+    public IEnumerable<(string Text, bool IsKey)> Split(string value)
+    {
+        var position = 0;
+        if (_starts.Count > 0 && value.Length >= KeyRanges.MinDigits)
+        {
+            foreach (var match in LongNumber().Matches(value).Where(match => IsMoved(match.Value)))
+            {
+                var key = match.Value.TrimStart('0');
+                yield return (value[position..(match.Index + match.Length - key.Length)], false);
+                yield return (key, true);
+                position = match.Index + match.Length;
+            }
+        }
+
+        yield return (value[position..], false);
+    }
+
+    private bool IsMoved(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        && _starts.Any(start => number >= start && number < start + _usedCount);
+
+    [GeneratedRegex("[0-9]{8,}")]
+    private static partial Regex LongNumber();
+}

@@ -1,0 +1,105 @@
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Secrets;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>Puts a finding into words.</summary>
+/// <param name="judgement">The judgement.</param>
+/// <param name="seen">The result of the run.</param>
+internal sealed class FindingMessage(Judgement judgement, RunResult seen)
+{
+    private bool IsRace => seen.Outcomes.Count > 1;
+
+    private string Options => IsRace ? nameof(RaceOptions) : nameof(SweepOptions);
+
+    public FindingException ToException(AllowedResults allowed, SecretMask mask)
+    {
+        var details = new List<string>();
+        if (judgement.Differences.Count > 0)
+        {
+            var writeOrder = seen.Requests.SelectMany(logged => logged.Request.Footprint?.Writes ?? []).Distinct().ToList();
+            details.Add($"Compared with {DescribeNearest()}:");
+            details.AddRange(new DifferenceTable(judgement.Differences, writeOrder, mask).ListLines("expected", "but found"));
+        }
+
+        var missing = judgement.ToComplete.Where(difference => difference.IsExpected).Select(difference => difference.Row.Subject);
+        if (judgement.Level == SweepFindings.WrongData && judgement.Nearest.Order.Length == 0 && missing.Any())
+        {
+            details.Add($"Missing from a complete run: {string.Join(", ", missing.Distinct())}");
+        }
+
+        details.AddRange(judgement.Disallowed.Select(acceptance => $"The option {nameof(SweepOptions.Disallow)} rejects {acceptance}"));
+        details.AddRange(ListAdvice(allowed));
+        return new FindingException(Summarize(), judgement, seen, details);
+    }
+
+    private IEnumerable<string> ListAdvice(AllowedResults allowed)
+    {
+        if (judgement.Differences.Count == 0 && judgement.Disallowed.Count > 0)
+        {
+            yield break;
+        }
+
+        if (new IgnoreAdvice(allowed, seen).Suggest(judgement) is { } patterns)
+        {
+            yield return $"If that is intended: new {Options} {{ {IgnoreAdvice.Format(patterns)} }}";
+        }
+        else if (judgement.Level != SweepFindings.WrongData)
+        {
+            yield return $"If that is intended: new {Options} {{ {nameof(SweepOptions.Allow)} = {nameof(SweepFindings)}.{judgement.Level} }}";
+        }
+
+        if (seen is { Outcomes: [{ IsSuccess: false }], IsRepeated: false } && judgement.Level == SweepFindings.WrongData)
+        {
+            yield return $"If callers repeat a failed action: new {Options} {{ {nameof(SweepOptions.CallerRepeats)} = true }}";
+        }
+    }
+
+    private string DescribeNearest()
+    {
+        var order = judgement.Nearest.Order;
+        if (order.Length == 0)
+        {
+            return IsRace ? "the data before the actions" : "the data before the action";
+        }
+
+        if (!IsRace)
+        {
+            return judgement.Nearest.HasRestart ? "an undisturbed run and a restart" : "an undisturbed run";
+        }
+
+        return order.Length == 1 ? $"{order} alone" : SerialOrders.Describe(order);
+    }
+
+    private string Summarize()
+    {
+        if (!IsRace)
+        {
+            return $"the caller got {seen.Outcomes[0]!.Status}, but {DescribeState(seen.Outcomes[0]!)}";
+        }
+
+        var told = string.Join(", ", seen.Outcomes.Select((outcome, index) => $"{SweepActions.GetLetter(index)} got {outcome!.Status}"));
+        return judgement.Level switch
+        {
+            SweepFindings.WrongData => $"{told}, and no serial order leaves this data",
+            SweepFindings.WrongResponse => $"{told}, and no serial order with this data has these responses",
+            _ => $"{told}, although no serial order fails like that",
+        };
+    }
+
+    private string DescribeState(ActionOutcome outcome)
+    {
+        if (judgement.Level == SweepFindings.WrongData)
+        {
+            var isPartial = !outcome.IsSuccess && judgement.ToComplete.Exists(difference => difference.IsExpected);
+            return isPartial ? "the action is half done" : "the action has not happened exactly once";
+        }
+
+        if (judgement.Nearest.Order.Length == 0)
+        {
+            return "the action has not happened";
+        }
+
+        return outcome.IsSuccess ? "not the response of an undisturbed run" : "the action has happened";
+    }
+}

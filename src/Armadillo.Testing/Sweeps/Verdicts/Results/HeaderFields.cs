@@ -1,0 +1,14 @@
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>Selects the headers that an application sets.</summary>
+internal static class HeaderFields
+{
+    /// <summary>These describe the transfer, or are compared as fields.</summary>
+    private static readonly HashSet<string> _skipped = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "Connection", "Content-Length", "Date", "Expect", "Host", "Keep-Alive", "Location", "Transfer-Encoding",
+    };
+
+    public static List<Field> Select(IEnumerable<KeyValuePair<string, string>> headers) =>
+        [.. headers.Where(header => !_skipped.Contains(header.Key)).Select(header => new Field(header.Key.ToLowerInvariant(), header.Value))];
+}

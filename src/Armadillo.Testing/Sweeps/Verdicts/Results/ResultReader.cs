@@ -1,0 +1,81 @@
+using Armadillo.Testing.Records;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>Reads what a run has changed, by comparing the servers' data before and after it.</summary>
+/// <param name="data">Reads the servers.</param>
+/// <param name="coverage">Gets what cannot be read.</param>
+/// <param name="getGroup">Returns the same name for servers that may hold the same data.</param>
+internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func<string, string> getGroup)
+{
+    private readonly KeyRanges _ranges = new();
+    private Dictionary<(string Server, string Table), RecordTable> _start = [];
+    private DateTimeOffset _startTime;
+
+    /// <summary>Whether each run begins by moving the sequences to ranges of their own.</summary>
+    public bool MovesSequences { get; set; }
+
+    /// <summary>Whether a sequence was moved for the current run.</summary>
+    public bool HasMovedSequences => _ranges.Starts.Count > 0;
+
+    /// <summary>Whether the run has written a table that was not read before it. It must be repeated.</summary>
+    public bool HasMissedData { get; private set; }
+
+    /// <summary>Describes the tables that the actions may write and that are not read.</summary>
+    public IEnumerable<string> ListExcluded() => data.ExcludedTables.Select(
+        server => $"the data of {string.Join(", ", server.Value)} on {server.Key}, which ExcludeFromReset names");
+
+    /// <summary>Reads the data before a run.</summary>
+    /// <param name="resetTime">When the reset began.</param>
+    public async Task ReadStartAsync(DateTimeOffset resetTime)
+    {
+        _ranges.BeginRun();
+        _start = await data.ReadAsync(MovesSequences ? _ranges : null).ConfigureAwait(false);
+        _startTime = resetTime;
+        HasMissedData = false;
+    }
+
+    /// <returns>Null when the data before the run is unknown.</returns>
+    public async Task<RunResult?> ReadAsync(List<LoggedRequest> requests, IReadOnlyList<ActionOutcome?> outcomes)
+    {
+        HasMissedData |= await data.WatchAsync(requests, getGroup).ConfigureAwait(false);
+        if (HasMissedData)
+        {
+            return null;
+        }
+
+        var end = await data.ReadAsync(ranges: null).ConfigureAwait(false);
+        var rows = SentRows.List(requests, outcomes.Max(outcome => outcome?.EndTimestamp ?? 0));
+        foreach (var key in _start.Keys.Union(end.Keys))
+        {
+            var (before, after) = (_start.GetValueOrDefault(key), end.GetValueOrDefault(key));
+            if (before?.Records.Count > RecordTable.MaxRecords || after?.Records.Count > RecordTable.MaxRecords)
+            {
+                coverage.AddGap($"the data of {key.Table} on {key.Server}, which has more than {RecordTable.MaxRecords} records");
+            }
+            else
+            {
+                rows.AddRange(RecordChanges.List(key.Server, before, after));
+            }
+        }
+
+        // A table that turns out to get new keys must have its sequence moved like the others.
+        foreach (var row in rows.Where(row => row is { Kind: RowKind.Added, Table.SequenceField: not null }))
+        {
+            HasMissedData |= data.AddWritten(row.Table.Name) && MovesSequences;
+        }
+
+        if (HasMissedData)
+        {
+            return null;
+        }
+
+        return new RunResult(rows, [.. outcomes])
+        {
+            Requests = requests,
+            Start = _startTime,
+            End = TimeProvider.System.GetUtcNow(),
+            KeyRanges = [.. _ranges.Starts],
+        };
+    }
+}

@@ -1,0 +1,103 @@
+using Armadillo.Testing.Records;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>Turns the published messages and the calls to stubs into rows. The work of an application shows in its data instead.</summary>
+internal static class SentRows
+{
+    public const string RequestField = "request";
+    public const string QueryField = "query";
+    public const string IdempotencyKeyField = "idempotency key";
+
+    /// <summary>Marks the call that decides what a resource holds in the end.</summary>
+    private const string LastField = "last to its address";
+
+    /// <param name="requests">The requests of a run.</param>
+    /// <param name="actionsEnd">When the last action has returned, as a timestamp of the system.</param>
+    public static List<ResultRow> List(IEnumerable<LoggedRequest> requests, long actionsEnd)
+    {
+        var rows = new List<ResultRow>();
+        foreach (var logged in requests.Where(IsCompared))
+        {
+            var row = logged.Request.HasResponse ? ReadCall(logged) : ReadMessage(logged);
+            rows.Add(row with { Delivery = row.Delivery! with { IsLate = logged.Timestamp > actionsEnd } });
+        }
+
+        MarkLastReplacements(rows);
+        return rows;
+    }
+
+    public static bool IsCompared(LoggedRequest logged)
+    {
+        if (!logged.HasArrived || logged.Content is null)
+        {
+            return false;
+        }
+
+        var isCall = logged.Request.Route == RequestRoute.Stub && !logged.WasDuringCheck;
+        return isCall || !logged.Request.HasResponse;
+    }
+
+    private static ResultRow ReadMessage(LoggedRequest logged)
+    {
+        var name = logged.Request.Pattern.Name;
+        return Create(logged, new Delivery(name, Method: null), [new Field(RequestField, logged.Destination ?? name)], logged.Content!);
+    }
+
+    /// <summary>The content of a call begins with a line that has its path and query.</summary>
+    private static ResultRow ReadCall(LoggedRequest logged)
+    {
+        var lines = logged.Content!.Split('\n', 2);
+        var target = lines[0].Split('?', 2);
+        var method = logged.Request.Text.Split(' ')[0];
+        List<Field> fields = [new Field(RequestField, $"{method} {target[0]}")];
+        if (target is [_, var query])
+        {
+            fields.Add(new Field(QueryField, query));
+        }
+
+        if (logged.IdempotencyKey is { } key)
+        {
+            fields.Add(new Field(IdempotencyKeyField, key));
+        }
+
+        return Create(logged, new Delivery(logged.Request.Pattern.Name, method), fields, body: lines[^1]);
+    }
+
+    private static ResultRow Create(LoggedRequest logged, Delivery delivery, List<Field> fields, string body)
+    {
+        if (body.Length > 0)
+        {
+            fields.AddRange(FieldParser.Parse("body", body));
+        }
+
+        var server = logged.Request.Pattern.Server;
+        return new ResultRow(RowKind.Sent, server, new RecordTable(server, server), fields)
+        {
+            Delivery = delivery,
+            Headers = HeaderFields.Select(logged.Headers),
+        };
+    }
+
+    /// <summary>Calls are compared in any order, but of those that replace one resource, the last one stays.</summary>
+    private static void MarkLastReplacements(List<ResultRow> rows)
+    {
+        var replacements = rows.Index().Where(entry => entry.Item.Delivery!.Method is "PUT" or "DELETE")
+            .GroupBy(entry => (entry.Item.Server, entry.Item.GetValue(RequestField)!.Split(' ', 2)[^1], entry.Item.GetValue(QueryField)))
+            .ToList();
+        foreach (var calls in replacements)
+        {
+            var last = calls.Last().Item;
+            var copies = calls.Where(call => call.Item.Fields.SequenceEqual(last.Fields)).ToList();
+            if (copies.Count == calls.Count())
+            {
+                continue;
+            }
+
+            foreach (var (index, row) in copies)
+            {
+                rows[index] = row with { Fields = [.. row.Fields, new Field(LastField, "true")] };
+            }
+        }
+    }
+}

@@ -1,0 +1,22 @@
+using Armadillo.Testing.FailurePoints;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>What the test says about a verdict without an invariant.</summary>
+internal sealed record VerdictRules
+{
+    /// <summary>The tables, rows and fields that are not compared.</summary>
+    public IReadOnlyList<string> Ignore { get; init; } = [];
+
+    /// <summary>The findings that do not fail the sweep.</summary>
+    public SweepFindings Allow { get; init; }
+
+    /// <summary>The tolerances that are findings.</summary>
+    public SweepTolerances Disallow { get; init; }
+
+    /// <summary>Whether a failed action is repeated.</summary>
+    public bool CallerRepeats { get; init; }
+
+    /// <summary>Tells which responses below 400 are refusals; null when the test does not say.</summary>
+    public Func<HttpResponseMessage, string, bool>? IsRefusal { get; init; }
+}

@@ -1,0 +1,91 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.FailurePoints;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>Brokers deliver at least once, so every consumer must cope with a copy.</summary>
+internal sealed class RepeatedMessage() : RowTolerance(SweepTolerances.RepeatedMessage)
+{
+    public override Acceptance? Explain(RowDifference difference, Comparison comparison)
+    {
+        if (!comparison.IsCopy(difference) || difference.Row.Delivery!.Method is not null)
+        {
+            return null;
+        }
+
+        return Accept($"{difference.Row.Subject} was sent again; its consumers must drop the copy");
+    }
+}
+
+/// <summary>A receiver recognizes a copy by its idempotency key, if the key has a value.</summary>
+internal sealed partial class IdempotencyKey() : RowTolerance(SweepTolerances.IdempotencyKey)
+{
+    public override Acceptance? Explain(RowDifference difference, Comparison comparison)
+    {
+        if (!comparison.IsCopy(difference) || !difference.Row.Fields.Any(HasKey))
+        {
+            return null;
+        }
+
+        return Accept($"{difference.Row.Subject} was sent again with the same idempotency key; the receiver must honor it");
+    }
+
+    private static bool HasKey(Field field)
+    {
+        if (string.IsNullOrWhiteSpace(field.Value))
+        {
+            return false;
+        }
+
+        if (KeyName().IsMatch(field.Name))
+        {
+            return field.Value is not ("null" or "undefined" or "{}" or "[]") && field.Value != $"{Guid.Empty}";
+        }
+
+        return field.Name is SentRows.QueryField or "body" && KeyParameter().IsMatch(field.Value);
+    }
+
+    [GeneratedRegex(@"idempoten(cy|ce|t)[ _-]?(key|token|id)\z", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex KeyName();
+
+    [GeneratedRegex(@"(\A|&)idempoten(cy|ce|t)[_-]?(key|token|id)=[^&]", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    private static partial Regex KeyParameter();
+}
+
+/// <summary>HTTP defines PUT and DELETE as idempotent, but a stub does not show whether the real receiver is.</summary>
+internal sealed class IdempotentMethod() : RowTolerance(SweepTolerances.IdempotentMethod)
+{
+    public override Acceptance? Explain(RowDifference difference, Comparison comparison)
+    {
+        if (!comparison.IsCopy(difference) || difference.Row.Delivery!.Method is not ("PUT" or "DELETE"))
+        {
+            return null;
+        }
+
+        return Accept($"{difference.Row.Subject} was sent again; the receiver must not apply both");
+    }
+}
+
+/// <summary>The relay of an outbox cannot avoid a copy, and its receiver can recognize one by the id in the path.</summary>
+internal sealed class RelayedCall() : RowTolerance(SweepTolerances.RelayedCall)
+{
+    public override Acceptance? Explain(RowDifference difference, Comparison comparison)
+    {
+        if (!comparison.IsCopy(difference) || !IsSentByJob(difference.Row, comparison.Allowed))
+        {
+            return null;
+        }
+
+        var request = difference.Masked.Find(SentRows.RequestField);
+        if (request is not { Text: [.., '/', MaskedCell.Linked] } || !comparison.NewSymbols.Contains(request.Symbols[^1]))
+        {
+            return null;
+        }
+
+        return Accept($"a background job sent {difference.Row.Subject} again; the receiver must drop the copy by the id in its path");
+    }
+
+    /// <summary>An action that waits for a call never returns before it.</summary>
+    private static bool IsSentByJob(ResultRow call, AllowedResults allowed) =>
+        allowed.OwnRows.Any(row => row.Row.Source == call.Source && row.Row.Delivery!.IsLate);
+}

@@ -22,6 +22,7 @@ public static class Schema
         CREATE TABLE orders (id uuid PRIMARY KEY DEFAULT gen_random_uuid());
         CREATE TABLE lines (LIKE orders INCLUDING ALL);
         CREATE TABLE charges (key text PRIMARY KEY);
+        CREATE TABLE bookings (id serial PRIMARY KEY, guest text, seat_id int);
         CREATE TABLE jobs (leased_until timestamptz);
         CREATE TABLE heartbeats AS SELECT now() AS at;
         CREATE FUNCTION add_line() RETURNS int LANGUAGE sql AS 'INSERT INTO lines DEFAULT VALUES RETURNING 1';
@@ -57,6 +58,12 @@ public sealed class Worker() : SystemFixture(
     Schema.Database,
     Schema.Application("web") with { Environment = new() { ["Db"] = "{db:connectionString}", ["Jobs"] = "on" } });
 
+/// <summary>The application that writes a row at each start.</summary>
+[ObserveConnections]
+public sealed class StartingShop() : SystemFixture(
+    Schema.Database,
+    Schema.Application("web") with { Environment = new() { ["Db"] = "{db:connectionString}", ["Registers"] = "on" } });
+
 /// <summary>The application with a reply queue.</summary>
 public sealed class Messenger() : SystemFixture(
     new RabbitMqSpec { Name = "queue" },
@@ -72,7 +79,11 @@ public sealed class Backend() : SystemFixture(Schema.Database, Schema.Applicatio
 }
 
 [ObserveConnections]
-public sealed class Stores() : SystemFixture(Schema.Database, new RedisSpec { Name = "cache" });
+public sealed class Stores() : SystemFixture(
+    Schema.Database with { Password = Password, ExcludeFromReset = ["heartbeats"] }, new RedisSpec { Name = "cache" })
+{
+    public const string Password = "Quiet-Meadow-Lantern-17";
+}
 
 [ObserveConnections]
 public sealed class Maria() : SystemFixture(new MariaDbSpec { Name = "db", Migrations = [SqlMigration.FromSql(Schema.Accounts)] });

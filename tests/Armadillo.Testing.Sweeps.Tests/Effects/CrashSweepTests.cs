@@ -104,8 +104,8 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
         var twice = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(shop["web"], Post("/save"), repeating));
 
         Assert.StartsWith("Wrong data after a crash of web at 1 of 1 point.", half.Message, StringComparison.Ordinal);
-        Assert.Contains("expected   written to lines (id=*)", half.Message, StringComparison.Ordinal);
-        Assert.Contains("but found  written to orders (id=*)", twice.Message, StringComparison.Ordinal);
+        Assert.Contains("Missing from a complete run: lines", half.Message, StringComparison.Ordinal);
+        Assert.Contains("but found  written to orders (id=*1)", twice.Message, StringComparison.Ordinal);
 
         Func<CancellationToken, Task> Post(string path) => token => shop["web"].HttpClient.PostAsync(path, new StringContent(""), token);
     }

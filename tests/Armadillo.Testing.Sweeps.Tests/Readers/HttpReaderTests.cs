@@ -30,6 +30,35 @@ public sealed class HttpReaderTests
     }
 
     [Theory]
+    [InlineData("", 70_000)]
+    [InlineData("Expect: 100-continue\r\n", 10)]
+    [InlineData("Transfer-Encoding: chunked\r\n", 70_000)]
+    [InlineData("", 3 * ContentBuffer.Capacity)]
+    public void Each_byte_of_a_body_counts_whatever_its_size(string header, int length)
+    {
+        string? Read(int position, int sliceLength)
+        {
+            var body = new string('a', position) + '\u00FF' + new string('a', length - position - 1);
+            var isChunked = header.Contains("chunked", StringComparison.Ordinal);
+            var text = isChunked ? $"\r\n{length:x}\r\n{body}\r\n0\r\n\r\n" : $"Content-Length: {length}\r\n\r\n{body}";
+            var (reader, requests) = (new HttpReader(), new List<ProtocolRequest?>());
+            foreach (var slice in Encoding.Latin1.GetBytes($"POST /letters HTTP/1.1\r\n{header}{text}").Chunk(sliceLength))
+            {
+                for (ReadOnlySpan<byte> data = slice; !data.IsEmpty;)
+                {
+                    requests.Add(reader.ReadRequest(ref data));
+                }
+            }
+
+            return requests.OfType<ProtocolRequest>().First().Content;
+        }
+
+        Assert.Equal(Read(0, 1000), Read(0, 777));
+        Assert.Distinct([Read(0, 1000), Read(1, 1000), Read(length / 2, 1000), Read(length - 1, 1000)]);
+        Assert.True(length > ContentBuffer.Capacity || Read(0, 9)!.Length == "/letters\n".Length + length);
+    }
+
+    [Theory]
     [InlineData("\u0016\u0003\u0001", "it uses TLS")]
     [InlineData("PRI * HTTP/2.0\r\n", "it uses HTTP/2")]
     [InlineData("\0\0\0\u0008", "its protocol is unknown")]

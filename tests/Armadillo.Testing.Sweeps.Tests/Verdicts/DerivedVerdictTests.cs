@@ -9,7 +9,7 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database) : 
     private static readonly RaceOptions _options = new() { FreeRuns = 3 };
 
     [Fact]
-    public async Task A_lost_update_is_found_in_one_line_and_the_message_shows_the_rows_and_the_line_that_accepts_it()
+    public async Task A_lost_update_is_found_in_one_line_and_the_message_shows_the_rows()
     {
         var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(DepositAsync));
         var accepted = await stores.SweepRacesAsync(DepositAsync, _options with { Allow = SweepFindings.WrongData });
@@ -21,7 +21,8 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database) : 
               Compared with A, then B:
                 expected   written to accounts (id=1, balance=120)
                 but found  written to accounts (id=1, balance=110)
-              If that is intended: new RaceOptions { Ignore = ["accounts.balance"] }
+
+            Replay:
             """,
             failure.Message,
             StringComparison.Ordinal);
@@ -48,7 +49,13 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database) : 
             },
             _options with { Arrange = token => database.ExecuteAsync(Schema, cancellationToken: token), MaxOrders = 3, FreeRuns = 0 });
 
-        Assert.Contains("Compared: history, tags, and what the callers were told.", result.ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            """
+            Compared: history, tags, and what the callers were told.
+            Masked: new keys in history.tag_id, tags.id; times, to a minute, in tags.at; generated values in tags.token.
+            """,
+            result.ToString(),
+            StringComparison.Ordinal);
     }
 
     [Fact]

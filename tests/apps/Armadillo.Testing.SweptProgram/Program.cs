@@ -66,4 +66,29 @@ app.MapPost("/pay", async (IHttpClientFactory clients, IConfiguration settings, 
 });
 app.MapPost("/deposit", async (Store store) =>
     await store.RunAsync("UPDATE accounts SET balance = $1 WHERE id = 1", (int)(await store.RunAsync(Store.ReadBalance))! + 10));
+app.MapPost("/process-id", (Store store) => store.RunAsync("INSERT INTO bookings (seat_id) VALUES ($1)", Environment.ProcessId));
+app.MapPost("/fragile", async (Store store) =>
+{
+    try
+    {
+        await store.RunAsync(AddOrder);
+    }
+    catch (NpgsqlException)
+    {
+        Environment.Exit(3);
+    }
+});
+
+// The line comes later than a sweep waits for an idle system, also when the response to the order was lost.
+app.MapPost("/late", async (Store store) =>
+{
+    const string AddLines = "INSERT INTO lines SELECT id FROM orders ON CONFLICT DO NOTHING";
+    _ = Task.Delay(TimeSpan.FromSeconds(1.5)).ContinueWith(_ => store.RunAsync(AddLines), TaskScheduler.Default);
+    await store.RunAsync(AddOrder).ContinueWith(_ => { }, TaskScheduler.Default);
+});
+if (builder.Configuration["Registers"] is not null)
+{
+    await app.Services.GetRequiredService<Store>().RunAsync("INSERT INTO charges VALUES ($1)", $"started as {Environment.ProcessId}");
+}
+
 await app.RunAsync();

@@ -136,6 +136,7 @@ internal sealed class DerivedVerdict
     public FindingException? Check(RunResult seen)
     {
         var judgement = _judge!.Decide(seen);
+        Summary.AddUnmovedSequences(seen);
         if (judgement.Level != SweepFindings.None)
         {
             var finding = new FindingMessage(judgement, seen).ToException(Allowed!, _host.GetMask());
@@ -172,12 +173,6 @@ internal sealed class DerivedVerdict
         }
 
         Summary.AddUncomparedRequests(result);
-        foreach (var table in result.Rows.Select(row => row.Table).Distinct().Where(table => table.SequenceField is not null)
-            .IntersectBy(new NewKeys(result).UnmovedTables, table => table.QualifiedName))
-        {
-            Summary.AddNotCompared($"references to new rows of {table.Name} that have no foreign key, because its sequence was not moved");
-        }
-
         return _ignored.Apply(result with { IsRepeated = run.IsRepeated });
     }
 }

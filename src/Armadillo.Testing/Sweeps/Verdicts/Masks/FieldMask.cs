@@ -6,6 +6,9 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 internal enum MaskPrecision
 {
     /// <summary>The stable parts, the distances of times from the run, and by how much a number has changed.</summary>
+    ChangesAndDistances,
+
+    /// <summary>The stable parts, and by how much a number has changed.</summary>
     Changes,
 
     /// <summary>The stable parts, and the distances of times from the run.</summary>
@@ -122,7 +125,7 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
         {
             cell.AddLiteral(part.Text);
         }
-        else if (part.Shape == PartShape.Time && Precision <= MaskPrecision.Distances)
+        else if (part.Shape == PartShape.Time && Precision is MaskPrecision.ChangesAndDistances or MaskPrecision.Distances)
         {
             cell.AddUnlinked(MaskKind.Time, $"({Variation.Distances.Describe(ClockTime.Parse(part.Text)!.Value, run)})");
         }
@@ -159,7 +162,7 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
     /// <summary>A masked value of a changed record keeps whether it was written, and a number by how much it has changed.</summary>
     private string DescribeChange(FieldUse use)
     {
-        if (Precision != MaskPrecision.Changes || use.Row.Kind != RowKind.Added)
+        if (Precision > MaskPrecision.Changes || use.Row.Kind != RowKind.Added)
         {
             return "";
         }

@@ -43,6 +43,16 @@ internal sealed class VerdictSummary(IgnoreList ignored)
         }
     }
 
+    /// <summary>Notes the tables of a run whose new keys cannot be told from other numbers.</summary>
+    public void AddUnmovedSequences(RunResult result)
+    {
+        var tables = result.Rows.Select(row => row.Table).IntersectBy(new NewKeys(result).UnmovedTables, table => table.QualifiedName);
+        foreach (var table in tables)
+        {
+            _notCompared.Add($"references to new rows of {table.Name} that have no foreign key, because its sequence was not moved");
+        }
+    }
+
     public void AppendTo(StringBuilder text, AllowedResults allowed, SweepSummary summary)
     {
         var masks = ListMasks(allowed).Distinct().ToList();

@@ -1,0 +1,217 @@
+using System.Net;
+using Armadillo.Testing.Postgres;
+using Npgsql;
+using StackExchange.Redis;
+
+namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
+
+/// <summary>What controls show only on real servers.</summary>
+public sealed class ControlRunTests(Stores stores, TestDatabase database) : IClassFixture<Stores>
+{
+    private static readonly RaceOptions _races = new() { FreeRuns = 0 };
+    private static readonly SweepOptions _failures = new() { RecoveryTimeout = TimeSpan.Zero };
+
+    [Fact]
+    public async Task A_double_booking_is_found_although_the_seats_have_the_numbers_of_the_new_keys()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(_ => BookAsync("ann"), _ => BookAsync("bob"), _races));
+
+        Assert.Matches(@"but found +written to bookings \(id=\*1, guest=\w+, seat_id=1\)", failure.Message);
+
+        async Task BookAsync(string guest)
+        {
+            var seat = await database.ExecuteScalarAsync<int>("SELECT coalesce(max(seat_id), 0) + 1 FROM bookings");
+            await database.ExecuteAsync("INSERT INTO bookings (guest, seat_id) VALUES ($1, $2)", [guest, seat]);
+        }
+    }
+
+    [Fact]
+    public async Task A_new_key_is_recognized_without_a_foreign_key_and_the_reset_sets_its_sequence_back()
+    {
+        var result = await stores.Arrange(_ => Task.FromResult("ann")).SweepRacesAsync(BookAsync, (_, token) => BookAsync("bob", token), _races);
+        await stores.ResetAsync();
+
+        Assert.Equal(["bookings.id", "charges.key", "response.value"], result.Summary.Masked);
+        Assert.Equal((SweepTolerances.None, 0), (result.Summary.Tolerances, result.Summary.NotCovered.Count));
+        Assert.Equal(1, await BookAsync("ann", CancellationToken.None));
+
+        async Task<int> BookAsync(string guest, CancellationToken token)
+        {
+            var id = await database.ExecuteScalarAsync<int>($"INSERT INTO bookings (guest) VALUES ('{guest}') RETURNING id", cancellationToken: token);
+            await database.ExecuteAsync($"INSERT INTO charges VALUES ('{guest} for booking {id}')", cancellationToken: token);
+            return id;
+        }
+    }
+
+    [Fact]
+    public async Task An_action_that_assumes_the_new_id_1_is_swept_with_its_sequence_in_place()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
+            async token =>
+            {
+                await database.ExecuteAsync("INSERT INTO bookings (seat_id) VALUES (0)", cancellationToken: token);
+                var seat = await database.ExecuteScalarAsync<int>("SELECT coalesce(min(seat_id), 0) FROM bookings WHERE id = 1");
+                await database.ExecuteAsync("UPDATE bookings SET seat_id = $1 WHERE id = 1", [seat + 10], token);
+            },
+            _races));
+
+        Assert.Contains("seat_id=10", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_value_that_first_varies_in_a_disturbed_run_is_explained_by_a_further_control()
+    {
+        var clock = "Mon, 28 Dec 2026 23:40:02 GMT";
+        var options = _races with { Output = line => clock = line.Contains("order 3", StringComparison.Ordinal) ? "Mon, 28 Dec 2026 23:40:03 GMT" : clock };
+
+        var result = await stores.SweepRacesAsync(
+            async token =>
+            {
+                await database.ExecuteAsync("INSERT INTO bookings (guest) VALUES ($1)", [clock], token);
+                await database.CountAsync("bookings");
+            },
+            options);
+
+        Assert.Contains("bookings.guest", result.Summary.Masked);
+        Assert.Equal(["bookings"], result.Summary.WrittenAgain);
+    }
+
+    [Fact]
+    public async Task A_first_run_that_differs_from_the_later_ones_is_refused()
+    {
+        var hasFolder = false;
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(async token =>
+        {
+            await database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES", cancellationToken: token);
+            return Interlocked.Exchange(ref hasFolder, true) ? HttpStatusCode.InternalServerError : HttpStatusCode.Created;
+        }));
+
+        Assert.Matches("the first undisturbed run got 201 and 500, and a later one 500 and 500.* may remember", failure.Message);
+    }
+
+    [Fact]
+    public async Task The_search_goes_on_after_a_wrong_response_and_reports_the_wrong_data()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
+            async token =>
+            {
+                var before = await database.CountAsync("orders");
+                await database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES", cancellationToken: token);
+                var balance = await database.ExecuteScalarAsync<int>(SweptProgram.Store.ReadBalance, cancellationToken: token);
+                await database.ExecuteAsync("UPDATE accounts SET balance = $1 WHERE id = 1", [balance + 10], token);
+                return new { before };
+            },
+            _races));
+
+        Assert.Equal(SweepFindings.WrongData, failure.Findings);
+    }
+
+    [Fact]
+    public async Task An_unsafe_unlock_is_a_finding_and_the_eviction_from_a_cache_is_none()
+    {
+        await using var first = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
+        await using var second = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
+        var (cache, rival) = (first.GetDatabase(), second.GetDatabase());
+
+        var unlock = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(
+            async _ => await cache.StringGetAsync("lease:printer") == "a" && await cache.KeyDeleteAsync("lease:printer"),
+            _ => rival.StringSetAsync("lease:printer", "b", TimeSpan.FromHours(1)),
+            _races with { Arrange = _ => cache.StringSetAsync("lease:printer", "a") }));
+        var eviction = await stores.SweepLostResponsesAsync(
+            async token =>
+            {
+                await cache.KeyDeleteAsync("balance:1");
+                await database.ExecuteAsync("UPDATE accounts SET balance = 0 WHERE id = 1", cancellationToken: token);
+            },
+            _failures with { Arrange = _ => cache.StringSetAsync("balance:1", 100) });
+
+        Assert.Contains("written to lease (key=lease:printer, value=b, expires=*(now + 1 h))", unlock.Message, StringComparison.Ordinal);
+        Assert.Equal(SweepTolerances.EvictedKey, eviction.GetSweepSummary().Tolerances);
+        Assert.Empty(eviction.GetSweepSummary().WrittenAgain);
+    }
+
+    [Fact]
+    public async Task The_message_shows_the_retry_that_has_met_its_own_first_attempt()
+    {
+        const string Claim = "UPDATE accounts SET balance = 0 WHERE id = 1 AND balance > 0";
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
+            async token =>
+            {
+                await using var command = database.DataSource.CreateCommand(Claim);
+                try
+                {
+                    return new { claimed = await command.ExecuteNonQueryAsync(token) };
+                }
+                catch (NpgsqlException)
+                {
+                    return new { claimed = await command.ExecuteNonQueryAsync(token) };
+                }
+            },
+            _failures));
+
+        Assert.Equal(SweepFindings.WrongResponse, failure.Findings);
+        Assert.Matches(@"(?s)loses its connection.*UPDATE accounts +\[0 rows\].*Ignore = \[""response.claimed""\]", failure.Message);
+    }
+
+    [Fact]
+    public async Task A_known_secret_stays_out_of_the_names_of_requests_in_which_its_number_is_replaced()
+    {
+        await using var redis = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);
+        var lines = new List<string>();
+
+        var points = await stores.SweepLostResponsesAsync(
+            _ => redis.GetDatabase().StringSetAsync($"hook:{Stores.Password}", 1), _failures with { Output = lines.Add });
+
+        Assert.DoesNotContain(Stores.Password[..8], string.Join('\n', lines.Concat(points)), StringComparison.OrdinalIgnoreCase);
+        Assert.StartsWith("after SET hook:", Assert.Single(points), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_written_table_that_the_reset_leaves_alone_is_named()
+    {
+        var result = await stores.SweepRacesAsync(
+            token => database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES; UPDATE heartbeats SET at = now()", cancellationToken: token), _races);
+
+        Assert.Contains("the data of heartbeats on db, which ExcludeFromReset names", result.Summary.NotCovered);
+        Assert.False(result.IsComplete);
+    }
+}
+
+/// <summary>What controls show about an application that runs as a process.</summary>
+public sealed class ApplicationControlTests(StartingShop shop) : IClassFixture<StartingShop>
+{
+    private static readonly SweepOptions _options = new() { RecoveryTimeout = TimeSpan.Zero };
+
+    [Fact]
+    public async Task What_the_application_writes_at_its_start_is_not_the_work_of_the_action()
+    {
+        var points = await shop.SweepAsync(shop["web"], token => Post("/process-id", token), _options);
+
+        Assert.Equal(SweepTolerances.WorkAtStartup, points.GetSweepSummary().Tolerances);
+        Assert.Contains("bookings.seat_id", points.GetSweepSummary().Masked);
+    }
+
+    [Fact]
+    public async Task An_application_that_exits_after_a_lost_response_is_a_finding_with_its_point()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(
+            () => shop.SweepLostResponsesAsync(token => Post("/fragile", token), _options, shop["web"]));
+
+        Assert.StartsWith("The application exits after a lost response to web at 1 of 1 point.", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("Replay: new SweepOptions { Only = \"after INSERT orders\" }", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(InstanceState.Running, shop["web"].State);
+    }
+
+    [Fact]
+    public async Task Work_that_comes_after_the_system_has_looked_idle_becomes_a_part_of_the_controls()
+    {
+        var points = await shop.SweepLostResponsesAsync(token => Post("/late", token), _options, shop["web"]);
+
+        Assert.Equal(["lines", "orders"], points.GetSweepSummary().Compared);
+    }
+
+    private Task<HttpResponseMessage> Post(string path, CancellationToken token) =>
+        shop["web"].HttpClient.PostAsync(path, new StringContent(""), token);
+}

@@ -1,0 +1,300 @@
+using System.Globalization;
+using Armadillo.Testing.Sweeps.Verdicts;
+using static Armadillo.Testing.Sweeps.Tests.Verdicts.Sample;
+
+namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
+
+public sealed class MaskTests
+{
+    private const string Equal = "equal";
+    private const string Wrong = "WrongData";
+
+    [Theory]
+    [InlineData("2000000500", "2000001000")]
+    [InlineData("2040-01-31T00:00:00", "2040-03-01T00:00:00")]
+    [InlineData("0b7f3c52-6f0e-4a51-9d57-3f1f0a9c1e11", "5d1c8e90-22b4-4c7a-8a3e-7be2c4d6f022")]
+    [InlineData("null", "\\uE002")]
+    public void A_value_that_is_the_same_in_all_controls_is_compared_exactly_whatever_its_shape(string value, string other)
+    {
+        var specification = Specification.Of(_ => Note(value));
+
+        Assert.Equal(Equal, specification.Decide(Note(value)));
+        Assert.Equal(Wrong, specification.Decide(Note(other)));
+        Assert.Empty(specification.Summarize(Note(value)).Masked);
+    }
+
+    [Theory]
+    [InlineData("<h1>Welcome</h1> {0}", "<h1>Expired</h1> {0}")]
+    [InlineData("/welcome/{0}", "/expired/{0}")]
+    [InlineData("/welcome/{0}", "{0}")]
+    [InlineData("{0}.png", "{0}.gif")]
+    [InlineData("a/b/{0}.tar.gz", "a/c/{0}.tar.gz")]
+    [InlineData("a/b/{0}.tar.gz", "a/b/{0}.zip.gz")]
+    [InlineData("token {0}", "token")]
+    [InlineData("{0};", "{0},")]
+    public void Only_the_varying_part_of_a_text_is_masked(string format, string wrongFormat)
+    {
+        string[] random = ["q+Zx/81kPw", "7Hn-_2mmVa", "=Tb.45/ooLs", "+Rr9uWe3/"];
+        RunResult Create(string text, int run) => Note(string.Format(CultureInfo.InvariantCulture, text, random[run]));
+        var specification = Specification.Of(run => Create(format, run));
+
+        Assert.Equal(Equal, specification.Decide(Create(format, 3)));
+        Assert.Equal(Wrong, specification.Decide(Create(wrongFormat, 0)));
+        Assert.Equal(["notes.text"], specification.Summarize(Create(format, 3)).Masked);
+    }
+
+    [Theory]
+    [InlineData("O")]
+    [InlineData("R")]
+    [InlineData("yyyy-MM-dd HH:mm:ss")]
+    [InlineData("yyyyMMddHHmmss")]
+    [InlineData("seconds")]
+    [InlineData("fraction")]
+    [InlineData("milliseconds")]
+    [InlineData("microseconds")]
+    [InlineData("ticks")]
+    public void A_time_that_follows_the_clock_keeps_its_distance_from_the_run(string format)
+    {
+        RunResult Create(int run, TimeSpan distance) => Note($"due {Format(Noon.AddHours(run) + distance, format)}").At(Noon.AddHours(run));
+        var month = TimeSpan.FromDays(30);
+        var specification = Specification.Of(run => Create(run, month));
+
+        Assert.Equal(Equal, specification.Decide(Create(5, month)));
+        Assert.Equal(Equal, specification.Decide(Create(5, month + TimeSpan.FromSeconds(50))));
+        Assert.Equal(Equal, specification.Decide(Create(5, month - TimeSpan.FromSeconds(50))));
+        Assert.Equal(Wrong, specification.Decide(Create(5, month + TimeSpan.FromMinutes(2))));
+        Assert.Contains("due *(now + 30 d)", specification.Describe(Create(5, 2 * month)), StringComparison.Ordinal);
+        Assert.Contains("due *(now - 1 h 30 min)", specification.Describe(Create(5, TimeSpan.FromMinutes(-90))), StringComparison.Ordinal);
+        Assert.Contains("due *(now)", specification.Describe(Create(5, TimeSpan.Zero)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_time_that_is_written_early_in_a_long_run_still_counts_as_now()
+    {
+        var specification = Specification.Of(run => Note($"{Noon.AddHours(run):O}").At(Noon.AddHours(run)));
+
+        Assert.Equal(Equal, specification.Decide(Note($"{Noon.AddMinutes(-5):O}") with { Start = Noon.AddMinutes(-5) }));
+    }
+
+    [Fact]
+    public void Times_at_random_distances_are_masked_without_one()
+    {
+        var specification = Specification.Of(run => Note($"born {Noon.AddDays(-100 * run):O}"));
+
+        Assert.Equal(Equal, specification.Decide(Note($"born {Noon.AddYears(-3):O}")));
+        Assert.Equal(Wrong, specification.Decide(Note($"died {Noon.AddYears(-3):O}")));
+    }
+
+    [Fact]
+    public void A_time_of_the_run_is_masked_although_two_controls_of_one_order_fell_into_one_second()
+    {
+        RunResult Create(int second, params ActionOutcome?[] outcomes) =>
+            Run([Added("notes", $"'at': '{Noon.AddSeconds(second):s}', 'seed': '{Noon.AddDays(-1):s}'")], outcomes).At(Noon.AddSeconds(second));
+        var specification = new Specification()
+            .Add("AB", run => Create(run, Told(200), null), run => Create(run, Told(200), Told(409)))
+            .Add("BA", _ => Create(7, null, Told(200)), _ => Create(7, Told(409), Told(200)));
+
+        Assert.Equal(Equal, specification.Decide(Create(9, Told(409), Told(200))));
+    }
+
+    [Fact]
+    public void A_masked_time_keeps_whether_it_was_written()
+    {
+        RunResult Create(int run, int milliseconds) => Run(Changed(
+            "passes", $"'state': 1, 'at': '{Noon.AddMilliseconds(run):O}'", $"'state': 2, 'at': '{Noon.AddMilliseconds(run + milliseconds):O}'"));
+        var specification = Specification.Of(run => Create(run, 10 * run));
+
+        Assert.Equal(Equal, specification.Decide(Create(3, 77)));
+        Assert.Equal(Wrong, specification.Decide(Create(3, 0)));
+    }
+
+    [Fact]
+    public void A_time_in_seconds_may_stay_the_same_when_it_is_written()
+    {
+        RunResult Create(int run, int seconds) => Run(Changed(
+            "passes", $"'state': 1, 'at': {Noon.ToUnixTimeSeconds() + run}", $"'state': 2, 'at': {Noon.ToUnixTimeSeconds() + run + seconds}"));
+
+        Assert.Equal(Equal, Specification.Of(run => Create(5 * run, 1)).Decide(Create(20, 0)));
+    }
+
+    [Theory]
+    [InlineData(70)]
+    [InlineData(1_900_000_000)]
+    public void A_number_that_starts_at_random_keeps_by_how_much_it_has_changed(long start)
+    {
+        RunResult Create(int run, int deposit) =>
+            Run(Changed("accounts", $"'id': 1, 'cents': {start - (9999 * run)}", $"'id': 1, 'cents': {start - (9999 * run) + deposit}"));
+        var specification = Specification.Of(run => Create(run, 1000));
+
+        Assert.Equal(Equal, specification.Decide(Create(5, 1000)));
+        Assert.Contains("changed by +500", specification.Describe(Create(5, 500)), StringComparison.Ordinal);
+        Assert.Contains("changed by -500", specification.Describe(Create(5, -500)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_number_from_the_range_of_a_sequence_is_a_key_wherever_it_stands()
+    {
+        static RunResult Create(long start, int parent, int seat = 1, int first = 0) => Run(
+            [
+                Added(Table("orders", "id"), $"'id': {start + first}, 'name': 'ann'"),
+                Added(Table("orders", "id"), $"'id': {start + first + 1}, 'name': 'bob'"),
+                Added("facts", $"'value': 'INV-00{start + first + parent}/a', 'seat_id': {seat}"),
+            ]) with { KeyRanges = [start] };
+        var specification = Specification.Of(run => Create(30_001_237 + (10_000 * run), parent: 0));
+
+        Assert.Equal(Equal, specification.Decide(Create(40_001_237, parent: 0, first: 150)));
+        Assert.Equal(Wrong, specification.Decide(Create(40_001_237, parent: 0, seat: 2)));
+        Assert.Equal(Wrong, specification.Decide(Create(40_001_237, parent: 0, first: 5000)));
+        Assert.Equal(Wrong, specification.Decide(Create(40_001_237, parent: 0, first: -1)));
+        Assert.True(specification.Judge(Create(40_001_237, parent: 1)).Differences[0].IsAboutReferences);
+        Assert.Contains("Masked: new keys in facts.value, orders.id.", $"{specification.Summarize(Create(40_001_237, 0))}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_key_is_recognized_beside_a_varying_part_and_as_the_name_of_a_member()
+    {
+        static RunResult Create(int run, int owner) => Run(
+            [
+                Added(Table("orders", "id"), $"'id': {30_000_000 * run}"),
+                Added("facts", $"'text': '{(30_000_000 * run) + owner} {Guid.NewGuid()}', 'byId': {{ '{30_000_000 * run}': 5 }}"),
+            ]) with { KeyRanges = [30_000_000 * run] };
+        var specification = Specification.Of(run => Create(run, owner: 0));
+
+        Assert.Equal(Equal, specification.Decide(Create(3, owner: 0)));
+        Assert.Equal(Wrong, specification.Decide(Create(3, owner: 1)));
+    }
+
+    [Fact]
+    public void The_keys_of_a_sequence_that_was_not_moved_are_followed_through_foreign_keys()
+    {
+        var lines = Table("lines");
+        lines.AddReference("order", "shop.public.orders");
+        RunResult Create(int ann, int bob, int parent) => Run(
+        [
+            Added(Table("orders", "id"), $"'id': {ann}, 'name': 'ann'"), Added(Table("orders", "id"), $"'id': {bob}, 'name': 'bob'"),
+            Added(lines, $"'order': {parent}"), .. Changed(Table("orders", "id"), "'id': 90, 'name': 'old'", "'id': 90, 'name': 'new'"),
+        ]);
+        var specification = Specification.Of(_ => Create(1, 2, parent: 1));
+
+        Assert.Equal(Equal, specification.Decide(Create(7, 3, parent: 7)));
+        Assert.Equal(Wrong, specification.Decide(Create(1, 2, parent: 2)));
+        Assert.Contains("orders (id=90", specification.Describe(Run([])), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Generated_values_keep_which_others_they_equal_through_any_number_of_rows()
+    {
+        static RunResult Create(bool isCrossed)
+        {
+            var ids = Enumerable.Range(0, 24).Select(_ => Guid.NewGuid()).ToList();
+            var links = Enumerable.Range(0, 22).Select(index => Added("links", $"'from': '{ids[index]}', 'to': '{ids[index + 2]:N}'"));
+            ResultRow Mark(string name, int index) => Added("ends", $"'name': '{name}', 'id': '{ids[index]}'");
+            return Run([.. links, Mark("ann", 0), Mark("bob", 1), Mark("tea", isCrossed ? 23 : 22), Mark("rice", isCrossed ? 22 : 23)]);
+        }
+
+        var specification = Specification.Of(_ => Create(isCrossed: false));
+
+        Assert.Equal(Equal, specification.Decide(Create(isCrossed: false)));
+        Assert.Equal(Wrong, specification.Decide(Create(isCrossed: true)));
+    }
+
+    [Theory]
+    [InlineData("54", "35", "12")]
+    [InlineData("0.0354", "0.0412", "0.0118")]
+    public void Durations_are_masked_and_may_be_equal_by_chance(string first, string second, string third)
+    {
+        static RunResult Create(string one, string other) => Run([Added("stats", $"'a': {one}"), Added("stats", $"'a': {other}, 'b': 1")]);
+        var specification = Specification.Of(run => run == 1 ? Create(first, $"{first}1") : Create(second, $"{second}1"));
+
+        Assert.Equal(Equal, specification.Decide(Create(third, third)));
+        Assert.Contains("Masked: varying values in stats.a.", $"{specification.Summarize(Create(third, third))}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Ids_that_an_application_counts_up_are_linked_only_to_the_fields_that_share_them()
+    {
+        static RunResult Create(int booking, int seat, int line) =>
+            Run([Added("bookings", $"'id': {booking}, 'seat': {seat}"), Added("lines", $"'booking': {line}")]);
+        var specification = Specification.Of(run => Create(10 + run, 12 + run, 10 + run));
+
+        Assert.Equal(Equal, specification.Decide(Create(20, 20, 20)));
+        Assert.Equal(Wrong, specification.Decide(Create(20, 22, 19)));
+    }
+
+    [Fact]
+    public void A_value_that_is_constant_within_a_process_may_change_within_a_run()
+    {
+        static RunResult Create(int first, int second) => Run([Added("sent", $"'pid': {first}"), Added("received", $"'pid': {second}")]);
+        var specification = Specification.Of(_ => Create(41234, 41234)).Add("A", 3, _ => Create(41977, 41977));
+
+        Assert.Equal(Equal, specification.Decide(Create(42001, 42050)));
+    }
+
+    [Fact]
+    public void A_value_that_is_carried_into_the_next_run_is_masked_in_both()
+    {
+        var tags = Enumerable.Range(0, 5).Select(_ => Guid.NewGuid()).ToList();
+        RunResult Create(int run) => Run(Changed("pages", $"'tag': '{tags[run]}'", $"'tag': '{tags[run + 1]}'"));
+
+        Assert.Equal(Equal, Specification.Of(Create).Decide(Create(3)));
+    }
+
+    [Fact]
+    public void The_elements_of_an_array_share_a_mask()
+    {
+        static RunResult Create(string codes) => Run([Added("notes", "'id': 1")], Told(200, $"{{ 'codes': [{codes}] }}"));
+        var specification = Specification.Of(run => Create(run == 1 ? "'BCDFG', 'HJKMN'" : "'PQRTV', 'WXYBC'"));
+
+        Assert.Equal(Equal, specification.Decide(Create("'DDFFG', 'KKMMN'")));
+        Assert.Equal("WrongResponse", specification.Decide(Create("'DDFFG', 'DDFFG'")));
+        Assert.Equal(["response.codes[]"], specification.Summarize(Create("'DDFFG', 'KKMMN'")).Masked);
+    }
+
+    [Fact]
+    public void A_web_token_is_compared_by_its_claims()
+    {
+        static RunResult Create(string user, int run) =>
+            Note($"Bearer {WebToken($"{{'sub':'{user}','exp':{Noon.ToUnixTimeSeconds() + 3600 + run}}}", $"c2ln{run}")};");
+        var specification = Specification.Of(run => Create("ann", run));
+
+        Assert.Equal(Equal, specification.Decide(Create("ann", 3)));
+        Assert.Equal(Wrong, specification.Decide(Create("bob", 3)));
+        Assert.DoesNotContain("c2ln", specification.Describe(Create("bob", 3)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_text_without_a_stable_form_is_masked_whole_and_the_stable_values_of_its_column_are_not()
+    {
+        static RunResult Create(string text, string title = "tea") =>
+            Run([Added("options", $"'id': 1, 'text': {text}"), Added("options", $"'id': 2, 'text': '{title}'")]);
+        var specification = Specification.Of(run => Create(run == 1 ? "'lorem ipsum dolor'" : "null"));
+
+        Assert.Equal(Equal, specification.Decide(Create("'sit amet'")));
+        Assert.Equal(Wrong, specification.Decide(Create("'sit amet'", title: "rice")));
+        Assert.Contains("Masked: all of options.text.", $"{specification.Summarize(Create("1"))}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_array_of_varying_length_is_left_out_and_named()
+    {
+        static RunResult Create(int length, int id = 1) =>
+            Run([Added("notes", $"'id': {id}, 'tags': [{string.Join(',', Enumerable.Repeat(5, length))}]")]);
+        var specification = Specification.Of(run => Create(run));
+
+        Assert.Equal(Equal, specification.Decide(Create(4)));
+        Assert.Equal(Wrong, specification.Decide(Create(4, id: 2)));
+        Assert.Equal(["notes.tags[]"], specification.Summarize(Create(4)).Masked);
+    }
+
+    private static RunResult Note(string text) => Run([Added("notes", $"'text': '{text}'")]);
+
+    private static string Format(DateTimeOffset time, string format) => format switch
+    {
+        "seconds" => $"{time.ToUnixTimeSeconds()}",
+        "fraction" => $"{time.ToUnixTimeSeconds()}.25",
+        "milliseconds" => $"{time.ToUnixTimeMilliseconds()}",
+        "microseconds" => $"{time.ToUnixTimeMilliseconds()}000",
+        "ticks" => $"{time.Ticks}",
+        _ => time.ToString(format, CultureInfo.InvariantCulture),
+    };
+}

@@ -1,218 +1,207 @@
-using System.Data.Common;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using MySqlConnector;
-using Npgsql;
+using static Armadillo.Testing.Applications.Tests.ShopDatabase;
 
 namespace Armadillo.Testing.Applications.Tests;
 
-/// <summary>Tests start an application that migrates. Each reset is compared with a dump.</summary>
+/// <summary>With <c>BaselineAfterStartup</c>, a test gets the right data or is refused.</summary>
 public sealed class StartupBaselineTests
 {
-    private const string Kept = "the baseline now includes what";
     private const string Slow = "slow reset";
-    private const string Orders = "CREATE TABLE IF NOT EXISTS orders (id int)";
-    private const string Invoices = "CREATE TABLE IF NOT EXISTS invoices (id int)";
-    private const string Tables = "SELECT string_agg(tablename, ',' ORDER BY tablename) FROM pg_tables WHERE schemaname = 'public'";
 
     [Theory]
-    [InlineData("efcore", "")]
-    [InlineData("efmigrations", "sample")]
-    [InlineData("dbup", "sample")]
-    [InlineData("fluentmigrator", "sample")]
-    [InlineData("martenschema", "")]
-    public async Task A_factory_for_each_test_migrates_once(string migrator, string seeds)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_application_for_each_test_finds_nothing_of_an_earlier_one(bool isDisposed)
     {
-        await using var tests = new TestSeries<Database>(() => new(new PostgresSpec()) { BaselineAfterStartup = true });
+        await using var tests = CreateSeries();
+        var hosts = new List<IHost>();
 
-        Assert.Contains(Kept, await OrderAsync("tea"), StringComparison.Ordinal);
-        Assert.Empty(await OrderAsync("water"));
-
-        Task<string> OrderAsync(string product) => tests.RunAsync(async () =>
+        foreach (var product in new[] { "tea", "milk" })
         {
-            await using var factory = new WebApplicationFactory<Program>();
-            using var client = factory
-                .WithWebHostBuilder(builder => builder.UseSetting($"ConnectionStrings:{migrator}", tests.Fixture.ConnectionString))
-                .CreateClient();
-            Assert.Equal(seeds, await client.GetStringAsync("/orders"));
-            (await client.PostAsync($"/orders/{product}", content: null)).EnsureSuccessStatusCode();
-            await tests.Fixture.Topology.WaitForAsync(
-                "the order is stored", token => client.GetStringAsync("/orders", token), text => text != seeds);
-        });
+            await tests.RunAsync(async () =>
+            {
+                Assert.Equal("", await tests.Fixture.RunAsync(Tables));
+                hosts.Add(await tests.Fixture.StartApplicationAsync(Seed(product)));
+                Assert.Equal(product, await tests.Fixture.RunAsync(Products));
+                await (isDisposed ? hosts[^1].StopAsync() : Task.CompletedTask);
+            });
+        }
+
+        await Task.WhenAll(hosts.Select(host => host.StopAsync()));
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_a_test_creates_is_reset_and_the_schema_of_a_running_application_stays(bool isMariaDb)
+    public async Task A_shared_application_keeps_its_startup_and_what_a_test_creates_is_reset(bool isMariaDb)
     {
-        await using var tests = new TestSeries<Database>(
+        await using var tests = new TestSeries<ShopDatabase>(
             () => new(isMariaDb ? new MariaDbSpec() : new PostgresSpec()) { BaselineAfterStartup = true });
         var database = tests.Fixture;
-        IHost? application = null;
 
         var first = await tests.RunAsync(async () =>
         {
-            application = await database.StartApplicationAsync($"{Orders}; INSERT INTO orders VALUES (1)");
-            await database.RunAsync("INSERT INTO orders VALUES (2)");
+            database.Shared = await database.StartApplicationAsync(Seed("tea"));
+            await database.RunAsync("INSERT INTO orders VALUES ('water')");
         });
-        var second = await tests.RunAsync(() => database.RunAsync("CREATE TABLE own (id int); ALTER TABLE orders ADD note text"));
+        var second = await tests.RunAsync(() => database.RunApplicationAsync("CREATE TABLE own (id int); INSERT INTO orders VALUES ('z')"));
         await tests.RunAsync(async () =>
         {
-            Assert.Equal("1", await database.RunAsync("SELECT sum(id) FROM orders"));
-            await database.RunAsync("CREATE TABLE own (id int); ALTER TABLE orders ADD note text");
+            Assert.Equal("tea", await database.RunAsync("SELECT max(product) FROM orders"));
+            await database.RunAsync("CREATE TABLE own (id int)");
         });
 
-        application!.Dispose();
+        await database.Shared!.StopAsync();
         Assert.DoesNotContain(Slow, first, StringComparison.Ordinal);
         Assert.Contains(Slow, second, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Applications_with_different_migrations_never_get_each_others_schema(bool differInServices)
+    [Fact]
+    public async Task A_client_in_a_field_shows_that_its_application_is_shared()
     {
         await using var tests = CreateSeries();
+        await using var factory = new WebApplicationFactory<Program>();
+        var holder = new ClientHolder();
 
-        foreach (var (migration, table) in new[] { (Orders, "orders"), (Invoices, "invoices"), ("SELECT 1", ""), (Orders, "orders") })
+        for (var test = 0; test < 2; test++)
         {
-            await tests.RunAsync(async () =>
-            {
-                using var application = await tests.Fixture.StartApplicationAsync(migration, isInConfiguration: !differInServices);
-                Assert.Equal(table, await tests.Fixture.RunAsync(Tables));
-                await application.StopAsync();
-            });
+            var (_, problems) = await tests.TryRunAsync(
+                async () =>
+                {
+                    holder.Client ??= CreateClient(factory, tests.Fixture);
+                    Assert.Equal("sample", await holder.Client.GetStringAsync("/orders"));
+                },
+                [tests.Fixture, holder]);
+            Assert.Empty(problems);
         }
     }
 
     [Fact]
-    public async Task Another_application_is_refused_when_the_test_has_already_used_the_schema()
+    public async Task A_test_that_calls_an_application_whose_startup_was_reset_fails_with_the_new_line()
     {
         await using var tests = CreateSeries();
-        await tests.RunAsync(() => tests.Fixture.RunApplicationAsync(Orders));
+        await using var factory = new WebApplicationFactory<Program>();
+        HttpClient client = null!;
+        await tests.RunAsync(() => client = CreateClient(factory, tests.Fixture));
 
-        await tests.RunAsync(async () =>
-        {
-            await tests.Fixture.RunAsync("INSERT INTO orders VALUES (1)");
+        var (_, problems) = await tests.TryRunAsync(() => client.GetAsync("/nothing"), [tests.Fixture]);
 
-            var error = await Assert.ThrowsAsync<InvalidOperationException>(() => tests.Fixture.RunApplicationAsync(Invoices));
-
-            Assert.Contains("differs in the setting Migration", error.Message, StringComparison.Ordinal);
-        });
+        AssertRefusal(Assert.Single(problems), "whose startup was reset");
     }
 
     [Fact]
-    public async Task What_a_test_writes_before_the_startup_does_not_join_the_baseline()
+    public async Task The_startup_of_a_shared_application_is_removed_when_that_has_stopped()
     {
         await using var tests = CreateSeries();
+        await tests.RunAsync(async () => tests.Fixture.Shared = await tests.Fixture.StartApplicationAsync(Seed("tea")));
 
-        var output = await tests.RunAsync(async () =>
-        {
-            await tests.Fixture.RunAsync(Invoices);
-            await tests.Fixture.RunApplicationAsync(Orders);
-        });
+        await tests.Fixture.Shared!.StopAsync();
 
-        Assert.DoesNotContain(Kept, output, StringComparison.Ordinal);
         await tests.RunAsync(async () => Assert.Equal("", await tests.Fixture.RunAsync(Tables)));
     }
 
     [Fact]
-    public async Task Seeds_that_each_startup_inserts_do_not_add_up()
+    public async Task An_application_that_replaces_the_shared_one_is_refused()
     {
         await using var tests = CreateSeries();
+        var database = tests.Fixture;
+        await tests.RunAsync(async () => database.Shared = await database.StartApplicationAsync(Seed("tea")));
 
-        for (var test = 0; test < 3; test++)
+        await tests.RunAsync(async () =>
         {
-            await tests.RunAsync(async () =>
-            {
-                await tests.Fixture.RunApplicationAsync($"{Orders}; INSERT INTO orders VALUES (1)");
-                Assert.Equal("1", await tests.Fixture.RunAsync("SELECT count(*) FROM orders"));
-            });
-        }
+            await database.Shared!.StopAsync();
+            AssertRefusal(await Record.ExceptionAsync(() => database.RunApplicationAsync(Seed("milk"))), "when an earlier test started it");
+        });
     }
+
+    [Fact]
+    public async Task Tests_are_refused_when_the_shared_application_was_started_on_the_data_of_a_test()
+    {
+        await using var tests = CreateSeries();
+        var database = tests.Fixture;
+        await tests.RunAsync(async () =>
+        {
+            await database.RunAsync(Seed("own"));
+            database.Shared = await database.StartApplicationAsync(Seed("tea"));
+        });
+
+        AssertRefusal(await Record.ExceptionAsync(() => tests.RunAsync(() => { })), "changed the servers before it started Shop");
+
+        await database.Shared!.StopAsync();
+    }
+
+    [Fact]
+    public async Task Tests_are_refused_when_the_seed_of_the_shared_application_ended_after_the_capture()
+    {
+        await using var tests = CreateSeries();
+        var (database, seed) = (tests.Fixture, new TaskCompletionSource());
+        await tests.RunAsync(async () =>
+        {
+            database.Shared = await database.StartApplicationAsync(Orders, () => seed.Task);
+            seed.SetResult();
+            await database.Shared.Services.GetServices<IHostedService>().OfType<BackgroundService>().Single().ExecuteTask!;
+        });
+
+        AssertRefusal(await Record.ExceptionAsync(() => tests.RunAsync(() => { })), "after the baseline was captured");
+
+        await database.Shared!.StopAsync();
+    }
+
+    [Fact]
+    public Task Without_an_adapter_a_running_application_keeps_its_startup() => RunOutsideOfTestsAsync(async () =>
+    {
+        await using var database = CreateDatabase();
+        await database.StartAsync();
+        using var host = await database.StartApplicationAsync(Seed("tea"));
+        await database.RunAsync("INSERT INTO orders VALUES ('own')");
+
+        await database.ResetAsync();
+        Assert.Equal("tea", await database.RunAsync(Products));
+
+        await host.StopAsync();
+        await database.ResetAsync();
+        Assert.Equal("", await database.RunAsync(Tables));
+    });
 
     [Fact]
     public async Task Without_the_option_the_schema_is_removed()
     {
-        await using var tests = new TestSeries<Database>(() => new(new PostgresSpec()));
+        await using var tests = new TestSeries<ShopDatabase>(() => new(new PostgresSpec()));
 
         Assert.Contains(Slow, await tests.RunAsync(() => tests.Fixture.RunApplicationAsync(Orders)), StringComparison.Ordinal);
 
         await tests.RunAsync(async () => Assert.Equal("", await tests.Fixture.RunAsync(Tables)));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_next_class_takes_the_server_over_unless_something_was_left_on_it(bool leavesRow)
+    private static ShopDatabase CreateDatabase() => new(new PostgresSpec()) { BaselineAfterStartup = true };
+
+    private static TestSeries<ShopDatabase> CreateSeries() => new(CreateDatabase);
+
+    private static Task RunOutsideOfTestsAsync(Func<Task> runAsync)
     {
-        await using var tests = new TestSeries<PostgresFixture>(() => new());
-        var (first, second) = (tests.Create(CreateFixture), tests.Create(CreateFixture));
-        await first.StartAsync();
-        var address = first.ConnectionString;
-        await tests.TryRunAsync(async () => await (await StartAsync(address, Orders, isInConfiguration: true)).StopAsync(), [first]);
-        await RunAsync(address, leavesRow ? "INSERT INTO orders VALUES (1)" : "SELECT 1");
-        await first.DisposeAsync();
-
-        await second.StartAsync();
-
-        Assert.Equal(leavesRow ? "" : "orders", await RunAsync(second.ConnectionString, Tables));
-        await second.DisposeAsync();
-
-        static PostgresFixture CreateFixture() => new() { BaselineAfterStartup = true };
-    }
-
-    private static TestSeries<Database> CreateSeries() => new(() => new(new PostgresSpec()) { BaselineAfterStartup = true });
-
-    private static async Task<string> RunAsync(string connectionString, string sql, bool isMariaDb = false)
-    {
-        await using DbConnection connection = isMariaDb
-            ? new MySqlConnection($"{connectionString};Pooling=false")
-            : new NpgsqlConnection($"{connectionString};Pooling=false");
-        await connection.OpenAsync();
-        await using var command = connection.CreateCommand();
-        command.CommandText = sql;
-        return $"{await command.ExecuteScalarAsync()}";
-    }
-
-    private static async Task<IHost> StartAsync(string connectionString, string migration, bool isInConfiguration, bool isMariaDb = false)
-    {
-        var builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = "Shop" });
-        builder.Configuration["Database"] = connectionString;
-        builder.Configuration["Migration"] = isInConfiguration ? migration : "";
-        builder.Services.TryAddSingleton(new Script(migration));
-        var host = builder.Build();
-        await RunAsync(connectionString, host.Services.GetRequiredService<Script>().Sql, isMariaDb);
-        await host.StartAsync();
-        return host;
-    }
-
-    private sealed record Script(string Sql);
-
-    private sealed class Database(ITopologySpec spec) : SystemFixture(spec)
-    {
-        private readonly bool _isMariaDb = spec is MariaDbSpec;
-
-        public string ConnectionString => Topology.Instances[0].Access["connectionString"];
-
-        public Task<string> RunAsync(string sql) => StartupBaselineTests.RunAsync(ConnectionString, sql, _isMariaDb);
-
-        public Task<IHost> StartApplicationAsync(string migration, bool isInConfiguration = true) =>
-            StartupBaselineTests.StartAsync(ConnectionString, migration, isInConfiguration, _isMariaDb);
-
-        public async Task RunApplicationAsync(string migration)
+        using (ExecutionContext.SuppressFlow())
         {
-            using var host = await StartApplicationAsync(migration);
-            await host.StopAsync();
+            return Task.Run(runAsync);
         }
+    }
 
-        protected override void ConfigureServices(IServiceCollection services) =>
-            services.Configure<TestOptions>(options => options.VerifyReset = true);
+    private static HttpClient CreateClient(WebApplicationFactory<Program> factory, ShopDatabase database) => factory
+        .WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:dbup", database.ConnectionString)).CreateClient();
+
+    private static void AssertRefusal(Exception? refusal, string cause)
+    {
+        var message = Assert.IsType<InvalidOperationException>(refusal).Message;
+        Assert.Contains(cause, message, StringComparison.Ordinal);
+        Assert.Contains("Replace BaselineAfterStartup with BaselineApplication = db =>", message, StringComparison.Ordinal);
+    }
+
+    private sealed class ClientHolder
+    {
+        public HttpClient? Client { get; set; }
     }
 }

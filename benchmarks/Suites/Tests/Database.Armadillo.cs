@@ -1,5 +1,6 @@
 using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
+using Microsoft.AspNetCore.Mvc.Testing;
 
 [assembly: ArmadilloTestFramework]
 
@@ -8,7 +9,11 @@ namespace Armadillo.Benchmarks.Suites;
 /// <summary>The fixture after the move that docs/migrating.md describes.</summary>
 public sealed class Database : IAsyncLifetime, IDisposable
 {
-    private readonly PostgresFixture _postgres = new() { BaselineAfterStartup = true };
+    private readonly PostgresFixture _postgres = new()
+    {
+        BaselineApplication = db => new WebApplicationFactory<Program>()
+            .WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:Shop", db.ConnectionString)),
+    };
 
     public string ConnectionString => _postgres.ConnectionString;
 

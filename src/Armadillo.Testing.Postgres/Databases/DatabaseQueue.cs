@@ -1,3 +1,4 @@
+using System.Transactions;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Databases;
@@ -204,6 +205,8 @@ internal sealed class DatabaseQueue(
     /// <summary>Npgsql checks that only when it opens a connection, but before it looks at the token.</summary>
     private static async Task ThrowIfDisposedAsync(NpgsqlDataSource dataSource)
     {
+        // The data source is the test's own, so its connections would join the test's transaction.
+        using var noTransaction = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
         try
         {
             var connection = await dataSource.OpenConnectionAsync(new CancellationToken(canceled: true)).ConfigureAwait(false);

@@ -159,7 +159,6 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
         var builder = CreateSuperuserBuilder(database);
         builder.Pooling = false;
         builder.Options += $" {ResetOptions}";
-        builder.Enlist = false;
         var connection = new NpgsqlConnection(builder.ConnectionString);
         await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
         return connection;
@@ -191,6 +190,9 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
         builder.CommandTimeout = 600;
         builder.ApplicationName = ApplicationName;
         builder.Options = SuperuserOptions;
+
+        // The caller may be a test inside a TransactionScope.
+        builder.Enlist = false;
         builder.ServerCompatibilityMode = ServerCompatibilityMode.NoTypeLoading;
         return builder;
     }

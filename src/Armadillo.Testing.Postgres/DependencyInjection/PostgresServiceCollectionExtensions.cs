@@ -9,6 +9,13 @@ namespace Armadillo.Testing.Postgres;
 /// <summary>Registers the PostgreSQL kit.</summary>
 public static class PostgresServiceCollectionExtensions
 {
+    private const string SuperuserAdvice =
+        $"Only a superuser may create this extension. Set {nameof(PostgresSpec.Superuser)} = true in the {nameof(PostgresSpec)}.";
+
+    private const string ConnectionAdvice =
+        "PostgreSQL has run out of connections. A WebApplicationFactory or data source that is not disposed keeps those of its pool, "
+        + $"so dispose each one after its test. Otherwise raise max_connections in the spec's {nameof(PostgresSpec.Settings)}.";
+
     /// <summary>
     /// Registers <see cref="IPostgresStarter"/> and, in fixtures, a <see cref="TestDatabase"/> for each test. Needs <c>AddArmadillo()</c>.
     /// </summary>
@@ -23,6 +30,9 @@ public static class PostgresServiceCollectionExtensions
                 server.Instance.Plan.Lease is null ? new PostgresBaseline(server) : new ExistingServerBaseline(server))
             .WithBaselines(static server => server.Replicas.Select(replica => new ReplicaBaseline(server, replica)))
             .WithBaseline(PgBouncerBaseline.Of)
+            .WithAdvice("permission denied to create extension", SuperuserAdvice)
+            .WithAdvice("too many clients already", ConnectionAdvice)
+            .WithAdvice("remaining connection slots are reserved", ConnectionAdvice)
             .WithActivityProbe(static server => server.Instance, static server => new PostgresProbe(server))
             .WithRecordReader(static server => server.Instance, static server => new Records.PostgresRecords(server))
             .WithLockProbe(

@@ -15,7 +15,10 @@ namespace Armadillo.Testing;
 [TestFrameworkDiscoverer("Armadillo.Testing.FrameworkDiscoverer", "Armadillo.Testing.Xunit")]
 public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkAttribute
 {
-    /// <summary>A custom test framework that discovers and runs the tests. Default: xUnit's.</summary>
+    /// <summary>
+    /// A custom test framework that discovers and runs the tests. Default: the one that another attribute of the assembly names, or else
+    /// xUnit's.
+    /// </summary>
     public Type? Inner { get; set; }
 
     /// <summary>A class with a public parameterless constructor that implements <see cref="IAssemblyServices"/>. Default: none.</summary>
@@ -25,42 +28,16 @@ public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkA
 /// <summary>Returns the test framework for the assembly attribute. xUnit creates it by name.</summary>
 internal sealed class FrameworkDiscoverer : ITestFrameworkTypeDiscoverer
 {
-    public Type GetTestFrameworkType(IAttributeInfo attribute) =>
-        typeof(ScopingFramework<>).MakeGenericType(attribute.GetNamedArgument<Type>(nameof(ArmadilloTestFrameworkAttribute.Inner)) ?? typeof(XunitTestFramework));
-}
-
-/// <summary>A test framework that runs the test cases of another one in scopes. Created by xUnit.</summary>
-internal sealed class ScopingFramework<TInner> : ITestFramework
-    where TInner : ITestFramework
-{
-    private readonly IMessageSink _diagnostics;
-    private readonly ITestFramework _inner;
-
-    public ScopingFramework(IMessageSink diagnostics)
-    {
-        _diagnostics = diagnostics;
-        _inner = typeof(TInner).GetConstructor([typeof(IMessageSink)]) is null
-            ? Activator.CreateInstance<TInner>()
-            : (ITestFramework)Activator.CreateInstance(typeof(TInner), diagnostics)!;
-    }
-
-    public ISourceInformationProvider SourceInformationProvider
-    {
-        set => _inner.SourceInformationProvider = value;
-    }
-
-    public ITestFrameworkDiscoverer GetDiscoverer(IAssemblyInfo assembly) => _inner.GetDiscoverer(assembly);
-
-    public ITestFrameworkExecutor GetExecutor(AssemblyName assemblyName) =>
-        new ScopingExecutor(_inner.GetExecutor(assemblyName), Assembly.Load(assemblyName), _diagnostics, _inner.GetDiscoverer);
-
-    public void Dispose() => _inner.Dispose();
+    public Type GetTestFrameworkType(IAttributeInfo attribute) => typeof(ScopingFramework);
 }
 
 /// <summary>Runs test cases through another executor, each in its scope, all of them in one <see cref="AssemblyRun"/>.</summary>
 internal sealed class ScopingExecutor(
     ITestFrameworkExecutor inner, Assembly assembly, IMessageSink diagnostics, Func<IAssemblyInfo, ITestFrameworkDiscoverer> getDiscoverer) : ITestFrameworkExecutor
 {
+    /// <inheritdoc cref="ScopedTestCase.SetUpProblem"/>
+    public string? SetUpProblem { get; init; }
+
     public ITestCase Deserialize(string value) => inner.Deserialize(value);
 
     public void RunAll(IMessageSink executionMessageSink, ITestFrameworkDiscoveryOptions discoveryOptions, ITestFrameworkExecutionOptions executionOptions)
@@ -78,7 +55,9 @@ internal sealed class ScopingExecutor(
             assembly.GetCustomAttribute<ArmadilloTestFrameworkAttribute>()?.Services,
             // For fixtures that ask for it in their constructor.
             services => services.AddSingleton(diagnostics));
-        var scopedTestCases = testCases.Select(testCase => testCase is IXunitTestCase xunit ? new ScopedTestCase(xunit, run) : testCase).ToList();
+        var scopedTestCases = testCases
+            .Select(test => test is IXunitTestCase xunit ? new ScopedTestCase(xunit, run) { SetUpProblem = SetUpProblem } : test)
+            .ToList();
         // RunTests returns at the first await; tests that continue later still belong to this run.
         using (run.Enter())
         {

@@ -12,6 +12,9 @@ internal sealed class ScopedTestCase(IXunitTestCase inner, AssemblyRun run) : IX
 
     public AssemblyRun Run => run;
 
+    /// <summary>What is wrong with the assembly's attributes, and fails each test; null when nothing is.</summary>
+    public string? SetUpProblem { get; init; }
+
     public Exception InitializationException => inner.InitializationException;
 
     public IMethodInfo Method => inner.Method;
@@ -41,6 +44,10 @@ internal sealed class ScopedTestCase(IXunitTestCase inner, AssemblyRun run) : IX
     {
         var skippingBus = new SkippingMessageBus(messageBus);
         var remaining = MissingArgumentErrors.Remove(aggregator);
+        if (SetUpProblem is not null)
+        {
+            remaining.Add(new InvalidOperationException(SetUpProblem));
+        }
 
         // Only xUnit's own runners are replaced. Test cases of other libraries run themselves.
         var summary = inner.GetType() switch

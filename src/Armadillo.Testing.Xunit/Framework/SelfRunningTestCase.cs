@@ -1,4 +1,3 @@
-using System.Reflection;
 using Armadillo.Testing.Adapters;
 using Xunit.Abstractions;
 using Xunit.Sdk;
@@ -6,8 +5,8 @@ using Xunit.Sdk;
 namespace Armadillo.Testing.Xunit.Framework;
 
 /// <summary>
-/// Runs a test case of another library, which runs its tests itself, in one scope for all of them. What the scope finds at its end
-/// fails the last test, whose result is deferred until then.
+/// Runs a test case of another library, which runs its tests itself. What the scope of a test finds at its end fails that test, whose
+/// result is deferred until then.
 /// </summary>
 internal static class SelfRunningTestCase
 {
@@ -25,32 +24,36 @@ internal static class SelfRunningTestCase
             return await testCase.Inner.RunAsync(diagnosticMessageSink, messageBus, constructorArguments, aggregator, cancellationTokenSource).ConfigureAwait(false);
         }
 
-        var testRun = new XunitTestRun(new XunitTest(testCase.Inner, testCase.DisplayName), cancellationTokenSource.Token);
-        var requirements = testCase.TestMethod.Method.ToRuntimeMethod().GetCustomAttributes<RequirementAttribute>();
-        var deferringBus = new DeferringMessageBus(messageBus);
-        TestScope? scope = null;
+        using var scopes = new ScopingMessageBus(testCase, testClass, messageBus, constructorArguments, cancellationTokenSource.Token);
         try
         {
-            scope = await testCase.Run.BeginAsync(testRun, testClass, constructorArguments, requirements).ConfigureAwait(false);
+            // The first scope begins now, because a runner that retries announces a test only after it has run.
+            var scope = await scopes.BeginAsync(new XunitTest(testCase.Inner, testCase.DisplayName)).ConfigureAwait(false);
             scope.Enter();
-            constructorArguments = scope.CompleteArguments(constructorArguments)!;
+            scopes.CompleteArguments(scope);
         }
         catch (Exception e)
         {
             // The test case reports it as its own failure.
             aggregator.Add(e);
+            scopes.IsFailing = true;
         }
 
-        var summary = await testCase.Inner.RunAsync(diagnosticMessageSink, deferringBus, constructorArguments, aggregator, cancellationTokenSource).ConfigureAwait(false);
-        var outcome = deferringBus.Outcome;
-        var failure = deferringBus.FirstFailure;
-        var problems = scope is null ? [] : await scope.EndAsync(failure is null ? outcome : TestOutcome.Failed, failure).ConfigureAwait(false);
-        if (deferringBus.Release(problems, testRun.Output))
+        RunSummary summary;
+        try
         {
-            summary.Failed++;
-            summary.Skipped -= outcome == TestOutcome.Skipped ? 1 : 0;
+            // On the thread pool, because the message bus blocks, and xUnit may have only one thread for all tests.
+            summary = await Task.Run(
+                () => testCase.Inner.RunAsync(diagnosticMessageSink, scopes, scopes.Arguments, aggregator, cancellationTokenSource))
+                .ConfigureAwait(false);
+        }
+        catch (Exception) when (scopes.HasAborted)
+        {
+            summary = scopes.Announced;
         }
 
+        await scopes.EndAsync().ConfigureAwait(false);
+        summary.Aggregate(scopes.Corrections);
         return summary;
     }
 }

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text;
 using Armadillo.Testing.Adapters;
 using Xunit.Sdk;
@@ -7,8 +6,8 @@ using Xunit.v3;
 namespace Armadillo.Testing.XunitV3.Framework;
 
 /// <summary>
-/// Runs a test case of another library, which runs its tests itself, in one scope for all of them. What the scope finds at its end
-/// fails the last test, whose result is deferred until then.
+/// Runs a test case of another library, which runs its tests itself. What the scope of a test finds at its end fails that test, whose
+/// result is deferred until then.
 /// </summary>
 internal static class SelfRunningTestCase
 {
@@ -19,13 +18,12 @@ internal static class SelfRunningTestCase
             return await arguments.RunAsync(testCase).ConfigureAwait(true);
         }
 
-        var deferringBus = new DeferringMessageBus(arguments.MessageBus);
-        var testRun = new SelfRunningTestRun(testCase, deferringBus, arguments.CancellationTokenSource.Token);
+        using var scopes = new ScopingMessageBus(testCase, run, arguments);
         TestScope scope;
         try
         {
-            var requirements = testCase.TestMethod.Method.GetCustomAttributes<RequirementAttribute>();
-            scope = await run.BeginAsync(testRun, testCase.TestClass.Class, arguments.ConstructorArguments, requirements).ConfigureAwait(true);
+            // The first scope begins now, because a runner that retries announces a test only after it has run.
+            scope = await scopes.BeginAsync(testCase.UniqueID, testCase.TestCaseDisplayName).ConfigureAwait(true);
         }
         catch (TestSkippedException e)
         {
@@ -38,28 +36,19 @@ internal static class SelfRunningTestCase
         }
 
         scope.Enter();
-        var scopedArguments = new ScopedArguments(testCase.TestClass, arguments.ConstructorArguments);
-        arguments.Aggregator.Run(() => scopedArguments.Complete(scope));
-        var summary = await arguments.CopyWith(deferringBus, scopedArguments.Values).RunAsync(testCase).ConfigureAwait(true);
-        var outcome = deferringBus.Outcome;
-        var failure = deferringBus.FirstFailure;
-        var problems = await scope.EndAsync(failure is null ? outcome : TestOutcome.Failed, failure).ConfigureAwait(true);
-        if (deferringBus.Release(problems))
-        {
-            summary.Failed++;
-            summary.Skipped -= outcome == TestOutcome.Skipped ? 1 : 0;
-        }
-
-        summary.Failed -= deferringBus.SkippedCount;
-        summary.Skipped += deferringBus.SkippedCount;
+        arguments.Aggregator.Run(() => scopes.CompleteArguments(scope));
+        var summary = await arguments.CopyWith(scopes, scopes.Arguments).RunAsync(testCase).ConfigureAwait(true);
+        await scopes.EndAsync().ConfigureAwait(true);
+        summary.Aggregate(scopes.Corrections);
         return summary;
     }
 }
 
-/// <summary>All tests of a self-running test case as one. Output and attachments are added to the deferred result.</summary>
-internal sealed class SelfRunningTestRun(IXunitTestCase testCase, DeferringMessageBus deferringBus, CancellationToken cancellationToken) : ITestRun
+/// <summary>A test of a self-running test case. Output and attachments are added to the deferred result.</summary>
+internal sealed class SelfRunningTestRun(TestIdentity test, DeferringMessageBus deferringBus, CancellationToken cancellationToken)
+    : ITestRun
 {
-    public TestIdentity Test { get; } = new(testCase.UniqueID, testCase.TestCaseDisplayName, testCase.TestClassName, testCase.TestMethodName);
+    public TestIdentity Test => test;
 
     public CancellationToken CancellationToken => cancellationToken;
 

@@ -36,6 +36,17 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
         return Task.CompletedTask;
     });
 
+    /// <summary>Runs a test that asks for the fixture, and whose body must fail.</summary>
+    /// <returns>Its output.</returns>
+    public async Task<string> RunFailingAsync(Func<Task> bodyAsync)
+    {
+        var test = new Test($"test {Interlocked.Increment(ref _count)}");
+        var scope = await _run.BeginAsync(test, typeof(object), [Fixture], []);
+        scope.Enter();
+        await scope.EndAsync(TestOutcome.Failed, await Assert.ThrowsAnyAsync<Exception>(bodyAsync));
+        return test.Output;
+    }
+
     /// <summary>Runs a test whose constructor gets the arguments.</summary>
     public async Task<(string Output, IReadOnlyList<Exception> Problems)> TryRunAsync(Func<Task> bodyAsync, IReadOnlyList<object> arguments)
     {

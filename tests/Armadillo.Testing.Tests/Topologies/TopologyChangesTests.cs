@@ -165,6 +165,17 @@ public sealed class TopologyChangesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_job_that_exits_with_0_no_longer_waits_for_its_readiness()
+    {
+        var job = Shell("job", "exit 0") with { RunsToCompletion = true, Readiness = Condition.LogLine("never written") };
+
+        var instance = await _topology.AddInstanceAsync(job);
+
+        Assert.Equal(InstanceState.Stopped, instance.State);
+        Assert.True(instance.Parts.HasCompleted);
+    }
+
+    [Fact]
     public async Task Link_faults_can_be_applied_to_an_added_instance()
     {
         await using var topology = await _container.Starter.StartAsync(Topology(Sleeper("first")) with { AllowLinkFaults = true });

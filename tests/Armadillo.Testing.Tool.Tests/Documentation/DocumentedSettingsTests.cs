@@ -44,8 +44,8 @@ public sealed partial class DocumentedSettingsTests : IDisposable
         var services = WithKits(new ServiceCollection()).Select(service => service.ImplementationInstance);
         var keys = new ConfigurationKeys([.. services.OfType<RegisteredSection>()]);
 
-        // Settings that all ArangoDB specs share are documented once.
-        var expected = keys.All.Where(key => !IsInherited(key))
+        // Settings that all ArangoDB specs share are documented once, and one that has been replaced is not.
+        var expected = keys.All.Where(key => !IsInherited(key) && key.Path != "Tests:BaselineAfterStartup")
             .Select(key => $"`{key.Path}` | `{keys.Aliases.FirstOrDefault(a => a.Path == key.Path)?.Variable ?? key.Variable}`").ToList();
 
         Assert.NotEmpty(expected);

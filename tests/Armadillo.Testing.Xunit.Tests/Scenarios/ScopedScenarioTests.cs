@@ -19,6 +19,20 @@ public sealed class ScopedScenarioTests(ScopedRun run) : SharedScenarioTests(run
     }
 
     [Fact]
+    public void Each_row_of_another_librarys_theory_has_its_own_scope() =>
+        Assert.Equal(["Passed", "Passed", "Passed"], _run.GetOutcomes("ForeignTheories.Announced"));
+
+    [Fact]
+    public void A_row_that_is_announced_after_it_has_run_in_the_scope_of_another_fails()
+    {
+        var rows = _run.Results.Where(row => row.Key.StartsWith("ForeignTheories.Buffered", StringComparison.Ordinal)).ToList();
+
+        Assert.Equal(2, rows.Count);
+        var failed = Assert.Single(rows, row => row.Value.Outcome == "Failed");
+        Assert.Contains("ran without a reset between them", failed.Value.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_crash_ends_a_test_that_waits_for_something_else() =>
         Assert.Contains("crashed: killed by SIGKILL", _run["Ending.A_crash_ends_a_test_whose_body_never_ends"].Message, StringComparison.Ordinal);
 

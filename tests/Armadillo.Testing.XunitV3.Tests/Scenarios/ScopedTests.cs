@@ -91,6 +91,20 @@ public abstract class ScopedTests(SuiteRun run) : SharedScenarioTests(run)
     }
 
     [Fact]
+    public void Each_row_of_another_librarys_theory_has_its_own_scope() =>
+        Assert.Equal(["Passed", "Passed", "Passed"], _run.GetOutcomes("ForeignTheories.Announced"));
+
+    [Fact]
+    public void A_row_that_is_announced_after_it_has_run_in_the_scope_of_another_fails()
+    {
+        var rows = _run.Results.Where(row => row.Key.StartsWith("ForeignTheories.Buffered", StringComparison.Ordinal)).ToList();
+
+        Assert.Equal(2, rows.Count);
+        var failed = Assert.Single(rows, row => row.Value.Outcome == "Failed");
+        Assert.Contains("ran without a reset between them", failed.Value.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_self_executing_test_case_has_one_scope_and_fails_if_it_has_leftovers()
     {
         Assert.Equal(["Passed", "Failed", "Passed", "NotExecuted", "NotExecuted"], _run.GetOutcomes("Retrying."));

@@ -20,6 +20,7 @@ internal sealed partial class ApplicationHost
 
     /// <summary>The topologies whose addresses were read while it was being built, or by its own code.</summary>
     private ImmutableHashSet<object> _topologies;
+    private int _requestCount;
 
     public ApplicationHost(IHost host, ImmutableHashSet<object> topologies)
     {
@@ -27,6 +28,7 @@ internal sealed partial class ApplicationHost
         _topologies = topologies;
         _stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         Name = host.Services.GetRequiredService<IHostEnvironment>().ApplicationName;
+        IsUnderTestServer = host.Services.GetService<IHostLifetime>()?.GetType().Namespace == "Microsoft.AspNetCore.TestHost";
         foreach (var setting in host.Services.GetRequiredService<IConfiguration>().AsEnumerable())
         {
             foreach (Match match in PortInAddress().Matches(setting.Value ?? ""))
@@ -42,12 +44,37 @@ internal sealed partial class ApplicationHost
 
     public bool IsAlive => !_stopping.IsCancellationRequested && _host.TryGetTarget(out _);
 
-    /// <summary>Whether some of its startup may go on after it has started. Ask only then: it resolves the hosted services.</summary>
-    public bool HasBackgroundService => _host.TryGetTarget(out var host)
-        && host.Services.GetServices<IHostedService>().Any(service => service is BackgroundService or RestartableService);
+    /// <summary>Whether it runs in ASP.NET Core's in-memory server, which a stub for other code to call does not.</summary>
+    public bool IsUnderTestServer { get; }
+
+    /// <summary>How many HTTP requests it has received.</summary>
+    public int RequestCount => Volatile.Read(ref _requestCount);
 
     /// <summary>Whether it is known to use a topology of any fixture through the fixture's own members.</summary>
     public bool HasKnownTopology => !_topologies.IsEmpty;
+
+    public void CountRequest() => Interlocked.Increment(ref _requestCount);
+
+    /// <summary>Returns the work of the background services that are running. Ask only after the start: it resolves them.</summary>
+    public IEnumerable<Task> FindBackgroundWork()
+    {
+        var services = _host.TryGetTarget(out var host) ? host.Services.GetServices<IHostedService>() : [];
+        return services.OfType<BackgroundService>().Select(service => service.ExecuteTask).OfType<Task>().Where(work => !work.IsCompleted);
+    }
+
+    /// <summary>Returns whether these are its services, or a scope of them.</summary>
+    public bool Owns(IServiceProvider services)
+    {
+        try
+        {
+            return services.GetService(typeof(IHostApplicationLifetime)) is IHostApplicationLifetime lifetime
+                && lifetime.ApplicationStopping == _stopping;
+        }
+        catch (ObjectDisposedException)
+        {
+            return false;
+        }
+    }
 
     public void AddTopology(object topology) => ImmutableInterlocked.Update(ref _topologies, all => all.Add(topology));
 

@@ -71,7 +71,7 @@ internal static class ApplicationHosts
         }
 
         var host = new ApplicationHost(built, _topologiesInUse.Value ?? []);
-        HostStartup.OnBuilt(built, host);
+        HostStartup.OnBuilt(host);
         ImmutableInterlocked.Update(ref _hosts, all => all.RemoveAll(other => !other.IsAlive).Add(host));
         ImmutableInterlocked.Update(ref _recentHosts, all => all.Count < RecentHostCount ? all.Add(host) : all.RemoveAt(0).Add(host));
 
@@ -84,6 +84,7 @@ internal static class ApplicationHosts
             {
                 if (requestEvent.Key == BeginRequest)
                 {
+                    host.CountRequest();
                     ApplicationThreads.Enter(host);
                 }
             }),

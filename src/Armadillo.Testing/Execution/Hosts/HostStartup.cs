@@ -18,7 +18,6 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
     [ThreadStatic]
     private static HostStartup? _building;
 
-    private IServiceCollection? _registrations;
     private ApplicationHost? _host;
 
     public static IDisposable Watch(IStartupWatcher watcher)
@@ -60,10 +59,10 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
         });
     }
 
-    public static void OnBuilt(IHost built, ApplicationHost host)
+    public static void OnBuilt(ApplicationHost host)
     {
         (var startup, _building) = (_building, null);
-        startup?.Report(built, host);
+        startup?.Report(host);
     }
 
     public Task StartedAsync(CancellationToken cancellationToken) =>
@@ -94,7 +93,6 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
 
     private void Join(IServiceCollection services)
     {
-        _registrations = services;
         if (services.FirstOrDefault(service => !service.IsKeyedService && service.ImplementationInstance == this) is { } earlier)
         {
             services.Remove(earlier);
@@ -103,11 +101,9 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
         services.AddSingleton<IHostedService>(this);
     }
 
-    private void Report(IHost built, ApplicationHost host)
+    private void Report(ApplicationHost host)
     {
-        var registrations = _registrations?.Where(service => service.IsKeyedService || service.ImplementationInstance != this);
-        var identity = new ApplicationIdentity(built, registrations ?? []);
         _host = host;
-        CallAsync(watchers, watcher => watcher.OnBuiltAsync(host, identity)).GetAwaiter().GetResult();
+        CallAsync(watchers, watcher => watcher.OnBuiltAsync(host)).GetAwaiter().GetResult();
     }
 }

@@ -10,7 +10,7 @@ internal interface IStartupWatcher
     Task OnStartingAsync();
 
     /// <summary>Called at the end of <c>Build</c>. An exception fails the startup.</summary>
-    Task OnBuiltAsync(ApplicationHost host, ApplicationIdentity identity);
+    Task OnBuiltAsync(ApplicationHost host);
 
     /// <summary>Called when all hosted services have started.</summary>
     Task OnStartedAsync(ApplicationHost host);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing;
@@ -42,9 +43,10 @@ public sealed class TestOptions
     public bool VerifyReset { get; set; }
 
     /// <summary>
-    /// Whether the baseline includes what an application in the test process writes while a test starts it, such as its migrations and
-    /// seeds. Default: false.
+    /// Whether the baseline includes the startup of an application that one test starts and later tests share. Prefer the fixture's
+    /// <c>BaselineApplication</c>. Default: false.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool BaselineAfterStartup { get; set; }
 
     /// <summary>

@@ -27,6 +27,9 @@ internal sealed class LocalFailurePoints : IFailurePointTarget
 
     public FailurePointSet Set { get; }
 
+    /// <summary>The points that take the place of these when their test has ended; null for none.</summary>
+    public LocalFailurePoints? Successor { get; set; }
+
     public string Name => "the test process";
 
     public object? CurrentRun => this;
@@ -67,7 +70,14 @@ internal sealed class LocalFailurePoints : IFailurePointTarget
 
     public Deadline GetDeadline(TimeSpan timeout) => _getDeadline(timeout);
 
-    private static Task<string> RespondAsync(string name, CancellationToken cancellationToken) =>
-        _current.Value?.Set.RespondAsync(new FailurePointHit("", name, name), cancellationToken)
-        ?? Task.FromResult(TestHostClient.Continue);
+    private static Task<string> RespondAsync(string name, CancellationToken cancellationToken)
+    {
+        var points = _current.Value;
+        while (points?.Successor is { } successor)
+        {
+            points = successor;
+        }
+
+        return points?.Set.RespondAsync(new FailurePointHit("", name, name), cancellationToken) ?? Task.FromResult(TestHostClient.Continue);
+    }
 }

@@ -121,10 +121,13 @@ internal sealed class InstanceExit(InstanceParts parts)
         await RestartAsync(run, problem, report: null).ConfigureAwait(false);
     }
 
-    /// <summary>Cancels a start that still waits for this process, unless the program has run to completion, which is success.</summary>
+    /// <summary>Cancels a start that still waits for this process, which for a job that has completed ends in success.</summary>
     private void CancelPendingStart(InstanceRun run, CancellationTokenSource startCancellation, bool wasRequested)
     {
-        if (run.HasStartEnded || (wasRequested && parts.Plan.Spec.RunsToCompletion))
+        // The start of a job that has no condition to wait for ends by itself.
+        var endsByItself = wasRequested && parts.Plan.Spec.RunsToCompletion
+            && (!parts.HasCompleted || ReferenceEquals(parts.Plan.Spec.Readiness, Condition.Launched));
+        if (run.HasStartEnded || endsByItself)
         {
             return;
         }

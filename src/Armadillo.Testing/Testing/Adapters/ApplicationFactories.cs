@@ -1,5 +1,7 @@
-using System.Reflection;
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Adapters;
 
@@ -9,9 +11,6 @@ namespace Armadillo.Testing.Adapters;
 /// </summary>
 internal sealed class ApplicationFactories(FixtureSearch search)
 {
-    /// <summary>Known by name only, so that tests without a web application do not need ASP.NET Core.</summary>
-    private const string WebApplicationFactory = "Microsoft.AspNetCore.Mvc.Testing.WebApplicationFactory`1";
-
     private readonly ConditionalWeakTable<object, Lazy<Task>> _starts = [];
 
     /// <summary>Starts the factories among the objects, each of them once.</summary>
@@ -21,7 +20,7 @@ internal sealed class ApplicationFactories(FixtureSearch search)
         foreach (var factory in objects)
         {
             var type = factory.GetType();
-            if (FindFactoryType(type) is not null && !type.IsDefined(typeof(StartOnFirstUseAttribute), inherit: true)
+            if (WebApplicationFactories.IsFactory(factory) && !type.IsDefined(typeof(StartOnFirstUseAttribute), inherit: true)
                 && FindFixtures(factory).Any())
             {
                 starts.Add(_starts.GetValue(factory, key => new(() => Task.Run(() => Start(key)))).Value);
@@ -31,29 +30,27 @@ internal sealed class ApplicationFactories(FixtureSearch search)
         await Task.WhenAll(starts).ConfigureAwait(false);
     }
 
-    private static Type? FindFactoryType(Type type)
-    {
-        for (var current = type; current is not null; current = current.BaseType)
-        {
-            if (current.IsGenericType && current.GetGenericTypeDefinition().FullName == WebApplicationFactory)
-            {
-                return current;
-            }
-        }
-
-        return null;
-    }
-
     private void Start(object factory)
     {
-        FindFactoryType(factory.GetType())!.GetProperty("Services")!
-            .GetValue(factory, BindingFlags.DoNotWrapExceptions, binder: null, index: null, culture: null);
+        try
+        {
+            WebApplicationFactories.Start(factory);
+        }
+        catch (Exception e) when (FindAdvice(factory, e) is [_, ..] advice)
+        {
+            throw new InvalidOperationException($"{factory.GetType().Name} failed to start: {e.Message}\n{string.Join('\n', advice)}", e);
+        }
+
         foreach (var fixture in FindFixtures(factory).Where(fixture => fixture.NeedsLease))
         {
             fixture.TestBed?.ForbidReplacement(
                 $"Fresh servers would have other addresses than those that the application of {factory.GetType().Name} was started with.");
         }
     }
+
+    private List<string> FindAdvice(object factory, Exception failure) =>
+        [.. FindFixtures(factory).Select(fixture => fixture.TestBed).OfType<TestBed>()
+            .SelectMany(testBed => KitAdvice.Find(testBed.Services, failure)).Distinct()];
 
     private IEnumerable<ITopologyFixture> FindFixtures(object factory) =>
         search.FindReachable([factory], testClass: null).OfType<ITopologyFixture>();

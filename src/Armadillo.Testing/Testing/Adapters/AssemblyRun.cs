@@ -4,6 +4,7 @@ using System.ComponentModel;
 using System.Reflection;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.ContinuousIntegration;
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
@@ -216,6 +217,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         return new TestFixtures(testClass, holders, declared, [.. found.Except(declared), .. usedBefore])
         {
             ExpectsFirstUse = usedBefore.Count > 0,
+            HostSearch = new HostSearch(testClass, [.. arguments, .. declared]),
         };
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.Hosts;
 
 namespace Armadillo.Testing.Adapters;
 
@@ -13,6 +14,9 @@ internal sealed record TestFixtures(
 {
     /// <summary>Whether an earlier test has used a fixture that no search finds, so that this test may use further ones.</summary>
     public bool ExpectsFirstUse { get; init; }
+
+    /// <summary>Finds the applications that the test shares with others.</summary>
+    public required HostSearch HostSearch { get; init; }
 }
 
 /// <summary>

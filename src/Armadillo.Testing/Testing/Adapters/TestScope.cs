@@ -26,6 +26,7 @@ public sealed class TestScope
     private readonly ResourceOwner _owner;
     private readonly LocalFailurePoints _failurePoints;
     private TestBody? _body;
+    private volatile TestScope? _successor;
 
     private TestScope(AssemblyRun assemblyRun, ITestRun run, TestFixtures fixtures)
     {
@@ -33,11 +34,14 @@ public sealed class TestScope
         _run = run;
         _fixtures = fixtures;
         _services = new TestServices(assemblyRun, run, fixtures.TestClass, fixtures.Declared) { Held = fixtures.Held };
-        Leases = new TestLeases(assemblyRun.LeaseQueue, run);
+        Leases = new TestLeases(assemblyRun.LeaseQueue, run, fixtures.HostSearch);
         _failurePoints = new LocalFailurePoints(
             assemblyRun.Services.GetRequiredService<TimeProvider>(), NoteOnTimelines, assemblyRun.GetDeadline);
         _owner = ResourceOwner.ForTest(run.Test.DisplayName);
     }
+
+    /// <summary>Whether the test has got the servers of a fixture so far.</summary>
+    public bool UsesServers => Leases.All.Count > 0;
 
     internal TestLeases Leases { get; }
 
@@ -52,6 +56,19 @@ public sealed class TestScope
         _current.Value = this;
         _owner.Enter();
         _failurePoints.Enter();
+    }
+
+    /// <summary>
+    /// Makes this the test of all code that has entered an earlier scope. This is for the tests of a runner in whose execution context an
+    /// adapter cannot call <see cref="Enter"/>.
+    /// </summary>
+    /// <param name="previous">The scope of the runner's previous test, which has ended.</param>
+    public void Follow(TestScope previous)
+    {
+        ArgumentNullException.ThrowIfNull(previous);
+        previous._successor = this;
+        previous._owner.Successor = _owner;
+        previous._failurePoints.Successor = _failurePoints;
     }
 
     /// <summary>Adds to the framework's constructor arguments what the framework cannot supply: services and fixtures.</summary>
@@ -126,7 +143,13 @@ public sealed class TestScope
     /// <summary>Returns the test that the calling code belongs to; null outside of the tests of a run.</summary>
     internal static TestScope? Find(AssemblyRun? assemblyRun)
     {
-        if (_current.Value is { Leases.HasEnded: false } scope && scope._assemblyRun == assemblyRun)
+        var scope = _current.Value;
+        while (scope?._successor is { } successor)
+        {
+            scope = successor;
+        }
+
+        if (scope is { Leases.HasEnded: false } && scope._assemblyRun == assemblyRun)
         {
             return scope;
         }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
@@ -7,198 +6,248 @@ using Armadillo.Testing.Kits;
 namespace Armadillo.Testing.Baselines;
 
 /// <summary>
-/// Adds to the baseline what an application writes when a test starts it, for <see cref="TestOptions.BaselineAfterStartup"/>. The test must
-/// have written nothing before. An application that differs gets the earlier baseline back.
+/// Implements <see cref="TestOptions.BaselineAfterStartup"/>. What an application writes when a test starts it is captured, and stays only
+/// if later tests share that very application. Any other startup is reset after its test. No data changes during a test, and a test that
+/// would depend on an earlier one in another way is refused.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing that must be released.")]
 internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatcher
 {
     private readonly SemaphoreSlim _turn = new(1);
 
-    /// <summary>Hosts that have changed nothing and have no address of the topology in their configuration, such as stubs.</summary>
-    private readonly List<ApplicationIdentity> _bystanders = [];
+    /// <summary>The startups of the running test.</summary>
+    private readonly List<Startup> _startups = [];
+
+    /// <summary>Running applications whose startup has been reset, and how many requests each had received by then.</summary>
+    private readonly Dictionary<ApplicationHost, int> _outdatedHosts = [];
     private volatile StartupOwner? _owner;
-    private KnownApplication? _known;
-    private Startup? _startup;
+
+    /// <summary>The startup in progress.</summary>
+    private Startup? _pending;
+
+    /// <summary>The startup that is in the baseline.</summary>
+    private Startup? _included;
+
+    /// <summary>A shared application whose startup has been reset.</summary>
+    private ApplicationHost? _outdatedSharedHost;
 
     public bool WatchesCaller => _owner is { } owner && owner.Test == ResourceOwner.Current?.Test;
 
-    /// <summary>Why the last startup is not in the baseline; null when it is, or there was none.</summary>
-    public string? Obstacle { get; private set; }
+    /// <summary>The startup in the baseline, if an earlier test has run it.</summary>
+    private Startup? Inherited => _included is { } included && !_startups.Contains(included) ? included : null;
 
-    /// <summary>Lets another test, or code outside of tests, start applications. Null lets nobody.</summary>
+    /// <summary>Lets a test start applications. Null lets nobody.</summary>
     public async Task SetOwnerAsync(StartupOwner? owner)
     {
         using var turn = await TakeTurnAsync().ConfigureAwait(false);
-        _owner = owner;
-        OnReset();
+        (_owner, _pending) = (owner, null);
+        _startups.Clear();
     }
 
-    public void OnReset() => (_startup, Obstacle) = (null, null);
+    /// <summary>Notes that the baseline has been captured again, with whatever the running applications have written.</summary>
+    public void Forget()
+    {
+        _included = null;
+        _startups.Clear();
+    }
 
-    /// <summary>Notes that the baseline has been captured again, so that nothing in it is known to be of one application.</summary>
-    public void Forget() => _known = null;
+    /// <summary>Removes the startup of a shared application that has stopped since the last test.</summary>
+    /// <exception cref="InvalidOperationException">The next test would get wrong data.</exception>
+    public async Task PrepareTestAsync(TimeSpan fastPathTimeout, CancellationToken cancellationToken)
+    {
+        if (_outdatedSharedHost is { IsAlive: true } outdated)
+        {
+            throw StartupAdvice.Refuse($"an earlier test changed the servers before it started {outdated.Name}, which the tests share");
+        }
+
+        if (_included is not { Host: { } host } included)
+        {
+            return;
+        }
+
+        if (host.IsAlive)
+        {
+            if (included.BackgroundWork.Exists(work => work.IsCompletedSuccessfully))
+            {
+                throw StartupAdvice.Refuse($"a background service of {host.Name} finished its work after the baseline was captured");
+            }
+
+            return;
+        }
+
+        var successors = baseline.Topology.Activity.Hosts.Where(other => other.BuildTimestamp > host.BuildTimestamp);
+        if (successors.Except(_outdatedHosts.Keys).FirstOrDefault(IsApplication) is { } successor)
+        {
+            throw StartupAdvice.Refuse($"{successor.Name} was started on the data of an application that has stopped since");
+        }
+
+        RemoveIncluded();
+        await baseline.ResetBeforeTestAsync(fastPathTimeout, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Prepares a reset that a test has asked for. An application that the test is still running keeps its startup.</summary>
+    public async Task PrepareResetAsync()
+    {
+        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        if (_included is { Host.IsAlive: false } && Inherited is null)
+        {
+            RemoveIncluded();
+        }
+    }
+
+    /// <summary>Decides which startup the reset after a test keeps.</summary>
+    /// <returns>Why the test may have had wrong data; null when its data was right.</returns>
+    public async Task<Exception?> EndTestAsync()
+    {
+        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        var refusal = FindUseOfOutdatedHost();
+        var search = _owner?.Search;
+        if (Inherited is { Host: { } inherited } && search is not null && _startups.Exists(startup => IsApplication(startup.Host!))
+            && inherited.IsAlive && !IsShared(inherited))
+        {
+            refusal ??= RefuseInherited(inherited);
+        }
+
+        // Without an adapter nothing shows what is shared, so an application counts as shared for as long as it runs.
+        if (_included is { Host: { } host } && (search is null ? !host.IsAlive : Inherited is null && !IsShared(host)))
+        {
+            RemoveIncluded();
+        }
+
+        foreach (var startup in _startups.Where(HasLostData))
+        {
+            _outdatedHosts[startup.Host!] = startup.Host!.RequestCount;
+            if (IsShared(startup.Host))
+            {
+                _outdatedSharedHost = startup.Host;
+            }
+        }
+
+        _startups.Clear();
+        _pending = null;
+        return refusal;
+    }
 
     public async Task OnStartingAsync()
     {
         using var turn = await TakeTurnAsync().ConfigureAwait(false);
-        if (_owner is { Captures: true } owner && _startup is null && _known is not { IsRepeatable: true })
+        if (_owner is { } owner && _pending is null)
         {
-            _startup = new Startup { BeganAtBaseline = await IsAtBaselineAsync(owner).ConfigureAwait(false) };
+            _pending = new Startup { Base = _included, BeganAtBaseline = await IsAtBaselineAsync(owner).ConfigureAwait(false) };
         }
     }
 
-    public async Task OnBuiltAsync(ApplicationHost host, ApplicationIdentity identity)
+    public async Task OnBuiltAsync(ApplicationHost host)
     {
         using var turn = await TakeTurnAsync().ConfigureAwait(false);
-        if (_startup is { Host: not null })
-        {
-            // Nobody can tell whose writes are whose.
-            _startup.BeganAtBaseline = false;
-            return;
-        }
 
-        var (startup, owner) = (_startup ?? new Startup(), _owner);
-        _startup = null;
-        if (owner is null || !baseline.Topology.Activity.MayUse(host) || _bystanders.Exists(other => IsEqual(other, identity)))
+        // When two hosts start at once, nobody can tell whose writes are whose.
+        var startup = _pending is { Host: null } ? _pending : new Startup();
+        _pending = null;
+        if (_owner is null || !baseline.Topology.Activity.MayUse(host))
         {
             return;
         }
 
-        if (_known?.Identity.FindDifference(identity, comparesServices: !_known.WritesBeforeBuild) is { } difference)
+        if (Inherited is { Host: { } inherited } && IsApplication(host) && !IsShared(inherited))
         {
-            if (!await TryMakeRoomAsync(_known, host, difference, owner).ConfigureAwait(false))
-            {
-                return;
-            }
-
-            startup.BeganAtBaseline = true;
-        }
-        else if (_known is null && startup.BeganAtBaseline)
-        {
-            startup.WritesBeforeBuild = !await IsAtBaselineAsync(owner).ConfigureAwait(false);
+            throw RefuseInherited(inherited);
         }
 
-        _known?.AddHost(host, owner);
-        (startup.Host, startup.Identity) = (host, identity);
-        _startup = owner.Captures ? startup : null;
+        startup.Host = host;
+        _startups.Add(startup);
+        _pending = startup;
     }
 
     public async Task OnStartedAsync(ApplicationHost host)
     {
         using var turn = await TakeTurnAsync().ConfigureAwait(false);
-        if (_owner is not { } owner || _startup is not { } startup || startup.Host != host)
+        if (_owner is not { } owner || _pending is not { } startup || startup.Host != host)
         {
             return;
         }
 
-        _startup = null;
+        _pending = null;
         if (!startup.BeganAtBaseline)
         {
-            Obstacle = _known is null ? $"the servers had changed before {host.Name} started" : null;
+            return;
         }
-        else if (_known is null)
+
+        // A background service may still be migrating.
+        var activity = baseline.Topology.Activity;
+        var wait = _included is null
+            ? activity.WaitForBaselineAsync(owner.CancellationToken)
+            : activity.WaitForStartupAsync(owner.CancellationToken);
+        (await wait.ConfigureAwait(false)).ForEach(owner.Report);
+        if (_included is not null)
         {
-            await CaptureAsync(startup, host, owner).ConfigureAwait(false);
+            startup.HasWrittenNothing = await IsAtBaselineAsync(owner).ConfigureAwait(false);
+            return;
+        }
+
+        startup.BackgroundWork = [.. host.FindBackgroundWork()];
+        if (await baseline.AddStartupAsync(owner.CancellationToken).ConfigureAwait(false) is { } warnings)
+        {
+            _included = startup;
+            warnings.ForEach(owner.Report);
         }
         else
         {
-            await UndoRepetitionAsync(_known, host, owner).ConfigureAwait(false);
+            startup.HasWrittenNothing = true;
         }
     }
 
-    private static bool IsEqual(ApplicationIdentity one, ApplicationIdentity other) =>
-        one.FindDifference(other, comparesServices: true) is null;
+    private static InvalidOperationException RefuseInherited(ApplicationHost host) =>
+        StartupAdvice.Refuse($"the servers hold what {host.Name} wrote when an earlier test started it");
 
     private async Task<bool> IsAtBaselineAsync(StartupOwner owner) =>
         await baseline.FindChangedServersAsync(owner.CancellationToken).ConfigureAwait(false) is [];
 
-    private async Task CaptureAsync(Startup startup, ApplicationHost host, StartupOwner owner)
+    /// <summary>Tells an application from a stub, which has nothing to do with the servers.</summary>
+    private bool IsApplication(ApplicationHost host) => host.IsUnderTestServer || baseline.Topology.Activity.IsConfiguredIn(host);
+
+    private bool IsShared(ApplicationHost host) => host.IsAlive && _owner?.Search?.FindsInAssembly(host) is true;
+
+    /// <summary>Returns whether an application outlives its test, while the data on which it has started does not.</summary>
+    private bool HasLostData(Startup startup)
     {
-        // A hosted service may still be migrating.
-        var lines = await baseline.Topology.Activity.WaitForBaselineAsync(owner.CancellationToken).ConfigureAwait(false);
-        lines.ForEach(owner.Report);
-        var warnings = await baseline.AddStartupAsync(owner.CancellationToken).ConfigureAwait(false);
-        if (warnings is null && !baseline.Topology.Activity.IsConfiguredIn(host))
-        {
-            _bystanders.Add(startup.Identity!);
-            return;
-        }
-
-        _known = new KnownApplication(startup.Identity!, startup.WritesBeforeBuild) { IsRepeatable = warnings is null ? true : null };
-        _known.AddHost(host, owner);
-        if (warnings is not null)
-        {
-            owner.Report($"the baseline now includes what {host.Name} wrote at its startup");
-            warnings.ForEach(owner.Report);
-        }
-    }
-
-    /// <summary>Seeds that each startup inserts would add up. One startup that changes nothing stands for all later ones.</summary>
-    private async Task UndoRepetitionAsync(KnownApplication known, ApplicationHost host, StartupOwner owner)
-    {
-        var hasWritten = await UndoAsync(owner).ConfigureAwait(false);
-        if (known.WritesLate is not false)
-        {
-            await baseline.Topology.Activity.WaitForStartupAsync(owner.CancellationToken).ConfigureAwait(false);
-            var hasWrittenLate = await UndoAsync(owner).ConfigureAwait(false);
-
-            // A background service that was faster than the end of this startup may be slower next time.
-            known.WritesLate ??= hasWrittenLate || (hasWritten && host.HasBackgroundService);
-            hasWritten |= hasWrittenLate;
-        }
-
-        known.IsRepeatable ??= !hasWritten;
-        Obstacle = hasWritten ? $"{host.Name} writes again at each startup" : null;
-    }
-
-    /// <returns>Whether there was something to undo.</returns>
-    private async Task<bool> UndoAsync(StartupOwner owner)
-    {
-        if (await IsAtBaselineAsync(owner).ConfigureAwait(false))
+        if (startup == _included || startup.Host is not { IsAlive: true } host)
         {
             return false;
         }
 
-        await baseline.TryUndoAsync(owner.FastPathTimeout, owner.CancellationToken).ConfigureAwait(false);
-        return true;
-    }
-
-    /// <summary>Takes the known application out of the baseline.</summary>
-    /// <returns>False when the new one goes on beside it.</returns>
-    /// <exception cref="InvalidOperationException">The new one would get the schema of the other.</exception>
-    private async Task<bool> TryMakeRoomAsync(KnownApplication known, ApplicationHost host, string difference, StartupOwner owner)
-    {
-        if (known.IsRunningFor(owner))
+        if (startup.HasWrittenNothing && (startup.Base is null || startup.Base == _included))
         {
             return false;
         }
 
-        var hasSchema = baseline.HasStartup;
-        if (!known.WritesBeforeBuild && await IsAtBaselineAsync(owner).ConfigureAwait(false))
+        return IsApplication(host) || (startup.BeganAtBaseline && !startup.HasWrittenNothing);
+    }
+
+    private InvalidOperationException? FindUseOfOutdatedHost()
+    {
+        InvalidOperationException? refusal = null;
+        foreach (var (host, requestCount) in _outdatedHosts.ToList())
         {
-            _known = null;
-            if (hasSchema)
+            _outdatedHosts[host] = host.RequestCount;
+            if (host.RequestCount > requestCount)
             {
-                var begin = Stopwatch.GetTimestamp();
-                owner.Report($"slow reset: {host.Name} differs in {difference} from the application whose startup is in the baseline");
-                await baseline.RemoveStartupAsync(owner.FastPathTimeout, owner.CancellationToken).ConfigureAwait(false);
-                owner.OnApplicationChanged(Stopwatch.GetElapsedTime(begin));
+                refusal = StartupAdvice.Refuse($"it uses {host.Name}, whose startup was reset after an earlier test");
             }
 
-            return true;
+            if (!host.IsAlive)
+            {
+                _outdatedHosts.Remove(host);
+            }
         }
 
-        if (!hasSchema || known.IsRunning || !baseline.Topology.Activity.IsConfiguredIn(host))
-        {
-            return false;
-        }
+        return refusal;
+    }
 
-        var cause = known.WritesBeforeBuild ? "it may have migrated before its host was built" : "the test has already changed the servers";
-        throw new InvalidOperationException(
-            $"{host.Name} differs in {difference} from the application whose startup is in the baseline of '{baseline.Topology.Name}', "
-            + $"and it is too late to remove that, because {cause}. "
-            + $"Give it a fixture of its own, or do not set {nameof(TestOptions.BaselineAfterStartup)}.");
+    private void RemoveIncluded()
+    {
+        _included = null;
+        baseline.RemoveStartup();
     }
 
     private async Task<IDisposable> TakeTurnAsync()
@@ -207,37 +256,20 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
         return new Disposal(() => _turn.Release());
     }
 
-    /// <summary>A startup in progress.</summary>
     private sealed class Startup
     {
-        public bool BeganAtBaseline { get; set; }
-
-        public bool WritesBeforeBuild { get; set; }
-
+        /// <summary>Null until it has been built.</summary>
         public ApplicationHost? Host { get; set; }
 
-        public ApplicationIdentity? Identity { get; set; }
-    }
+        /// <summary>The startup that was in the baseline when this one began.</summary>
+        public Startup? Base { get; init; }
 
-    /// <summary>The application whose startup is in the baseline.</summary>
-    private sealed record KnownApplication(ApplicationIdentity Identity, bool WritesBeforeBuild)
-    {
-        private readonly List<(ApplicationHost Host, StartupOwner Owner)> _hosts = [];
+        public bool BeganAtBaseline { get; init; }
 
-        /// <summary>Whether another startup changes nothing; null until one has shown it.</summary>
-        public bool? IsRepeatable { get; set; }
+        /// <summary>False also when that is unknown.</summary>
+        public bool HasWrittenNothing { get; set; }
 
-        /// <summary>Whether another startup goes on writing after its hosted services have started; null until one has shown it.</summary>
-        public bool? WritesLate { get; set; }
-
-        public bool IsRunning => _hosts.Exists(entry => entry.Host.IsAlive);
-
-        public bool IsRunningFor(StartupOwner owner) => _hosts.Exists(entry => entry.Host.IsAlive && entry.Owner == owner);
-
-        public void AddHost(ApplicationHost host, StartupOwner owner)
-        {
-            _hosts.RemoveAll(entry => !entry.Host.IsAlive);
-            _hosts.Add((host, owner));
-        }
+        /// <summary>The background services that were running at the capture. One that ends later was a part of the startup.</summary>
+        public List<Task> BackgroundWork { get; set; } = [];
     }
 }

@@ -1,20 +1,17 @@
+using Armadillo.Testing.Hosts;
+
 namespace Armadillo.Testing.Baselines;
 
-/// <summary>The code that has a topology to itself, and so may start the application whose startup joins the baseline.</summary>
+/// <summary>The test that has a topology to itself, and so may start an application that later tests share.</summary>
 internal sealed class StartupOwner
 {
-    /// <summary>The name of the test; null for code outside of tests.</summary>
+    /// <summary>The name of the test; null for the tests that run without an adapter.</summary>
     public string? Test { get; init; }
 
-    /// <summary>False for the set-up of a class, after which the baseline is captured anyway.</summary>
-    public required bool Captures { get; init; }
-
-    public required TimeSpan FastPathTimeout { get; init; }
+    /// <summary>Finds the applications that the test shares with others; null without an adapter.</summary>
+    public HostSearch? Search { get; init; }
 
     public required Action<string> Report { get; init; }
-
-    /// <summary>Gets the time that it took to remove the startup of another application.</summary>
-    public required Action<TimeSpan> OnApplicationChanged { get; init; }
 
     public CancellationToken CancellationToken { get; init; }
 }

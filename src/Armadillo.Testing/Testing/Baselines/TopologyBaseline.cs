@@ -30,6 +30,7 @@ internal sealed class TopologyBaseline(
     private (List<ServerBaseline> Baselines, List<Instance> Changed)? _beforeStartup;
     private int _generation;
     private long _lastResetTimestamp;
+    private long _testTimestamp;
 
     public Topology Topology => topology;
 
@@ -54,17 +55,29 @@ internal sealed class TopologyBaseline(
     /// <summary>Whether there is something to return to.</summary>
     public bool HasBeenCaptured { get; private set; }
 
-    /// <summary>Null unless the options ask for it.</summary>
-    public StartupBaseline? Startup => options.BaselineAfterStartup && CanAddStartup ? field ??= new StartupBaseline(this) : null;
+    /// <summary>Whether the fixture has run an application for it, before the capture.</summary>
+    public bool HasApplication { get; set; }
+
+    /// <summary>Why it may lack what a test expects from the startup of an application; null when there is no such reason.</summary>
+    public string? StartupWarning
+    {
+        get => field ?? (Startup is null ? null : $"a test finds no schema before it starts its application. {StartupAdvice.Replacement}");
+        set;
+    }
+
+    /// <summary>Null unless the options ask for it. The application of the fixture takes precedence.</summary>
+    public StartupBaseline? Startup => WatchesStartups ? field ??= new StartupBaseline(this) : null;
 
     /// <summary>A server that others run keeps its baseline in itself, and has room for only one.</summary>
     public bool CanAddStartup => KitServers.Any() && KitServers.All(server => server.Instance.Plan.Spec.IsLaunched);
 
-    /// <summary>Whether it includes the startup of an application that a test has started.</summary>
-    public bool HasStartup => _beforeStartup is not null;
+    /// <summary>Whether it was captured once, before any code outside of the fixture had the servers.</summary>
+    public bool HasOnlyFixtureData { get; set; }
 
-    /// <summary>Whether it was captured again, because code outside of the fixture may have added something.</summary>
-    public bool HasSetUpData { get; private set; }
+    private bool WatchesStartups => options.BaselineAfterStartup && !HasApplication && CanAddStartup;
+
+    /// <summary>Whether it can tell if the servers have changed. For some kits that takes a dump at each capture.</summary>
+    private bool DetectsChanges => CanAddStartup && (options.BaselineAfterStartup || HasApplication);
 
     private IEnumerable<ServerBaseline> KitServers => servers.Where(server => server is not (DataDirectoryBaseline or CallbackBaseline));
 
@@ -83,14 +96,14 @@ internal sealed class TopologyBaseline(
     public void Discard()
     {
         _captured.Clear();
-        (IsProvisional, HasBeenCaptured, HasSetUpData) = (false, false, true);
+        (IsProvisional, HasBeenCaptured, HasOnlyFixtureData) = (false, false, false);
     }
 
     /// <summary>Captures the baselines that are missing or outdated. A server that the fixture has stopped has none.</summary>
     /// <returns>What the output of the test should say.</returns>
     public async Task<List<string>> CaptureAsync(CancellationToken cancellationToken)
     {
-        LastReport = null;
+        (LastReport, _testTimestamp) = (null, Stopwatch.GetTimestamp());
         var missing = servers
             .Where(server => server.Instance.State == InstanceState.Running && (!_captured.Contains(server) || server.IsOutdated))
             .ToList();
@@ -100,7 +113,7 @@ internal sealed class TopologyBaseline(
         var lines = new List<string>();
         if (missing.Count > 0)
         {
-            HasSetUpData |= HasBeenCaptured;
+            HasOnlyFixtureData = false;
             Delete(_beforeStartup?.Baselines ?? []);
             _beforeStartup = null;
             Startup?.Forget();
@@ -145,10 +158,10 @@ internal sealed class TopologyBaseline(
 
     /// <summary>Returns whether a new capture would provably have the same result.</summary>
     public async Task<bool> IsUntouchedAsync(CancellationToken cancellationToken) =>
-        Startup is not null && KitServers.Count() == servers.Count && !topology.Activity.Hosts.Any()
+        DetectsChanges && KitServers.Count() == servers.Count && !topology.Activity.Hosts.Any()
         && await FindChangedServersAsync(cancellationToken).ConfigureAwait(false) is [];
 
-    /// <summary>Makes the present state the baseline, and keeps the earlier one for <see cref="RemoveStartupAsync"/>.</summary>
+    /// <summary>Makes the present state the baseline, and keeps the earlier one for <see cref="RemoveStartup"/>.</summary>
     /// <returns>What the output of the test should say; null when nothing has changed.</returns>
     public async Task<List<string>?> AddStartupAsync(CancellationToken cancellationToken)
     {
@@ -177,28 +190,35 @@ internal sealed class TopologyBaseline(
         return [.. added.SelectMany(server => server.TakeWarnings().Select(warning => $"{server.Instance.Name}: {warning}"))];
     }
 
-    /// <summary>Returns to the baseline that there was before <see cref="AddStartupAsync"/>.</summary>
-    /// <exception cref="InvalidOperationException">Only fresh servers could do that.</exception>
-    public async Task RemoveStartupAsync(TimeSpan fastPathTimeout, CancellationToken cancellationToken)
+    /// <summary>Lets the next reset return to the baseline that there was before <see cref="AddStartupAsync"/>.</summary>
+    public void RemoveStartup()
     {
         var (baselines, changed) = _beforeStartup!.Value;
         _beforeStartup = null;
         Delete(ReplaceKitServers(baselines));
-        changed.ForEach(instance => _slowReasons[instance] = "it has the schema of another application");
+        changed.ForEach(instance => _slowReasons[instance] = "an application that a test has started wrote to it at startup");
+    }
+
+    /// <summary>Returns to the baseline when no test has left the servers to be reset.</summary>
+    /// <exception cref="InvalidOperationException">Only fresh servers could do that.</exception>
+    public async Task ResetBeforeTestAsync(TimeSpan fastPathTimeout, CancellationToken cancellationToken)
+    {
         var running = topology.Instances.Where(instance => instance.State == InstanceState.Running).ToList();
         if ((await ResetAsync(running, fastPathTimeout, cancellationToken).ConfigureAwait(false)).FreshTopologyReason is { } reason)
         {
-            throw new InvalidOperationException(
-                $"'{topology.Name}' has the schema of another application, which cannot be removed: {reason}. Use one fixture for each.");
+            throw StartupAdvice.Refuse($"the data of an earlier application cannot be removed from '{topology.Name}': {reason}");
         }
     }
 
-    /// <summary>Takes the fast path where it suffices, and leaves the rest to the next reset.</summary>
-    public async Task TryUndoAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    /// <summary>Lets the reset treat the shared applications that a test has started like those that were running at the capture.</summary>
+    public void AddSharedHosts(HostSearch search)
     {
-        foreach (var (server, reason) in await TryResetAsync(KitServers, new(), timeout, cancellationToken).ConfigureAwait(false))
+        foreach (var host in topology.Activity.Hosts.Where(host => host.BuildTimestamp > _testTimestamp && search.FindsFromClass(host)))
         {
-            _slowReasons[server.Instance] = reason;
+            foreach (var server in servers)
+            {
+                server.AddHost(host);
+            }
         }
     }
 
@@ -222,10 +242,10 @@ internal sealed class TopologyBaseline(
         {
             await ResetAsync(report, running, fastPathTimeout, cancellationToken).ConfigureAwait(false);
             NoteRuns();
-            if (report.WasSlow && newHost is { IsAlive: true } && Startup is null && CanAddStartup)
+            if (report.WasSlow && newHost is { IsAlive: true } && Startup is null && !HasApplication)
             {
                 ApplicationWarning ??= $"{newHost.Name} was started during a test, and has lost whatever it created then. "
-                    + $"If it migrates at startup, set {nameof(TestOptions.BaselineAfterStartup)} = true on the fixture.";
+                    + StartupAdvice.Hint;
             }
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested && topology.CrashReports.FirstUnaccepted is null)
@@ -257,7 +277,7 @@ internal sealed class TopologyBaseline(
     private async Task KeepDumpAsync(ServerBaseline server, CancellationToken cancellationToken)
     {
         _dumps.Remove(server);
-        if (options.VerifyReset || (Startup is not null && await server.HasChangedAsync(cancellationToken).ConfigureAwait(false) is null))
+        if (options.VerifyReset || (DetectsChanges && await server.HasChangedAsync(cancellationToken).ConfigureAwait(false) is null))
         {
             _dumps[server] = new BaselineDump(await server.DumpAsync(cancellationToken).ConfigureAwait(false));
         }

@@ -8,6 +8,8 @@ namespace Armadillo.Testing.Fixtures;
 /// </summary>
 internal static class AssemblyAttributeCheck
 {
+    private const string AdapterAttribute = "ArmadilloTestFrameworkAttribute";
+
     private const string NoEffect =
         "has no effect, because the test framework does not tell this library about its tests. "
         + "Add the assembly attribute to the test project: [assembly: ArmadilloTestFramework] for xUnit (package Armadillo.Testing.Xunit "
@@ -26,6 +28,23 @@ internal static class AssemblyAttributeCheck
     /// </summary>
     public static bool HasLateRun(Assembly assembly) => Array.Exists(
         assembly.GetReferencedAssemblies(), name => name.Name is "Armadillo.Testing.MSTest" or "Armadillo.Testing.TUnit");
+
+    /// <summary>xUnit uses only one attribute that names a test framework. If that is another one, the adapter never runs.</summary>
+    /// <exception cref="InvalidOperationException">That has happened; the message contains the missing line.</exception>
+    public static void ThrowIfAttributeDisplaced(IEnumerable<Assembly> assemblies)
+    {
+        foreach (var assembly in assemblies)
+        {
+            var attributes = assembly.GetCustomAttributesData()
+                .Where(attribute => attribute.AttributeType.GetInterfaces().Any(type => type.Name == "ITestFrameworkAttribute")).ToList();
+            if (attributes is [var first, .. var rest] && rest.Exists(other => other.AttributeType.Name == AdapterAttribute))
+            {
+                throw new InvalidOperationException(
+                    $"[assembly: ArmadilloTestFramework] has no effect in {assembly.GetName().Name}, because xUnit uses {first} instead. "
+                    + "Replace both attributes with [assembly: ArmadilloTestFramework(Inner = typeof(TheOtherFramework))].");
+            }
+        }
+    }
 
     /// <exception cref="InvalidOperationException">A requirement or an option has no effect; the message contains the missing line.</exception>
     public static void ThrowIfAttributeRequired(IEnumerable<Assembly> assemblies, TestOptions options)

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Transactions;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Logs;
@@ -119,6 +120,8 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         var outcome = FixtureState.Failed;
         try
         {
+            // A test may be the first to use the fixture, inside a transaction that migrations and seeds must not join.
+            using var noTransaction = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
             var testBed = await StartServersAsync(needsOwnServers).ConfigureAwait(false);
             Volatile.Write(ref _testBed, testBed);
             await CreateDataAsync(testBed).ConfigureAwait(false);
@@ -143,7 +146,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         {
             CheckWithoutAdapter(candidate.Options);
         }
-        else if (identity is { Creator: not null })
+        else if (identity is { IsHandedOver: true })
         {
             _handoverIdentity = identity;
             if (await ServerHandover.TakeAsync(AssemblyRun.SharedTestBeds, identity, _stopping.Token).ConfigureAwait(false) is { } kept)
@@ -166,6 +169,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     private void CheckWithoutAdapter(TestOptions options)
     {
         var assemblies = AssemblyAttributeCheck.FindTestAssemblies().Where(assembly => !AssemblyAttributeCheck.HasLateRun(assembly));
+        AssemblyAttributeCheck.ThrowIfAttributeDisplaced(assemblies);
         AssemblyAttributeCheck.ThrowIfAttributeRequired(assemblies, options);
         if (AssemblyAttributeCheck.DescribeIneffectiveOption(options) is { } problem)
         {
@@ -177,26 +181,34 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     {
         // What a class creates may depend on its constructor or on what it overrides, so each class creates its own.
         var dataKey = definition.CreatesData ? definition.Fixture.GetType() : typeof(FixtureHost);
-        if (definition.CreatesData)
+        if (definition.CreatesData || definition.GetBaselineApplication() is not null)
         {
             testBed.HasFixtureData = true;
         }
 
         try
         {
-            await testBed.CreateDataAsync(definition.Fixture, dataKey, CallOnStartedAsync, _stopping.Token).ConfigureAwait(false);
+            await testBed.CreateDataAsync(definition.Fixture, dataKey, token => PrepareAsync(testBed, token), _stopping.Token)
+                .ConfigureAwait(false);
         }
         catch
         {
-            testBed.Topology.Workspace.Keep($"{definition.Name}.OnStartedAsync failed");
+            testBed.Topology.Workspace.Keep(definition.GetBaselineApplication() is null
+                ? $"{definition.Name}.OnStartedAsync failed"
+                : $"{definition.Name} could not create its data");
             await ReleaseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
 
-    private async Task CallOnStartedAsync(CancellationToken cancellationToken)
+    private async Task PrepareAsync(TestBed testBed, CancellationToken cancellationToken)
     {
         ResourceOwner.ForFixture().Enter();
+        if (definition.GetBaselineApplication() is { } application)
+        {
+            await BaselineApplicationRun.RunAsync(application, testBed, cancellationToken).ConfigureAwait(false);
+        }
+
         await definition.OnStartedAsync(cancellationToken).ConfigureAwait(false);
     }
 

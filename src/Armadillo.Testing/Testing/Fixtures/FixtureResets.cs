@@ -12,10 +12,11 @@ internal sealed class FixtureResets(FixtureAccess access, string name)
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        var isFirstUse = access.Host.State == FixtureState.Created;
         var (testBed, resets) = await StartOwnServersAsync(cancellationToken).ConfigureAwait(false);
         if (FindLease(testBed) is null)
         {
-            await resets.CaptureProvisionallyAsync(cancellationToken).ConfigureAwait(false);
+            await resets.CaptureProvisionallyAsync(isFirstUse, cancellationToken).ConfigureAwait(false);
             if (access.Host.AssemblyRun is not null)
             {
                 await resets.BeginSetUpAsync().ConfigureAwait(false);

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Reflection;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
@@ -6,39 +6,29 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Fixtures;
 
 /// <summary>
-/// Passes the servers of a disposed fixture on to the next equal one, with the schema that an application has created on them. Both must
-/// have been created by the same code, whose set-up has written nothing.
+/// Passes the servers of a disposed fixture on to the next equal one. Both must name the same code as their baseline application, and
+/// the servers must hold nothing but what that code has written.
 /// </summary>
 internal static class ServerHandover
 {
-    /// <summary>Names the constructors that are creating a fixture, and the method that has called them.</summary>
-    public static string DescribeCreator()
+    /// <summary>Returns whether code depends on no object, such as its fixture or the fixtures of other servers.</summary>
+    public static bool CapturesNothing(Delegate code)
     {
-        var names = new List<string>();
-        var methods = new StackTrace().GetFrames().Select(frame => frame.GetMethod())
-            .SkipWhile(method => method?.DeclaringType?.Assembly == typeof(ServerHandover).Assembly);
-        foreach (var method in methods)
+        if (!code.HasSingleTarget)
         {
-            // Reflection calls a constructor in different ways, depending on how often it has done so.
-            if (method?.DeclaringType is not { } type || type.Assembly == typeof(object).Assembly)
-            {
-                break;
-            }
-
-            names.Add($"{type.FullName}.{method.Name}");
-            if (!method.IsConstructor)
-            {
-                break;
-            }
+            return false;
         }
 
-        return string.Join(' ', names);
+        // The compiler makes a lambda without captures a method of an object without fields.
+        return code.Target?.GetType() is not { } type || (type.BaseType == typeof(object)
+            && type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).Length == 0);
     }
 
-    /// <summary>Returns whether the servers are worth keeping.</summary>
+    /// <summary>Returns whether the next fixture may get the servers.</summary>
     public static bool CanBeKept(TestBed testBed) =>
         testBed is { UnusableReason: null, NeedsReplacement: false, CanBeReplaced: true }
-        && GetBaseline(testBed) is { HasStartup: true, HasSetUpData: false };
+        && GetBaseline(testBed) is { HasOnlyFixtureData: true, CanAddStartup: true } baseline
+        && !baseline.Servers.Any(server => server.HasKeptObjects);
 
     /// <summary>Returns servers that are exactly at their baseline; null when there are none.</summary>
     public static async Task<TestBed?> TakeAsync(SharedTestBeds testBeds, FixtureIdentity identity, CancellationToken cancellationToken)

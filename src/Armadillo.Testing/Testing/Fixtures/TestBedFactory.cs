@@ -13,8 +13,8 @@ internal sealed record FixtureDefinition
 {
     public required ITopologyFixture Fixture { get; init; }
 
-    /// <summary>Names the code that has created the fixture.</summary>
-    public required string Creator { get; init; }
+    /// <summary>Returns the fixture's <c>BaselineApplication</c>, which is set after its constructor has run.</summary>
+    public required Func<Func<BaselineServers, IDisposable>?> GetBaselineApplication { get; init; }
 
     /// <summary>Whether fixtures with equal specs share their servers by default.</summary>
     public required bool SharesEqualServers { get; init; }
@@ -72,17 +72,21 @@ internal static class TestBedFactory
             {
                 Summary = assemblyRun?.TimeSummary,
             };
-            var isHandedOver = needsOwnServers && definition.SharesEqualServers
-                && options is { BaselineAfterStartup: true, Sharing: TopologySharing.Fixture };
+            var application = definition.GetBaselineApplication();
+            var isSelfContained = application is not null && ServerHandover.CapturesNothing(application);
+            var isHandedOver = needsOwnServers && isSelfContained && options.Sharing == TopologySharing.Fixture
+                && definition is { SharesEqualServers: true, CreatesData: false };
             if (assemblyRun is null || (options.Sharing != TopologySharing.EqualSpecs && !isHandedOver))
             {
                 return (testBed, null);
             }
 
-            return (testBed, new FixtureIdentity(definition.Fixture, testBed, registrations, definition.CreatesData, IsReset)
+            var identity = new FixtureIdentity(definition.Fixture, testBed, registrations, definition.CreatesData, IsReset)
             {
-                Creator = isHandedOver ? definition.Creator : null,
-            });
+                IsHandedOver = isHandedOver,
+                BaselineApplication = isSelfContained ? application!.Method : application,
+            };
+            return (testBed, isHandedOver && identity.ExcludesFromReset ? null : identity);
 
             bool IsReset() => services.GetRequiredService<BaselineStore>().Resets(spec.ToTopologySpec());
         }

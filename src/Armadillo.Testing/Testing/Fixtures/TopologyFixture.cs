@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Armadillo.Testing.Adapters;
@@ -45,10 +46,23 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     }
 
     /// <summary>
-    /// Set this when tests start an application that migrates or seeds at startup, as with a <c>WebApplicationFactory</c> for each test.
-    /// What the first startup writes then becomes part of the baseline, so later tests find the schema and resets stay fast. Default:
-    /// false, unless <see cref="TestOptions.BaselineAfterStartup"/> is configured.
+    /// Creates an application that migrates or seeds at startup: a <c>WebApplicationFactory</c> or an <c>IHost</c>, or a task that returns
+    /// one. Before the first test, and before <see cref="OnStartedAsync"/>, the fixture starts it, waits until it is idle, and disposes it.
+    /// What it has written is in the baseline of every test. Default: none.
     /// </summary>
+    /// <example>
+    /// <code>
+    /// private readonly PostgresFixture _postgres = new() { BaselineApplication = db => new ShopFactory(db.ConnectionString) };
+    /// </code>
+    /// </example>
+    public Func<BaselineServers, IDisposable>? BaselineApplication { get; init; }
+
+    /// <summary>
+    /// Whether the baseline includes the startup of an application that one test starts and later tests share. Prefer
+    /// <see cref="BaselineApplication"/>, which is also fast with an application for each test. Default: false, unless
+    /// <see cref="TestOptions.BaselineAfterStartup"/> is configured.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public bool BaselineAfterStartup { get; init; }
 
     /// <summary>
@@ -67,7 +81,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     /// <summary>
     /// Starts the servers and waits until they are ready. Call this for a fixture in a static field or in a field of your own fixture. The
-    /// servers are not shared with equal fixtures, and run until the fixture is disposed. With <see cref="BaselineAfterStartup"/>, an equal
+    /// servers are not shared with equal fixtures, and run until the fixture is disposed. With <see cref="BaselineApplication"/>, an equal
     /// fixture may take them over after that. A second call starts nothing.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait. Dispose the fixture afterwards.</param>
@@ -235,7 +249,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         _access = new FixtureAccess(new FixtureDefinition
         {
             Fixture = this,
-            Creator = ServerHandover.DescribeCreator(),
+            GetBaselineApplication = () => BaselineApplication,
             SharesEqualServers = TSpec.SharesEqualServers,
             CreatesData = onStartedAsync.Method.DeclaringType != typeof(TopologyFixture<TSpec>),
             AddDefaultServices = static services =>

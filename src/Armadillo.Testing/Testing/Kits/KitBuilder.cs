@@ -56,6 +56,17 @@ public sealed class KitBuilder<TServer>
         return this;
     }
 
+    /// <summary>Adds a hint to a test, or to the start of an application, that has failed with an error of the server.</summary>
+    /// <param name="text">A part of the error, in the exception or in the server's log.</param>
+    /// <param name="advice">A sentence that says what to change.</param>
+    public KitBuilder<TServer> WithAdvice(string text, string advice)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(text);
+        ArgumentException.ThrowIfNullOrEmpty(advice);
+        _services.AddSingleton(new KitAdvice(text, advice));
+        return this;
+    }
+
     /// <summary>Lets waits for an idle system see what the clients of each server do.</summary>
     /// <param name="getInstance">Returns the instance that must run for that.</param>
     /// <param name="create">Creates the probe for one wait, without connecting yet.</param>

@@ -17,7 +17,19 @@ public sealed class ResourceOwner
     private ResourceOwner(string? test, bool isSetUp) => (Test, _isSetUp) = (test, isSetUp);
 
     /// <summary>The owner of what the calling code creates; <see langword="null"/> when that is not known.</summary>
-    public static ResourceOwner? Current => _current.Value is { _hasEnded: false } owner ? owner : null;
+    public static ResourceOwner? Current
+    {
+        get
+        {
+            var owner = _current.Value;
+            while (owner is { _hasEnded: true })
+            {
+                owner = owner.Successor;
+            }
+
+            return owner;
+        }
+    }
 
     /// <summary>The display name of the test; <see langword="null"/> for code outside of tests.</summary>
     public string? Test { get; }
@@ -27,6 +39,9 @@ public sealed class ResourceOwner
     /// a test with exclusive access.
     /// </summary>
     public bool IsSettingUp => _isSetUp && !_hasEnded;
+
+    /// <summary>The owner that takes its place when it has ended; null for none.</summary>
+    internal ResourceOwner? Successor { get; set; }
 
     internal static ResourceOwner ForTest(string test) => new(test, isSetUp: false);
 

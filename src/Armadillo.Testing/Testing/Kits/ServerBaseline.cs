@@ -16,7 +16,7 @@ public abstract class ServerBaseline
     private readonly HashSet<string> _keptObjects = [];
 
     /// <summary>
-    /// The applications in the test process that were running at the capture. One that a test starts ends with that test.
+    /// The applications in the test process that were running at the capture, or that the tests share. Any other ends with its test.
     /// </summary>
     private List<ApplicationHost> _hosts = [];
     private bool _hasGrown;
@@ -68,6 +68,9 @@ public abstract class ServerBaseline
         }
     }
 
+    /// <summary>Whether the reset has kept objects that are not in the baseline.</summary>
+    internal bool HasKeptObjects => _keptObjects.Count > 0;
+
     /// <summary>Tells apart the baselines that one server has at the same time. Set before the capture.</summary>
     internal int Generation { get; set; }
 
@@ -109,8 +112,8 @@ public abstract class ServerBaseline
     public abstract Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Finds out whether anything has been written since the capture or the last reset, without undoing it. This saves the dumps that
-    /// <see cref="TestOptions.BaselineAfterStartup"/> would otherwise compare. Unlike the other methods, it may be called during a test.
+    /// Finds out whether anything has been written since the capture or the last reset, without undoing it. This saves the dumps that a
+    /// fixture with a baseline application would otherwise compare. Unlike the other methods, it may be called during a test.
     /// </summary>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns><see langword="null"/> when only dumps can tell, which is the default.</returns>
@@ -128,6 +131,8 @@ public abstract class ServerBaseline
     internal static string GetStorageRoot(Topology topology) => Path.Combine(topology.Workspace.Directory, ".baselines");
 
     internal void BeginCapture() => _hosts = [.. ApplicationHosts.Alive];
+
+    internal void AddHost(ApplicationHost host) => _hosts = [.. _hosts.Where(other => other.IsAlive), host];
 
     /// <summary>Returns the name of an application in the test process that has been running since the capture; null for none.</summary>
     internal string? FindApplicationInTestProcess() => Topology.Activity.Hosts.Intersect(_hosts).FirstOrDefault()?.Name;

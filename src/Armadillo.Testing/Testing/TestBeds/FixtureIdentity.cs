@@ -41,8 +41,14 @@ internal sealed class FixtureIdentity
             : (service, FindHeldInstance(service, fixture));
     }
 
-    /// <summary>The code that has created a fixture whose servers are its own until it is disposed; null when they are shared.</summary>
-    public string? Creator { get; init; }
+    /// <summary>Whether the servers are its own until it is disposed, instead of being shared with fixtures that are alive.</summary>
+    public bool IsHandedOver { get; init; }
+
+    /// <summary>The method that creates the application for its baseline, or the delegate if that captures state; null for none.</summary>
+    public object? BaselineApplication { get; init; }
+
+    /// <summary>Whether its spec lets data survive the reset. All kits use the same name for that.</summary>
+    public bool ExcludesFromReset => _spec.Parts.Any(part => part.Path.Contains(".ExcludeFromReset[", StringComparison.Ordinal));
 
     /// <summary>Says what keeps it from sharing with fixtures that look equal; null when it is described completely.</summary>
     public string? Obstacle => (_spec.FirstOpaquePart ?? _services.FirstOpaquePart ?? _data?.FirstOpaquePart) is { } part
@@ -53,7 +59,8 @@ internal sealed class FixtureIdentity
     /// <param name="other">A fixture that uses or has used the topology.</param>
     public bool CanShareWith(FixtureIdentity other)
     {
-        if (Creator != other.Creator || !_spec.Matches(other._spec) || !_services.Matches(other._services))
+        if (IsHandedOver != other.IsHandedOver || !Equals(BaselineApplication, other.BaselineApplication)
+            || !_spec.Matches(other._spec) || !_services.Matches(other._services))
         {
             return false;
         }

@@ -1,7 +1,6 @@
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.TestBeds;
-using Armadillo.Testing.TestLifetime.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.TestLifetime;
@@ -28,29 +27,29 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     private TopologyBaseline Baseline => testBed.Services.GetRequiredService<BaselineStore>().Get(testBed.Topology);
 
     /// <summary>Captures a baseline unless there is one. The first test of an adapter replaces it, unless a reset has used it.</summary>
-    public Task CaptureProvisionallyAsync(CancellationToken cancellationToken) => HasBaseline ? Task.CompletedTask : RunAloneAsync(
-        async () =>
+    /// <param name="isFirstUse">Whether no code outside of the fixture has had the servers yet.</param>
+    /// <param name="cancellationToken">Cancels the capture.</param>
+    public async Task CaptureProvisionallyAsync(bool isFirstUse, CancellationToken cancellationToken)
+    {
+        if (!HasBaseline)
+        {
+            await RunAloneAsync(CaptureEnteredAsync, cancellationToken).ConfigureAwait(false);
+        }
+
+        async Task CaptureEnteredAsync()
         {
             if (!HasBaseline)
             {
                 await BeginAsync(cancellationToken).ConfigureAwait(false);
-                Baseline.IsProvisional = true;
+                (Baseline.IsProvisional, Baseline.HasOnlyFixtureData) = (true, isFirstUse);
                 testBed.RememberedTopology = null;
             }
-        },
-        cancellationToken);
-
-    /// <summary>
-    /// Notes that an adapter's first test is yet to come. An application that starts before it must not get the schema of another one.
-    /// </summary>
-    public async Task BeginSetUpAsync()
-    {
-        if (Baseline is { IsProvisional: true, Startup: { } startup })
-        {
-            var owner = BaselineReset.CreateStartupOwner(CreateLease(CancellationToken.None), captures: false);
-            await startup.SetOwnerAsync(owner).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Notes that an adapter's first test is yet to come. What starts before it joins the baseline anyway.</summary>
+    public Task BeginSetUpAsync() =>
+        Baseline is { IsProvisional: true, Startup: { } startup } ? startup.SetOwnerAsync(null) : Task.CompletedTask;
 
     /// <summary>Makes the present state the baseline.</summary>
     public Task CaptureAsync(CancellationToken cancellationToken) => RunAloneAsync(

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.TestLifetime;
@@ -6,7 +7,8 @@ namespace Armadillo.Testing.TestLifetime;
 /// <summary>The leases of one test: those on the topologies that are known at its start, and those that it gets by first use.</summary>
 /// <param name="queue">The other tests of the run.</param>
 /// <param name="run">The test.</param>
-internal sealed class TestLeases(LeaseQueue queue, ITestRun run) : ITestTopologies
+/// <param name="hostSearch">Finds the applications that the test shares with others.</param>
+internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch hostSearch) : ITestTopologies
 {
     private readonly Lock _lock = new();
     private readonly List<TopologyLease> _leases = [];
@@ -184,7 +186,7 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run) : ITestTopologi
             return null;
         }
 
-        var lease = new TopologyLease(testBed, run, isShared) { Arguments = arguments };
+        var lease = new TopologyLease(testBed, run, isShared) { Arguments = arguments, HostSearch = hostSearch };
         testBed.Reports.AddTest(run);
         lock (_lock)
         {

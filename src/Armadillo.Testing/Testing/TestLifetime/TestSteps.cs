@@ -13,6 +13,7 @@ internal static class TestSteps
     [
         new TestMark(lease),
         new FailureReport(lease),
+        new FailureAdvice(lease),
         new QuietServers(lease),
         new KitStateCapture(lease),
         new UsageGrowth(lease),

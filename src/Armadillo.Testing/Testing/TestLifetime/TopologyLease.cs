@@ -1,4 +1,5 @@
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -36,6 +37,9 @@ internal sealed class TopologyLease
 
     /// <summary>Null when the test class was created before the lease began.</summary>
     public ITestArguments? Arguments { get; init; }
+
+    /// <summary>Finds the applications that the test shares with others; null without a test.</summary>
+    public HostSearch? HostSearch { get; init; }
 
     public IReadOnlyList<TestStep> Steps { get; }
 

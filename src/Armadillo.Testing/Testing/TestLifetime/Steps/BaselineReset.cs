@@ -23,6 +23,8 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
             }
 
             baseline.IsProvisional = false;
+            await (baseline.Startup?.PrepareTestAsync(lease.CleanupTimeout / 2, lease.Run.CancellationToken) ?? Task.CompletedTask)
+                .ConfigureAwait(false);
             var (begin, wasNeverIdle) = (Stopwatch.GetTimestamp(), lease.Topology.Activity.IsNeverIdle);
             var lines = await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, lease.Run.CancellationToken).ConfigureAwait(false);
             if (!wasNeverIdle && lease.Topology.Activity.IsNeverIdle)
@@ -33,27 +35,25 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
             lines.ForEach(lease.Report);
             _runningInstances = [.. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
             _baseline = baseline;
-            await (baseline.Startup?.SetOwnerAsync(CreateStartupOwner(lease, captures: true)) ?? Task.CompletedTask).ConfigureAwait(false);
+            await (baseline.Startup?.SetOwnerAsync(CreateStartupOwner()) ?? Task.CompletedTask).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Describes the holder of a lease as the code that may start applications.</summary>
-    public static StartupOwner CreateStartupOwner(TopologyLease lease, bool captures) => new()
-    {
-        Test = lease.HasTest ? lease.Run.Test.DisplayName : null,
-        Captures = captures,
-        FastPathTimeout = lease.CleanupTimeout / 2,
-        Report = lease.Report,
-        OnApplicationChanged = time =>
-            lease.TestBed.Summary?.AddSlowReset(lease.TestBed.FixtureName, TimeLosses.ChangingApplications, time),
-        CancellationToken = lease.HasTest ? lease.Run.CancellationToken : CancellationToken.None,
-    };
-
     public override Task ExamineAsync(TestEnd end)
     {
-        if (end.Outcome == TestOutcome.Failed && _baseline?.ApplicationWarning is { } warning)
+        if (end.Outcome != TestOutcome.Failed)
+        {
+            return Task.CompletedTask;
+        }
+
+        if (_baseline?.ApplicationWarning is { } warning)
         {
             lease.Run.WriteOutput(lease.Topology.HideSecrets($"[{lease.Topology.Name}] possible cause, from an earlier reset: {warning}"));
+        }
+
+        if (_baseline?.StartupWarning is { } startupWarning)
+        {
+            lease.Run.WriteOutput($"[{lease.Topology.Name}] possible cause: {startupWarning}");
         }
 
         return Task.CompletedTask;
@@ -61,6 +61,13 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
 
     public override async Task RestoreAsync(TestEnd end)
     {
+        if (!lease.HasTest)
+        {
+            // Without an adapter, only the reset shows that a test has ended.
+            await EndStartupsAsync(end).ConfigureAwait(false);
+        }
+
+        await (_baseline?.Startup?.PrepareResetAsync() ?? Task.CompletedTask).ConfigureAwait(false);
         if (_baseline is { } baseline && !lease.TestBed.NeedsReplacement)
         {
             await lease.CleanUpAsync(end, "the reset", token => ResetAsync(baseline, end, token)).ConfigureAwait(false);
@@ -71,6 +78,12 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
     {
         try
         {
+            if (_baseline is { HasApplication: true } baseline && lease.HostSearch is { } search)
+            {
+                baseline.AddSharedHosts(search);
+            }
+
+            await EndStartupsAsync(end).ConfigureAwait(false);
             await RestoreAsync(end).ConfigureAwait(false);
         }
         finally
@@ -79,10 +92,25 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         }
     }
 
+    private StartupOwner CreateStartupOwner() => new()
+    {
+        Test = lease.HasTest ? lease.Run.Test.DisplayName : null,
+        Search = lease.HostSearch,
+        Report = lease.Report,
+        CancellationToken = lease.HasTest ? lease.Run.CancellationToken : CancellationToken.None,
+    };
+
+    private async Task EndStartupsAsync(TestEnd end)
+    {
+        if (_baseline?.Startup is { } startup && await startup.EndTestAsync().ConfigureAwait(false) is { } refusal)
+        {
+            end.Problems.Add(refusal);
+        }
+    }
+
     private async Task ResetAsync(TopologyBaseline baseline, TestEnd end, CancellationToken cancellationToken)
     {
-        var (begin, obstacle) = (Stopwatch.GetTimestamp(), baseline.Startup?.Obstacle);
-        baseline.Startup?.OnReset();
+        var begin = Stopwatch.GetTimestamp();
         var report = await lease.Topology
             .CancelOnCrashAsync(token => baseline.ResetAsync(_runningInstances, lease.CleanupTimeout / 2, token), cancellationToken)
             .ConfigureAwait(false);
@@ -90,7 +118,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         if (report.WasSlow)
         {
             var time = Stopwatch.GetElapsedTime(begin);
-            var loss = TimeLosses.Explain(report, baseline, obstacle);
+            var loss = TimeLosses.Explain(report, baseline);
             Summary?.AddSlowReset(lease.TestBed.FixtureName, loss with { Cause = lease.Topology.HideSecrets(loss.Cause) }, time);
         }
 

@@ -1,0 +1,16 @@
+namespace Armadillo.Testing.Baselines;
+
+/// <summary>What messages recommend for an application that migrates or seeds when a test starts it.</summary>
+internal static class StartupAdvice
+{
+    /// <summary>The line to add to the fixture.</summary>
+    public const string Line = "BaselineApplication = db => new YourFactory(db.ConnectionString)";
+
+    public const string Hint = $"If it migrates at startup, set {Line} on the fixture.";
+
+    public const string Replacement = $"Replace {nameof(TestOptions.BaselineAfterStartup)} with {Line} on the fixture.";
+
+    /// <summary>Creates the exception for a test whose data the option cannot make right.</summary>
+    public static InvalidOperationException Refuse(string cause) =>
+        new($"{nameof(TestOptions.BaselineAfterStartup)} cannot give this test the right data, because {cause}. {Replacement}");
+}

@@ -1,0 +1,130 @@
+using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Logs;
+using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Armadillo.Testing.Fixtures;
+
+/// <summary>Starts the application that a fixture names for its baseline, waits until it is idle, and disposes it.</summary>
+internal static class BaselineApplicationRun
+{
+    private const string Option = "BaselineApplication";
+
+    /// <exception cref="InvalidOperationException">The application failed; the cause is the inner exception.</exception>
+    public static async Task RunAsync(Func<BaselineServers, IDisposable> create, TestBed testBed, CancellationToken cancellationToken)
+    {
+        var topology = testBed.Topology;
+        var baseline = testBed.Services.GetRequiredService<BaselineStore>().Get(topology);
+        baseline.HasApplication = true;
+        ApplicationHosts.NoteUse(topology.Activity.Key);
+        try
+        {
+            // On the thread pool, so that a startup that blocks does not hold up a crash report or the disposal of the fixture.
+            await topology
+                .CancelOnCrashAsync(token => Task.Run(() => StartAndDisposeAsync(Create, baseline, token), token), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
+        {
+            string[] sentences = [$"The {Option} of {testBed.FixtureName} failed: {e.Message}", .. KitAdvice.Find(testBed.Services, e)];
+            throw new InvalidOperationException(topology.HideSecrets(string.Join('\n', sentences)), e);
+        }
+
+        // The connections of a disposed application would count as clients, and use up the server's limit.
+        foreach (var server in baseline.Servers)
+        {
+            server.ClosePooledConnections();
+        }
+
+        IDisposable Create() => create(new BaselineServers(topology, isSystem: testBed.Spec is SystemSpec));
+    }
+
+    private static async Task StartAndDisposeAsync(Func<IDisposable> create, TopologyBaseline baseline, CancellationToken cancellationToken)
+    {
+        var topology = baseline.Topology;
+        object? application = create();
+        if (application is Task task)
+        {
+            await task.ConfigureAwait(false);
+            application = task.GetType().GetProperty(nameof(Task<>.Result))?.GetValue(task) as IDisposable;
+            if (application is null)
+            {
+                // The code has started and disposed the application itself.
+                return;
+            }
+        }
+
+        try
+        {
+            var services = await StartAsync(application, cancellationToken).ConfigureAwait(false);
+            foreach (var line in await topology.Activity.WaitForBaselineAsync(cancellationToken).ConfigureAwait(false))
+            {
+                ConsoleLine.Write($"[{topology.Name}] {line}");
+            }
+
+            await CheckBackgroundServicesAsync(services, baseline).ConfigureAwait(false);
+            if (application is IHost host)
+            {
+                await host.StopAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            if (application is IAsyncDisposable disposable)
+            {
+                await disposable.DisposeAsync().ConfigureAwait(false);
+            }
+            else
+            {
+                (application as IDisposable)?.Dispose();
+            }
+        }
+    }
+
+    private static async Task<IServiceProvider> StartAsync(object? application, CancellationToken cancellationToken)
+    {
+        if (application is IHost host)
+        {
+            if (!host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested)
+            {
+                await host.StartAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            return host.Services;
+        }
+
+        if (application is null || !WebApplicationFactories.IsFactory(application))
+        {
+            throw new InvalidOperationException(
+                $"It returned {application?.GetType().Name ?? "null"} instead of a WebApplicationFactory, an IHost or a task.");
+        }
+
+        return WebApplicationFactories.Start(application);
+    }
+
+    /// <summary>A service that is still running may be a poller, or a seed that waits for a timer. Only the user can tell.</summary>
+    private static async Task CheckBackgroundServicesAsync(IServiceProvider services, TopologyBaseline baseline)
+    {
+        var running = new List<string>();
+        foreach (var service in services.GetServices<IHostedService>().OfType<BackgroundService>())
+        {
+            if (service.ExecuteTask is { IsFaulted: true } failed)
+            {
+                await failed.ConfigureAwait(false);
+            }
+            else if (service.ExecuteTask is { IsCompleted: false })
+            {
+                running.Add(service.GetType().Name);
+            }
+        }
+
+        if (running.Count > 0)
+        {
+            baseline.StartupWarning = $"the {Option} was stopped when it was idle, while {string.Join(", ", running)} had not finished. "
+                + $"If that migrates or seeds after a pause, let {Option} return a task that waits for it.";
+        }
+    }
+}

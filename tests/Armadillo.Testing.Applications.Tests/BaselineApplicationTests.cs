@@ -1,0 +1,249 @@
+using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.Postgres;
+using Armadillo.Testing.RabbitMq;
+using Armadillo.Testing.Redis;
+using Armadillo.Testing.Tests.Baselines;
+using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RabbitMQ.Client;
+using StackExchange.Redis;
+using static Armadillo.Testing.Applications.Tests.ShopDatabase;
+
+namespace Armadillo.Testing.Applications.Tests;
+
+/// <summary>The fixture runs an application once, and every test begins with what that has written.</summary>
+public sealed class BaselineApplicationTests
+{
+    private const string Slow = "slow reset";
+
+    [Theory]
+    [InlineData("efcore", "")]
+    [InlineData("efmigrations", "sample")]
+    [InlineData("dbup", "sample")]
+    [InlineData("fluentmigrator", "sample")]
+    [InlineData("martenschema", "")]
+    public async Task A_factory_for_each_test_finds_its_schema_and_resets_are_fast(string migrator, string seeds)
+    {
+        await using var tests = new TestSeries<ShopDatabase>(
+            () => new(new PostgresSpec()) { BaselineApplication = db => CreateFactory(db.ConnectionString) });
+
+        Assert.DoesNotContain(Slow, await OrderAsync("tea"), StringComparison.Ordinal);
+        Assert.Empty(await OrderAsync("water"));
+
+        Task<string> OrderAsync(string product) => tests.RunAsync(async () =>
+        {
+            await using var factory = CreateFactory(tests.Fixture.ConnectionString);
+            using var client = factory.CreateClient();
+            Assert.Equal(seeds, await client.GetStringAsync("/orders"));
+            (await client.PostAsync($"/orders/{product}", content: null)).EnsureSuccessStatusCode();
+            await tests.Fixture.Topology.WaitForAsync(
+                "the order is stored", token => client.GetStringAsync("/orders", token), text => text != seeds);
+        });
+
+        WebApplicationFactory<Program> CreateFactory(string connectionString) => new WebApplicationFactory<Program>()
+            .WithWebHostBuilder(builder => builder.UseSetting($"ConnectionStrings:{migrator}", connectionString));
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public async Task In_any_order_each_test_has_the_data_that_it_has_alone(int seed, bool isMariaDb)
+    {
+        var products = isMariaDb ? "SELECT group_concat(product ORDER BY product) FROM orders" : Products;
+        Func<ShopDatabase, Task>[] scenarios =
+        [
+            _ => Task.CompletedTask,
+            database => database.RunApplicationAsync(Seed("milk")),
+            database => database.RunApplicationAsync("INSERT INTO orders VALUES ('demo')"),
+            database => database.RunApplicationAsync("DELETE FROM orders; INSERT INTO orders VALUES ('rice')"),
+            database => database.RunApplicationAsync($"DROP TABLE orders; {Seed("salt")}"),
+            database => Assert.ThrowsAnyAsync<Exception>(() => database.RunApplicationAsync("SELECT missing FROM orders")),
+            async database => database.Shared ??= await database.StartApplicationAsync(Seed("tea")),
+            async database =>
+            {
+                await database.RunAsync("INSERT INTO orders VALUES ('own')");
+                using var stub = Host.CreateEmptyApplicationBuilder(settings: null).Build();
+                await stub.StartAsync();
+                await database.RunApplicationAsync(Seed("milk"));
+                await stub.StopAsync();
+            },
+        ];
+        string[] expected = ["tea", "tea", "demo,tea", "rice", "salt", "tea", "tea", "own,tea"];
+        int[] order = [.. Enumerable.Range(0, scenarios.Length), .. Enumerable.Range(0, scenarios.Length)];
+        new Random(seed).Shuffle(order);
+        await using var tests = new TestSeries<ShopDatabase>(() => new(isMariaDb ? new MariaDbSpec() : new PostgresSpec())
+        {
+            BaselineApplication = db => CreateHost(db.ConnectionString, Seed("tea"), isMariaDb),
+        });
+
+        foreach (var index in order)
+        {
+            await tests.RunAsync(async () =>
+            {
+                await scenarios[index](tests.Fixture);
+                Assert.Equal((index, expected[index]), (index, await tests.Fixture.RunAsync(products)));
+            });
+        }
+
+        await tests.Fixture.Shared!.StopAsync();
+    }
+
+    [Fact]
+    public async Task The_application_of_a_system_writes_to_all_its_servers()
+    {
+        await using var tests = new TestSeries<Servers>(() => new(new PostgresSpec { Name = "db" }, new RedisSpec { Name = "cache" })
+        {
+            BaselineApplication = servers =>
+            {
+                var error = Assert.Throws<InvalidOperationException>(() => servers.ConnectionString);
+                Assert.Contains("db, cache", error.Message, StringComparison.Ordinal);
+                using var cache = ConnectionMultiplexer.Connect(servers["cache"].Access["connectionString"]);
+                cache.GetDatabase().StringSet("visits", 1);
+                return CreateHost(servers["db"].Access["connectionString"], Seed("tea"));
+            },
+        });
+
+        for (var test = 0; test < 2; test++)
+        {
+            await tests.RunAsync(async () =>
+            {
+                await using var cache = await ConnectionMultiplexer.ConnectAsync(tests.Fixture["cache"].Access["connectionString"]);
+                Assert.Equal(2, await cache.GetDatabase().StringIncrementAsync("visits"));
+                var connectionString = tests.Fixture["db"].Access["connectionString"];
+                Assert.Equal("milk,tea", await RunAsync(connectionString, $"INSERT INTO orders VALUES ('milk'); {Products}"));
+            });
+        }
+    }
+
+    [Fact]
+    public async Task A_shared_application_that_a_test_starts_keeps_what_it_declares_at_first_use()
+    {
+        await using var tests = new TestSeries<ShopDatabase>(() => new(new RabbitMqSpec())
+        {
+            BaselineApplication = broker => UseAsync(broker.ConnectionString, channel => channel.ExchangeDeclareAsync("a", "fanout", true)),
+        });
+        var broker = tests.Fixture;
+
+        await tests.RunAsync(async () =>
+        {
+            var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+            builder.Configuration["Broker"] = broker.ConnectionString;
+            broker.Shared = builder.Build();
+            await UseAsync(broker.ConnectionString, channel => channel.ExchangeDeclareAsync("b", "fanout", durable: true));
+        });
+
+        await tests.RunAsync(async () => Assert.Null(await Record.ExceptionAsync(() => UseAsync(broker.ConnectionString, async channel =>
+        {
+            await channel.ExchangeDeclarePassiveAsync("a");
+            await channel.ExchangeDeclarePassiveAsync("b");
+        }))));
+        broker.Shared!.Dispose();
+
+        static async Task UseAsync(string url, Func<IChannel, Task> useAsync)
+        {
+            await using var connection = await new ConnectionFactory { Uri = new Uri(url) }.CreateConnectionAsync();
+            await using var channel = await connection.CreateChannelAsync();
+            await useAsync(channel);
+        }
+    }
+
+    [Fact]
+    public async Task A_task_decides_when_the_startup_is_over_and_its_application_is_stopped()
+    {
+        var isStopped = false;
+        await using var tests = new TestSeries<PostgresFixture>(
+            () => new() { BaselineApplication = db => StartAsync(db.ConnectionString) });
+
+        await tests.RunAsync(async () => Assert.Equal("late", await RunAsync(tests.Fixture.ConnectionString, Products)));
+
+        Assert.True(isStopped);
+
+        async Task<IHost> StartAsync(string connectionString)
+        {
+            var host = CreateHost(connectionString, Orders);
+            await host.StartAsync();
+            host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(() => isStopped = true);
+            await RunAsync(connectionString, Seed("late"));
+            return host;
+        }
+    }
+
+    [Fact]
+    public async Task A_failed_startup_fails_the_fixture_with_the_cause_and_the_remedy()
+    {
+        await using var fixture = new PostgresFixture
+        {
+            BaselineApplication = db => CreateHost(db.ConnectionString, "CREATE EXTENSION dblink"),
+        };
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => fixture.StartAsync());
+
+        Assert.StartsWith("The BaselineApplication of PostgresFixture failed: 42501", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Superuser = true", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Something_that_is_no_application_is_refused()
+    {
+        await using var fixture = new RedisFixture { BaselineApplication = _ => new MemoryStream() };
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => fixture.StartAsync());
+
+        Assert.Contains("MemoryStream instead of a WebApplicationFactory", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Fixtures_with_different_applications_do_not_share_a_server()
+    {
+        await using var tests = new TestSeries<PostgresFixture>(() => CreateFixture("tea"));
+        await using var other = tests.Create(() => CreateFixture("milk"));
+
+        await tests.RunAsync(async () => Assert.Equal("tea", await RunAsync(tests.Fixture.ConnectionString, Products)));
+        await tests.TryRunAsync(async () => Assert.Equal("milk", await RunAsync(other.ConnectionString, Products)), [other]);
+
+        static PostgresFixture CreateFixture(string product) =>
+            new() { BaselineApplication = db => CreateHost(db.ConnectionString, Seed(product)) };
+    }
+
+    [Theory]
+    [InlineData("nothing", true)]
+    [InlineData("a row of the set-up", false)]
+    [InlineData("a row after the last test", false)]
+    [InlineData("other code", false)]
+    [InlineData("a captured value", false)]
+    [InlineData("an excluded table", false)]
+    public async Task The_next_fixture_takes_the_server_over_only_if_its_baseline_is_provably_the_same(string difference, bool isTakenOver)
+    {
+        await using var tests = new TestSeries<PostgresFixture>(() => new());
+        await using var first = tests.Create(() => CreateFixture(difference, "milk"));
+        await using var second = tests.Create(() => CreateFixture(difference == "other code" ? "nothing" : difference, "tea"));
+        await first.StartAsync();
+        var (topology, address) = (first.Topology, first.ConnectionString);
+        await InsertAsync(difference == "a row of the set-up");
+        await tests.TryRunAsync(() => InsertAsync(true), [first]);
+        await InsertAsync(difference == "a row after the last test");
+        await first.DisposeAsync();
+
+        await second.StartAsync();
+
+        Assert.Equal(isTakenOver, second.Topology == topology);
+        await tests.TryRunAsync(async () => Assert.Equal("tea", await RunAsync(second.ConnectionString, Products)), [second]);
+
+        Task InsertAsync(bool inserts) => inserts ? RunAsync(address, "INSERT INTO orders VALUES ('own')") : Task.CompletedTask;
+
+        static PostgresFixture CreateFixture(string difference, string product) => new()
+        {
+            InitialSpec = new() { ExcludeFromReset = difference == "an excluded table" ? ["orders"] : [] },
+            BaselineApplication = difference switch
+            {
+                "other code" => static db => CreateHost(db.ConnectionString, Seed("milk")),
+                "a captured value" => db => CreateHost(db.ConnectionString, Seed(product)),
+                _ => static db => CreateHost(db.ConnectionString, Seed("tea")),
+            },
+        };
+    }
+
+    private sealed class Servers(params IReadOnlyList<ITopologySpec> specs) : SystemFixture(specs);
+}

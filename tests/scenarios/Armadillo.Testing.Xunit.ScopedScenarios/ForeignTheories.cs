@@ -1,0 +1,88 @@
+using Armadillo.Testing.ArangoDb;
+using Armadillo.Testing.Scenarios;
+using Xunit;
+using Xunit.Abstractions;
+using Xunit.Sdk;
+
+namespace Armadillo.Testing.Xunit.ScopedScenarios;
+
+public sealed class ForeignTheoryServer : ScenarioServer;
+
+/// <summary>Theories of another library, which runs all their rows in one test case.</summary>
+public sealed class ForeignTheories(ForeignTheoryServer fixture, IFailurePoints failurePoints, ITestRun run, ITestOutputHelper output)
+    : IClassFixture<ForeignTheoryServer>
+{
+    private static readonly HashSet<ITestRun> _runs = [];
+
+    [ForeignTheory]
+    [InlineData("one")]
+    [InlineData("two")]
+    [InlineData("three")]
+    public async Task Announced(string name)
+    {
+        output.WriteLine($"row {name}");
+        Check.True(_runs.Add(run), "each row has its own constructor arguments");
+        Check.True(Kits.ResourceOwner.Current?.Test == run.Test.DisplayName, "the code of a row belongs to its test");
+        Check.Empty(await failurePoints.ListAsync(fixture.Server));
+        await failurePoints.SetAsync(fixture.Server, name);
+    }
+
+    [ForeignTheory]
+    [InlineData("/_api/version")]
+    [InlineData("/_api/version?details=true")]
+    public async Task Buffered(string path) => await fixture.Server.GetAsync(path);
+}
+
+[AttributeUsage(AttributeTargets.Method)]
+[XunitTestCaseDiscoverer("Armadillo.Testing.Xunit.ScopedScenarios.ForeignTheoryDiscoverer", "Armadillo.Testing.Xunit.ScopedScenarios")]
+public sealed class ForeignTheoryAttribute : TheoryAttribute;
+
+public sealed class ForeignTheoryDiscoverer(IMessageSink diagnostics) : IXunitTestCaseDiscoverer
+{
+    public IEnumerable<IXunitTestCase> Discover(
+        ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo factAttribute) =>
+        [new ForeignTheoryTestCase(diagnostics, testMethod)];
+}
+
+/// <summary>Reports the rows of the method <c>Buffered</c> only when all have run.</summary>
+public sealed class ForeignTheoryTestCase : XunitTheoryTestCase
+{
+    [Obsolete("For the deserializer.")]
+    public ForeignTheoryTestCase()
+    {
+    }
+
+    public ForeignTheoryTestCase(IMessageSink diagnostics, ITestMethod testMethod)
+        : base(diagnostics, TestMethodDisplay.ClassAndMethod, TestMethodDisplayOptions.None, testMethod)
+    {
+    }
+
+    public override async Task<RunSummary> RunAsync(
+        IMessageSink diagnosticMessageSink,
+        IMessageBus messageBus,
+        object[] constructorArguments,
+        ExceptionAggregator aggregator,
+        CancellationTokenSource cancellationTokenSource)
+    {
+        using var buffer = new Buffer();
+        var bus = Method.Name == nameof(ForeignTheories.Buffered) ? buffer : messageBus;
+        var summary = await base.RunAsync(diagnosticMessageSink, bus, constructorArguments, aggregator, cancellationTokenSource);
+        buffer.Messages.ForEach(message => messageBus.QueueMessage(message));
+        return summary;
+    }
+
+    private sealed class Buffer : IMessageBus
+    {
+        public List<IMessageSinkMessage> Messages { get; } = [];
+
+        public bool QueueMessage(IMessageSinkMessage message)
+        {
+            Messages.Add(message);
+            return true;
+        }
+
+        public void Dispose()
+        {
+        }
+    }
+}

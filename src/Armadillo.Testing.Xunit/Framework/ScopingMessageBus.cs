@@ -21,7 +21,7 @@ internal sealed class ScopingMessageBus(
     private bool _hasSharedScope;
 
     /// <summary>The constructor arguments. The runners of all tests hold this array, so each scope writes its own into it.</summary>
-    public object[] Arguments { get; private set; } = suppliedArguments;
+    public object[] Arguments { get; private set; } = [.. suppliedArguments];
 
     /// <summary>Whether the first scope could not begin, so that all tests fail without running.</summary>
     public bool IsFailing { get; set; }

@@ -169,13 +169,17 @@ public sealed class StartupBaselineTests
     });
 
     [Fact]
-    public async Task Without_the_option_the_schema_is_removed()
+    public async Task Without_the_option_the_schema_is_removed_and_a_failed_test_shows_the_line_to_add()
     {
         await using var tests = new TestSeries<ShopDatabase>(() => new(new PostgresSpec()));
+        var database = tests.Fixture;
 
-        Assert.Contains(Slow, await tests.RunAsync(() => tests.Fixture.RunApplicationAsync(Orders)), StringComparison.Ordinal);
+        var first = await tests.RunAsync(async () => database.Shared = await database.StartApplicationAsync(Orders));
+        var second = await tests.RunFailingAsync(() => database.RunAsync(Products));
 
-        await tests.RunAsync(async () => Assert.Equal("", await tests.Fixture.RunAsync(Tables)));
+        await database.Shared!.StopAsync();
+        Assert.Contains(Slow, first, StringComparison.Ordinal);
+        Assert.Contains("set BaselineApplication = db =>", second, StringComparison.Ordinal);
     }
 
     private static ShopDatabase CreateDatabase() => new(new PostgresSpec()) { BaselineAfterStartup = true };

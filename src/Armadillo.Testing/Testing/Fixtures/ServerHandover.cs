@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,7 +21,7 @@ internal static class ServerHandover
         }
 
         // The compiler makes a lambda without captures a method of an object without fields.
-        return code.Target?.GetType() is not { } type || (type.BaseType == typeof(object)
+        return code.Target?.GetType() is not { } type || (type.IsDefined(typeof(CompilerGeneratedAttribute))
             && type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).Length == 0);
     }
 

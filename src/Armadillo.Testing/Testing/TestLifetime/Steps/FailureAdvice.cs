@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Logs;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
@@ -10,7 +11,11 @@ internal sealed class FailureAdvice(TopologyLease lease) : TestStep
 
     public override Task BeginAsync()
     {
-        _logMarks = [.. lease.Topology.Instances.Select(instance => (instance, instance.Log.Mark()))];
+        if (lease.TestBed.Services.GetService<KitAdvice>() is not null)
+        {
+            _logMarks = [.. lease.Topology.Instances.Select(instance => (instance, instance.Log.Mark()))];
+        }
+
         return Task.CompletedTask;
     }
 

@@ -17,15 +17,24 @@ namespace Armadillo.Testing;
 public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkAttribute
 {
     /// <summary>
-    /// A custom test framework, with a public parameterless constructor, that discovers and runs the tests. Default: xUnit's.
+    /// A custom test framework, with a public parameterless constructor, that discovers and runs the tests. Default: the one that another
+    /// attribute of the assembly names, or else xUnit's.
     /// </summary>
     public Type? Inner { get; set; }
 
     /// <summary>A class with a public parameterless constructor that implements <see cref="IAssemblyServices"/>. Default: none.</summary>
     public Type? Services { get; set; }
 
-    Type ITestFrameworkAttribute.FrameworkType =>
-        (typeof(XunitTestFramework).Assembly.GetName().Version!.Major < 4 ? typeof(ScopingFramework<>) : LoadForXunit4()).MakeGenericType(Inner ?? typeof(XunitTestFramework));
+    Type ITestFrameworkAttribute.FrameworkType
+    {
+        get
+        {
+            // In xUnit v3, the test assembly is the executable.
+            var inner = Inner ?? OtherFrameworks.Find(Assembly.GetEntryAssembly()).FirstOrDefault() ?? typeof(XunitTestFramework);
+            var scoping = typeof(XunitTestFramework).Assembly.GetName().Version!.Major < 4 ? typeof(ScopingFramework<>) : LoadForXunit4();
+            return scoping.MakeGenericType(inner);
+        }
+    }
 
     private static Type LoadForXunit4()
     {
@@ -49,7 +58,11 @@ internal sealed class ScopingFramework<TInner> : ITestFramework, IAsyncDisposabl
 
     public ITestFrameworkDiscoverer GetDiscoverer(Assembly assembly) => _inner.GetDiscoverer(assembly);
 
-    public ITestFrameworkExecutor GetExecutor(Assembly assembly) => new ScopingExecutor(_inner.GetExecutor(assembly), assembly);
+    public ITestFrameworkExecutor GetExecutor(Assembly assembly)
+    {
+        OtherFrameworks.ThrowIfDisplaced(assembly, typeof(TInner));
+        return new ScopingExecutor(_inner.GetExecutor(assembly), assembly);
+    }
 
     public async ValueTask DisposeAsync()
     {

@@ -29,19 +29,18 @@ internal static class AssemblyAttributeCheck
     public static bool HasLateRun(Assembly assembly) => Array.Exists(
         assembly.GetReferencedAssemblies(), name => name.Name is "Armadillo.Testing.MSTest" or "Armadillo.Testing.TUnit");
 
-    /// <summary>Of two attributes that name a test framework, xUnit v2 uses the first, and xUnit v3 allows only one.</summary>
+    /// <summary>Of two attributes that name a test framework, xUnit uses only the first.</summary>
     /// <exception cref="InvalidOperationException">The adapter is displaced; the message contains the missing line.</exception>
     public static void ThrowIfAttributeDisplaced(IEnumerable<Assembly> assemblies)
     {
         foreach (var assembly in assemblies)
         {
-            var attributes = assembly.GetCustomAttributesData().Where(attribute => FindFrameworkInterface(attribute) is not null).ToList();
-            var ours = attributes.Find(attribute => attribute.AttributeType.Name == AdapterAttribute);
-            var other = attributes.Find(attribute => attribute != ours);
-            if (ours is not null && other is not null && (attributes[0] != ours || FindFrameworkInterface(ours)!.Namespace == "Xunit.v3"))
+            var attributes = assembly.GetCustomAttributesData()
+                .Where(attribute => attribute.AttributeType.GetInterfaces().Any(type => type.Name == "ITestFrameworkAttribute")).ToList();
+            if (attributes is [var first, .. var rest] && rest.Exists(other => other.AttributeType.Name == AdapterAttribute))
             {
                 throw new InvalidOperationException(
-                    $"[assembly: ArmadilloTestFramework] has no effect in {assembly.GetName().Name}, which also has {other}. "
+                    $"[assembly: ArmadilloTestFramework] has no effect in {assembly.GetName().Name}, because xUnit uses {first} instead. "
                     + "Replace both attributes with [assembly: ArmadilloTestFramework(Inner = typeof(TheOtherFramework))].");
             }
         }
@@ -68,9 +67,6 @@ internal static class AssemblyAttributeCheck
     /// </summary>
     public static string? DescribeIneffectiveOption(TestOptions options) =>
         options is { KeepWarm.Ticks: > 0, IsCi: false } ? $"Tests:{nameof(TestOptions.KeepWarm)} {NoEffect}" : null;
-
-    private static Type? FindFrameworkInterface(CustomAttributeData attribute) =>
-        Array.Find(attribute.AttributeType.GetInterfaces(), type => type.Name == "ITestFrameworkAttribute");
 
     private static string? FindRequirement(Assembly testAssembly)
     {

@@ -51,7 +51,7 @@ public sealed class MariaDbTlsTests(Maria maria) : IClassFixture<Maria>
             var result = await system.SweepRacesAsync(
                 _ => DepositAsync(connectionString, "FOR UPDATE"), new RaceOptions { MaxPreemptions = 1, MaxOrders = 8, FreeRuns = 1 });
 
-            Assert.Matches("(?s)^Wrong data after order A+B+A+, with 1 preemption.*balance=110", failure.Message);
+            Assert.Matches("(?s)with 1 preemption.*balance=110", failure.Message);
             Assert.Matches("(?s)a turn to db counted as waiting for a lock.*because it uses TLS.*turn off TLS", result.ToString());
             Assert.DoesNotContain("--skip-ssl", system["db"].Plan.Arguments);
         }

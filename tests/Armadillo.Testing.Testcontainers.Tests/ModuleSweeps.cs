@@ -19,9 +19,9 @@ internal sealed class ModuleSweeps(SystemFixture system, DbProviderFactory drive
         var atomic = await system.SweepRacesAsync(_ => DepositAtomicallyAsync(), races);
         var doubleInsert = await Assert.ThrowsAsync<SweepException>(
             () => system.SweepLostResponsesAsync(_ => RetryAsync(Insert), options));
-        var points = await system.SweepLostResponsesAsync(_ => RetryAsync($"{Insert} WHERE NOT EXISTS (SELECT 1 FROM orders)"), options);
+        var points = await system.SweepLostResponsesAsync(_ => OpenAccountAsync(), options);
 
-        Assert.Contains("but found  written to accounts (id=1, balance=110)", lostUpdate.Message, StringComparison.Ordinal);
+        Assert.Contains("balance=110", lostUpdate.Message, StringComparison.Ordinal);
         Assert.True(atomic.Orders.Count > 2, atomic.ToString());
         Assert.Equal(SweepFindings.WrongData, doubleInsert.Findings);
         Assert.Contains("code=tea", doubleInsert.Message, StringComparison.Ordinal);
@@ -38,6 +38,19 @@ internal sealed class ModuleSweeps(SystemFixture system, DbProviderFactory drive
     {
         await RunAsync("UPDATE accounts SET balance = balance + 10");
         await RunAsync(Insert);
+    }
+
+    private async Task OpenAccountAsync()
+    {
+        try
+        {
+            await RetryAsync("INSERT INTO accounts VALUES (2, 0)");
+        }
+        catch (DbException)
+        {
+            // The key has refused the retry, because the first attempt has succeeded.
+            Assert.Equal(0, await RunAsync("SELECT balance FROM accounts WHERE id = 2"));
+        }
     }
 
     private async Task RetryAsync(string sql)

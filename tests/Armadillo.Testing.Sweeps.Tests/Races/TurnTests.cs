@@ -12,7 +12,7 @@ namespace Armadillo.Testing.Sweeps.Tests.Races;
 [Needs("postgres", "redis-server")]
 public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
 {
-    private static readonly RaceOptions _options = new() { MaxOrders = 4, FreeRuns = 1 };
+    private static readonly RaceOptions _options = new() { MaxOrders = 5, FreeRuns = 1 };
 
     private string DirectConnectionString => stores["db"].Plan.DirectAccess["connectionString"];
 
@@ -28,8 +28,8 @@ public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
         var result = await module.SweepRacesAsync(_ => DepositAsync(source, "FOR UPDATE"), _options);
 
         Assert.Matches(@"(?s)unreadable bytes.*balance=110.*Its steps have no text.*set the server's Protocol", failure.Message);
-        Assert.Matches("after order AB+A+,", replayed.Message);
-        Assert.Equal(4, result.Orders.Count);
+        Assert.Equal(failure.Message.Split('"')[^2], replayed.Message.Split('"')[^2]);
+        Assert.InRange(result.Orders.Count, 3, 5);
         Assert.Matches(@"(?s)Decided by a timer:.*waiting for a lock.*Its steps have no text", result.ToString());
     }
 

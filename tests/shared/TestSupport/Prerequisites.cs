@@ -39,7 +39,7 @@ public static class Prerequisites
         var (isThere, description) = name switch
         {
             "root" => (Environment.IsPrivilegedProcess, "root"),
-            "mysql" => (File.Exists(MySqlServer), "MYSQL_SERVER_DIRECTORY, the directory of mysqld"),
+            "mysql" => (File.Exists(MySqlServer) || HasImage("mariadbd"), "MYSQL_SERVER_DIRECTORY, the directory of mysqld"),
             "chromium" => (Chromium is not null, name),
             "wine" => (RuntimeInformation.OSArchitecture == Architecture.X64 && File.Exists(WineLoader), "Wine on x86-64"),
             "container-engine" => CheckContainerEngine(),

@@ -131,7 +131,7 @@ jobs:
         include:
           - { image: "postgres:17", kit: POSTGRES, project: Postgres, tests: PostgresConformanceTests.Every_kind_of_change }
           - { image: "mariadb:11", kit: MARIADB, project: MariaDb, tests: MariaDbConformanceTests.Every_kind_of_change }
-          - { image: "mysql:8.4", kit: MARIADB, project: MariaDb, tests: MYSQLTEST }
+          - { image: "mysql:8.4", kit: MARIADB, project: MariaDb, tests: MySqlTests.Changes_are_reset }
           - { image: "mongo:8", kit: MONGODB, project: MongoDb, tests: ResetTests.Every_kind_of_change }
           - { image: "redis:7", kit: REDIS, project: Redis, tests: RedisResetTests.Every_kind_of_change }
           - { image: "rabbitmq:4-management", kit: RABBITMQ, project: RabbitMq, tests: RabbitMqConformanceTests.Every_kind_of_change }

@@ -98,17 +98,17 @@ internal sealed class DbConnectionRecords(Func<DbConnection> createConnection) :
     {
         using var command = connection.CreateCommand();
         command.CommandText = $"SELECT * FROM {Quote(connection, table.Schema)}.{Quote(connection, table.Name)}";
-        if (!_sequenceFields.ContainsKey(table))
+        if (!_sequenceFields.TryGetValue(table, out var sequenceField))
         {
             var schema = await command.ExecuteReaderAsync(CommandBehavior.SchemaOnly | CommandBehavior.KeyInfo, token)
                 .ConfigureAwait(false);
             await using var closesSchema = schema.ConfigureAwait(false);
             var columns = await schema.GetColumnSchemaAsync(token).ConfigureAwait(false);
-            _sequenceFields[table] =
+            sequenceField = _sequenceFields[table] =
                 columns.FirstOrDefault(column => column.IsAutoIncrement == true || column.IsIdentity == true)?.ColumnName;
         }
 
-        target.SequenceField = _sequenceFields[table];
+        target.SequenceField = sequenceField;
         var rows = await command.ExecuteReaderAsync(token).ConfigureAwait(false);
         await using var closesRows = rows.ConfigureAwait(false);
 

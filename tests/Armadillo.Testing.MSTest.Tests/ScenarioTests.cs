@@ -4,6 +4,23 @@ namespace Armadillo.Testing.MSTest.Tests;
 
 public sealed class MSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios");
 
+public sealed class SweptMSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenarios")
+{
+    protected override string Filter => "FullyQualifiedName~Requiring.Has_what_it_needs";
+
+    protected override IReadOnlyDictionary<string, string> Variables { get; } = new Dictionary<string, string> { ["ARMADILLO_SWEEP"] = "races" };
+}
+
+public sealed class SuiteSweepTests(SweptMSTestRun run) : IClassFixture<SweptMSTestRun>
+{
+    [Fact]
+    public void The_setting_Sweep_fails_the_run_and_names_the_frameworks_that_support_it()
+    {
+        Assert.NotEqual(0, run.ExitCode);
+        Assert.Contains("(ARMADILLO_SWEEP) works with xUnit and NUnit", run.Output, StringComparison.Ordinal);
+    }
+}
+
 public sealed class MSTestInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.MSTest.Scenarios");
 
 /// <summary>Checks the scenarios that all adapters share and those that are specific to MSTest.</summary>

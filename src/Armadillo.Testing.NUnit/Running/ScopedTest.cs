@@ -97,6 +97,13 @@ internal sealed class ScopedTest(IRepeatTest? repetition) : IRepeatTest
                 problems = [.. problems.Where(problem => problem != crash)];
             }
 
+            if (failure is not null && scope.ReasonToIgnoreFailures is { } reason && problems.Count == 0)
+            {
+                context.CurrentResult.AssertionResults.Clear();
+                context.CurrentResult.SetResult(ResultState.Ignored, reason);
+                return;
+            }
+
             foreach (var problem in problems)
             {
                 context.CurrentResult.RecordTearDownException(problem);

@@ -160,6 +160,15 @@ internal sealed class ScopedTestRunner(
             aggregator.Clear();
         }
 
+        if (failure is not null && run.ReasonToIgnoreFailures is { } reason)
+        {
+            aggregator.Clear();
+            if (problems.Count == 0)
+            {
+                aggregator.Add(outcome == TestOutcome.Skipped ? failure : new TestSkippedException(reason));
+            }
+        }
+
         foreach (var problem in problems)
         {
             aggregator.Add(problem);

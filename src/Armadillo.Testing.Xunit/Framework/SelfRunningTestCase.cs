@@ -63,6 +63,9 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
 {
     private readonly List<IMessageSinkMessage> _deferredMessages = [];
 
+    /// <inheritdoc cref="AssemblyRun.ReasonToIgnoreFailures"/>
+    public string? ReasonToIgnoreFailures { get; init; }
+
     /// <summary>How the last test ended.</summary>
     public TestOutcome Outcome => _deferredMessages.FirstOrDefault() switch
     {
@@ -84,6 +87,11 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
         else if (_deferredMessages.Count == 0)
         {
             return inner.QueueMessage(message);
+        }
+
+        if (message is ITestFailed ignored && ReasonToIgnoreFailures is { } reason)
+        {
+            message = new TestFailed(ignored.Test, ignored.ExecutionTime, ignored.Output, new TestSkippedException(reason));
         }
 
         _deferredMessages.Add(message);

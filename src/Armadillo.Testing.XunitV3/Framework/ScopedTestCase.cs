@@ -142,6 +142,15 @@ internal sealed class ScopedTestRunner(AssemblyRun run) : XunitTestRunnerBase<Sc
             ctxt.Aggregator.Clear();
         }
 
+        if (failure is not null && run.ReasonToIgnoreFailures is { } reason)
+        {
+            ctxt.Aggregator.Clear();
+            if (problems.Count == 0)
+            {
+                ctxt.Aggregator.Add(outcome == TestOutcome.Skipped ? failure : new TestSkippedException(reason));
+            }
+        }
+
         foreach (var problem in problems)
         {
             ctxt.Aggregator.Add(problem);

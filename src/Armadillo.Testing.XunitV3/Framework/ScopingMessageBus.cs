@@ -31,7 +31,7 @@ internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run
 
     public async Task<TestScope> BeginAsync(string id, string displayName)
     {
-        var bus = new DeferringMessageBus(arguments.MessageBus);
+        var bus = new DeferringMessageBus(arguments.MessageBus) { IgnoresFailures = run.ReasonToIgnoreFailures is not null };
         var test = new TestIdentity(id, displayName, testCase.TestClassName, testCase.TestMethodName);
         var testRun = new SelfRunningTestRun(test, bus, arguments.CancellationTokenSource.Token);
         var requirements = testCase.TestMethod.Method.GetCustomAttributes<RequirementAttribute>();

@@ -68,6 +68,9 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
     private readonly StringBuilder _output = new();
     private readonly Dictionary<string, TestAttachment> _attachments = [];
 
+    /// <summary>Whether a failed test is reported as skipped, as it is while the suite is swept.</summary>
+    public bool IgnoresFailures { get; init; }
+
     /// <summary>How many tests skipped themselves.</summary>
     public int SkippedCount { get; private set; }
 
@@ -96,7 +99,7 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
 
         if (message is ITestFailed failed)
         {
-            if (failed.ExceptionTypes is [var type, ..] && type == typeof(TestSkippedException).FullName)
+            if (IgnoresFailures || (failed.ExceptionTypes is [var type, ..] && type == typeof(TestSkippedException).FullName))
             {
                 message = Skip(failed);
             }

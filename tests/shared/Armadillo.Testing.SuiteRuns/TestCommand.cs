@@ -21,7 +21,7 @@ public sealed class TestCommand : IDisposable
 
     /// <summary>Starts it.</summary>
     /// <param name="platform">What runs the tests.</param>
-    /// <param name="project">Name of the project.</param>
+    /// <param name="project">Name of the project, or its path from the folder of the tests.</param>
     /// <param name="root">Directory for everything that the run writes.</param>
     /// <param name="arguments">More arguments for the platform.</param>
     /// <param name="environment">Variables on top of the caller's.</param>
@@ -32,7 +32,7 @@ public sealed class TestCommand : IDisposable
         var segments = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory).Split(Path.DirectorySeparatorChar);
         var testsIndex = Array.LastIndexOf(segments, "tests");
         segments[testsIndex + 1] = project.EndsWith("Scenarios", StringComparison.Ordinal) ? Path.Combine("scenarios", project) : project;
-        var assembly = Path.Combine("/", Path.Combine(segments), $"{project}.dll");
+        var assembly = Path.GetFullPath(Path.Combine("/", Path.Combine(segments), $"{Path.GetFileName(project)}.dll"));
         string[] command = [Dotnet, .. platform.Command, assembly, "--results-directory", root, .. arguments, .. platform.Settings];
         command.ToList().ForEach(start.ArgumentList.Add);
         start.Environment["SCENARIO_ROOT"] = root;

@@ -72,7 +72,8 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StoppingAsync(CancellationToken cancellationToken) =>
+        _host is { } host ? CallAsync(watchers, watcher => watcher.OnStoppingAsync(host)) : Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -99,6 +100,7 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
         }
 
         services.AddSingleton<IHostedService>(this);
+        watchers.ForEach(watcher => watcher.OnConfiguring(services, () => _host));
     }
 
     private void Report(ApplicationHost host)

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+
 namespace Armadillo.Testing.Hosts;
 
 /// <summary>Follows the startup of applications in the test process. The startup waits for each call.</summary>
@@ -14,4 +16,14 @@ internal interface IStartupWatcher
 
     /// <summary>Called when all hosted services have started.</summary>
     Task OnStartedAsync(ApplicationHost host);
+
+    /// <summary>Called within <c>Build</c>, possibly more than once. It can add services.</summary>
+    /// <param name="services">The services of the application.</param>
+    /// <param name="getHost">Returns the application once it has been built.</param>
+    void OnConfiguring(IServiceCollection services, Func<ApplicationHost?> getHost)
+    {
+    }
+
+    /// <summary>Called before the first hosted service is stopped.</summary>
+    Task OnStoppingAsync(ApplicationHost host) => Task.CompletedTask;
 }

@@ -68,11 +68,16 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
             throw new InvalidOperationException("Another sweep is running on these servers. Await one sweep before you start the next.");
         }
 
-        _gate = gate;
-        var connections = ListConnections();
-        connections.ForEach(connection => connection.SetGate(gate));
-        return IdentifyAsync(connections);
+        return SetGate(gate);
     }) ?? Task.CompletedTask;
+
+    /// <summary>Shows the observed connections to a gate, unless another is in place.</summary>
+    public async Task<bool> TrySetGateAsync(IWireGate gate)
+    {
+        var identified = _loop?.Invoke(() => _gate is null ? SetGate(gate) : null);
+        await (identified ?? Task.CompletedTask).ConfigureAwait(false);
+        return identified is not null;
+    }
 
     /// <summary>Starts to accept connections for all instances.</summary>
     /// <exception cref="PortException">A process outside of this library has taken the port.</exception>
@@ -213,6 +218,14 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         _loop?.Dispose();
         _timers.Dispose();
         _shutdown.Dispose();
+    }
+
+    private Task SetGate(IWireGate? gate)
+    {
+        _gate = gate;
+        var connections = ListConnections();
+        connections.ForEach(connection => connection.SetGate(gate));
+        return IdentifyAsync(connections);
     }
 
     /// <summary>A port can only be closed for all. Other connections are refused by a reset, after they were accepted.</summary>

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Microsoft.Extensions.Options;
 
@@ -55,6 +56,26 @@ public sealed class ArmadilloOptions
     /// <summary>How processes are started. Default: the best way that the system offers.</summary>
     public ProcessLauncherKind Launcher { get; set; } = ProcessLauncherKind.Automatic;
 
+    /// <summary>
+    /// The sweeps that run on the writing requests of the tests: <c>races</c>, <c>lost-responses</c>, or both with a comma between them.
+    /// The tests' own results do not count in such a run. Default: none.
+    /// </summary>
+    public string? Sweep { get; set; }
+
+    /// <summary>The routes that <see cref="Sweep"/> is limited to, such as <c>POST /orders*</c>. Default: all.</summary>
+    [ListSetting]
+    public IReadOnlyList<string> SweepRoutes { get; set; } = [];
+
+    /// <summary>The time that the sweeps of <see cref="Sweep"/> may take together. After it, no further one begins. Default: no limit.</summary>
+    public TimeSpan? SweepTimeLimit { get; set; }
+
+    /// <summary>
+    /// The file of the findings that do not fail <see cref="Sweep"/>. Default: <c>accepted-findings.json</c> in the folder of the test project.
+    /// </summary>
+    public string? SweepAcceptedFile { get; set; }
+
+    internal bool SweepsSuite => SweepKinds.Parse(Sweep).Count > 0;
+
     /// <summary>What timeouts are multiplied by.</summary>
     internal double EffectiveTimeoutMultiplier => PauseForDebugger == DebuggerPause.Never ? TimeoutMultiplier : DebuggerTimeoutMultiplier;
 }
@@ -71,6 +92,9 @@ internal sealed class ArmadilloOptionsValidator : IValidateOptions<ArmadilloOpti
                 $"Ports is {options.Ports}; both ends must be within 1024 to 65535, the lower one first."),
             (options.RunTimeout <= TimeSpan.Zero && options.RunTimeout != Timeout.InfiniteTimeSpan,
                 $"RunTimeout is {options.RunTimeout}; it must be more than zero, or infinite."),
+            (!SweepKinds.IsValid(options.Sweep),
+                $"Sweep is '{options.Sweep}'; it must be {SweepKinds.Races}, {SweepKinds.LostResponses}, or both with a comma between them."),
+            (options.SweepTimeLimit <= TimeSpan.Zero, $"SweepTimeLimit is {options.SweepTimeLimit}; it must be more than zero."),
             (options.LogLinesInMemory is < 10 or > 100_000,
                 $"LogLinesInMemory is {options.LogLinesInMemory}; it must be within 10 to 100000."),
             (options.MaxKeptDirectories is < 0 or > 10_000,

@@ -58,19 +58,10 @@ internal sealed class CiReport(Func<string, string?> getVariable, Action<string>
 
         var assembly = _testAssembly ?? "this run";
 
-        if (_isGitHub && getVariable("GITHUB_STEP_SUMMARY") is { Length: > 0 } path)
-        {
-            var rows = slowest.Select(start => $"| {GitHubText.EscapeCell(start.Topology)} | {GitHubText.EscapeCell(start.Server)} | {start.Seconds} s |\n");
-            try
-            {
-                var title = $"### Slowest starts in {GitHubText.EscapeCell(assembly)}";
-                File.AppendAllText(path, $"{title}\n\n| Topology | Server | Ready after |\n|---|---|---:|\n{string.Concat(rows)}\n");
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                writeLine($"The summary for GitHub could not be written: {e.Message}");
-            }
-        }
+        var rows = slowest.Select(
+            start => $"| {GitHubText.EscapeCell(start.Topology)} | {GitHubText.EscapeCell(start.Server)} | {start.Seconds} s |\n");
+        var title = $"### Slowest starts in {GitHubText.EscapeCell(assembly)}";
+        AppendSummary($"{title}\n\n| Topology | Server | Ready after |\n|---|---|---:|\n{string.Concat(rows)}\n");
 
         if (_isGitLab)
         {
@@ -81,6 +72,24 @@ internal sealed class CiReport(Func<string, string?> getVariable, Action<string>
             slowest.ForEach(start => text.Append(
                 CultureInfo.InvariantCulture, $"{start.Seconds,8} s  {RemoveControls(start.Topology)}: {RemoveControls(start.Server)}\n"));
             writeLine($"{text}\e[0Ksection_end:{section}\r\e[0K");
+        }
+    }
+
+    /// <summary>Adds Markdown to the summary of the job. Only GitHub has one.</summary>
+    public void AppendSummary(string markdown)
+    {
+        if (!_isGitHub || getVariable("GITHUB_STEP_SUMMARY") is not { Length: > 0 } path)
+        {
+            return;
+        }
+
+        try
+        {
+            File.AppendAllText(path, markdown);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            writeLine($"The summary for GitHub could not be written: {e.Message}");
         }
     }
 

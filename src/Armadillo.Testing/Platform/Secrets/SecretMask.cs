@@ -189,7 +189,8 @@ internal sealed class SecretMask(string directory)
         JsonEncodedText.Encode(Encoding.UTF8.GetBytes(secret), JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value,
     ];
 
-    private void Add(IEnumerable<string> secrets)
+    /// <summary>Learns values that are secrets.</summary>
+    public void Add(IEnumerable<string> secrets)
     {
         var candidates = secrets.Where(secret => secret.Trim().Length >= MinLength).ToList();
         lock (_lock)

@@ -25,10 +25,14 @@ internal static partial class BundlePaths
     /// <summary>The bundles of this process, which stay whatever time the file system gives them.</summary>
     private static readonly ConcurrentDictionary<string, bool> _ownPaths = [];
 
+    /// <param name="directory">The configured directory; null for the default.</param>
+    public static DirectoryInfo CreateDirectory(string? directory) =>
+        Directory.CreateDirectory(Path.GetFullPath(directory ?? DefaultDirectory, AppContext.BaseDirectory));
+
     /// <summary>Returns the path of a test's bundle. Deletes the oldest ones of earlier runs.</summary>
     public static string Prepare(string? directory, string test, string topology)
     {
-        var parent = Directory.CreateDirectory(Path.GetFullPath(directory ?? DefaultDirectory, AppContext.BaseDirectory));
+        var parent = CreateDirectory(directory);
         DeleteSurplus(parent);
 
         // Frameworks shorten the names of tests with long parameters, and several topologies may have the same name.

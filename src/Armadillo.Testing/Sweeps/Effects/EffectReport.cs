@@ -137,10 +137,13 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
                 AppendDetails(text, _broken[index].Outcome);
             }
 
-            text.Append("\n  Replay: ").Append(run.Replay);
+            if (Host.NamesOptions)
+            {
+                text.Append("\n  Replay: ").Append(run.Replay);
+            }
         }
 
-        if (_broken.Exists(entry => entry.Outcome.HadShortTimeout))
+        if (Host.NamesOptions && _broken.Exists(entry => entry.Outcome.HadShortTimeout))
         {
             text.Append("\n\nAfter the first broken point, the application got only ").Append(SweepTiming.Format(Host.Timing.Silence))
                 .Append(" to recover. Replay a later point to give it the whole RecoveryTimeout.");
@@ -155,6 +158,8 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         return new SweepException(Host.Mask(text.ToString()), _broken.ConvertAll(entry => entry.Point), _broken[0].Outcome.Failure)
         {
             Findings = _broken.Aggregate(SweepFindings.None, (all, entry) => all | FindingException.GetLevel(entry.Outcome.Failure!)),
+            Failures = _broken.ConvertAll(entry => entry.Outcome.Failure!),
+            DrawRuns = () => SequenceDiagram.DrawAll(runs, Host.GetMask(), showsReplay: false),
         };
     }
 

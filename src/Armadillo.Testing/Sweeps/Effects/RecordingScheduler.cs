@@ -10,6 +10,9 @@ namespace Armadillo.Testing.Sweeps;
 /// <param name="toHold">The effects of an earlier recording for slow motion; none for a run at full speed.</param>
 internal sealed class RecordingScheduler(EffectSetting setting, IReadOnlyCollection<EffectId> toHold) : EffectScheduler(setting)
 {
+    /// <summary>A client that gives a held request up and sends it again would be followed forever.</summary>
+    private const int MaxReleases = 500;
+
     private readonly List<WireRequest> _held = [];
     private readonly List<(int First, int Second)> _overlaps = [];
     private readonly HashSet<int> _overtaken = [];
@@ -39,7 +42,7 @@ internal sealed class RecordingScheduler(EffectSetting setting, IReadOnlyCollect
     protected override IEnumerable<Wait> Run()
     {
         Emit(new SweepCommand.StartAction(0));
-        while (true)
+        for (var releases = 0; releases < MaxReleases; releases++)
         {
             yield return Until(() => _held.Count > 0 || HasActionEnded);
             yield return Until(() => _held.Count > 0 || toHold.All(HasHappened), Timing.LateEffect);
@@ -53,6 +56,14 @@ internal sealed class RecordingScheduler(EffectSetting setting, IReadOnlyCollect
         }
 
         _isSlow = false;
+        if (_held.Count > 0 || !HasActionEnded)
+        {
+            TimerDecisions.Add($"the effects after the first {MaxReleases} were recorded without holding them");
+            _held.ForEach(request => Emit(new SweepCommand.Release(request.Id)));
+            _held.Clear();
+            yield return Until(() => HasActionEnded);
+        }
+
         Emit(new SweepCommand.Finish());
     }
 

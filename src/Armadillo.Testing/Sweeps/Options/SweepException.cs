@@ -14,8 +14,11 @@ public sealed class SweepException : Exception, IExplainedFailure
     /// <summary>What a sweep without an invariant has found. It is none when only an invariant is broken.</summary>
     public SweepFindings Findings { get; internal init; }
 
-    /// <summary>Whether the sweep has refused because the action changes nothing.</summary>
-    internal bool ChangesNothing { get; init; }
+    /// <summary>What is wrong with each failed run.</summary>
+    internal IReadOnlyList<Exception> Failures { get; init; } = [];
+
+    /// <summary>Draws the failed runs as sequence diagrams in HTML, without secrets.</summary>
+    internal Func<string>? DrawRuns { get; init; }
 
     bool IExplainedFailure.IsExplained => BrokenPoints.Count > 0;
 }

@@ -118,7 +118,11 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         table.AppendTo(text, thrown, Host.GetMask());
         AppendFinding(text, failure);
         ListUnreadable().ForEach(gap => text.Append("\n\nNot shown: ").Append(gap));
-        text.Append("\n\nReplay: ").Append(failed.Replay);
+        if (Host.NamesOptions)
+        {
+            text.Append("\n\nReplay: ").Append(failed.Replay);
+        }
+
         if (!hasRecurred)
         {
             text.Append("\nThe result was correct when this order was repeated, so the failure also depends on something else.");
@@ -139,7 +143,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         StepList.Append(text, rows.ConvertAll(row => row with { ShortText = row.Text }), Host.GetMask());
         AppendFinding(text, failure);
         text.Append("\n\nNo scheduled order has shown this, so it may not replay. The race may be within one statement, or in memory.");
-        if (replay is not null)
+        if (replay is not null && Host.NamesOptions)
         {
             text.Append("\nTry again: ").Append(failed.Replay);
         }
@@ -238,7 +242,11 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
     private SweepException CreateException(StringBuilder text, FailedRun run, string point, Exception failure)
     {
         SequenceDiagram.AddToBundle(Host, [run]);
-        return new SweepException(Host.Mask(text.ToString()), [point], failure) { Findings = FindingException.GetLevel(failure) };
+        return new SweepException(Host.Mask(text.ToString()), [point], failure)
+        {
+            Findings = FindingException.GetLevel(failure),
+            Failures = [failure],
+        };
     }
 
     private SweepException CreateInconclusive(string reason)

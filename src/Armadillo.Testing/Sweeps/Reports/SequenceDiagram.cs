@@ -24,12 +24,7 @@ internal static class SequenceDiagram
 {
     private const int MaxTextLength = 240;
 
-    private const string Head = """
-        <!doctype html>
-        <html lang="en">
-        <meta charset="utf-8">
-        <title>Sweep</title>
-        <style>
+    public const string Style = """
           :root { color-scheme: light dark; --text: #1b1f24; --soft: #5c6670; --back: #fff; --panel: #f4f6f8; --line: #d5dbe1;
             --accent: #0a58ca; --bad: #c92a2a; }
           @media (prefers-color-scheme: dark) { :root { --text: #e4e8ec; --soft: #9aa5b1; --back: #15181c; --panel: #1e2329;
@@ -53,6 +48,15 @@ internal static class SequenceDiagram
           .left { text-align: right; } .left::after { right: auto; left: 0; transform: scaleX(-1); }
           .Effect { color: var(--accent); border-bottom-width: 2px; } .Lost { color: var(--bad); border-bottom: 2px dashed; }
           .verdict { color: var(--bad); } .legend { color: var(--soft); } .legend span { border-bottom-width: 0; }
+        """;
+
+    private const string Head = $"""
+        <!doctype html>
+        <html lang="en">
+        <meta charset="utf-8">
+        <title>Sweep</title>
+        <style>
+        {Style}
         </style>
         <p class="legend">Requests from top to bottom: <span class="Effect">lasting effects</span>, <span class="Lost">lost requests and
         responses</span>, and others.</p>
@@ -76,7 +80,7 @@ internal static class SequenceDiagram
         var name = string.Create(CultureInfo.InvariantCulture, $"sweep-{Directory.GetFiles(directory, "sweep-*.html").Length + 1}.html");
         var path = Path.Combine(directory, name);
         var mask = host.GetMask();
-        File.WriteAllText(path, Compose(runs, mask));
+        File.WriteAllText(path, Head + DrawAll(runs, mask, showsReplay: true) + Foot);
         host.Topology.AddToFailureBundle(name, path);
 
         var eventsPath = $"{path[..^".html".Length]}-events.txt";
@@ -84,18 +88,24 @@ internal static class SequenceDiagram
         host.Topology.AddToFailureBundle(Path.GetFileName(eventsPath), eventsPath);
     }
 
-    private static string Compose(IEnumerable<FailedRun> runs, SecretMask mask)
+    /// <summary>Returns the diagrams as a part of a page that has <see cref="Style"/>.</summary>
+    public static string DrawAll(IEnumerable<FailedRun> runs, SecretMask mask, bool showsReplay)
     {
-        var page = new StringBuilder(Head);
+        var page = new StringBuilder();
         foreach (var (index, run) in runs.Index())
         {
             page.Append(index == 0 ? "<details open>" : "<details>").Append("<summary>").Append(Encode(run.Title)).Append("</summary>\n");
             Draw(page, run, mask);
             page.Append("<p class=\"verdict\">").Append(Encode(run.Verdict)).Append("</p>\n");
-            page.Append("<p>Replay: <code>").Append(Encode(run.Replay)).Append("</code></p>\n</details>\n");
+            if (showsReplay)
+            {
+                page.Append("<p>Replay: <code>").Append(Encode(run.Replay)).Append("</code></p>\n");
+            }
+
+            page.Append("</details>\n");
         }
 
-        return page.Append(Foot).ToString();
+        return page.ToString();
 
         string Encode(string text) => WebUtility.HtmlEncode(mask.Apply(text));
     }

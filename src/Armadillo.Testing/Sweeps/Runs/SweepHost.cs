@@ -32,6 +32,9 @@ internal sealed class SweepHost(
     /// <summary>Says how the fixture comes to observe its connections.</summary>
     public required string AdviceOnObserving { get; init; }
 
+    /// <summary>Whether messages say which options replay or accept a finding. The sweep of a suite has other means for that.</summary>
+    public bool NamesOptions { get; init; } = true;
+
     /// <summary>What the sweep is doing, as its last line of progress says.</summary>
     public string Step { get; private set; } = "the start of the sweep";
 

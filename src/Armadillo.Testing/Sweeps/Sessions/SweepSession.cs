@@ -15,11 +15,13 @@ internal sealed class SweepSession : IAsyncDisposable
     private const int MaxChecks = 3;
 
     private readonly TopologyLinks _links;
+    private readonly bool _isKnownToBeQuiet;
     private int _consumerCount;
 
     private SweepSession(SweepHost host, TopologyLinks links, SweepSubject subject)
     {
         (Host, _links, Application) = (host, links, subject.Application);
+        _isKnownToBeQuiet = subject.IsKnownToBeQuiet;
         Clients = new WireClients(host.Topology, subject.Application);
         Locks = new LockWaits(host.Topology, host.Timing);
         Wire = new WireDriver(links, Clients, Locks.Servers) { AllowsOvertaking = subject.Actions.Count > 1 };
@@ -29,7 +31,10 @@ internal sealed class SweepSession : IAsyncDisposable
         LateWork = new LateWork(this);
         if (subject.Rules is { } rules)
         {
-            Verdict = new DerivedVerdict(host, new ResultReader(Data, Coverage, Clients.GetGroup), Coverage, rules);
+            Verdict = new DerivedVerdict(host, new ResultReader(Data, Coverage, Clients.GetGroup), Coverage, rules)
+            {
+                IsAccepted = subject.IsAccepted,
+            };
             Controls = new ControlRuns(this, Verdict);
         }
     }
@@ -115,7 +120,7 @@ internal sealed class SweepSession : IAsyncDisposable
         // Until the housekeeping is known, its effects would keep the connections from being idle.
         await WaitUntilIdleAsync(new SilentProbe()).ConfigureAwait(false);
         Wire.Invoke(() => Wire.Activity.IsLearning = true);
-        await Task.Delay(Host.Timing.Learning, TimeProvider.System, Host.CancellationToken).ConfigureAwait(false);
+        await Task.Delay(_isKnownToBeQuiet ? TimeSpan.Zero : Host.Timing.Learning, TimeProvider.System, Host.CancellationToken).ConfigureAwait(false);
         _consumerCount = Wire.Invoke(() =>
         {
             Wire.Activity.IsLearning = false;
@@ -274,4 +279,11 @@ internal sealed class SweepSession : IAsyncDisposable
 /// <param name="Actions">One action for crashes and lost responses, and several for races.</param>
 /// <param name="Application">The application that crashes or loses responses; null for the test process.</param>
 /// <param name="Rules">How results are compared with undisturbed runs; null when only the test's invariant decides.</param>
-internal sealed record SweepSubject(IReadOnlyList<Func<CancellationToken, Task>> Actions, Instance? Application, VerdictRules? Rules);
+internal sealed record SweepSubject(IReadOnlyList<Func<CancellationToken, Task>> Actions, Instance? Application, VerdictRules? Rules)
+{
+    /// <summary>Whether the idle system has already been watched, and has sent nothing.</summary>
+    public bool IsKnownToBeQuiet { get; init; }
+
+    /// <inheritdoc cref="DerivedVerdict.IsAccepted"/>
+    public Func<FindingException, bool>? IsAccepted { get; init; }
+}

@@ -29,6 +29,9 @@ internal sealed class DerivedVerdict
 
     public ResultReader Reader { get; }
 
+    /// <summary>Returns whether a finding has been reviewed, so that the sweep goes on; null when none has.</summary>
+    public Func<FindingException, bool>? IsAccepted { get; init; }
+
     public VerdictSummary Summary { get; }
 
     /// <summary>Null until the controls have been evaluated.</summary>
@@ -106,7 +109,7 @@ internal sealed class DerivedVerdict
         if (refusal is not null)
         {
             var cause = outcomes.Find(outcome => outcome.Exception is not null)?.Exception;
-            throw new SweepException(_host.Mask(refusal), [], cause) { ChangesNothing = changesNothing };
+            throw new SweepException(_host.Mask(refusal), [], cause);
         }
 
         if (outcomes.Exists(outcome => outcome is { Value: not null, Body: null }))
@@ -139,8 +142,8 @@ internal sealed class DerivedVerdict
         Summary.AddUnmovedSequences(seen);
         if (judgement.Level != SweepFindings.None)
         {
-            var finding = new FindingMessage(judgement, seen).ToException(Allowed!, _host.GetMask());
-            if (!_rules.Allow.HasFlag(judgement.Level))
+            var finding = new FindingMessage(judgement, seen).ToException(Allowed!, _host.GetMask(), _host.NamesOptions);
+            if (!_rules.Allow.HasFlag(judgement.Level) && IsAccepted?.Invoke(finding) != true)
             {
                 return finding;
             }

@@ -65,6 +65,7 @@ public sealed class AssemblyRun : IAsyncDisposable
             static line => ConsoleLine.WriteAlways(Environment.NewLine + line),
             _services.GetRequiredService<TimeProvider>());
         SharedFixtures = new FixtureCache(_services);
+        SuiteSweep = CreateSuiteSweep();
     }
 
     /// <summary>The run that the calling code belongs to; <see langword="null"/> outside of a run.</summary>
@@ -73,7 +74,19 @@ public sealed class AssemblyRun : IAsyncDisposable
     /// <summary>Whether tests have no time limit, because their servers are being debugged (option PauseForDebugger).</summary>
     public bool IsDebugging => _services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.PauseForDebugger != DebuggerPause.Never;
 
+    /// <summary>
+    /// Why a test that has failed is reported as skipped; <see langword="null"/> when its result counts. In a run that sweeps the suite,
+    /// the copies of requests reach the tests' mocks.
+    /// </summary>
+    public string? ReasonToIgnoreFailures => SuiteSweep is null ? null : "It has failed, which does not count while the suite is swept.";
+
     internal Action<string> WriteProgress { get; }
+
+    /// <summary>Null unless the setting <see cref="ArmadilloOptions.Sweep"/> asks for it.</summary>
+    internal ISuiteSweep? SuiteSweep { get; }
+
+    /// <summary>Whether the adapter honors <see cref="ReasonToIgnoreFailures"/>.</summary>
+    internal bool CanSweepSuite { get; init; } = true;
 
     /// <summary>Shows a warning that belongs to no test. Runners hide the progress by default, so it goes to the console.</summary>
     internal Action<string> Warn { get; init; } = ConsoleLine.WriteAlways;
@@ -143,6 +156,13 @@ public sealed class AssemblyRun : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(arguments);
         ArgumentNullException.ThrowIfNull(requirements);
         CiReport.SetTestAssembly(testClass);
+        if (SuiteSweep is not null && !CanSweepSuite)
+        {
+            throw new NotSupportedException(
+                "The setting Sweep (ARMADILLO_SWEEP) works with xUnit and NUnit, but not with this test framework. Remove the setting, "
+                + "and call SweepRacesAsync or SweepLostResponsesAsync in a test.");
+        }
+
         TestFixtures fixtures;
         try
         {
@@ -167,6 +187,11 @@ public sealed class AssemblyRun : IAsyncDisposable
         // Fixtures return their shared topologies first. The services go last, because everything uses them.
         var problems = new Problems();
         HasEnded = true;
+        if (SuiteSweep is { } sweep && CanSweepSuite)
+        {
+            await problems.TryAsync(() => Task.Run(() => sweep.EndRun(problems))).ConfigureAwait(false);
+        }
+
         await SharedFixtures.StopAsync(problems).ConfigureAwait(false);
         await EndRemainingFixturesAsync(problems).ConfigureAwait(false);
         await problems.TryAsync(SharedTestBeds.StopAsync).ConfigureAwait(false);
@@ -184,6 +209,20 @@ public sealed class AssemblyRun : IAsyncDisposable
     internal void Add(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Add(fixture));
 
     internal void Remove(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Remove(fixture));
+
+    private ISuiteSweep? CreateSuiteSweep()
+    {
+        try
+        {
+            var options = _services.GetRequiredService<IOptions<ArmadilloOptions>>().Value;
+            return options.SweepsSuite ? SuiteSweepAttribute.Create(this, options) : null;
+        }
+        catch (Exception e) when (e is ConfigurationException or OptionsValidationException)
+        {
+            // Each test that needs the settings fails with this.
+            return null;
+        }
+    }
 
     /// <summary>Ends the starts of fixtures that nobody has disposed, such as static ones, and reports what no test has seen.</summary>
     private async Task EndRemainingFixturesAsync(Problems problems)

@@ -31,7 +31,7 @@ public sealed class AssemblyRuns(Action<string> writeProgress, Func<Assembly, Ty
 
     private AssemblyRun Begin(Assembly assembly)
     {
-        var run = new AssemblyRun(writeProgress, getServicesType(assembly));
+        var run = new AssemblyRun(writeProgress, getServicesType(assembly)) { CanSweepSuite = false };
         EarlyFixtures.MoveTo(run);
         return run;
     }

@@ -43,6 +43,9 @@ public sealed class TestScope
     /// <summary>Whether the test has got the servers of a fixture so far.</summary>
     public bool UsesServers => Leases.All.Count > 0;
 
+    /// <inheritdoc cref="AssemblyRun.ReasonToIgnoreFailures"/>
+    public string? ReasonToIgnoreFailures => _assemblyRun.ReasonToIgnoreFailures;
+
     internal TestLeases Leases { get; }
 
     internal CancellationToken CancellationToken => _run.CancellationToken;
@@ -129,6 +132,11 @@ public sealed class TestScope
         var points = _failurePoints.Set.Points;
         await _failurePoints.Set.RemoveAsync(points, CancellationToken.None).ConfigureAwait(false);
         FailurePointResults.Report(points, end);
+        if (_assemblyRun.SuiteSweep is { } sweep)
+        {
+            await end.Problems.TryAsync(() => Task.Run(() => sweep.EndTestAsync(this, end.Problems))).ConfigureAwait(false);
+        }
+
         await Leases.EndAsync(end, hasRun: true).ConfigureAwait(false);
         await _services.DisposeAsync(end.Problems).ConfigureAwait(false);
         _owner.End();
@@ -170,6 +178,7 @@ public sealed class TestScope
             await scope.CheckAsync(requirements).ConfigureAwait(false);
             scope._services.ThrowIfResourceIsAmbiguous(requests.Select(request => request.TestBed));
             await TestSteps.BeginAsync(scope.Leases.All).ConfigureAwait(false);
+            assemblyRun.SuiteSweep?.BeginTest(scope, run.Test);
             return scope;
         }
         catch (Exception e)
@@ -224,7 +233,7 @@ public sealed class TestScope
                 continue;
             }
 
-            var isShared = TestClasses.CanShare(_fixtures.TestClass, testBed, _fixtures.Declared);
+            var isShared = _assemblyRun.SuiteSweep is null && TestClasses.CanShare(_fixtures.TestClass, testBed, _fixtures.Declared);
             requests.Add(new LeaseRequest(testBed, isShared));
             foreach (var fixture in group)
             {

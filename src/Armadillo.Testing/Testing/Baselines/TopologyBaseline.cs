@@ -190,6 +190,29 @@ internal sealed class TopologyBaseline(
         return [.. added.SelectMany(server => server.TakeWarnings().Select(warning => $"{server.Instance.Name}: {warning}"))];
     }
 
+    /// <summary>Saves the present data of the kits' servers. The baseline stays as it is.</summary>
+    /// <param name="timeout">The limit for the capture, and for each restore.</param>
+    /// <returns>Null when the servers have room for only one baseline, or no kit knows them.</returns>
+    public async Task<Checkpoint?> TryCaptureCheckpointAsync(TimeSpan timeout)
+    {
+        if (!CanAddStartup)
+        {
+            return null;
+        }
+
+        var added = createKitBaselines();
+        var generation = Interlocked.Increment(ref _generation);
+        foreach (var server in added)
+        {
+            (server.Generation, server.HasOnlyFastPath) = (generation, true);
+            server.BeginCapture();
+        }
+
+        using var limit = Deadline.After(timeout, topology.Parts.Services.Time).CreateTokenSource(CancellationToken.None);
+        await Task.WhenAll(added.Select(server => server.CaptureAsync(limit.Token))).ConfigureAwait(false);
+        return new Checkpoint(topology, added, timeout);
+    }
+
     /// <summary>Lets the next reset return to the baseline that there was before <see cref="AddStartupAsync"/>.</summary>
     public void RemoveStartup()
     {

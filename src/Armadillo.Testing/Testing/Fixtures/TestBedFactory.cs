@@ -54,7 +54,7 @@ internal static class TestBedFactory
         }
 
         var defaultServices = collection.ToList();
-        ApplyAttributes(definition.Fixture.GetType(), collection);
+        ApplyAttributes(definition.Fixture.GetType(), collection, sweepsSuite: assemblyRun?.SuiteSweep is not null);
         definition.ConfigureServices(collection);
         var registrations = new ServiceRegistrations(defaultServices, [.. collection]);
         if (assemblyRun is not null && !HasOwnLogging(collection))
@@ -66,6 +66,13 @@ internal static class TestBedFactory
         try
         {
             var options = services.GetRequiredService<IOptions<TestOptions>>().Value;
+            if (assemblyRun?.SuiteSweep is null && services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.SweepsSuite)
+            {
+                throw new InvalidOperationException(
+                    $"The setting Sweep (ARMADILLO_SWEEP) has no effect on {definition.Name}. It is a setting of the whole run, and needs "
+                    + "[assembly: ArmadilloTestFramework] for xUnit, or [assembly: ArmadilloTests] for NUnit.");
+            }
+
             var reports = new TestBedReports(options, assemblyRun?.WriteProgress ?? (static _ => { }), assemblyRun?.CiReport);
             var spec = definition.CreateSpec(services);
             var testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports)
@@ -97,14 +104,14 @@ internal static class TestBedFactory
         }
     }
 
-    private static void ApplyAttributes(Type fixtureType, IServiceCollection collection)
+    private static void ApplyAttributes(Type fixtureType, IServiceCollection collection, bool sweepsSuite)
     {
         if (fixtureType.IsDefined(typeof(AllowLinkFaultsAttribute), inherit: true))
         {
             collection.Configure<ArmadilloOptions>(static options => options.Lifecycle.AllowLinkFaults = true);
         }
 
-        if (fixtureType.IsDefined(typeof(ObserveConnectionsAttribute), inherit: true))
+        if (sweepsSuite || fixtureType.IsDefined(typeof(ObserveConnectionsAttribute), inherit: true))
         {
             collection.Configure<ArmadilloOptions>(static options =>
             {

@@ -74,6 +74,9 @@ public abstract class ServerBaseline
     /// <summary>Tells apart the baselines that one server has at the same time. Set before the capture.</summary>
     internal int Generation { get; set; }
 
+    /// <summary>Whether <see cref="RestoreAsync"/> is never called, so that the data directory need not be saved. Set before the capture.</summary>
+    internal bool HasOnlyFastPath { get; set; }
+
     internal string StorageRoot => Path.Combine(GetStorageRoot(Topology), $"{SafeName.From(Instance.Name)}.{Generation}");
 
     private DataDirectorySnapshot Snapshot => field ??= new DataDirectorySnapshot(Instance, Path.Combine(StorageRoot, "data"));
@@ -174,6 +177,11 @@ public abstract class ServerBaseline
     protected Task SaveDataDirectoryAsync(IReadOnlyList<string> excludedFiles, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(excludedFiles);
+        if (HasOnlyFastPath)
+        {
+            return Task.CompletedTask;
+        }
+
         ServerDirectory.CreatePrivate(GetStorageRoot(Topology));
         return Snapshot.SaveAsync(excludedFiles, cancellationToken);
     }

@@ -12,7 +12,10 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
 
     private string Options => IsRace ? nameof(RaceOptions) : nameof(SweepOptions);
 
-    public FindingException ToException(AllowedResults allowed, SecretMask mask)
+    /// <param name="allowed">What the controls show.</param>
+    /// <param name="mask">Hides secrets.</param>
+    /// <param name="namesOptions">Whether the message says which options accept the finding.</param>
+    public FindingException ToException(AllowedResults allowed, SecretMask mask, bool namesOptions = true)
     {
         var details = new List<string>();
         if (judgement.Differences.Count > 0)
@@ -29,7 +32,7 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
         }
 
         details.AddRange(judgement.Disallowed.Select(acceptance => $"The option {nameof(SweepOptions.Disallow)} rejects {acceptance}"));
-        details.AddRange(ListAdvice(allowed));
+        details.AddRange(namesOptions ? ListAdvice(allowed) : []);
         return new FindingException(Summarize(), judgement, seen, details);
     }
 

@@ -1,0 +1,47 @@
+using System.Collections.Concurrent;
+using System.Net.Http.Json;
+using Armadillo.Testing;
+using Armadillo.Testing.Postgres;
+using Club.Web;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Club.Tests;
+
+public sealed class ClubDatabase() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
+
+public sealed class ClubFactory : WebApplicationFactory<Database>
+{
+    private readonly ClubDatabase _postgres = new();
+
+    public FakeMailer Mailer { get; } = new();
+
+    public Database Database => Services.GetRequiredService<Database>();
+
+    public async Task<int> AddMemberAsync(string name = "Ann")
+    {
+        using var response = await CreateClient().PostAsJsonAsync("/members", new NewMember($"{name}@example.org", name));
+        return await response.Content.ReadFromJsonAsync<int>();
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        await _postgres.DisposeAsync();
+    }
+
+    protected override void ConfigureWebHost(IWebHostBuilder builder) => builder
+        .UseSetting("ConnectionStrings:Club", _postgres.ConnectionString)
+        .ConfigureLogging(logging => logging.ClearProviders())
+        .ConfigureTestServices(services => services.AddSingleton<IMailer>(Mailer));
+}
+
+public sealed class FakeMailer : IMailer
+{
+    public ConcurrentQueue<string> Recipients { get; } = [];
+
+    public void Send(string address, string subject) => Recipients.Enqueue(address);
+}

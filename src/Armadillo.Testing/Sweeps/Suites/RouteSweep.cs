@@ -1,0 +1,70 @@
+using Armadillo.Testing.FailurePoints;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>How the sweep of a route has ended, in the order of the report.</summary>
+internal enum RouteVerdict
+{
+    WrongData,
+    WrongResponse,
+    ServerError,
+    Accepted,
+    Passed,
+    NotSwept,
+}
+
+/// <summary>One sweep of a request or a pair of requests, or the reason why there was none.</summary>
+/// <param name="Routes">The route of each request.</param>
+/// <param name="Sweep"><c>races</c> or <c>lost-responses</c>; empty when the reason holds for both.</param>
+/// <param name="Verdict">How it has ended.</param>
+/// <param name="Text">The message of a finding, the summary of a pass, or the reason. It has no secrets.</param>
+internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, RouteVerdict Verdict, string Text)
+{
+    /// <summary>The name of the route or the pair in reports and in the file of accepted findings.</summary>
+    public string Name => string.Join(" + ", Routes);
+
+    public bool IsFinding => Verdict < RouteVerdict.Accepted;
+
+    /// <summary>The test that has sent the request; null for a route that none has.</summary>
+    public TestIdentity? Test { get; init; }
+
+    /// <summary>The entries that would accept its findings.</summary>
+    public IReadOnlyList<AcceptedFinding> Findings { get; init; } = [];
+
+    /// <summary>The entries that have accepted a finding.</summary>
+    public IReadOnlyList<AcceptedFinding> Accepted { get; init; } = [];
+
+    /// <summary>The sequence diagrams of the failed runs, as HTML.</summary>
+    public string Diagrams { get; init; } = "";
+
+    /// <summary>What a sweep that has passed has covered.</summary>
+    public SweepSummary? Summary { get; init; }
+
+    /// <summary>For example <c>race with its copy</c>.</summary>
+    public string Description => (Sweep, Routes.Count) switch
+    {
+        (SweepKinds.Races, 1) => "race with its copy",
+        (SweepKinds.Races, _) => "race of two requests",
+        (SweepKinds.LostResponses, _) => "lost response",
+        _ => "",
+    };
+
+    /// <summary>The arguments of a theory may be secrets, so a test is named by its method.</summary>
+    public string TestName => Test?.MethodName is { } method ? $"{Test.ClassName}.{method}" : Test?.DisplayName ?? "";
+
+    /// <summary>The command that repeats only this sweep.</summary>
+    public string Replay => $"ARMADILLO_SWEEP={Sweep} ARMADILLO_SWEEP_ROUTES={Quote(string.Join(';', Routes.Distinct()))} "
+        + $"dotnet test --filter {Quote($"FullyQualifiedName~{TestName}")}";
+
+    public static string Describe(RouteVerdict verdict) => verdict switch
+    {
+        RouteVerdict.WrongData => "wrong data",
+        RouteVerdict.WrongResponse => "wrong response",
+        RouteVerdict.ServerError => "server error",
+        RouteVerdict.Accepted => "accepted",
+        RouteVerdict.Passed => "passed",
+        _ => "not swept",
+    };
+
+    private static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+}

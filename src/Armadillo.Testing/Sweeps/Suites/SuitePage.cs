@@ -1,0 +1,73 @@
+using System.Globalization;
+using System.Net;
+using System.Text;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>Writes the report of a suite's sweep as one page without scripts.</summary>
+internal static class SuitePage
+{
+    private const string Head = $$"""
+        <!doctype html>
+        <html lang="en">
+        <meta charset="utf-8">
+        <meta name="viewport" content="width=device-width">
+        <title>Sweep of the suite</title>
+        <style>
+        {{SequenceDiagram.Style}}
+          body { max-width: 1120px; margin: 0 auto; padding: 20px; } h1 { font-size: 20px; margin: 0; } h2 { font-size: 16px; margin-top: 28px; }
+          table { width: 100%; margin-top: 16px; border-collapse: collapse; } a { color: inherit; }
+          th, td { padding: 5px 12px 5px 0; border-bottom: 1px solid var(--line); text-align: left; vertical-align: top; }
+          td:first-child { font-weight: 600; white-space: nowrap; } td:last-child, .NotSwept { color: var(--soft); }
+          .WrongData, .WrongResponse, .ServerError { color: var(--bad); } .Accepted { color: var(--accent); }
+          pre { padding: 10px; border: 1px solid var(--line); border-radius: 6px; background: var(--panel); overflow-x: auto;
+            font: 12.5px/1.4 ui-monospace, "DejaVu Sans Mono", monospace; }
+        </style>
+
+        """;
+
+    public static string Compose(SuiteReport report)
+    {
+        var page = new StringBuilder(Head);
+        page.Append(Element("h1", SuiteText.Summarize(report))).Append("<p class=\"legend\">").Append(Encode(SuiteText.Limits)).Append("</p>\n");
+        page.Append("<table>\n<tr><th>Verdict<th>Route<th>Remarks\n");
+        var sweeps = report.Findings.Concat(report.Rows.SelectMany(row => row.Sweeps).Where(sweep => !sweep.IsFinding && sweep.Test is not null))
+            .ToList();
+        foreach (var row in report.Rows)
+        {
+            var route = $"<code>{Encode(row.Name)}</code>";
+            var link = sweeps.IndexOf(row.Sweeps[0]) is >= 0 and var index ? $"<a href=\"#sweep-{index}\">{route}</a>" : route;
+            page.Append(CultureInfo.InvariantCulture, $"<tr><td class=\"{row.Verdict}\">{RouteSweep.Describe(row.Verdict)}")
+                .Append(CultureInfo.InvariantCulture, $"<td>{link}<td>{Encode(row.Remarks)}\n");
+        }
+
+        page.Append("</table>\n");
+        SuiteText.ListEntryRemarks(report).ForEach(remark => page.Append(Element("pre", remark)));
+        foreach (var (index, sweep) in sweeps.Index())
+        {
+            if (index == report.Findings.Count)
+            {
+                page.Append(Element("h2", "What the other sweeps have covered"));
+            }
+
+            page.Append(CultureInfo.InvariantCulture, $"<section id=\"sweep-{index}\">\n").Append(Describe(sweep, report)).Append("</section>\n");
+        }
+
+        return page.Append("</html>\n").ToString();
+    }
+
+    private static string Describe(RouteSweep sweep, SuiteReport report)
+    {
+        var title = $"{RouteSweep.Describe(sweep.Verdict)}, {(sweep.Sweep.Length == 0 ? sweep.Name : SuiteText.GetTitle(sweep))}";
+        if (sweep.IsFinding)
+        {
+            return Element("h2", title) + Element("pre", SuiteText.Describe(sweep, report)) + sweep.Diagrams;
+        }
+
+        return $"<details>{Element("summary", title)}{Element("pre", $"{sweep.Text}\n\nReached by: {sweep.TestName}")}</details>\n";
+    }
+
+    private static string Element(string name, string text) => $"<{name}>{Encode(text)}</{name}>\n";
+
+    private static string Encode(string text) => WebUtility.HtmlEncode(text);
+}

@@ -1,0 +1,137 @@
+using System.Collections.Concurrent;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Bundles;
+using Armadillo.Testing.Logs;
+using Armadillo.Testing.Native;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>One row of the report: a route or a pair of routes, with the worst verdict of its sweeps.</summary>
+/// <param name="Name">The route.</param>
+/// <param name="Sweeps">Its sweeps, the worst first.</param>
+internal sealed record RouteRow(string Name, List<RouteSweep> Sweeps)
+{
+    public RouteVerdict Verdict => Sweeps[0].Verdict;
+
+    /// <summary>Says what was found, why a finding is accepted, what a pass has tolerated, and what was left out.</summary>
+    public string Remarks => string.Join("; ", Sweeps.SelectMany(ListRemarks).Distinct());
+
+    private static IEnumerable<string> ListRemarks(RouteSweep sweep)
+    {
+        if (sweep.IsFinding)
+        {
+            yield return sweep.Description;
+        }
+
+        foreach (var entry in sweep.Accepted)
+        {
+            yield return $"{sweep.Description} accepted: {entry.Reason}";
+        }
+
+        if (sweep.Summary is { Tolerances: not 0 } summary)
+        {
+            yield return $"tolerated {summary.Tolerances}";
+        }
+
+        if (sweep.Verdict == RouteVerdict.NotSwept)
+        {
+            var reason = sweep.Text.Split('\n')[0].TrimEnd(':', '.');
+            yield return sweep.Description.Length == 0 ? reason : $"no {sweep.Description}: {reason}";
+        }
+    }
+}
+
+/// <summary>Collects the sweeps of a suite, and publishes them on the console, as a page and in the summary of a CI service.</summary>
+/// <param name="options">The settings.</param>
+/// <param name="accepted">The file of accepted findings.</param>
+internal sealed class SuiteReport(ArmadilloOptions options, AcceptedFindings accepted)
+{
+    private const string AnyMethod = "*";
+
+    private readonly ConcurrentQueue<RouteSweep> _sweeps = [];
+    private readonly ConcurrentDictionary<string, List<string>> _routes = [];
+    private readonly ConcurrentDictionary<string, bool> _overlapping = [];
+
+    public SweepSelection Selection { get; } = new(options, accepted);
+
+    public AcceptedFindings Accepted => accepted;
+
+    public string Sweeps => string.Join(" and ", SweepKinds.Parse(options.Sweep)).Replace('-', ' ');
+
+    /// <summary>The routes, wrong data first.</summary>
+    public List<RouteRow> Rows => field ??= ListRows();
+
+    public List<RouteSweep> Findings => [.. Rows.SelectMany(row => row.Sweeps).Where(sweep => sweep.IsFinding).OrderBy(sweep => sweep.Verdict)];
+
+    public int SweptCount =>
+        Rows.SelectMany(row => row.Sweeps).Where(sweep => sweep.Verdict != RouteVerdict.NotSwept).SelectMany(sweep => sweep.Routes).Distinct().Count();
+
+    /// <summary>The entries whose route has passed this kind of sweep without them, or no longer exists.</summary>
+    public IEnumerable<AcceptedFinding> Obsolete => accepted.Unused.Where(entry => WasSweptWithout(entry) || IsGone(entry));
+
+    /// <summary>The entries about which this run says nothing.</summary>
+    public IEnumerable<AcceptedFinding> Unchecked => accepted.Unused.Except(Obsolete);
+
+    public void Add(List<RouteSweep> sweeps) => sweeps.ForEach(_sweeps.Enqueue);
+
+    public void NoteRoutes(string application, CapturedRequest request) => _routes.GetOrAdd(application, _ => [.. request.ListRoutes()]);
+
+    /// <summary>Notes a request whose statements could not be told from those of another.</summary>
+    public void NoteOverlap(CapturedRequest request) => _overlapping[RecordedRequest.NameRoute(request)] = true;
+
+    /// <returns>Why the run fails; null when it does not.</returns>
+    public string? Publish(AssemblyRun run)
+    {
+        var directory = run.Services.GetRequiredService<IOptions<TestOptions>>().Value.BundleDirectory;
+        var path = Path.Combine(BundlePaths.CreateDirectory(directory).FullName, "sweep-report.html");
+        File.WriteAllText(path, SuitePage.Compose(this));
+        var text = $"{SuiteText.Compose(this)}\nReport: {path}";
+        ConsoleLine.WriteAlways($"\n{text}");
+        run.CiReport.AppendSummary(SuiteText.ComposeMarkdown(this));
+        if (Findings.Count == 0 && SweptCount > 0)
+        {
+            return null;
+        }
+
+        // Elsewhere, test runners hide the console of the test process.
+        return HostPlatform.IsLinux ? $"{SuiteText.Summarize(this)} Report: {path}" : text;
+    }
+
+    private static bool Matches(string declared, string route) =>
+        declared == route || (declared.Split(' ', 2) is [AnyMethod, var path] && route.Split(' ', 2)[^1] == path);
+
+    private List<RouteRow> ListRows()
+    {
+        List<RouteSweep> sweeps = [.. _sweeps, .. Selection.Obstacles];
+        var reached = sweeps.SelectMany(sweep => sweep.Routes).ToHashSet();
+        foreach (var route in _routes.Values.SelectMany(routes => routes).Distinct().Where(Selection.Includes))
+        {
+            if (!reached.Any(name => Matches(route, name)))
+            {
+                var reason = _overlapping.Keys.Any(name => Matches(route, name))
+                    ? "it was sent only while another request or a sweep was running"
+                    : "the suite never called it with a write";
+                sweeps.Add(new RouteSweep([route], "", RouteVerdict.NotSwept, reason));
+            }
+        }
+
+        var rows = sweeps.GroupBy(sweep => sweep.Name).Select(route => new RouteRow(route.Key, [.. route.OrderBy(sweep => sweep.Verdict)]));
+        return [.. rows.OrderBy(row => row.Verdict).ThenBy(row => row.Name.Split(' ', 2)[^1], StringComparer.Ordinal).ThenBy(row => row.Name)];
+    }
+
+    private bool WasSweptWithout(AcceptedFinding entry)
+    {
+        var sweeps = Rows.Find(row => row.Name == entry.Route)?.Sweeps.FindAll(sweep => sweep.Sweep == entry.Sweep || sweep.Sweep.Length == 0);
+        return sweeps is [_, ..] && sweeps.TrueForAll(sweep => sweep.Verdict is RouteVerdict.Passed or RouteVerdict.Accepted);
+    }
+
+    /// <summary>Only routes whose methods may write are known without a request.</summary>
+    private bool IsGone(AcceptedFinding entry)
+    {
+        var known = _routes.Values.SelectMany(routes => routes).Concat(Rows.SelectMany(row => row.Sweeps[0].Routes)).ToList();
+        var routes = entry.Route.Split(" + ").Where(route => !route.StartsWith("GET ", StringComparison.Ordinal));
+        return known.Count > 0 && routes.Any(route => !known.Exists(declared => Matches(declared, route)));
+    }
+}

@@ -1,0 +1,91 @@
+using System.Globalization;
+using System.Text;
+using Armadillo.Testing.ContinuousIntegration;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>Writes the report of a suite's sweep for the console, and as Markdown.</summary>
+internal static class SuiteText
+{
+    public const string Limits = "The tests' own results do not count in this run, because the copies of their requests reach their mocks. "
+        + "Calls to mocks are not compared.";
+
+    public static string Summarize(SuiteReport report)
+    {
+        if (report.SweptCount == 0)
+        {
+            return "The sweep of the suite has swept nothing. It needs a test that sends a writing request to an application in the test "
+                + "process, whose servers come from a fixture that resets its data.";
+        }
+
+        var findings = report.Findings.Count == 0 ? "no new finding" : SweepText.Count(report.Findings.Count, "finding");
+        var seconds = report.Selection.Elapsed.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
+        return $"The sweep of the suite has {findings} on {SweepText.Count(report.SweptCount, "route")} ({report.Sweeps}, {seconds} s).";
+    }
+
+    public static string Compose(SuiteReport report)
+    {
+        var text = new StringBuilder(Summarize(report)).Append('\n').Append(Limits).Append('\n');
+        var width = report.Rows.Select(row => row.Name.Length).DefaultIfEmpty().Max();
+        foreach (var row in report.Rows)
+        {
+            text.Append('\n').Append($"  {RouteSweep.Describe(row.Verdict),-14}  {row.Name.PadRight(width)}  {row.Remarks}".TrimEnd());
+        }
+
+        foreach (var (index, finding) in report.Findings.Index())
+        {
+            text.Append(CultureInfo.InvariantCulture, $"\n\n{index + 1}. {GetTitle(finding)}\n\n{Describe(finding, report)}");
+        }
+
+        ListEntryRemarks(report).ForEach(remark => text.Append("\n\n").Append(remark));
+        return text.Append('\n').ToString();
+    }
+
+    public static string ComposeMarkdown(SuiteReport report)
+    {
+        var text = new StringBuilder($"### {GitHubText.EscapeCell(Summarize(report))}\n\n{GitHubText.EscapeCell(Limits)}\n\n");
+        text.Append("| Verdict | Route | Remarks |\n|---|---|---|\n");
+        foreach (var row in report.Rows)
+        {
+            string[] cells = [RouteSweep.Describe(row.Verdict), row.Name, row.Remarks];
+            text.Append("| ").AppendJoin(" | ", cells.Select(GitHubText.EscapeCell)).Append(" |\n");
+        }
+
+        foreach (var finding in report.Findings)
+        {
+            text.Append("\n#### ").Append(GitHubText.EscapeCell(GetTitle(finding))).Append("\n\n").Append(Indent(Describe(finding, report)));
+        }
+
+        ListEntryRemarks(report).ForEach(remark => text.Append("\n---\n\n").Append(Indent(remark)));
+        return text.Append('\n').ToString();
+
+        // An indented block has no fence that the application's text could end.
+        static string Indent(string block) => string.Concat(block.ReplaceLineEndings("\n").Split('\n').Select(line => $"    {line}\n"));
+    }
+
+    public static string GetTitle(RouteSweep sweep) => sweep.Routes is [var first, var second]
+        ? $"{sweep.Description}: A is {first}, and B is {second}"
+        : $"{sweep.Description}: {sweep.Name}";
+
+    /// <summary>Returns the message of a finding, the test that has reached it, and how to replay and accept it.</summary>
+    public static string Describe(RouteSweep finding, SuiteReport report)
+    {
+        var entries = finding.Findings.Select(entry => $"\n  {AcceptedFindings.Format(entry)}");
+        return $"{finding.Text}\n\nReached by: {finding.TestName}\nReplay: {finding.Replay}\n"
+            + $"To accept it, add this with a reason to {report.Accepted.FilePath}:{string.Concat(entries)}";
+    }
+
+    public static List<string> ListEntryRemarks(SuiteReport report)
+    {
+        (string Heading, IEnumerable<AcceptedFinding> Entries)[] lists =
+        [
+            ($"These entries of {report.Accepted.FilePath} are no longer needed:", report.Obsolete),
+            ($"These entries of {report.Accepted.FilePath} were not checked, because their sweeps did not run to the end:", report.Unchecked),
+        ];
+        return
+        [
+            .. lists.Where(list => list.Entries.Any())
+                .Select(list => list.Heading + string.Concat(list.Entries.Select(entry => $"\n  {AcceptedFindings.Format(entry)}"))),
+        ];
+    }
+}

@@ -1,0 +1,61 @@
+namespace Armadillo.Testing.SuiteSweeps.Tests;
+
+public sealed class SampleRun() : SweptRun(Sample, "races,lost-responses")
+{
+    /// <summary>The first entry is for a lesser finding on a route with a bug, and the second for a correct route.</summary>
+    protected override string Accepted => """
+        [
+          { "route": "POST /orders", "sweep": "lost-responses", "finding": "WrongResponse with 409", "reason": "Only a status." },
+          { "route": "POST /members", "sweep": "races", "finding": "ServerError with 201 and 500", "reason": "A double click." },
+          { "route": "POST /gone", "sweep": "races", "finding": "ServerError with 201 and 500", "reason": "An old route." },
+        ]
+        """;
+}
+
+/// <summary>Sweeps the sample, an xUnit v2 suite with two parallel classes.</summary>
+public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
+{
+    [Fact]
+    public void The_planted_bugs_are_reported_first_and_nothing_on_the_correct_routes()
+    {
+        Assert.True(run.ExitCode == 1, run.Output);
+        Assert.Equal(
+            [
+                "wrong data | PUT /members/{id}/name + PUT /members/{id}/newsletter | race of two requests",
+                "wrong data | POST /orders | lost response",
+                "wrong data | POST /vouchers/{code}/redeem | race with its copy",
+                "passed | POST /courses/{id}/bookings",
+                "passed | POST /courses/{id}/bookings + POST /courses/{id}/bookings",
+                "passed | POST /members",
+                "passed | PUT /members/{id}/name",
+                "passed | PUT /members/{id}/newsletter",
+                "passed | POST /orders/{id}/cancel",
+                "passed | POST /orders/{id}/ship",
+                "not swept | DELETE /members/{id} | the suite never called it with a write",
+            ],
+            run.Rows);
+    }
+
+    [Fact]
+    public void Only_the_tests_that_have_reached_a_finding_fail() =>
+        Assert.Equal(3, run.Results.Values.Count(result => result.Outcome == "Failed"));
+
+    [Fact]
+    public void A_finding_has_its_order_its_test_and_its_replay()
+    {
+        Assert.Matches(@"(?s)race with its copy: POST /vouchers.*order ABBA.* │ .*written to credits.*Reached by: Club\.Tests\.SalesTests", run.Output);
+        Assert.Contains("Replay: ARMADILLO_SWEEP=races ARMADILLO_SWEEP_ROUTES='POST /vouchers/{code}/redeem' dotnet test", run.Output);
+        Assert.Single(run.Output.Split('\n'), line => line.StartsWith("The tests' own results do not count", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_page_and_the_summary_of_the_CI_have_the_same_findings()
+    {
+        Assert.Matches("(?s)3 findings on 8 routes.*POST /orders.*class=\"diagram\"", run.Page);
+        Assert.Matches(@"(?s)3 findings on 8 routes.*\| wrong data \| POST \\/orders \|.*    Reached by", File.ReadAllText(run.SummaryPath));
+    }
+
+    [Fact]
+    public void Entries_that_are_no_longer_needed_are_reported() =>
+        Assert.Matches(@"no longer needed:\n.*POST /members.*\n.*POST /gone.*\n\n.*were not checked.*\n.*POST /orders", run.Output);
+}

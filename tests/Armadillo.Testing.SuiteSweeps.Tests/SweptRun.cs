@@ -1,0 +1,46 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Armadillo.Testing.SuiteRuns;
+
+// The runs start servers and sweep by timers, so one at a time is enough for a small machine.
+[assembly: CollectionBehavior(DisableTestParallelization = true)]
+
+namespace Armadillo.Testing.SuiteSweeps.Tests;
+
+/// <summary>A real <c>dotnet test</c> of a suite with the setting Sweep.</summary>
+public abstract partial class SweptRun(string project, string sweep) : SuiteRun(project)
+{
+    public const string Sample = "../samples/SuiteSweep/Club.Tests";
+    public const string NUnit = "Armadillo.Testing.NUnit.SuiteScenarios";
+
+    public string Page => File.ReadAllText(Path.Combine(Root, "sweep-report.html"));
+
+    /// <summary>The rows of the report on the console, as <c>verdict | route | remarks</c>.</summary>
+    public List<string> Rows => [.. Row().Matches(Output).Select(row => Columns().Replace(row.Value.Trim(), " | "))];
+
+    protected virtual string Routes => "*";
+
+    protected virtual string Accepted => "[]";
+
+    protected override IReadOnlyDictionary<string, string> Variables
+    {
+        get
+        {
+            var path = Path.Combine(Root, "accepted.json");
+            File.WriteAllText(path, Accepted.ReplaceLineEndings("\r\n"), Encoding.Unicode);
+            return new Dictionary<string, string>
+            {
+                ["ARMADILLO_SWEEP"] = sweep,
+                ["ARMADILLO_SWEEP_ROUTES"] = Routes,
+                ["ARMADILLO_SWEEP_ACCEPTED_FILE"] = path,
+                ["ARMADILLO_TESTS__BUNDLE_DIRECTORY"] = Root,
+            };
+        }
+    }
+
+    [GeneratedRegex("^  (wrong data|wrong response|server error|accepted|passed|not swept)  .*", RegexOptions.Multiline)]
+    private static partial Regex Row();
+
+    [GeneratedRegex(" {2,}")]
+    private static partial Regex Columns();
+}

@@ -1,0 +1,38 @@
+namespace Armadillo.Testing.SuiteSweeps.Tests;
+
+public sealed class XunitV3Run() : SweptRun("Armadillo.Testing.XunitV3.SuiteScenarios", "races");
+
+/// <summary>Sweeps an xUnit v3 suite with parallel classes on three kinds of server.</summary>
+public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
+{
+    [Theory]
+    [InlineData("POST /pg/login")]
+    [InlineData("GET /maria/visit")]
+    [InlineData("GET /foreign/visit")]
+    public void A_race_is_found_from_the_data_before_its_request(string route) =>
+        Assert.True(run.Rows.Contains($"wrong data | {route} | race with its copy"), run.Output);
+
+    [Fact]
+    public void A_request_that_cannot_be_replayed_is_listed_with_the_reason()
+    {
+        Assert.Contains(
+            "not swept | POST /pg/confirm | it got 200, and its copy 404; the application or a mock may use up a value in memory", run.Rows);
+        Assert.Contains("not swept | POST /pg/watch | it is a stream", run.Rows);
+    }
+
+    [Fact]
+    public void A_password_of_a_request_stays_out_of_the_report_although_the_application_stores_it()
+    {
+        var report = run.Output[run.Output.IndexOf("The sweep of the suite has", StringComparison.Ordinal)..];
+
+        Assert.Contains("INSERT INTO sessions", report, StringComparison.Ordinal);
+        Assert.DoesNotContain("Quartz", report + run.Page + File.ReadAllText(run.SummaryPath), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_findings_fail_the_run_and_the_failure_of_a_test_does_not_count()
+    {
+        Assert.Equal(1, run.ExitCode);
+        Assert.Equal("NotExecuted", run["OnPostgres.Fails_by_itself"].Outcome);
+    }
+}

@@ -50,13 +50,13 @@ public sealed class OnMariaDb(Maria maria) : IClassFixture<Maria>
 }
 
 /// <summary>A server without a kit, which only a callback resets.</summary>
-public sealed class ForeignServer() : SystemFixture(new CallbackServerSpec("db", StartAsync)
+public sealed class ForeignServer() : SystemFixture(new CallbackServerSpec("db", LaunchAsync)
 {
     Protocol = new PostgresProtocol(),
     CreateConnection = values => new NpgsqlConnection(values["connectionString"]),
 })
 {
-    private static async Task<StartedServer> StartAsync(CancellationToken cancellationToken)
+    private static async Task<StartedServer> LaunchAsync(CancellationToken cancellationToken)
     {
         var services = new ServiceCollection().AddArmadillo().AddPostgres().BuildServiceProvider();
         var spec = new PostgresSpec { Migrations = [SqlMigration.FromSql(Accounts.Schema)] };

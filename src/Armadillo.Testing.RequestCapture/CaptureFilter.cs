@@ -35,7 +35,9 @@ internal sealed class CaptureFilter(Func<Func<Task<CapturedRequest>>, Task> obse
     {
         var pattern = endpoint.RoutePattern;
         var values = pattern.RequiredValues.Where(value => value.Value is string && pattern.GetParameter(value.Key) is not null).ToList();
-        return values.Count == 0 ? Name(method, endpoint) : $"{Name(method, endpoint)} ({string.Join('.', values.Select(value => value.Value))})";
+        return values.Count == 0
+            ? Name(method, endpoint)
+            : $"{Name(method, endpoint)} ({string.Join('.', values.Select(value => value.Value))})";
     }
 
     private static IEnumerable<string> ListRoutes(IServiceProvider services)

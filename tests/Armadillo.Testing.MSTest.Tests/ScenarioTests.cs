@@ -8,7 +8,8 @@ public sealed class SweptMSTestRun() : SuiteRun("Armadillo.Testing.MSTest.Scenar
 {
     protected override string Filter => "FullyQualifiedName~Requiring.Has_what_it_needs";
 
-    protected override IReadOnlyDictionary<string, string> Variables { get; } = new Dictionary<string, string> { ["ARMADILLO_SWEEP"] = "races" };
+    protected override IReadOnlyDictionary<string, string> Variables { get; } =
+        new Dictionary<string, string> { ["ARMADILLO_SWEEP"] = "races" };
 }
 
 public sealed class SuiteSweepTests(SweptMSTestRun run) : IClassFixture<SweptMSTestRun>

@@ -26,7 +26,10 @@ public sealed class NUnitTests(AcceptingRun run, EmptyRun empty) : IClassFixture
     {
         Assert.True(run.ExitCode == 0, run.Output);
         Assert.Equal(
-            ["accepted | POST /vouchers/{code}/redeem | race with its copy accepted: Vouchers are <small>.", "passed | POST /orders/{id}/ship"],
+            [
+                "accepted | POST /vouchers/{code}/redeem | race with its copy accepted: Vouchers are <small>.",
+                "passed | POST /orders/{id}/ship",
+            ],
             run.Rows.Take(2));
         Assert.Contains("Vouchers are &lt;small&gt;.", run.Page, StringComparison.Ordinal);
     }

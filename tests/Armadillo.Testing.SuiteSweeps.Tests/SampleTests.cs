@@ -43,7 +43,8 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
     [Fact]
     public void A_finding_has_its_order_its_test_and_its_replay()
     {
-        Assert.Matches(@"(?s)race with its copy: POST /vouchers.*order ABBA.* │ .*written to credits.*Reached by: Club\.Tests\.SalesTests", run.Output);
+        Assert.Matches(
+            @"(?s)race with its copy: POST /vouchers.*order ABBA.* │ .*written to credits.*Reached by: Club\.Tests\.SalesTests", run.Output);
         Assert.Contains("Replay: ARMADILLO_SWEEP=races ARMADILLO_SWEEP_ROUTES='POST /vouchers/{code}/redeem' dotnet test", run.Output);
         Assert.Single(run.Output.Split('\n'), line => line.StartsWith("The tests' own results do not count", StringComparison.Ordinal));
     }
@@ -52,7 +53,8 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
     public void The_page_and_the_summary_of_the_CI_have_the_same_findings()
     {
         Assert.Matches("(?s)3 findings on 8 routes.*POST /orders.*class=\"diagram\"", run.Page);
-        Assert.Matches(@"(?s)3 findings on 8 routes.*\| wrong data \| POST \\/orders \|.*    Reached by", File.ReadAllText(run.SummaryPath));
+        Assert.Matches(
+            @"(?s)3 findings on 8 routes.*\| wrong data \| POST \\/orders \|.*    Reached by", File.ReadAllText(run.SummaryPath));
     }
 
     [Fact]

@@ -16,7 +16,8 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
     public void A_request_that_cannot_be_replayed_is_listed_with_the_reason()
     {
         Assert.Contains(
-            "not swept | POST /pg/confirm | it got 200, and its copy 404; the application or a mock may use up a value in memory", run.Rows);
+            "not swept | POST /pg/confirm | it got 200, and its copy 404; the application or a mock may use up a value in memory",
+            run.Rows);
         Assert.Contains("not swept | POST /pg/watch | it is a stream", run.Rows);
     }
 

@@ -39,7 +39,8 @@ public sealed class MemberTests(ClubFactory club) : IClassFixture<ClubFactory>
         Assert.Equal(HttpStatusCode.BadRequest, (await _client.PostAsJsonAsync("/members", new NewMember("ann", "Ann"))).StatusCode);
 
     [Fact]
-    public async Task An_unknown_member_is_not_found() => Assert.Equal(HttpStatusCode.NotFound, (await _client.GetAsync("/members/7")).StatusCode);
+    public async Task An_unknown_member_is_not_found() =>
+        Assert.Equal(HttpStatusCode.NotFound, (await _client.GetAsync("/members/7")).StatusCode);
 
     [Fact]
     public async Task A_member_can_be_renamed()

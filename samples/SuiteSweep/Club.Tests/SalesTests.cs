@@ -28,7 +28,8 @@ public sealed class SalesTests(ClubFactory club) : IClassFixture<ClubFactory>
     }
 
     [Fact]
-    public async Task An_unknown_voucher_is_not_found() => Assert.Equal(HttpStatusCode.NotFound, await PostAsync("/vouchers/NONE/redeem?member=1"));
+    public async Task An_unknown_voucher_is_not_found() =>
+        Assert.Equal(HttpStatusCode.NotFound, await PostAsync("/vouchers/NONE/redeem?member=1"));
 
     [Fact]
     public async Task A_new_order_is_open() => Assert.Equal("open", await GetStateAsync(await OrderAsync()));

@@ -25,7 +25,8 @@ public static class Members
             return Results.Created($"/members/{id}", id);
         });
 
-        app.MapGet("/members/{id}", async (int id, Database db) => await FindAsync(db, id) is { } member ? Results.Ok(member) : Results.NotFound());
+        app.MapGet("/members/{id}", async (int id, Database db) =>
+            await FindAsync(db, id) is { } member ? Results.Ok(member) : Results.NotFound());
 
         app.MapPut("/members/{id}/name", async (int id, string name, Database db) =>
             await db.QueryAsync("UPDATE members SET name = $2 WHERE id = $1 RETURNING id", id, name) is null

@@ -19,7 +19,8 @@ public static class Sales
                 return Results.Conflict();
             }
 
-            const string Redeem = "WITH used AS (UPDATE vouchers SET is_redeemed = true WHERE code = $1) INSERT INTO credits VALUES (DEFAULT, $2, $3)";
+            const string Redeem =
+                "WITH used AS (UPDATE vouchers SET is_redeemed = true WHERE code = $1) INSERT INTO credits VALUES (DEFAULT, $2, $3)";
             await db.QueryAsync(Redeem, code, member, cents);
             return Results.NoContent();
         });

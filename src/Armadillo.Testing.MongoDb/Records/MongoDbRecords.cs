@@ -17,7 +17,8 @@ internal sealed class MongoDbRecords(MongoDbServer server) : RecordReader
         var catalog = await Catalog.ReadAsync(primary, server.Exclusions, withIndexes: false, cancellationToken).ConfigureAwait(false);
         if (!server.Exclusions.IsEmpty)
         {
-            var all = await Catalog.ReadAsync(primary, new ResetExclusions([]), withIndexes: false, cancellationToken).ConfigureAwait(false);
+            var all = await Catalog.ReadAsync(primary, new ResetExclusions([]), withIndexes: false, cancellationToken)
+                .ConfigureAwait(false);
             foreach (var name in all.Collections.Keys.Except(catalog.Collections.Keys).Where(name => records.Wants(name.Name)))
             {
                 records.AddExcluded(name.Name);

@@ -99,7 +99,10 @@ internal sealed class ScopedTest(IRepeatTest? repetition) : IRepeatTest
 
             if (failure is not null && scope.ReasonToIgnoreFailures is { } reason && problems.Count == 0)
             {
-                context.CurrentResult.AssertionResults.Clear();
+                // The failed assertions of a result cannot be removed.
+                var output = context.CurrentResult.Output;
+                context.CurrentResult = context.CurrentTest.MakeTestResult();
+                context.CurrentResult.OutWriter.Write(output);
                 context.CurrentResult.SetResult(ResultState.Ignored, reason);
                 return;
             }

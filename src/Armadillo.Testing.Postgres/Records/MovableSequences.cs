@@ -23,7 +23,8 @@ internal static class MovableSequences
                 AND d.deptype IN ('a', 'i')
             LEFT JOIN pg_class t ON t.oid = d.refobjid LEFT JOIN pg_namespace space ON space.oid = t.relnamespace
         WHERE s.seqincrement = 1 AND s.seqcache = 1 AND NOT s.seqcycle AND s.seqmax >= {KeyRanges.Maximum} AND c.relpersistence = 'p'
-            AND CASE WHEN c.relpersistence = 'p' AND has_sequence_privilege(s.seqrelid, 'UPDATE') AND has_sequence_privilege(s.seqrelid, 'SELECT')
+            AND CASE WHEN c.relpersistence = 'p'
+                AND has_sequence_privilege(s.seqrelid, 'UPDATE') AND has_sequence_privilege(s.seqrelid, 'SELECT')
                 THEN coalesce(pg_sequence_last_value(s.seqrelid), s.seqstart) < {KeyRanges.Minimum} END
         ORDER BY c.oid
         """);
@@ -42,7 +43,8 @@ internal static class MovableSequences
             cancellationToken).ConfigureAwait(false);
         var statements = sequences.Where(sequence => sequence.Table is null || records.IsWritten(sequence.Table))
             .Where(sequence => !exclusions.Contains(sequence.Names))
-            .Select(sequence => string.Create(CultureInfo.InvariantCulture, $"SELECT setval({sequence.Id}, {ranges.Take()}, false)")).ToList();
+            .Select(sequence => string.Create(CultureInfo.InvariantCulture, $"SELECT setval({sequence.Id}, {ranges.Take()}, false)"))
+            .ToList();
         await connection.ExecuteAsync(statements, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -1,6 +1,8 @@
 namespace Armadillo.Testing.FailurePoints;
 
-/// <summary>Starts sweeps whose actions get the value that was arranged for their run. They compare results with undisturbed runs.</summary>
+/// <summary>
+/// Starts sweeps whose actions get the value that was arranged for their run. They compare results with undisturbed runs.
+/// </summary>
 /// <typeparam name="TSpec">The spec of the fixture.</typeparam>
 /// <typeparam name="TValue">What the actions get.</typeparam>
 public sealed class ArrangedSweep<TSpec, TValue>
@@ -36,7 +38,9 @@ public sealed class ArrangedSweep<TSpec, TValue>
 
     /// <summary>Races an action that returns its response against a copy of itself.</summary>
     public Task<RaceSweepResult> SweepRacesAsync<TResult>(
-        Func<TValue, CancellationToken, Task<TResult>> action, RaceOptions? options = null, CancellationToken cancellationToken = default) =>
+        Func<TValue, CancellationToken, Task<TResult>> action,
+        RaceOptions? options = null,
+        CancellationToken cancellationToken = default) =>
         _fixture.SweepRacesAsync(Bind(action), Extend(options), cancellationToken);
 
     /// <summary>Races two actions.</summary>

@@ -59,6 +59,7 @@ public sealed class BrokerReaderTests(RabbitMqServer broker) : IClassFixture<Rab
 
         Assert.Equal(("publish order.*", "publish order.17", body), (requests[^1]!.Name, requests[^1]!.Destination, requests[^1]!.Content));
 
-        static byte[] Frame(byte type, byte[] payload) => [type, 0, 1, .. BitConverter.GetBytes(payload.Length).Reverse(), .. payload, 0xCE];
+        static byte[] Frame(byte type, byte[] payload) =>
+            [type, 0, 1, .. BitConverter.GetBytes(payload.Length).Reverse(), .. payload, 0xCE];
     }
 }

@@ -6,7 +6,9 @@ using System.Text.Unicode;
 
 namespace Armadillo.Testing.Protocols;
 
-/// <summary>Collects the content of a message or a call. Of content that is too long to keep, it keeps a hash, so no byte is lost.</summary>
+/// <summary>
+/// Collects the content of a message or a call. Of content that is too long to keep, it keeps a hash, so no byte is lost.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ContentBuffer
 {

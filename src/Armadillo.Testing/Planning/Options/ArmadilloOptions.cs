@@ -57,7 +57,7 @@ public sealed class ArmadilloOptions
     public ProcessLauncherKind Launcher { get; set; } = ProcessLauncherKind.Automatic;
 
     /// <summary>
-    /// The sweeps that run on the writing requests of the tests: <c>races</c>, <c>lost-responses</c>, or both with a comma between them.
+    /// The sweeps that run on the writing requests of the tests: <c>races</c>, <c>lost-responses</c>, or both, separated by a comma.
     /// The tests' own results do not count in such a run. Default: none.
     /// </summary>
     public string? Sweep { get; set; }
@@ -66,11 +66,14 @@ public sealed class ArmadilloOptions
     [ListSetting]
     public IReadOnlyList<string> SweepRoutes { get; set; } = [];
 
-    /// <summary>The time that the sweeps of <see cref="Sweep"/> may take together. After it, no further one begins. Default: no limit.</summary>
+    /// <summary>
+    /// The time that the sweeps of <see cref="Sweep"/> may take together. After it, no further one begins. Default: no limit.
+    /// </summary>
     public TimeSpan? SweepTimeLimit { get; set; }
 
     /// <summary>
-    /// The file of the findings that do not fail <see cref="Sweep"/>. Default: <c>accepted-findings.json</c> in the folder of the test project.
+    /// The file of the findings that do not fail <see cref="Sweep"/>. Default: <c>accepted-findings.json</c> in the folder of the test
+    /// project.
     /// </summary>
     public string? SweepAcceptedFile { get; set; }
 

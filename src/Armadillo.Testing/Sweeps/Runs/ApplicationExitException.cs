@@ -8,5 +8,6 @@ internal sealed class ApplicationExitException(CrashReport report) : Exception(r
 
     /// <summary>The lines of its log that tell the cause.</summary>
     public IEnumerable<string> Lines =>
-        (report.ImportantLines.Count > 0 ? report.ImportantLines.Take(MaxLines) : report.LastLines.TakeLast(MaxLines)).Select(line => line.Text);
+        (report.ImportantLines.Count > 0 ? report.ImportantLines.Take(MaxLines) : report.LastLines.TakeLast(MaxLines))
+            .Select(line => line.Text);
 }

@@ -83,7 +83,8 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
     public async Task<Explanation> ExplainAsync(FindingException finding, bool isRare = false)
     {
         var (seen, current) = (finding.Seen, (FindingException?)finding);
-        var order = _orders.Find(candidate => candidate.StartsWith(finding.Judgement.Nearest.Order, StringComparison.Ordinal)) ?? _orders[0];
+        var order = _orders.Find(candidate => candidate.StartsWith(finding.Judgement.Nearest.Order, StringComparison.Ordinal))
+            ?? _orders[0];
         for (var count = 0; current is not null && (count == 0 || WantsControl(current, isRare)); count++)
         {
             _extraCount++;
@@ -114,7 +115,8 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
     }
 
     private bool WantsControl(FindingException finding, bool isRare) =>
-        _extraCount < MinControls || (_extraCount < MaxExtraControls && (isRare || Suspicions.MayBeChance(finding.Judgement, verdict.Allowed!)));
+        _extraCount < MinControls
+            || (_extraCount < MaxExtraControls && (isRare || Suspicions.MayBeChance(finding.Judgement, verdict.Allowed!)));
 
     private FindingException? JudgeAgain(RunResult seen)
     {
@@ -161,7 +163,8 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
                 return true;
             }
 
-            verdict.DropControls(control => control.Result.KeyRanges.Count > 0 && order.StartsWith(control.Order, StringComparison.Ordinal));
+            verdict.DropControls(
+                control => control.Result.KeyRanges.Count > 0 && order.StartsWith(control.Order, StringComparison.Ordinal));
             verdict.Reader.MovesSequences = false;
             await RunAsync(order).ConfigureAwait(false);
         }
@@ -264,7 +267,9 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         }
     }
 
-    /// <summary>The first run counts too. If it differs from the later ones, those show what it has left behind, and not the action.</summary>
+    /// <summary>
+    /// The first run counts too. If it differs from the later ones, those show what it has left behind, and not the action.
+    /// </summary>
     private void AddPath(string order, RunPath path)
     {
         _paths.TryAdd(order, []);

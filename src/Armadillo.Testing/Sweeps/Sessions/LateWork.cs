@@ -39,7 +39,8 @@ internal sealed class LateWork(SweepSession session)
         _known.UnionWith(found);
         foreach (var name in found)
         {
-            session.Coverage.AddGap($"failures and races at {name}, which comes long after the action; raise Tests:QuietPeriod above its delay");
+            session.Coverage.AddGap(
+                $"failures and races at {name}, which comes long after the action; raise Tests:QuietPeriod above its delay");
         }
 
         return found.Count > 0;

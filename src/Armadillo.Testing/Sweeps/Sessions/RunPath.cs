@@ -14,7 +14,8 @@ internal sealed class RunPath
         Statuses = string.Join(" and ", run.Outcomes.Select(outcome => outcome!.Status));
         Effects = [.. own.Where(logged => logged.HasEffect).Select(logged => logged.Name)];
         Failure = run.Outcomes.Select(outcome => outcome!.Exception).FirstOrDefault(exception => exception is not null);
-        _counts = own.Where(logged => IsCount(logged.Response?.Text)).ToLookup(logged => logged.Request.Pattern, logged => logged.Response!.Text);
+        _counts = own.Where(logged => IsCount(logged.Response?.Text))
+            .ToLookup(logged => logged.Request.Pattern, logged => logged.Response!.Text);
     }
 
     /// <summary>For example <c>201 and 409</c>.</summary>

@@ -120,7 +120,8 @@ internal sealed class SweepSession : IAsyncDisposable
         // Until the housekeeping is known, its effects would keep the connections from being idle.
         await WaitUntilIdleAsync(new SilentProbe()).ConfigureAwait(false);
         Wire.Invoke(() => Wire.Activity.IsLearning = true);
-        await Task.Delay(_isKnownToBeQuiet ? TimeSpan.Zero : Host.Timing.Learning, TimeProvider.System, Host.CancellationToken).ConfigureAwait(false);
+        await Task.Delay(_isKnownToBeQuiet ? TimeSpan.Zero : Host.Timing.Learning, TimeProvider.System, Host.CancellationToken)
+            .ConfigureAwait(false);
         _consumerCount = Wire.Invoke(() =>
         {
             Wire.Activity.IsLearning = false;
@@ -156,7 +157,8 @@ internal sealed class SweepSession : IAsyncDisposable
             var failure = await Host.WaitForInvariantAsync(recoveryTimeout, CheckAndNoteAsync).ConfigureAwait(false);
             if (failure is null && wasWrong)
             {
-                Coverage.AddTimerDecisions([$"the result of {Host.Step} was wrong on the idle system, and became right within RecoveryTimeout"]);
+                Coverage.AddTimerDecisions(
+                    [$"the result of {Host.Step} was wrong on the idle system, and became right within RecoveryTimeout"]);
             }
 
             if (failure is not null || checks == MaxChecks || EffectCount == effectCount)

@@ -13,7 +13,8 @@ internal static class FindingSignature
     public static string Of(FindingException finding, bool areCopies)
     {
         var statuses = finding.Seen.Outcomes.Select(outcome => outcome!.Status);
-        var tables = finding.Judgement.Differences.GroupBy(difference => difference.Row.Subject).Select(rows => Describe(rows.Key, [.. rows]));
+        var tables = finding.Judgement.Differences.GroupBy(difference => difference.Row.Subject)
+            .Select(rows => Describe(rows.Key, [.. rows]));
         var told = string.Join(" and ", areCopies ? statuses.Order(StringComparer.Ordinal) : statuses);
         return string.Join("; ", tables.Order(StringComparer.Ordinal).Prepend($"{finding.Level} with {told}"));
     }
@@ -36,7 +37,9 @@ internal static class FindingSignature
 
             if (missing != surplus)
             {
-                var noun = kind.Key.IsChange ? $"a change of {ListColumns(kind.SelectMany(row => row.Row.ListChangedFields()))}" : Name(kind.Key.Kind);
+                var noun = kind.Key.IsChange
+                    ? $"a change of {ListColumns(kind.SelectMany(row => row.Row.ListChangedFields()))}"
+                    : Name(kind.Key.Kind);
                 parts.Add(missing > surplus ? $"lacks {noun}" : $"has {noun} too many");
             }
         }

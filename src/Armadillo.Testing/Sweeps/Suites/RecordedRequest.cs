@@ -68,7 +68,8 @@ internal sealed record RecordedRequest(CapturedRequest Captured, ApplicationHost
     private HashSet<string>? ListWrittenTables()
     {
         var writes = AllRequests.Select(logged => logged.Request)
-            .Where(request => request is { Kind: RequestKind.Write, IsOutgoing: false, TransactionRole: not TransactionRole.Commit }).ToList();
+            .Where(request => request is { Kind: RequestKind.Write, IsOutgoing: false, TransactionRole: not TransactionRole.Commit })
+            .ToList();
         if (writes.Exists(request => request.Footprint is not { Writes.Count: > 0 }))
         {
             return null;

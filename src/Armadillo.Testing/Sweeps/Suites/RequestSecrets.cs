@@ -40,15 +40,19 @@ internal static partial class RequestSecrets
         }
 
         // The credentials follow the name of their scheme.
-        return entry.Name.EndsWith("Authorization", StringComparison.OrdinalIgnoreCase) ? [(entry.Name, entry.Value.Split(' ')[^1])] : [entry];
+        return entry.Name.EndsWith("Authorization", StringComparison.OrdinalIgnoreCase)
+            ? [(entry.Name, entry.Value.Split(' ')[^1])]
+            : [entry];
     }
 
     [GeneratedRegex(
-        "pass|pwd|secret|token|authorization|cookie|credential|signature|session|(api|access|private|shared)[_-]?key|(reset|recovery|auth|factor)[_-]?code"
+        "pass|pwd|secret|token|authorization|cookie|credential|signature|session"
+        + "|(api|access|private|shared)[_-]?key|(reset|recovery|auth|factor)[_-]?code"
         + @"|(\b|_)(pin|otp|cvc|cvv)\b|card[_-]?number",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex SecretName();
 
-    [GeneratedRegex(@"form-data; name=""?(?<name>[^"";\r\n]+)""?\r\n([^\r\n]+\r\n)*\r\n(?<value>[^\r\n]{1,500})\r\n", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"form-data; name=""?(?<name>[^"";\r\n]+)""?\r\n([^\r\n]+\r\n)*\r\n(?<value>[^\r\n]{1,500})\r\n", RegexOptions.ExplicitCapture)]
     private static partial Regex MultipartField();
 }

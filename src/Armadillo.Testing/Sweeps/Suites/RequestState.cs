@@ -43,7 +43,9 @@ internal static class RequestState
         }
     }
 
-    /// <summary>Returns whether each server whose data the request has used has a checkpoint. A stub keeps what the test has set up.</summary>
+    /// <summary>
+    /// Returns whether each server whose data the request has used has a checkpoint. A stub keeps what the test has set up.
+    /// </summary>
     public static bool HasCheckpoints(RecordedRequest request) => request.Traffic.TrueForAll(traffic =>
         traffic.Requests.Where(logged => logged.Request.Route == RequestRoute.Store || logged.Request.IsUnreadable)
             .All(logged => traffic.Checkpoint?.Covers(logged.Request.Pattern.Server) == true));

@@ -29,7 +29,8 @@ internal sealed class RequestSweep(RecordedRequest origin, RecordedTraffic traff
     /// <returns>Its result, or why it does not do what the request has done.</returns>
     public async Task<(RunResult? Result, string? Mismatch)> ProbeAsync(RecordedRequest request)
     {
-        var session = await SweepSession.BeginAsync(_host, new SweepSubject([request.SendAsync], null, new VerdictRules())).ConfigureAwait(false);
+        var session = await SweepSession.BeginAsync(_host, new SweepSubject([request.SendAsync], null, new VerdictRules()))
+            .ConfigureAwait(false);
         await using var endsSession = session.ConfigureAwait(false);
         RunResult? result = null;
         for (var runs = 0; result is null && runs < MaxProbeRuns; runs++)

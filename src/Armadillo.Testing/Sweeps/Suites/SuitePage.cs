@@ -15,7 +15,8 @@ internal static class SuitePage
         <title>Sweep of the suite</title>
         <style>
         {{SequenceDiagram.Style}}
-          body { max-width: 1120px; margin: 0 auto; padding: 20px; } h1 { font-size: 20px; margin: 0; } h2 { font-size: 16px; margin-top: 28px; }
+          body { max-width: 1120px; margin: 0 auto; padding: 20px; }
+          h1 { font-size: 20px; margin: 0; } h2 { font-size: 16px; margin-top: 28px; }
           table { width: 100%; margin-top: 16px; border-collapse: collapse; } a { color: inherit; }
           th, td { padding: 5px 12px 5px 0; border-bottom: 1px solid var(--line); text-align: left; vertical-align: top; }
           td:first-child { font-weight: 600; white-space: nowrap; } td:last-child, .NotSwept { color: var(--soft); }
@@ -29,9 +30,11 @@ internal static class SuitePage
     public static string Compose(SuiteReport report)
     {
         var page = new StringBuilder(Head);
-        page.Append(Element("h1", SuiteText.Summarize(report))).Append("<p class=\"legend\">").Append(Encode(SuiteText.Limits)).Append("</p>\n");
+        page.Append(Element("h1", SuiteText.Summarize(report))).Append("<p class=\"legend\">").Append(Encode(SuiteText.Limits))
+            .Append("</p>\n");
         page.Append("<table>\n<tr><th>Verdict<th>Route<th>Remarks\n");
-        var sweeps = report.Findings.Concat(report.Rows.SelectMany(row => row.Sweeps).Where(sweep => !sweep.IsFinding && sweep.Test is not null))
+        var sweeps =
+            report.Findings.Concat(report.Rows.SelectMany(row => row.Sweeps).Where(sweep => !sweep.IsFinding && sweep.Test is not null))
             .ToList();
         foreach (var row in report.Rows)
         {
@@ -50,7 +53,8 @@ internal static class SuitePage
                 page.Append(Element("h2", "What the other sweeps have covered"));
             }
 
-            page.Append(CultureInfo.InvariantCulture, $"<section id=\"sweep-{index}\">\n").Append(Describe(sweep, report)).Append("</section>\n");
+            page.Append(CultureInfo.InvariantCulture, $"<section id=\"sweep-{index}\">\n").Append(Describe(sweep, report))
+                .Append("</section>\n");
         }
 
         return page.Append("</html>\n").ToString();

@@ -63,10 +63,12 @@ internal sealed class SuiteReport(ArmadilloOptions options, AcceptedFindings acc
     /// <summary>The routes, wrong data first.</summary>
     public List<RouteRow> Rows => field ??= ListRows();
 
-    public List<RouteSweep> Findings => [.. Rows.SelectMany(row => row.Sweeps).Where(sweep => sweep.IsFinding).OrderBy(sweep => sweep.Verdict)];
+    public List<RouteSweep> Findings =>
+        [.. Rows.SelectMany(row => row.Sweeps).Where(sweep => sweep.IsFinding).OrderBy(sweep => sweep.Verdict)];
 
     public int SweptCount =>
-        Rows.SelectMany(row => row.Sweeps).Where(sweep => sweep.Verdict != RouteVerdict.NotSwept).SelectMany(sweep => sweep.Routes).Distinct().Count();
+        Rows.SelectMany(row => row.Sweeps).Where(sweep => sweep.Verdict != RouteVerdict.NotSwept).SelectMany(sweep => sweep.Routes)
+            .Distinct().Count();
 
     /// <summary>The entries whose route has passed this kind of sweep without them, or no longer exists.</summary>
     public IEnumerable<AcceptedFinding> Obsolete => accepted.Unused.Where(entry => WasSweptWithout(entry) || IsGone(entry));
@@ -118,12 +120,14 @@ internal sealed class SuiteReport(ArmadilloOptions options, AcceptedFindings acc
         }
 
         var rows = sweeps.GroupBy(sweep => sweep.Name).Select(route => new RouteRow(route.Key, [.. route.OrderBy(sweep => sweep.Verdict)]));
-        return [.. rows.OrderBy(row => row.Verdict).ThenBy(row => row.Name.Split(' ', 2)[^1], StringComparer.Ordinal).ThenBy(row => row.Name)];
+        return rows.OrderBy(row => row.Verdict).ThenBy(row => row.Name.Split(' ', 2)[^1], StringComparer.Ordinal).ThenBy(row => row.Name)
+            .ToList();
     }
 
     private bool WasSweptWithout(AcceptedFinding entry)
     {
-        var sweeps = Rows.Find(row => row.Name == entry.Route)?.Sweeps.FindAll(sweep => sweep.Sweep == entry.Sweep || sweep.Sweep.Length == 0);
+        var sweeps =
+            Rows.Find(row => row.Name == entry.Route)?.Sweeps.FindAll(sweep => sweep.Sweep == entry.Sweep || sweep.Sweep.Length == 0);
         return sweeps is [_, ..] && sweeps.TrueForAll(sweep => sweep.Verdict is RouteVerdict.Passed or RouteVerdict.Accepted);
     }
 

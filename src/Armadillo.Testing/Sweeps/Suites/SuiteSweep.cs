@@ -63,7 +63,8 @@ internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
         if (test.Findings.Count > 0)
         {
             var lines = test.Findings.Select(sweep => $"\n  {RouteSweep.Describe(sweep.Verdict)}: {sweep.Name}, {sweep.Description}");
-            var message = $"The sweep of this test's requests has found:{string.Concat(lines)}\nThe report at the end of the run has the details.";
+            var message =
+                $"The sweep of this test's requests has found:{string.Concat(lines)}\nThe report at the end of the run has the details.";
             problems.Add(new SweepException(message, [.. test.Findings.Select(sweep => sweep.Name)]));
         }
     }
@@ -84,7 +85,8 @@ internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
     Task IStartupWatcher.OnStartedAsync(ApplicationHost host) => Task.CompletedTask;
 
     void IStartupWatcher.OnConfiguring(IServiceCollection services, Func<ApplicationHost?> getHost) =>
-        CaptureAssembly.AddMiddleware(services, passAsync => getHost() is { } host ? ObserveAsync(host, services, passAsync) : Task.CompletedTask);
+        CaptureAssembly.AddMiddleware(
+            services, passAsync => getHost() is { } host ? ObserveAsync(host, services, passAsync) : Task.CompletedTask);
 
     async Task IStartupWatcher.OnStoppingAsync(ApplicationHost host)
     {
@@ -105,7 +107,8 @@ internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
     {
         foreach (var (scope, test) in _tests)
         {
-            var leases = scope.Leases.All.Where(lease => lease.Topology.Parts.Links is not null && lease.Topology.Activity.Hosts.Contains(host));
+            var leases =
+                scope.Leases.All.Where(lease => lease.Topology.Parts.Links is not null && lease.Topology.Activity.Hosts.Contains(host));
             if (leases.ToList() is [_, ..] used)
             {
                 await RecordAsync(test, used, host, Identify(host, services), passAsync).ConfigureAwait(false);

@@ -53,7 +53,8 @@ internal static class SuiteText
 
         foreach (var finding in report.Findings)
         {
-            text.Append("\n#### ").Append(GitHubText.EscapeCell(GetTitle(finding))).Append("\n\n").Append(Indent(Describe(finding, report)));
+            text.Append("\n#### ").Append(GitHubText.EscapeCell(GetTitle(finding))).Append("\n\n")
+                .Append(Indent(Describe(finding, report)));
         }
 
         ListEntryRemarks(report).ForEach(remark => text.Append("\n---\n\n").Append(Indent(remark)));
@@ -80,7 +81,7 @@ internal static class SuiteText
         (string Heading, IEnumerable<AcceptedFinding> Entries)[] lists =
         [
             ($"These entries of {report.Accepted.FilePath} are no longer needed:", report.Obsolete),
-            ($"These entries of {report.Accepted.FilePath} were not checked, because their sweeps did not run to the end:", report.Unchecked),
+            ($"These entries of {report.Accepted.FilePath} were not checked, because their sweeps did not finish:", report.Unchecked),
         ];
         return
         [

@@ -47,7 +47,9 @@ internal sealed record LoggedRequest(WireRequest Request, ProtocolResponse? Resp
     /// <summary>For example <c>INSERT orders to db</c>.</summary>
     public string Name => $"{Request.Pattern.Name} to {Request.Pattern.Server}";
 
-    /// <summary>Whether it has had a lasting effect on a server. The effects of a call to an application are requests of their own.</summary>
+    /// <summary>
+    /// Whether it has had a lasting effect on a server. The effects of a call to an application are requests of their own.
+    /// </summary>
     public bool HasEffect => HasArrived && Request.Route is RequestRoute.Store or RequestRoute.Stub
         && (Response is null ? Request.MayHaveEffect : Housekeeping.HasEffect(Request, Response));
 

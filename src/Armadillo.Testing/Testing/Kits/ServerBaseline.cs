@@ -74,7 +74,9 @@ public abstract class ServerBaseline
     /// <summary>Tells apart the baselines that one server has at the same time. Set before the capture.</summary>
     internal int Generation { get; set; }
 
-    /// <summary>Whether <see cref="RestoreAsync"/> is never called, so that the data directory need not be saved. Set before the capture.</summary>
+    /// <summary>
+    /// Whether <see cref="RestoreAsync"/> is never called, so that the data directory need not be saved. Set before the capture.
+    /// </summary>
     internal bool HasOnlyFastPath { get; set; }
 
     internal string StorageRoot => Path.Combine(GetStorageRoot(Topology), $"{SafeName.From(Instance.Name)}.{Generation}");

@@ -51,7 +51,7 @@ tools=$!
 export PATH="$PWD/artifacts/tools:$PATH"
 
 # Most tests wait for servers, so several projects share the processors. The longest ones start first, so that none runs alone at the end.
-longest="emulator/tests/Armadillo.ArangodEmulator.Tests $(printf 'tests/Armadillo.Testing.%s.Tests ' Containers Packages Windows TUnit Postgres Applications Sweeps MariaDb RabbitMq Xunit XunitV3)"
+longest="emulator/tests/Armadillo.ArangodEmulator.Tests $(printf 'tests/Armadillo.Testing.%s.Tests ' Containers Packages Windows TUnit Postgres Applications Sweeps SuiteSweeps MariaDb RabbitMq Xunit XunitV3)"
 projects="$longest $(printf '%s\n' tests/*.Tests $(grep -rl --include='*.csproj' Microsoft.NET.Test.Sdk samples | xargs -n 1 dirname | sort) | grep -vxF "$(tr ' ' '\n' <<<"$longest")")"
 case "${1:-}" in
   "") ;;

@@ -18,7 +18,7 @@ public sealed partial class ArchitectureTests
         string[] others =
         [
             "Armadillo.Testing", "Armadillo.Testing.Analyzers", "Armadillo.Testing.Guardian", "Armadillo.Testing.MSTest.Generator",
-            "Armadillo.Testing.Tool", "Armadillo.FailurePoints", "Armadillo.Testing.StartupHook",
+            "Armadillo.Testing.Tool", "Armadillo.FailurePoints", "Armadillo.Testing.StartupHook", "Armadillo.Testing.RequestCapture",
         ];
         foreach (var project in Directory.GetDirectories(_sources).Select(Path.GetFileName).Except(others))
         {

@@ -44,7 +44,8 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
     public void A_finding_has_its_order_its_test_and_its_replay()
     {
         Assert.Matches(
-            @"(?s)race with its copy: POST /vouchers.*order ABBA.* │ .*written to credits.*Reached by: Club\.Tests\.SalesTests", run.Output);
+            @"(?s)race with its copy: POST /vouchers.*order ABBA.* │ .*written to credits.*Reached by: Club\.Tests\.SalesTests",
+            run.Output);
         Assert.Contains("Replay: ARMADILLO_SWEEP=races ARMADILLO_SWEEP_ROUTES='POST /vouchers/{code}/redeem' dotnet test", run.Output);
         Assert.Single(run.Output.Split('\n'), line => line.StartsWith("The tests' own results do not count", StringComparison.Ordinal));
     }

@@ -96,7 +96,7 @@ internal sealed class ArmadilloOptionsValidator : IValidateOptions<ArmadilloOpti
             (options.RunTimeout <= TimeSpan.Zero && options.RunTimeout != Timeout.InfiniteTimeSpan,
                 $"RunTimeout is {options.RunTimeout}; it must be more than zero, or infinite."),
             (!SweepKinds.IsValid(options.Sweep),
-                $"Sweep is '{options.Sweep}'; it must be {SweepKinds.Races}, {SweepKinds.LostResponses}, or both with a comma between them."),
+                $"Sweep is '{options.Sweep}'; it must be {SweepKinds.Races}, {SweepKinds.LostResponses}, or both, separated by a comma."),
             (options.SweepTimeLimit <= TimeSpan.Zero, $"SweepTimeLimit is {options.SweepTimeLimit}; it must be more than zero."),
             (options.LogLinesInMemory is < 10 or > 100_000,
                 $"LogLinesInMemory is {options.LogLinesInMemory}; it must be within 10 to 100000."),

@@ -88,7 +88,11 @@ public sealed class WrongSettingTests(WrongSetting server)
     public void Uses_it() => _ = server.Server;
 }
 
-public sealed class Healthy : SingleServerFixture;
+// The template resets data, and then a database is no leftover.
+public sealed class Healthy : SingleServerFixture
+{
+    protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { ResetData = false };
+}
 
 public sealed class HealthyTests(Healthy server)
 {

@@ -67,6 +67,17 @@ public sealed class NewProjectTests(Installation installation)
     }
 
     [Fact]
+    public async Task The_first_example_of_the_README_passes_when_it_is_pasted_into_a_new_project()
+    {
+        var project = await installation.CreateProjectAsync("Pasted");
+        var readme = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "README.md"));
+        var example = readme.Split("```csharp")[1].Split("```")[0];
+        await File.WriteAllTextAsync(Path.Combine(project.Directory, "DiskTests.cs"), example);
+
+        AssertPassed(1, await project.CheckAsync("dotnet", "test", "--filter", "DiskTests"));
+    }
+
+    [Fact]
     [Needs("mariadbd", "mongod", "rabbitmq-server")]
     public async Task The_other_kits_work_when_their_packages_are_added() =>
         AssertPassed(3, await RunUserTestsAsync("KitTests", _kitsBeyondTemplate));

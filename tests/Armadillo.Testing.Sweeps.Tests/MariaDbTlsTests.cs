@@ -31,6 +31,7 @@ public sealed class MariaDbTlsTests(Maria maria) : IClassFixture<Maria>
         Assert.Equal(["app.a`; @b", "app.accounts"], records.Tables.Keys.Order(StringComparer.Ordinal));
         Assert.Equal("""{"id":"1","account":"2"}""", Assert.Single(table.Records));
         Assert.Equal(("id", "app.accounts"), (table.SequenceField, table.References["account"]));
+        Assert.Equal(["id"], table.KeyFields);
     }
 
     [Fact]

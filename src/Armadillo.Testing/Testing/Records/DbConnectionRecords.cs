@@ -10,8 +10,8 @@ namespace Armadillo.Testing.Records;
 /// <summary>Reads the rows of a server without a kit, through the ADO.NET driver that its spec provides.</summary>
 internal sealed class DbConnectionRecords(Func<DbConnection> createConnection) : RecordReader
 {
-    /// <summary>The column whose numbers the server counts up, for each table. Some drivers need further queries to tell it.</summary>
-    private readonly Dictionary<InformationSchema.SchemaTable, string?> _sequenceFields = [];
+    /// <summary>The columns of each table. Some drivers need further queries to tell which are keys, and which the server counts up.</summary>
+    private readonly Dictionary<InformationSchema.SchemaTable, IReadOnlyList<DbColumn>> _columns = [];
 
     /// <summary>Returns a reader for each server whose spec has <see cref="InstanceSpec.CreateConnection"/>.</summary>
     public static IEnumerable<(string Server, RecordReader Reader)> CreateAll(Topology topology)
@@ -98,17 +98,16 @@ internal sealed class DbConnectionRecords(Func<DbConnection> createConnection) :
     {
         using var command = connection.CreateCommand();
         command.CommandText = $"SELECT * FROM {Quote(connection, table.Schema)}.{Quote(connection, table.Name)}";
-        if (!_sequenceFields.TryGetValue(table, out var sequenceField))
+        if (!_columns.TryGetValue(table, out var columns))
         {
             var schema = await command.ExecuteReaderAsync(CommandBehavior.SchemaOnly | CommandBehavior.KeyInfo, token)
                 .ConfigureAwait(false);
             await using var closesSchema = schema.ConfigureAwait(false);
-            var columns = await schema.GetColumnSchemaAsync(token).ConfigureAwait(false);
-            sequenceField = _sequenceFields[table] =
-                columns.FirstOrDefault(column => column.IsAutoIncrement == true || column.IsIdentity == true)?.ColumnName;
+            columns = _columns[table] = await schema.GetColumnSchemaAsync(token).ConfigureAwait(false);
         }
 
-        target.SequenceField = sequenceField;
+        target.SequenceField = columns.FirstOrDefault(column => column.IsAutoIncrement == true || column.IsIdentity == true)?.ColumnName;
+        target.KeyFields = [.. columns.Where(column => column.IsKey == true).Select(column => column.ColumnName)];
         var rows = await command.ExecuteReaderAsync(token).ConfigureAwait(false);
         await using var closesRows = rows.ConfigureAwait(false);
 

@@ -119,6 +119,34 @@ public sealed class FindingMessageTests
         Assert.DoesNotMatch("kTq9|Lp4n", call + response);
     }
 
+    [Theory]
+    [InlineData("client_secret=kTq9-xWm2&item=tea")]
+    [InlineData("{ 'apiKey': 'kTq9-xWm2', 'item': 'tea' }")]
+    [InlineData("{ 'user': { 'password': 'my kTq9-xWm2' }, 'item': 'tea' }")]
+    [InlineData("{ 'header': 'Bearer kTq9-xWm2', 'item': 'tea' }")]
+    [InlineData("{ 'url': '/tea#access_token=kTq9-xWm2' }")]
+    [InlineData("{ 'key': 'kTq9xWm2Zr7vLp4nHs8y', 'item': 'tea' }")]
+    [InlineData("<token>kTq9-xWm2</token><item>tea</item>")]
+    public void What_looks_like_a_secret_in_a_body_is_never_shown(string body)
+    {
+        var call = Call("POST", "/charges", body);
+
+        var message = Specification.Of(_ => Run([]).With(call)).Describe(Run([]).With(call, call));
+
+        Assert.DoesNotContain("kTq9", message, StringComparison.Ordinal);
+        Assert.Contains("tea", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_words_of_a_response_that_counts_as_an_error_are_not_quoted()
+    {
+        var specification = Specification.Of(_ => Run(_score, Told(302, location: "/welcome")));
+
+        var accepted = Assert.Single(specification.Summarize(Run([], Told(302, location: "/login?token=kTqxWmZrvAbc"))).Accepted);
+
+        Assert.Contains("got 302 with another Location and changed nothing", accepted, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_long_text_is_shown_where_it_differs()
     {

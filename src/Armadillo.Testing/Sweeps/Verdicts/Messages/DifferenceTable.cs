@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Secrets;
@@ -73,17 +72,6 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
         _ => $"the response to {row.Server}",
     };
 
-    /// <summary>A query may contain a token that no mask knows, so its values are shown as short hashes.</summary>
-    private static string HideQuery(MaskedCell cell, string text)
-    {
-        var pattern = cell.Name == SentRows.QueryField ? BareQueryValue() : QueryValue();
-        return pattern.Replace(text, value =>
-        {
-            var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(value.Value)));
-            return GeneratedValue().IsMatch(value.Value) ? value.Value : $"#{hash[..4]}";
-        });
-    }
-
     private IEnumerable<RowDifference> SelectRows()
     {
         var added = differences.Where(row => row.Row.Kind == RowKind.Added).Select(row => (row.IsExpected, row.Row.Source)).ToHashSet();
@@ -139,7 +127,8 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
     }
 
     /// <summary>Secrets are hidden before anything is cut or rewritten.</summary>
-    private string Hide(MaskedCell cell, string text) => ControlCharacters().Replace(mask.Apply($"{cell.Name}={HideQuery(cell, text)}"), " ");
+    private string Hide(MaskedCell cell, string text) =>
+        ControlCharacters().Replace(mask.Apply($"{cell.Name}={PossibleSecrets.Hide(cell.Name, mask.Apply(text))}"), " ");
 
     private static string Number(MaskedCell cell, Dictionary<string, int> numbers)
     {
@@ -158,16 +147,6 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
 
         return text.ToString();
     }
-
-    [GeneratedRegex(@"(?<=\?([^\s""'<>]*&)?[\w.%\[\]-]+=)[^&\s""'<>#]+", RegexOptions.ExplicitCapture)]
-    private static partial Regex QueryValue();
-
-    /// <summary>A parameter without a name is a value too.</summary>
-    [GeneratedRegex(@"(?<=(\A|&)[^&=]*=)[^&]+|(?<=\A|&)[^&=]+(?=&|\z)", RegexOptions.ExplicitCapture)]
-    private static partial Regex BareQueryValue();
-
-    [GeneratedRegex(@"\A\*[0-9]*\z")]
-    private static partial Regex GeneratedValue();
 
     [GeneratedRegex(@"\p{Cc}+")]
     private static partial Regex ControlCharacters();

@@ -133,7 +133,7 @@ internal sealed class IgnoreAdvice(AllowedResults allowed, RunResult seen)
         }
 
         var keys = rows.Select(row => row.Row.GetValue(key)).Distinct().ToList();
-        if (own.Exists(row => keys.Contains(row.Row.GetValue(key))) || rows.Exists(row => row.Row.Counterpart is null))
+        if (own.Select(row => row.Row.GetValue(key)).Intersect(keys).Any() || rows.Exists(row => row.Row.Counterpart is null))
         {
             return null;
         }

@@ -1,0 +1,61 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>Shows values that may be secrets, which no mask knows, as short hashes. Equal values still look equal.</summary>
+internal static partial class PossibleSecrets
+{
+    private const string SecretName = "(pass(word|phrase|wd)|pwd|secret|token|credentials?|authorization|signature"
+        + "|(api|access|account|auth|private|secret|signing)[_-]?key)([_-]?hash)?";
+
+    /// <summary>A shorter value is rather a count or a state.</summary>
+    private const int MinLength = 8;
+
+    private const RegexOptions AnyCase = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
+
+    /// <param name="field">The name of the field.</param>
+    /// <param name="text">Its value.</param>
+    public static string Hide(string field, string text)
+    {
+        if (text.Length >= MinLength && SecretField().IsMatch(field))
+        {
+            return Hash(text);
+        }
+
+        text = field == SentRows.QueryField
+            ? BareQueryValue().Replace(text, Hash)
+            : Query().Replace(text, query => QueryValue().Replace(query.Value, Hash));
+        return RandomWord().Replace(NamedSecret().Replace(text, Hash), Hash);
+    }
+
+    private static string Hash(Match value) => Hash(value.Value);
+
+    private static string Hash(string value) =>
+        GeneratedValue().IsMatch(value) ? value : $"#{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(value)))[..4]}";
+
+    [GeneratedRegex(SecretName + @"(\[[0-9]+\])?\z", AnyCase)]
+    private static partial Regex SecretField();
+
+    /// <summary>A value of a form, a connection string, XML or JSON, or that of an authorization header.</summary>
+    [GeneratedRegex("(?<=" + SecretName + @"[""']?\s?[=:>]\s?[""']?|\bBearer )[^&\s""'<>;,]{8,}", AnyCase)]
+    private static partial Regex NamedSecret();
+
+    /// <summary>A long word in which letters and digits alternate, as they do in no name.</summary>
+    [GeneratedRegex("(?<![A-Za-z0-9])(?=[A-Z0-9]*[a-z])(?=[A-Za-z]*[0-9]+[A-Za-z]+[0-9])[A-Za-z0-9]{16,}")]
+    private static partial Regex RandomWord();
+
+    [GeneratedRegex(@"\?[^\s""'<>]+")]
+    private static partial Regex Query();
+
+    [GeneratedRegex(@"(?<=[?&][\w.%\[\]-]+=)[^&#]+")]
+    private static partial Regex QueryValue();
+
+    /// <summary>A parameter without a name is a value too.</summary>
+    [GeneratedRegex(@"(?<=(\A|&)[^&=]*=)[^&]+|(?<=\A|&)[^&=]+(?=&|\z)", RegexOptions.ExplicitCapture)]
+    private static partial Regex BareQueryValue();
+
+    [GeneratedRegex(@"\A\*[0-9]*\z")]
+    private static partial Regex GeneratedValue();
+}

@@ -286,6 +286,66 @@ public sealed class MaskTests
         Assert.Equal(["notes.tags[]"], specification.Summarize(Create(4)).Masked);
     }
 
+    [Theory]
+    [InlineData("unknown")]
+    [InlineData("undefined")]
+    [InlineData("00000000-0000-0000-0000-000000000000")]
+    public void A_default_in_the_place_of_a_generated_id_is_not_masked(string value) =>
+        Assert.Equal(Wrong, Specification.Of(_ => Note($"{Guid.NewGuid()}")).Decide(Note(value)));
+
+    [Theory]
+    [InlineData("812345", "412399", "9876", Equal)]
+    [InlineData("812345", "412399", "0", Wrong)]
+    [InlineData("9876", "8712", "10234", Equal)]
+    [InlineData("9998", "9999", "10000", Equal)]
+    [InlineData("912345678", "412399111", "1712345678", Equal)]
+    [InlineData("912345678", "1612345678", "1712345678", Equal)]
+    public void A_random_number_may_have_another_length_or_look_like_a_time(string first, string second, string seen, string verdict)
+    {
+        static RunResult Create(string number) => Run(Changed("codes", $"'used': false, 'n': {number}", $"'used': true, 'n': {number}"));
+
+        Assert.Equal(verdict, Specification.Of(run => Create(run == 1 ? first : second)).Decide(Create(seen)));
+    }
+
+    [Fact]
+    public void A_time_in_milliseconds_may_fall_on_a_whole_second()
+    {
+        static RunResult Create(DateTimeOffset time) => Run(Changed("orders", $"'state': 1, 'at': '{time:O}'", $"'state': 2, 'at': '{time:O}'"));
+
+        Assert.Equal(Equal, Specification.Of(run => Create(Noon.AddMilliseconds(-7 * run))).Decide(Create(Noon)));
+    }
+
+    [Fact]
+    public void An_id_keeps_its_references_beside_a_duration_that_repeats()
+    {
+        static RunResult Create(int duration, bool isLinked = true)
+        {
+            var id = Guid.NewGuid();
+            return Run([Added("orders", $"'id': '{id}'"), Added("log", $"'text': '{(isLinked ? id : Guid.NewGuid())} took {duration} ms'")]);
+        }
+
+        var specification = Specification.Of(run => Create(run)).Add("A", 3, _ => Create(1));
+
+        Assert.Equal(Equal, specification.Decide(Create(7)));
+        Assert.Equal(Wrong, specification.Decide(Create(7, isLinked: false)));
+    }
+
+    [Theory]
+    [InlineData(0, 0, Equal)]
+    [InlineData(1, 1, Equal)]
+    [InlineData(0, 1, Wrong)]
+    public void Equal_rows_may_come_in_any_order_but_not_swap_a_generated_value(int order, int token, string verdict)
+    {
+        static RunResult Create(int order, int token)
+        {
+            Guid[] orders = [Guid.NewGuid(), Guid.NewGuid()], tokens = [Guid.NewGuid(), Guid.NewGuid()];
+            ResultRow Row(string table, int one, int other) => Added(table, $"'order': '{orders[one]}', 'token': '{tokens[other]}'");
+            return Run([Row("orders", 0, 0), Row("orders", 1, 1), Row("payments", order, token), Row("payments", 1 - order, 1 - token)]);
+        }
+
+        Assert.Equal(verdict, Specification.Of(_ => Create(0, 0)).Decide(Create(order, token)));
+    }
+
     private static RunResult Note(string text) => Run([Added("notes", $"'text': '{text}'")]);
 
     private static string Format(DateTimeOffset time, string format) => format switch

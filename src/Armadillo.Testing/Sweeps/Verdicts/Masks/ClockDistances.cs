@@ -8,13 +8,14 @@ internal sealed class ClockDistances
     /// <summary>Distances that differ by less, beyond the duration of the run, are equal.</summary>
     public static readonly TimeSpan Resolution = TimeSpan.FromMinutes(1);
 
+    /// <summary>In ascending order.</summary>
     private readonly List<TimeSpan> _known = [TimeSpan.Zero];
 
     public void Learn(DateTimeOffset time, RunResult run)
     {
         if (FindNearest(time, run) is null)
         {
-            _known.Add(time - run.End);
+            _known.Insert(FindPosition(time - run.End), time - run.End);
         }
     }
 
@@ -33,10 +34,18 @@ internal sealed class ClockDistances
         return $"now {(distance < TimeSpan.Zero ? '-' : '+')} {string.Join(' ', words)}";
     }
 
+    private int FindPosition(TimeSpan distance)
+    {
+        var index = _known.BinarySearch(distance);
+        return index < 0 ? ~index : index;
+    }
+
     private TimeSpan? FindNearest(DateTimeOffset time, RunResult run)
     {
         var (least, most) = (time - run.End - Resolution, time - run.Start + Resolution);
-        var matching = _known.FindAll(distance => distance >= least && distance <= most);
+        var position = FindPosition(time - run.End);
+        var neighbors = _known[Math.Max(0, position - 1)..Math.Min(_known.Count, position + 1)];
+        var matching = neighbors.FindAll(distance => distance >= least && distance <= most);
         if (matching.Count == 0)
         {
             return null;

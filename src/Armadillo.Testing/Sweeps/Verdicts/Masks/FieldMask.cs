@@ -31,6 +31,8 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
     /// <summary>Is equal for the counters that share their numbers. The number 38 of two other counters is no reference.</summary>
     public string CounterScope { get; init; } = "";
 
+    private bool KeepsDistances => Precision is MaskPrecision.ChangesAndDistances or MaskPrecision.Distances;
+
     /// <summary>Returns the most precise mask under which the controls agree; null when they agree without one.</summary>
     public static FieldMask? Learn(List<FieldSeries> samples)
     {
@@ -125,25 +127,31 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
         {
             cell.AddLiteral(part.Text);
         }
-        else if (part.Shape == PartShape.Time && Precision is MaskPrecision.ChangesAndDistances or MaskPrecision.Distances)
-        {
-            cell.AddUnlinked(MaskKind.Time, $"({Variation.Distances.Describe(ClockTime.Parse(part.Text)!.Value, run)})");
-        }
-        else if (part.Shape == PartShape.Time)
-        {
-            cell.AddUnlinked(MaskKind.VaryingPart);
-        }
-        else
+        else if (part.Shape != PartShape.Time || IsRandomNumber(part.Text))
         {
             AddWord(part, cell);
         }
+        else if (KeepsDistances)
+        {
+            cell.AddUnlinked(MaskKind.Time, $"({Variation.Distances.Describe(ClockTime.Parse(part.Text)!.Value, run)})");
+        }
+        else
+        {
+            cell.AddUnlinked(MaskKind.VaryingPart);
+        }
     }
+
+    private bool IsRandomNumber(string text) => Variation.MayBeRandomNumber(text) && !(KeepsDistances && Variation.HasTimes);
 
     private void AddWord(ValuePart word, CellBuilder cell)
     {
         var (prefix, core, suffix) = Variation.Trim(word);
         cell.AddLiteral(prefix);
-        if (Variation.IsIdentifier(core))
+        if (Variation.IsDefault(core))
+        {
+            cell.AddLiteral(core);
+        }
+        else if (Variation.IsIdentifier(core))
         {
             cell.AddLinked(MaskKind.Identifier, Guid.TryParse(core, out var id) ? $"{id}" : core);
         }
@@ -167,10 +175,10 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
             return "";
         }
 
-        var (before, after) = (use.Row.GetCounterpartValue(use.Field.Name), use.Field.Value);
-        if (ClockTime.Parse(after) is { } time && ClockTime.Parse(before) is { } earlier)
+        var (before, after) = (use.Run.GetCounterpartValue(use.Row, use.Field.Name), use.Field.Value);
+        if (ClockTime.Parse(after) is { } time && ClockTime.Parse(before) is { } earlier && !IsRandomNumber(after!))
         {
-            if (before == after && ClockTime.IsPrecise(time))
+            if (before == after && (Variation.HasOnlyPreciseTimes || ClockTime.IsPrecise(time)))
             {
                 return " unchanged";
             }

@@ -3,7 +3,25 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <summary>A run with its new keys.</summary>
 internal sealed record KeyedRun(RunResult Result)
 {
+    private readonly Dictionary<IReadOnlyList<Field>, ILookup<string, string?>> _counterparts = [];
+
     public NewKeys Keys { get; } = new(Result);
+
+    /// <summary>A document may have thousands of fields, so they are not searched one by one.</summary>
+    public string? GetCounterpartValue(ResultRow row, string name)
+    {
+        if (row.Counterpart is not { } fields)
+        {
+            return null;
+        }
+
+        if (!_counterparts.TryGetValue(fields, out var values))
+        {
+            values = _counterparts[fields] = fields.ToLookup(field => field.Name, field => field.Value);
+        }
+
+        return values[name].FirstOrDefault();
+    }
 }
 
 /// <summary>One value, and where it stands.</summary>

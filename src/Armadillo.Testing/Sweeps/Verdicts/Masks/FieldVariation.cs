@@ -8,8 +8,22 @@ internal sealed class FieldVariation
     /// <summary>Two random words of this length are not equal by chance.</summary>
     public const int MinIdentifierLength = 5;
 
+    /// <summary>A random number is a digit or two shorter now and then, and a duration longer, so the controls decide for these.</summary>
+    private const int MinDoubtfulDigits = 3;
+    private const int MaxDoubtfulDigits = 7;
+
+    /// <summary>Random numbers with so many digits can look like a Unix time.</summary>
+    private const int MinDigitsNearTime = 9;
+
+    /// <summary>Generated words of this length are ids, tokens or hashes, whose length hardly varies.</summary>
+    private const int MinTokenLength = 16;
+
     private readonly HashSet<(Feature Feature, string Text)> _stable = [];
-    private readonly bool _repeats;
+    private readonly int _longestRepetition;
+    private readonly int _shortestGenerated;
+
+    /// <summary>The numbers of digits that the generated whole numbers have.</summary>
+    private readonly SortedSet<int> _digitCounts;
 
     public FieldVariation(List<FieldSeries> samples)
     {
@@ -17,16 +31,23 @@ internal sealed class FieldVariation
         var uses = samples.SelectMany(series => series.Uses).ToList();
         _stable.UnionWith(uses.SelectMany(ListFeatures).Select(entry => (entry.Feature, entry.Text)).Except(varying));
         _stable.ExceptWith(FindClockReadings(uses).Select(text => (Feature.Part, text)));
+        var times = new List<DateTimeOffset>();
         foreach (var use in uses)
         {
             foreach (var part in Split(use).Where(part => part.Shape == PartShape.Time && !IsStable(part)))
             {
-                Distances.Learn(ClockTime.Parse(part.Text)!.Value, use.Run.Result);
+                times.Add(ClockTime.Parse(part.Text)!.Value);
+                Distances.Learn(times[^1], use.Run.Result);
             }
         }
 
+        HasTimes = times.Count > 0;
+        HasOnlyPreciseTimes = HasTimes && times.TrueForAll(ClockTime.IsPrecise);
         var generated = samples.ConvertAll(series => series.Runs.ConvertAll(ListGenerated));
-        _repeats = generated.Exists(HasRepetition);
+        var cores = generated.SelectMany(runs => runs).SelectMany(run => run).ToList();
+        _longestRepetition = generated.SelectMany(ListRepetitions).Select(core => core.Length).DefaultIfEmpty().Max();
+        _shortestGenerated = cores.Select(core => core.Length).DefaultIfEmpty().Min();
+        _digitCounts = [.. cores.Where(IsWholeNumber).Select(core => core.Length)];
         IsCounter = generated.Exists(runs => runs[0].Count > 0) && generated.TrueForAll(OnlyGrows);
     }
 
@@ -42,6 +63,11 @@ internal sealed class FieldVariation
 
     /// <summary>Whether each control has higher numbers than the one before, as ids that an application counts up have.</summary>
     public bool IsCounter { get; }
+
+    public bool HasTimes { get; }
+
+    /// <summary>Whether the times have a resolution below a second. One in a thousand with milliseconds does not show that.</summary>
+    public bool HasOnlyPreciseTimes { get; }
 
     public bool IsStable(ValuePart part) => !part.MayVary || _stable.Contains((Feature.Part, part.Text));
 
@@ -60,8 +86,19 @@ internal sealed class FieldVariation
     public bool IsIdentifier(string core)
     {
         var isFraction = core.Contains('.', StringComparison.Ordinal) && double.TryParse(core, CultureInfo.InvariantCulture, out _);
-        return !_repeats && !isFraction && core.Length >= MinIdentifierLength;
+        var isDoubtful = IsWholeNumber(core) && core.Length is >= MinDoubtfulDigits and <= MaxDoubtfulDigits && _digitCounts.Count > 0;
+        var length = isDoubtful ? _digitCounts.Min : core.Length;
+        return !isFraction && length >= MinIdentifierLength && length > 2 * _longestRepetition;
     }
+
+    /// <summary>Returns whether a word is a default, such as <c>unknown</c>, in a place where the controls have an id.</summary>
+    public bool IsDefault(string core) =>
+        (_shortestGenerated >= MinTokenLength && 2 * core.Length < _shortestGenerated) || (Guid.TryParse(core, out var id) && id == Guid.Empty);
+
+    /// <summary>Returns whether a text with the shape of a time may be one of the random numbers that the controls have.</summary>
+    public bool MayBeRandomNumber(string text) => _digitCounts.Max >= MinDigitsNearTime && IsWholeNumber(text);
+
+    private static bool IsWholeNumber(string text) => text.Length > 0 && text.All(char.IsAsciiDigit);
 
     private static List<ValuePart> Split(FieldUse use) => use.Field.Value is { } value ? ValuePart.Split(value, use.Run.Keys) : [];
 
@@ -96,8 +133,8 @@ internal sealed class FieldVariation
     }
 
     /// <summary>A value that is constant within one process repeats, and so does a duration.</summary>
-    private static bool HasRepetition(List<List<string>> runs) =>
-        runs.SelectMany(run => run.Distinct()).CountBy(core => core).Any(count => count.Value > 1);
+    private static IEnumerable<string> ListRepetitions(List<List<string>> runs) =>
+        runs.SelectMany(run => run.Distinct()).CountBy(core => core).Where(count => count.Value > 1).Select(count => count.Key);
 
     private static bool OnlyGrows(List<List<string>> runs)
     {

@@ -169,6 +169,20 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database) : ICla
     }
 
     [Fact]
+    public async Task A_sweep_ends_although_each_run_fills_a_table_with_a_new_name()
+    {
+        const string Create = """
+            DO $$ DECLARE name text := 'tenant_' || md5(random()::text);
+            BEGIN EXECUTE format('CREATE TABLE %I (id serial); INSERT INTO %I DEFAULT VALUES', name, name); END $$
+            """;
+
+        var failure = await Assert.ThrowsAsync<SweepException>(
+            () => stores.SweepLostResponsesAsync(token => database.ExecuteAsync(Create, cancellationToken: token), _failures));
+
+        Assert.StartsWith("The sweep needs an invariant", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_written_table_that_the_reset_leaves_alone_is_named()
     {
         var result = await stores.SweepRacesAsync(

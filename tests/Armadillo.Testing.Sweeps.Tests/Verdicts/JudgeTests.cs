@@ -172,6 +172,14 @@ public sealed class JudgeTests
     }
 
     [Fact]
+    public async Task A_value_that_cannot_be_serialized_is_no_failure_of_its_action()
+    {
+        var outcome = await ActionOutcome.OfAsync(Task.FromResult(new { Average = double.NaN }), needsBody: true, CancellationToken.None);
+
+        Assert.Equal((true, null), (outcome.IsSuccess, outcome.Body));
+    }
+
+    [Fact]
     public void A_disallowed_tolerance_is_a_finding_that_names_it()
     {
         var message = Message("{ 'id': 1 }");

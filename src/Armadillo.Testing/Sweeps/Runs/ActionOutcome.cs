@@ -88,7 +88,7 @@ internal sealed record ActionOutcome(object? Value, Exception? Exception)
 
             return value is null ? null : JsonSerializer.Serialize(value, value.GetType(), Json.Options);
         }
-        catch (Exception e) when (e is NotSupportedException or JsonException or InvalidOperationException)
+        catch (Exception e) when (value is not HttpResponseMessage || e is NotSupportedException or InvalidOperationException)
         {
             // The test has disposed the response, or the value is no data. The verdict says that it was not compared.
             return null;

@@ -8,9 +8,13 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <param name="getGroup">Returns the same name for servers that may hold the same data.</param>
 internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func<string, string> getGroup)
 {
+    /// <summary>Tables whose names differ in each run would be discovered forever. Their sequences then stay where they are.</summary>
+    private const int MaxSequenceDiscoveries = 4;
+
     private readonly KeyRanges _ranges = new();
     private Dictionary<(string Server, string Table), RecordTable> _start = [];
     private DateTimeOffset _startTime;
+    private int _sequenceDiscoveries;
 
     /// <summary>Whether each run begins by moving the sequences to ranges of their own.</summary>
     public bool MovesSequences { get; set; }
@@ -62,11 +66,12 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
         // A table that turns out to get new keys must have its sequence moved like the others.
         foreach (var row in rows.Where(row => row is { Kind: RowKind.Added, Table.SequenceField: not null }))
         {
-            HasMissedData |= data.AddWritten(row.Table.Name) && MovesSequences;
+            HasMissedData |= data.AddWritten(row.Table.Name) && MovesSequences && _sequenceDiscoveries < MaxSequenceDiscoveries;
         }
 
         if (HasMissedData)
         {
+            _sequenceDiscoveries++;
             return null;
         }
 

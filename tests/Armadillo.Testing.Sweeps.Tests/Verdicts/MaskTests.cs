@@ -308,6 +308,25 @@ public sealed class MaskTests
     }
 
     [Fact]
+    public void A_random_word_may_have_only_digits()
+    {
+        static RunResult Create(string code) => Run(Changed("codes", $"'used': false, 'code': '{code}'", $"'used': true, 'code': '{code}'"));
+
+        Assert.Equal(Equal, Specification.Of(run => Create(run == 1 ? "3fa9c1d0" : "b7720c4f")).Decide(Create("48151623")));
+    }
+
+    [Fact]
+    public void A_time_that_starts_at_random_keeps_by_how_much_it_has_changed()
+    {
+        static RunResult Create(int run, int days) =>
+            Run(Changed("passes", $"'until': '{Noon.AddDays(100 * run):O}'", $"'until': '{Noon.AddDays((100 * run) + days):O}'"));
+        var specification = Specification.Of(run => Create(run, 30));
+
+        Assert.Equal(Equal, specification.Decide(Create(7, 30)));
+        Assert.Contains("until=* changed by + 60 d", specification.Describe(Create(7, 60)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_time_in_milliseconds_may_fall_on_a_whole_second()
     {
         static RunResult Create(DateTimeOffset time) => Run(Changed("orders", $"'state': 1, 'at': '{time:O}'", $"'state': 2, 'at': '{time:O}'"));

@@ -23,15 +23,16 @@ internal sealed class ClockDistances
     public string Describe(DateTimeOffset time, RunResult run)
     {
         var distance = FindNearest(time, run) ?? (time - run.End);
-        var rounded = TimeSpan.FromMinutes(Math.Round(Math.Abs(distance.TotalMinutes)));
-        if (rounded == TimeSpan.Zero)
-        {
-            return "now";
-        }
+        return Math.Round(distance.TotalMinutes) == 0 ? "now" : $"now {Format(distance)}";
+    }
 
+    /// <summary>Returns a text such as <c>+ 30 d</c> for a distance of at least a minute.</summary>
+    public static string Format(TimeSpan distance)
+    {
+        var rounded = TimeSpan.FromMinutes(Math.Round(Math.Abs(distance.TotalMinutes)));
         (int Count, string Unit)[] units = [(rounded.Days, "d"), (rounded.Hours, "h"), (rounded.Minutes, "min")];
         var words = units.Where(unit => unit.Count > 0).Select(unit => string.Create(CultureInfo.InvariantCulture, $"{unit.Count} {unit.Unit}"));
-        return $"now {(distance < TimeSpan.Zero ? '-' : '+')} {string.Join(' ', words)}";
+        return $"{(distance < TimeSpan.Zero ? '-' : '+')} {string.Join(' ', words)}";
     }
 
     private int FindPosition(TimeSpan distance)

@@ -8,6 +8,9 @@ internal enum MaskPrecision
     /// <summary>The stable parts, the distances of times from the run, and by how much a number has changed.</summary>
     ChangesAndDistances,
 
+    /// <summary>The stable parts, and by how much a number or a time has changed.</summary>
+    ChangesOfTimes,
+
     /// <summary>The stable parts, and by how much a number has changed.</summary>
     Changes,
 
@@ -187,9 +190,14 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
             {
                 return "";
             }
+
+            if (Precision == MaskPrecision.ChangesOfTimes && ParseNumber(after) is null)
+            {
+                return $" changed by {ClockDistances.Format(time - earlier)}";
+            }
         }
 
-        if (ParseNumber(before) is { } old && ParseNumber(after) is { } current)
+        if (ParseNumber(before) is { } old && ParseNumber(after) is { } current && !Variation.MayBeRandomWord(after!))
         {
             return (current - old).ToString(" changed by +0.##########; changed by -0.##########; unchanged", CultureInfo.InvariantCulture);
         }

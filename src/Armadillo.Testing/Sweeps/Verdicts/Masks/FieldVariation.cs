@@ -25,6 +25,9 @@ internal sealed class FieldVariation
     /// <summary>The numbers of digits that the generated whole numbers have.</summary>
     private readonly SortedSet<int> _digitCounts;
 
+    /// <summary>The lengths of the generated words that are no numbers.</summary>
+    private readonly HashSet<int> _wordLengths;
+
     public FieldVariation(List<FieldSeries> samples)
     {
         var varying = samples.SelectMany(series => series.FindVarying(ListFeatures)).Select(entry => (entry.Feature, entry.Text));
@@ -48,6 +51,7 @@ internal sealed class FieldVariation
         _longestRepetition = generated.SelectMany(ListRepetitions).Select(core => core.Length).DefaultIfEmpty().Max();
         _shortestGenerated = cores.Select(core => core.Length).DefaultIfEmpty().Min();
         _digitCounts = [.. cores.Where(IsWholeNumber).Select(core => core.Length)];
+        _wordLengths = [.. cores.Where(core => !double.TryParse(core, CultureInfo.InvariantCulture, out _)).Select(core => core.Length)];
         IsCounter = generated.Exists(runs => runs[0].Count > 0) && generated.TrueForAll(OnlyGrows);
     }
 
@@ -97,6 +101,9 @@ internal sealed class FieldVariation
 
     /// <summary>Returns whether a text with the shape of a time may be one of the random numbers that the controls have.</summary>
     public bool MayBeRandomNumber(string text) => _digitCounts.Max >= MinDigitsNearTime && IsWholeNumber(text);
+
+    /// <summary>Returns whether a number may be one of the random words that the controls have, with only digits by chance.</summary>
+    public bool MayBeRandomWord(string number) => _wordLengths.Contains(number.Length);
 
     private static bool IsWholeNumber(string text) => text.Length > 0 && text.All(char.IsAsciiDigit);
 

@@ -95,6 +95,20 @@ public sealed class StartupBaselineTests
     }
 
     [Fact]
+    public async Task A_test_that_misses_the_schema_of_an_earlier_one_fails_with_the_new_line()
+    {
+        await using var tests = CreateSeries();
+        var database = tests.Fixture;
+
+        var (_, unrelated) = await tests.TryRunFailingAsync(() => database.RunAsync(Products));
+        await tests.RunAsync(() => database.RunApplicationAsync(Seed("tea")));
+        var (_, problems) = await tests.TryRunFailingAsync(() => database.RunAsync(Products));
+
+        Assert.Empty(unrelated);
+        AssertRefusal(Assert.Single(problems), "has not kept what an application wrote in an earlier test");
+    }
+
+    [Fact]
     public async Task The_startup_of_a_shared_application_is_removed_when_that_has_stopped()
     {
         await using var tests = CreateSeries();

@@ -38,13 +38,16 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
 
     /// <summary>Runs a test that asks for the fixture, and whose body must fail.</summary>
     /// <returns>Its output.</returns>
-    public async Task<string> RunFailingAsync(Func<Task> bodyAsync)
+    public async Task<string> RunFailingAsync(Func<Task> bodyAsync) => (await TryRunFailingAsync(bodyAsync)).Output;
+
+    /// <summary>Runs a test whose body must fail, and whose cleanup may.</summary>
+    public async Task<(string Output, IReadOnlyList<Exception> Problems)> TryRunFailingAsync(Func<Task> bodyAsync)
     {
         var test = new Test($"test {Interlocked.Increment(ref _count)}");
         var scope = await _run.BeginAsync(test, typeof(object), [Fixture], []);
         scope.Enter();
-        await scope.EndAsync(TestOutcome.Failed, await Assert.ThrowsAnyAsync<Exception>(bodyAsync));
-        return test.Output;
+        var problems = await scope.EndAsync(TestOutcome.Failed, await Assert.ThrowsAnyAsync<Exception>(bodyAsync));
+        return (test.Output, problems);
     }
 
     /// <summary>Runs a test whose constructor gets the arguments.</summary>

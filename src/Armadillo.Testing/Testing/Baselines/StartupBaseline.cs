@@ -31,6 +31,9 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
     /// <summary>A shared application whose startup has been reset.</summary>
     private ApplicationHost? _outdatedSharedHost;
 
+    /// <summary>Whether a reset has removed what an application wrote at its start.</summary>
+    private bool _hasResetStartup;
+
     public bool WatchesCaller => _owner is { } owner && owner.Test == ResourceOwner.Current?.Test;
 
     /// <summary>The startup in the baseline, if an earlier test has run it.</summary>
@@ -96,8 +99,9 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
     }
 
     /// <summary>Decides which startup the reset after a test keeps.</summary>
+    /// <param name="hasFailed">Whether the test has failed by itself.</param>
     /// <returns>Why the test may have had wrong data; null when its data was right.</returns>
-    public async Task<Exception?> EndTestAsync()
+    public async Task<Exception?> EndTestAsync(bool hasFailed)
     {
         using var turn = await TakeTurnAsync().ConfigureAwait(false);
         var refusal = FindUseOfOutdatedHost();
@@ -106,6 +110,11 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
             && inherited.IsAlive && !IsShared(inherited))
         {
             refusal ??= RefuseInherited(inherited);
+        }
+
+        if (hasFailed && _hasResetStartup && Inherited is null && !_startups.Exists(startup => IsApplication(startup.Host!)))
+        {
+            refusal ??= StartupAdvice.SuspectMissingStartup();
         }
 
         // Without an adapter nothing shows what is shared, so an application counts as shared for as long as it runs.
@@ -123,6 +132,7 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
             }
         }
 
+        _hasResetStartup |= _startups.Exists(startup => startup != _included && !startup.HasWrittenNothing);
         _startups.Clear();
         _pending = null;
         return refusal;
@@ -246,7 +256,7 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
 
     private void RemoveIncluded()
     {
-        _included = null;
+        (_included, _hasResetStartup) = (null, true);
         baseline.RemoveStartup();
     }
 

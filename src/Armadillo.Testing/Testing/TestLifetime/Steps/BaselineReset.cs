@@ -102,7 +102,8 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
 
     private async Task EndStartupsAsync(TestEnd end)
     {
-        if (_baseline?.Startup is { } startup && await startup.EndTestAsync().ConfigureAwait(false) is { } refusal)
+        var hasFailed = end is { Outcome: TestOutcome.Failed, Failure: not null };
+        if (_baseline?.Startup is { } startup && await startup.EndTestAsync(hasFailed).ConfigureAwait(false) is { } refusal)
         {
             end.Problems.Add(refusal);
         }

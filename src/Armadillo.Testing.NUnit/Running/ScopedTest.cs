@@ -103,7 +103,7 @@ internal sealed class ScopedTest(IRepeatTest? repetition) : IRepeatTest
                 var output = context.CurrentResult.Output;
                 context.CurrentResult = context.CurrentTest.MakeTestResult();
                 context.CurrentResult.OutWriter.Write(output);
-                context.CurrentResult.SetResult(ResultState.Ignored, reason);
+                context.CurrentResult.SetResult(ResultState.Ignored, $"{reason} {failure.Message}");
                 return;
             }
 

@@ -165,7 +165,7 @@ internal sealed class ScopedTestRunner(
             aggregator.Clear();
             if (problems.Count == 0)
             {
-                aggregator.Add(outcome == TestOutcome.Skipped ? failure : new TestSkippedException(reason));
+                aggregator.Add(outcome == TestOutcome.Skipped ? failure : new TestSkippedException($"{reason} {failure.Message}"));
             }
         }
 

@@ -91,7 +91,8 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
 
         if (message is ITestFailed ignored && ReasonToIgnoreFailures is { } reason)
         {
-            message = new TestFailed(ignored.Test, ignored.ExecutionTime, ignored.Output, new TestSkippedException(reason));
+            var skip = new TestSkippedException($"{reason} {ignored.Messages.FirstOrDefault()}");
+            message = new TestFailed(ignored.Test, ignored.ExecutionTime, ignored.Output, skip);
         }
 
         _deferredMessages.Add(message);

@@ -147,7 +147,7 @@ internal sealed class ScopedTestRunner(AssemblyRun run) : XunitTestRunnerBase<Sc
             ctxt.Aggregator.Clear();
             if (problems.Count == 0)
             {
-                ctxt.Aggregator.Add(outcome == TestOutcome.Skipped ? failure : new TestSkippedException(reason));
+                ctxt.Aggregator.Add(outcome == TestOutcome.Skipped ? failure : new TestSkippedException($"{reason} {failure.Message}"));
             }
         }
 

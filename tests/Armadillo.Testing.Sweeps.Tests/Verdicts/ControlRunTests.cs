@@ -14,7 +14,8 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database) : ICla
     [Fact]
     public async Task A_double_booking_is_found_although_the_seats_have_the_numbers_of_the_new_keys()
     {
-        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepRacesAsync(_ => BookAsync("ann"), _ => BookAsync("bob"), _races));
+        var failure = await Assert.ThrowsAsync<SweepException>(
+            () => stores.SweepRacesAsync(_ => BookAsync("ann"), _ => BookAsync("bob"), _races));
 
         Assert.Matches(@"but found +written to bookings \(id=\*1, guest=\w+, seat_id=1\)", failure.Message);
 
@@ -28,7 +29,8 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database) : ICla
     [Fact]
     public async Task A_new_key_is_recognized_without_a_foreign_key_and_the_reset_sets_its_sequence_back()
     {
-        var result = await stores.Arrange(_ => Task.FromResult("ann")).SweepRacesAsync(BookAsync, (_, token) => BookAsync("bob", token), _races);
+        var result = await stores.Arrange(_ => Task.FromResult("ann"))
+            .SweepRacesAsync(BookAsync, (_, token) => BookAsync("bob", token), _races);
         await stores.ResetAsync();
 
         Assert.Equal(["bookings.id", "charges.key", "response.value"], result.Summary.Masked);
@@ -37,7 +39,8 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database) : ICla
 
         async Task<int> BookAsync(string guest, CancellationToken token)
         {
-            var id = await database.ExecuteScalarAsync<int>($"INSERT INTO bookings (guest) VALUES ('{guest}') RETURNING id", cancellationToken: token);
+            var id = await database.ExecuteScalarAsync<int>(
+                $"INSERT INTO bookings (guest) VALUES ('{guest}') RETURNING id", cancellationToken: token);
             await database.ExecuteAsync($"INSERT INTO charges VALUES ('{guest} for booking {id}')", cancellationToken: token);
             return id;
         }
@@ -62,7 +65,10 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database) : ICla
     public async Task A_value_that_first_varies_in_a_disturbed_run_is_explained_by_a_further_control()
     {
         var clock = "Mon, 28 Dec 2026 23:40:02 GMT";
-        var options = _races with { Output = line => clock = line.Contains("order 3", StringComparison.Ordinal) ? "Mon, 28 Dec 2026 23:40:03 GMT" : clock };
+        var options = _races with
+        {
+            Output = line => clock = line.Contains("order 3", StringComparison.Ordinal) ? "Mon, 28 Dec 2026 23:40:03 GMT" : clock,
+        };
 
         var result = await stores.SweepRacesAsync(
             async token =>
@@ -186,7 +192,8 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database) : ICla
     public async Task A_written_table_that_the_reset_leaves_alone_is_named()
     {
         var result = await stores.SweepRacesAsync(
-            token => database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES; UPDATE heartbeats SET at = now()", cancellationToken: token), _races);
+            token => database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES; UPDATE heartbeats SET at = now()", cancellationToken: token),
+            _races);
 
         Assert.Contains("the data of heartbeats on db, which ExcludeFromReset names", result.Summary.NotCovered);
         Assert.False(result.IsComplete);

@@ -43,7 +43,8 @@ public sealed class FindingMessageTests
         ];
 
         Assert.All(bugs, bug => Assert.DoesNotContain("If that is intended", specification.Describe(bug), StringComparison.Ordinal));
-        Assert.Contains("has not happened exactly once", specification.Describe(bugs[0] with { Outcomes = [Told(500)] }), StringComparison.Ordinal);
+        Assert.Contains(
+            "has not happened exactly once", specification.Describe(bugs[0] with { Outcomes = [Told(500)] }), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -77,7 +78,8 @@ public sealed class FindingMessageTests
     [Fact]
     public void Parents_come_first_and_many_children_do_not_hide_them()
     {
-        ResultRow[] rows = [.. Enumerable.Range(0, 12).Select(number => Added("preferences", $"'n': {number}")), Added("users", "'login': 'ann'")];
+        ResultRow[] rows =
+            [.. Enumerable.Range(0, 12).Select(number => Added("preferences", $"'n': {number}")), Added("users", "'login': 'ann'")];
         LoggedRequest[] writes = [Request("INSERT", "users"), Request("INSERT", "preferences")];
 
         var lines = Specification.Of(_ => Run(rows)).Describe(Run([.. rows, .. rows]).With(writes)).Split('\n');
@@ -89,7 +91,8 @@ public sealed class FindingMessageTests
     [Fact]
     public void Generated_values_are_numbered_so_that_a_wrong_reference_shows()
     {
-        static RunResult Create(Guid stored, Guid told) => Run([Added("members", $"'secret': '{stored}'")], Told(200, $"{{ 'secret': '{told}' }}"));
+        static RunResult Create(Guid stored, Guid told) =>
+            Run([Added("members", $"'secret': '{stored}'")], Told(200, $"{{ 'secret': '{told}' }}"));
         Guid[] secrets = [Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid()];
 
         var message = Specification.Of(run => Create(secrets[run], secrets[run])).Describe(Create(secrets[0], Guid.NewGuid()));

@@ -86,7 +86,8 @@ public sealed class JudgeTests
     public void The_outcome_of_a_redirect_is_its_location(string first, string second, int rowCount, string verdict)
     {
         static ActionOutcome To(string location) => Told(302, location: location);
-        var specification = Specification.OfCopies(_ => Run([_credit], To("/welcome"), null), _ => Run([_credit], To("/welcome"), To("/expired")));
+        var specification =
+            Specification.OfCopies(_ => Run([_credit], To("/welcome"), null), _ => Run([_credit], To("/welcome"), To("/expired")));
 
         Assert.Equal(verdict, specification.Decide(Run(Enumerable.Repeat(_credit, rowCount), To(first), To(second))));
     }
@@ -98,11 +99,13 @@ public sealed class JudgeTests
     [InlineData("{ 'ok': true, 'total': 7 }", 1, "WrongData")]
     [InlineData("{ 'ok': true, 'total': 7, 'errors': [], 'warning': null, 'more': {} }", 1, "WrongData")]
     [InlineData("", 1, "WrongData")]
-    public void A_response_below_400_counts_as_an_error_only_with_another_form_and_without_an_effect(string body, int effects, string verdict)
+    public void A_response_below_400_counts_as_an_error_only_with_another_form_and_without_an_effect(
+        string body, int effects, string verdict)
     {
         static ActionOutcome Total(int total) => Told(200, $"{{ 'ok': true, 'total': {total} }}");
         static RunResult Create(int total, int effects, params ActionOutcome?[] outcomes) => Run(
-            Changed("accounts", "'total': 0", $"'total': {total}"), outcomes).With([.. Enumerable.Repeat(Request("UPDATE", "accounts"), effects)]);
+            Changed("accounts", "'total': 0", $"'total': {total}"), outcomes)
+            .With([.. Enumerable.Repeat(Request("UPDATE", "accounts"), effects)]);
         var specification = Specification.OfCopies(_ => Create(5, 1, Total(5), null), _ => Create(10, 2, Total(5), Total(10)));
 
         Assert.Equal(verdict, specification.Decide(Create(5, effects, Total(5), Told(200, body))));
@@ -130,7 +133,9 @@ public sealed class JudgeTests
     {
         var insert = Request("INSERT", "credits");
         var specification = Specification.Of(_ => Run([_credit], Told(200, "{ 'total': 750 }")).With(insert));
-        LoggedRequest[] requests = rowCount == 0 ? [] : [insert with { Fate = RequestFate.ResponseLost }, hasRetried ? insert : Request("SELECT")];
+        LoggedRequest[] requests = rowCount == 0
+            ? []
+            : [insert with { Fate = RequestFate.ResponseLost }, hasRetried ? insert : Request("SELECT")];
 
         Assert.Equal(verdict, specification.Decide(Run(Enumerable.Repeat(_credit, rowCount), Told(200, body)).With(requests)));
     }
@@ -164,7 +169,8 @@ public sealed class JudgeTests
     public void A_caller_that_is_told_the_key_of_another_row_has_a_wrong_response()
     {
         static RunResult Create(int start, int told) => Run(
-            [Added(Table("tickets", "id"), $"'id': {start}")], Told(201, location: $"/tickets/{start + told}")) with { KeyRanges = [start] };
+            [Added(Table("tickets", "id"), $"'id': {start}")], Told(201, location: $"/tickets/{start + told}"))
+            with { KeyRanges = [start] };
         var specification = Specification.Of(run => Create(30_000_000 * run, told: 0));
 
         Assert.Equal("equal", specification.Decide(Create(80_000_000, told: 0)));
@@ -186,7 +192,8 @@ public sealed class JudgeTests
         var specification = Specification.Of(_ => Run([]).With(message), new VerdictRules { Disallow = SweepTolerances.RepeatedMessage });
 
         Assert.Equal("WrongData", specification.Decide(Run([]).With(message, message)));
-        Assert.Contains("Disallow rejects RepeatedMessage: publish orders", specification.Describe(Run([]).With(message, message)), StringComparison.Ordinal);
+        var description = specification.Describe(Run([]).With(message, message));
+        Assert.Contains("Disallow rejects RepeatedMessage: publish orders", description, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -204,7 +211,8 @@ public sealed class JudgeTests
     [InlineData(200, "'never'", 10, false)]
     [InlineData(201, "3600", 10, false)]
     [InlineData(200, "3600", 9, false)]
-    public void A_number_in_a_response_deserves_many_controls_and_a_lost_update_does_not(int status, string left, int total, bool mayBeChance)
+    public void A_number_in_a_response_deserves_many_controls_and_a_lost_update_does_not(
+        int status, string left, int total, bool mayBeChance)
     {
         static RunResult Create(int status, string left, int total) =>
             Run(Changed("accounts", "'total': 0", $"'total': {total}"), Told(status, $"{{ 'left': {left} }}"));
@@ -218,7 +226,8 @@ public sealed class JudgeTests
     {
         var (insert, early) = (Request("INSERT", "uploads"), Request("DELETE", "trash"));
         LoggedRequest Late(string name) => Request(name, "uploads") with { Timestamp = ActionEnd + 1 };
-        var allowed = Specification.Of(run => Run([_credit]).With(run == 1 ? [insert, Late("MAIL")] : [insert, Late("MAIL"), Late("UPDATE")])).Allowed;
+        var allowed = Specification.Of(
+            run => Run([_credit]).With(run == 1 ? [insert, Late("MAIL")] : [insert, Late("MAIL"), Late("UPDATE")])).Allowed;
         var seen = Run([]).With(insert, early, Late("MAIL"), Late("UPDATE"));
 
         Assert.Equal(["UPDATE to db"], Suspicions.FindLateEffects(seen, allowed));

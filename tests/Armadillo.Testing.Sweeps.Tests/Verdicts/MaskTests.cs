@@ -89,7 +89,8 @@ public sealed class MaskTests
     public void A_time_of_the_run_is_masked_although_two_controls_of_one_order_fell_into_one_second()
     {
         RunResult Create(int second, params ActionOutcome?[] outcomes) =>
-            Run([Added("notes", $"'at': '{Noon.AddSeconds(second):s}', 'seed': '{Noon.AddDays(-1):s}'")], outcomes).At(Noon.AddSeconds(second));
+            Run([Added("notes", $"'at': '{Noon.AddSeconds(second):s}', 'seed': '{Noon.AddDays(-1):s}'")], outcomes)
+                .At(Noon.AddSeconds(second));
         var specification = new Specification()
             .Add("AB", run => Create(run, Told(200), null), run => Create(run, Told(200), Told(409)))
             .Add("BA", _ => Create(7, null, Told(200)), _ => Create(7, Told(409), Told(200)));
@@ -101,7 +102,8 @@ public sealed class MaskTests
     public void A_masked_time_keeps_whether_it_was_written()
     {
         RunResult Create(int run, int milliseconds) => Run(Changed(
-            "passes", $"'state': 1, 'at': '{Noon.AddMilliseconds(run):O}'", $"'state': 2, 'at': '{Noon.AddMilliseconds(run + milliseconds):O}'"));
+            "passes", $"'state': 1, 'at': '{Noon.AddMilliseconds(run):O}'",
+            $"'state': 2, 'at': '{Noon.AddMilliseconds(run + milliseconds):O}'"));
         var specification = Specification.Of(run => Create(run, 10 * run));
 
         Assert.Equal(Equal, specification.Decide(Create(3, 77)));
@@ -112,7 +114,8 @@ public sealed class MaskTests
     public void A_time_in_seconds_may_stay_the_same_when_it_is_written()
     {
         RunResult Create(int run, int seconds) => Run(Changed(
-            "passes", $"'state': 1, 'at': {Noon.ToUnixTimeSeconds() + run}", $"'state': 2, 'at': {Noon.ToUnixTimeSeconds() + run + seconds}"));
+            "passes", $"'state': 1, 'at': {Noon.ToUnixTimeSeconds() + run}",
+            $"'state': 2, 'at': {Noon.ToUnixTimeSeconds() + run + seconds}"));
 
         Assert.Equal(Equal, Specification.Of(run => Create(5 * run, 1)).Decide(Create(20, 0)));
     }
@@ -147,7 +150,8 @@ public sealed class MaskTests
         Assert.Equal(Wrong, specification.Decide(Create(40_001_237, parent: 0, first: 5000)));
         Assert.Equal(Wrong, specification.Decide(Create(40_001_237, parent: 0, first: -1)));
         Assert.True(specification.Judge(Create(40_001_237, parent: 1)).Differences[0].IsAboutReferences);
-        Assert.Contains("Masked: new keys in facts.value, orders.id.", $"{specification.Summarize(Create(40_001_237, 0))}", StringComparison.Ordinal);
+        Assert.Contains(
+            "Masked: new keys in facts.value, orders.id.", $"{specification.Summarize(Create(40_001_237, 0))}", StringComparison.Ordinal);
     }
 
     [Fact]
@@ -310,7 +314,8 @@ public sealed class MaskTests
     [Fact]
     public void A_random_word_may_have_only_digits()
     {
-        static RunResult Create(string code) => Run(Changed("codes", $"'used': false, 'code': '{code}'", $"'used': true, 'code': '{code}'"));
+        static RunResult Create(string code) =>
+            Run(Changed("codes", $"'used': false, 'code': '{code}'", $"'used': true, 'code': '{code}'"));
 
         Assert.Equal(Equal, Specification.Of(run => Create(run == 1 ? "3fa9c1d0" : "b7720c4f")).Decide(Create("48151623")));
     }
@@ -329,7 +334,8 @@ public sealed class MaskTests
     [Fact]
     public void A_time_in_milliseconds_may_fall_on_a_whole_second()
     {
-        static RunResult Create(DateTimeOffset time) => Run(Changed("orders", $"'state': 1, 'at': '{time:O}'", $"'state': 2, 'at': '{time:O}'"));
+        static RunResult Create(DateTimeOffset time) =>
+            Run(Changed("orders", $"'state': 1, 'at': '{time:O}'", $"'state': 2, 'at': '{time:O}'"));
 
         Assert.Equal(Equal, Specification.Of(run => Create(Noon.AddMilliseconds(-7 * run))).Decide(Create(Noon)));
     }
@@ -340,7 +346,8 @@ public sealed class MaskTests
         static RunResult Create(int duration, bool isLinked = true)
         {
             var id = Guid.NewGuid();
-            return Run([Added("orders", $"'id': '{id}'"), Added("log", $"'text': '{(isLinked ? id : Guid.NewGuid())} took {duration} ms'")]);
+            return Run(
+                [Added("orders", $"'id': '{id}'"), Added("log", $"'text': '{(isLinked ? id : Guid.NewGuid())} took {duration} ms'")]);
         }
 
         var specification = Specification.Of(run => Create(run)).Add("A", 3, _ => Create(1));

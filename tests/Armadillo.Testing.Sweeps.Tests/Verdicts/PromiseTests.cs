@@ -61,7 +61,8 @@ public sealed class PromiseTests
             _ => Told(409, "{ 'error': 'exists' }"),
         });
         return Run(rows, [.. outcomes]).At(now).With(
-            Call("POST", "/charges?currency=eur", $"{{ 'order': {key}, 'cents': 250 }}", $"{token}") with { Headers = [new("Tenant", "a")] },
+            Call("POST", "/charges?currency=eur", $"{{ 'order': {key}, 'cents': 250 }}", $"{token}")
+                with { Headers = [new("Tenant", "a")] },
             Call("PUT", $"/index/{key}", "tea"),
             Message($"{{ 'id': '{token}', 'type': 'placed' }}"),
             Command("DEL", "cart")) with { KeyRanges = [key] };
@@ -71,7 +72,8 @@ public sealed class PromiseTests
     {
         foreach (var (index, row) in result.Rows.Index())
         {
-            RunResult Replace(params ResultRow[] rows) => result with { Rows = [.. result.Rows.Take(index), .. rows, .. result.Rows.Skip(index + 1)] };
+            RunResult Replace(params ResultRow[] rows) =>
+                result with { Rows = [.. result.Rows.Take(index), .. rows, .. result.Rows.Skip(index + 1)] };
 
             yield return ($"{row.Subject} is missing", "", Replace());
             yield return ($"{row.Subject} is doubled", "", Replace(row, row));
@@ -87,7 +89,8 @@ public sealed class PromiseTests
         {
             foreach (var (description, field, changed) in ListChanges(response!))
             {
-                yield return (description, field, result with { Responses = [.. result.Responses.Select((row, at) => at == index ? changed : row)] });
+                var responses = result.Responses.Select((row, at) => at == index ? changed : row);
+                yield return (description, field, result with { Responses = [.. responses] });
             }
         }
     }
@@ -95,14 +98,16 @@ public sealed class PromiseTests
     private static IEnumerable<(string Description, string Field, ResultRow Row)> ListChanges(ResultRow row)
     {
         yield return ($"{row.Subject} has a further field", "", row with { Fields = [.. row.Fields, new Field("extra", "1")] });
-        yield return ($"{row.Subject} has a further header", "", row.Kind < RowKind.Sent ? row with { Fields = [] } : row with { Headers = [new("x", "1")] });
+        var withHeader = row.Kind < RowKind.Sent ? row with { Fields = [] } : row with { Headers = [new("x", "1")] };
+        yield return ($"{row.Subject} has a further header", "", withHeader);
         foreach (var field in row.Fields)
         {
             var name = $"{row.Table.Name}.{field.Column}";
             yield return ($"{name} is missing", "", row with { Fields = [.. row.Fields.Where(other => other != field)] });
             foreach (var value in _otherValues.Append($"{field.Value}1").Where(value => value != field.Value))
             {
-                yield return ($"{name} is {value}", name, row with { Fields = [.. row.Fields.Select(other => other == field ? field with { Value = value } : other)] });
+                var fields = row.Fields.Select(other => other == field ? field with { Value = value } : other);
+                yield return ($"{name} is {value}", name, row with { Fields = [.. fields] });
             }
         }
     }

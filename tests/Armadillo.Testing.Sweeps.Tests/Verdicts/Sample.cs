@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Net;
 using System.Text;
 using Armadillo.Testing.Protocols;
@@ -80,7 +81,7 @@ internal static class Sample
     public static RunResult At(this RunResult run, DateTimeOffset end) => run with { Start = end.AddSeconds(-1), End = end };
 
     public static string WebToken(string claims, string signature) =>
-        $"eyJhbGciOiJIUzI1NiJ9.{System.Buffers.Text.Base64Url.EncodeToString(Encoding.UTF8.GetBytes(claims.Replace('\'', '"')))}.{signature}";
+        $"eyJhbGciOiJIUzI1NiJ9.{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(claims.Replace('\'', '"')))}.{signature}";
 
     private static List<Field> Parse(string fields) => FieldParser.Parse("value", $"{{{fields.Replace('\'', '"')}}}");
 }

@@ -223,7 +223,8 @@ public sealed class ToleranceTests
         Assert.Equal("equal", specification.Decide(Run([_order])));
         Assert.Equal("WorkAtStartup", specification.Decide(Run([version], Told(500))));
         Assert.Equal(Wrong, specification.Decide(Run([version])));
-        Assert.StartsWith("WorkAtStartup: versions differs", specification.Summarize(Run([_order, version])).Accepted[0], StringComparison.Ordinal);
+        Assert.StartsWith(
+            "WorkAtStartup: versions differs", specification.Summarize(Run([_order, version])).Accepted[0], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -237,7 +238,8 @@ public sealed class ToleranceTests
         var specification = Specification.Of(_ => Create(1, 2, 1, 2));
 
         Assert.Equal("equal", specification.Decide(Create(3, 4, 1, 2)));
-        Assert.StartsWith("AssumedKey: bookings.seat counted", specification.Summarize(Create(3, 4, 3, 4)).Accepted[0], StringComparison.Ordinal);
+        Assert.StartsWith(
+            "AssumedKey: bookings.seat counted", specification.Summarize(Create(3, 4, 3, 4)).Accepted[0], StringComparison.Ordinal);
         Assert.Equal(Wrong, specification.Decide(Create(1, 2, 1, 1)));
     }
 

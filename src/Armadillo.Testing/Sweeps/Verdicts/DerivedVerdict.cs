@@ -3,7 +3,9 @@ using Armadillo.Testing.FailurePoints;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
-/// <summary>Takes the undisturbed runs of a sweep as its specification: keeps their results, and has the other runs judged by them.</summary>
+/// <summary>
+/// Takes the undisturbed runs of a sweep as its specification: keeps their results, and has the other runs judged by them.
+/// </summary>
 internal sealed class DerivedVerdict
 {
     private readonly SweepHost _host;

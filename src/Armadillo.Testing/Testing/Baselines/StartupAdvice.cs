@@ -14,7 +14,9 @@ internal static class StartupAdvice
     public static InvalidOperationException Refuse(string cause) =>
         new($"{nameof(TestOptions.BaselineAfterStartup)} cannot give this test the right data, because {cause}. {Replacement}");
 
-    /// <summary>Creates the exception for a test that has failed without an application of its own, and may rely on an earlier one.</summary>
+    /// <summary>
+    /// Creates the exception for a test that has failed without an application of its own, and may rely on an earlier one.
+    /// </summary>
     public static InvalidOperationException SuspectMissingStartup() =>
         new($"This test may have failed because {nameof(TestOptions.BaselineAfterStartup)} has not kept what an application wrote in an "
             + $"earlier test. {Replacement}");

@@ -10,7 +10,9 @@ namespace Armadillo.Testing.Records;
 /// <summary>Reads the rows of a server without a kit, through the ADO.NET driver that its spec provides.</summary>
 internal sealed class DbConnectionRecords(Func<DbConnection> createConnection) : RecordReader
 {
-    /// <summary>The columns of each table. Some drivers need further queries to tell which are keys, and which the server counts up.</summary>
+    /// <summary>
+    /// The columns of each table. Some drivers need further queries to tell which are keys, and which the server counts up.
+    /// </summary>
     private readonly Dictionary<InformationSchema.SchemaTable, IReadOnlyList<DbColumn>> _columns = [];
 
     /// <summary>Returns a reader for each server whose spec has <see cref="InstanceSpec.CreateConnection"/>.</summary>

@@ -55,7 +55,8 @@ internal sealed class Judge(AllowedResults allowed, VerdictRules rules)
 
         // What a failed action has left behind says more than what it has not yet done.
         var nearest = judgements.MinBy(judgement => (judgement.Rank, judgement.Nearest.Order.Length))!;
-        nearest.ToComplete = judgements.Where(judgement => judgement.Nearest.Order.Length > 0).MinBy(judgement => judgement.Rank)!.Differences;
+        nearest.ToComplete = judgements.Where(judgement => judgement.Nearest.Order.Length > 0)
+            .MinBy(judgement => judgement.Rank)!.Differences;
         return nearest;
     }
 

@@ -37,7 +37,8 @@ internal static class References
         List<RowDifference> ListDifferences()
         {
             var unequal = Multisets.FindUnequal([colors, otherColors]);
-            return [.. ListUnequal(ones, colors, unequal, isExpected: true), .. ListUnequal(others, otherColors, unequal, isExpected: false)];
+            var missing = ListUnequal(ones, colors, unequal, isExpected: true);
+            return [.. missing, .. ListUnequal(others, otherColors, unequal, isExpected: false)];
         }
     }
 
@@ -55,7 +56,9 @@ internal static class References
         }
     }
 
-    /// <summary>Refinement takes two equal actions that have swapped a value for two that have not. Their rows are connected, though.</summary>
+    /// <summary>
+    /// Refinement takes two equal actions that have swapped a value for two that have not. Their rows are connected, though.
+    /// </summary>
     private static List<string> AddGroupSizes(List<MaskedRow> rows, List<string> colors)
     {
         var users = rows.SelectMany(row => row.Symbols, (row, symbol) => (row, symbol)).ToLookup(use => use.symbol, use => use.row);
@@ -77,14 +80,17 @@ internal static class References
 
     private static List<string> Refine(List<MaskedRow> rows, List<string> colors)
     {
-        var uses = rows.Zip(colors).SelectMany(row => row.First.Symbols.Select((symbol, position) => (symbol, Use: $"{position} {row.Second}")));
+        var uses = rows.Zip(colors)
+            .SelectMany(row => row.First.Symbols.Select((symbol, position) => (symbol, Use: $"{position} {row.Second}")));
         var symbols = uses.GroupBy(use => use.symbol, use => use.Use)
             .ToDictionary(equal => equal.Key, equal => Hash(equal.Order(StringComparer.Ordinal)));
         return [.. rows.Zip(colors, (row, color) => Hash(row.Symbols.Select(symbol => symbols[symbol]).Prepend(color)))];
     }
 
-    private static IEnumerable<RowDifference> ListUnequal(List<MaskedRow> rows, List<string> colors, HashSet<string> unequal, bool isExpected) =>
-        rows.Where((_, index) => unequal.Contains(colors[index])).Select(row => new RowDifference(isExpected, row) { IsAboutReferences = true });
+    private static IEnumerable<RowDifference> ListUnequal(
+        List<MaskedRow> rows, List<string> colors, HashSet<string> unequal, bool isExpected) =>
+        rows.Where((_, index) => unequal.Contains(colors[index]))
+            .Select(row => new RowDifference(isExpected, row) { IsAboutReferences = true });
 
     private static string Hash(IEnumerable<string> parts) =>
         Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', parts))));

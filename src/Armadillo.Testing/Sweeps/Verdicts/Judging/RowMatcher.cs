@@ -38,7 +38,9 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
         return true;
     }
 
-    /// <summary>Returns the differences of the responses of the actions that the allowed result has run, once the data has matched.</summary>
+    /// <summary>
+    /// Returns the differences of the responses of the actions that the allowed result has run, once the data has matched.
+    /// </summary>
     public List<RowDifference> MatchResponses()
     {
         var actions = comparison.Expected.Order.Select(letter => letter - 'A').Order().ToList();
@@ -122,5 +124,6 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
     }
 
     private Acceptance? FindTolerance(RowDifference difference) =>
-        RowTolerance.All.Select(tolerance => tolerance.Explain(difference, comparison)).FirstOrDefault(acceptance => acceptance is not null);
+        RowTolerance.All.Select(tolerance => tolerance.Explain(difference, comparison))
+            .FirstOrDefault(acceptance => acceptance is not null);
 }

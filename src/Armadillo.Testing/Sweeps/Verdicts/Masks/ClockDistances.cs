@@ -31,7 +31,8 @@ internal sealed class ClockDistances
     {
         var rounded = TimeSpan.FromMinutes(Math.Round(Math.Abs(distance.TotalMinutes)));
         (int Count, string Unit)[] units = [(rounded.Days, "d"), (rounded.Hours, "h"), (rounded.Minutes, "min")];
-        var words = units.Where(unit => unit.Count > 0).Select(unit => string.Create(CultureInfo.InvariantCulture, $"{unit.Count} {unit.Unit}"));
+        var words = units.Where(unit => unit.Count > 0)
+            .Select(unit => string.Create(CultureInfo.InvariantCulture, $"{unit.Count} {unit.Unit}"));
         return $"{(distance < TimeSpan.Zero ? '-' : '+')} {string.Join(' ', words)}";
     }
 

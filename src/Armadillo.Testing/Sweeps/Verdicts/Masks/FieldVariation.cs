@@ -97,7 +97,8 @@ internal sealed class FieldVariation
 
     /// <summary>Returns whether a word is a default, such as <c>unknown</c>, in a place where the controls have an id.</summary>
     public bool IsDefault(string core) =>
-        (_shortestGenerated >= MinTokenLength && 2 * core.Length < _shortestGenerated) || (Guid.TryParse(core, out var id) && id == Guid.Empty);
+        (_shortestGenerated >= MinTokenLength && 2 * core.Length < _shortestGenerated)
+            || (Guid.TryParse(core, out var id) && id == Guid.Empty);
 
     /// <summary>Returns whether a text with the shape of a time may be one of the random numbers that the controls have.</summary>
     public bool MayBeRandomNumber(string text) => _digitCounts.Max >= MinDigitsNearTime && IsWholeNumber(text);
@@ -129,7 +130,9 @@ internal sealed class FieldVariation
         }
     }
 
-    /// <summary>Returns the times that lie within every run that has them. They are equal only because the runs fell into one second.</summary>
+    /// <summary>
+    /// Returns the times that lie within every run that has them. They are equal only because the runs fell into one second.
+    /// </summary>
     private static IEnumerable<string> FindClockReadings(List<FieldUse> uses)
     {
         var times = uses.SelectMany(use => Split(use).Where(part => part.Shape == PartShape.Time), (use, part) => (use.Run, part.Text));
@@ -148,7 +151,8 @@ internal sealed class FieldVariation
         var highest = long.MinValue;
         foreach (var run in runs.Where(run => run.Count > 0))
         {
-            var numbers = run.ConvertAll(core => long.TryParse(core, CultureInfo.InvariantCulture, out var number) ? number : long.MinValue);
+            var numbers =
+                run.ConvertAll(core => long.TryParse(core, CultureInfo.InvariantCulture, out var number) ? number : long.MinValue);
             if (numbers.Min() <= highest)
             {
                 return false;

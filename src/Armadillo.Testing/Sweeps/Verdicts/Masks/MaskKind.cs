@@ -1,6 +1,8 @@
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
-/// <summary>The ways in which a value is masked. The first has the server's word as evidence, and the others a difference of controls.</summary>
+/// <summary>
+/// The ways in which a value is masked. The first has the server's word as evidence, and the others a difference of controls.
+/// </summary>
 internal enum MaskKind
 {
     /// <summary>A number that a sequence has handed out during the run. It keeps which other values it equals.</summary>

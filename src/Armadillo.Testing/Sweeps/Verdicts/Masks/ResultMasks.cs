@@ -1,6 +1,8 @@
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
-/// <summary>Masks the generated values of results. The evidence is that a sequence has made a value, or that controls differ in it.</summary>
+/// <summary>
+/// Masks the generated values of results. The evidence is that a sequence has made a value, or that controls differ in it.
+/// </summary>
 internal sealed class ResultMasks
 {
     private readonly Dictionary<ColumnId, FieldMask> _masks = [];

@@ -4,7 +4,9 @@ using System.Text.RegularExpressions;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
-/// <summary>The shapes of the parts of a value. A shape never masks anything; it only says which part of a varying value is masked.</summary>
+/// <summary>
+/// The shapes of the parts of a value. A shape never masks anything; it only says which part of a varying value is masked.
+/// </summary>
 internal enum PartShape
 {
     /// <summary>Spaces and punctuation.</summary>

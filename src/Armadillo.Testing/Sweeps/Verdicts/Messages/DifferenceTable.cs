@@ -114,7 +114,8 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
     private string Format(MaskedCell cell, MaskedCell? other, bool isExpected)
     {
         // A small number that no control has is masked, but it is what the reader must see.
-        var isOddNumber = other is { Masks: [] } && cell.Field.Value is { Length: <= MaxPlainNumberLength } value && value.All(char.IsAsciiDigit);
+        var isOddNumber = other is { Masks: [] }
+            && cell.Field.Value is { Length: <= MaxPlainNumberLength } value && value.All(char.IsAsciiDigit);
         var text = Hide(cell, isOddNumber ? cell.Field.Value! : Number(cell, _numbers[isExpected]));
         var start = cell.Name.Length + 1;
         if (other is not null && other.Text != cell.Text && text.Length > start + MaxValueLength)

@@ -49,7 +49,8 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
         }
         else if (judgement.Level != SweepFindings.WrongData)
         {
-            yield return $"If that is intended: new {Options} {{ {nameof(SweepOptions.Allow)} = {nameof(SweepFindings)}.{judgement.Level} }}";
+            var option = $"{nameof(SweepOptions.Allow)} = {nameof(SweepFindings)}.{judgement.Level}";
+            yield return $"If that is intended: new {Options} {{ {option} }}";
         }
 
         if (seen is { Outcomes: [{ IsSuccess: false }], IsRepeated: false } && judgement.Level == SweepFindings.WrongData)

@@ -46,7 +46,8 @@ internal static class Refusals
         var runs = allowed.Controls.Where(control => !control.HasRestart).GroupBy(control => control.Order, control => control.Result)
             .MaxBy(order => order.Key.Length)!.Select(ListUnmasked).ToList();
         var texts = Multisets.FindUnequal(runs.ConvertAll(rows => rows.Select(row => row.Text)));
-        var other = runs.Find(rows => Multisets.FindUnequal([rows.Select(row => row.Text), runs[0].Select(row => row.Text)]).Count > 0) ?? [];
+        var other = runs.Find(rows => Multisets.FindUnequal([rows.Select(row => row.Text), runs[0].Select(row => row.Text)]).Count > 0)
+            ?? [];
         List<RowDifference> differences =
         [
             .. runs[0].Where(row => texts.Contains(row.Text)).Select(row => new RowDifference(IsExpected: true, row)),

@@ -65,7 +65,8 @@ internal sealed class VerdictSummary(IgnoreList ignored)
         summary.WrittenAgain = [.. WrittenAgain];
 
         text.Append("\nCompared: ").AppendJoin(", ", summary.Compared).Append(", and what the callers were told.");
-        AppendLine(text, "Masked", masks.GroupBy(mask => mask.Kind, mask => mask.Field).OrderBy(kind => kind.Key).Select(DescribeMask), "; ");
+        AppendLine(
+            text, "Masked", masks.GroupBy(mask => mask.Kind, mask => mask.Field).OrderBy(kind => kind.Key).Select(DescribeMask), "; ");
         AppendLine(text, "Ignored", ignored.Matched.Concat(ignored.Unmatched.Select(pattern => $"{pattern} (matches nothing)")), ", ");
         AppendLine(text, "Not compared", summary.NotCovered, "; ");
         AppendLine(text, "A repetition of the action writes again", WrittenAgain, ", ");

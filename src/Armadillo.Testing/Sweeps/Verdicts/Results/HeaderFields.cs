@@ -10,5 +10,6 @@ internal static class HeaderFields
     };
 
     public static List<Field> Select(IEnumerable<KeyValuePair<string, string>> headers) =>
-        [.. headers.Where(header => !_skipped.Contains(header.Key)).Select(header => new Field(header.Key.ToLowerInvariant(), header.Value))];
+        [.. headers.Where(header => !_skipped.Contains(header.Key))
+            .Select(header => new Field(header.Key.ToLowerInvariant(), header.Value))];
 }

@@ -94,7 +94,9 @@ internal sealed class IgnoreList(IReadOnlyList<string> patterns)
         yield return name;
     }
 
-    /// <summary>Only a pattern with brackets names a row. Otherwise <c>*.attempts</c> or <c>*cron*</c> could match a key by chance.</summary>
+    /// <summary>
+    /// Only a pattern with brackets names a row. Otherwise <c>*.attempts</c> or <c>*cron*</c> could match a key by chance.
+    /// </summary>
     private bool MatchesRow(string[] names) => Matches(names, pattern => pattern.EndsWith(']'));
 
     private bool Matches(string[] names, Func<string, bool>? isEligible = null)

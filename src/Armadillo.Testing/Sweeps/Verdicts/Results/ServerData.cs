@@ -36,7 +36,9 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
     /// <summary>The tables of each server whose kit can read them, after <see cref="ReadSchemasAsync"/>.</summary>
     public IReadOnlyDictionary<string, TableGraph> Schemas => _schemas;
 
-    /// <summary>For each server, the tables that the actions may write and that are not read, because the reset leaves them alone.</summary>
+    /// <summary>
+    /// For each server, the tables that the actions may write and that are not read, because the reset leaves them alone.
+    /// </summary>
     public SortedDictionary<string, List<string>> ExcludedTables { get; } = new(StringComparer.Ordinal);
 
     /// <summary>

@@ -63,7 +63,8 @@ internal sealed class ClockTick() : RowTolerance(SweepTolerances.ClockTick)
             return null;
         }
 
-        return Accept($"a row of {row.Table.Name} differs only in whether a second had passed for {string.Join(", ", row.ListChangedFields())}");
+        return Accept(
+            $"a row of {row.Table.Name} differs only in whether a second had passed for {string.Join(", ", row.ListChangedFields())}");
 
         bool IsTick(string name)
         {

@@ -58,10 +58,13 @@ internal sealed class OtherResponse() : Tolerance(SweepTolerances.OtherResponse,
         return Accept(Describe(action, comparison, marks[0], "and changed nothing"));
     }
 
-    /// <summary>Explains the response of an action that has happened completely. After a retry, a response is a claim, and no error.</summary>
+    /// <summary>
+    /// Explains the response of an action that has happened completely. After a retry, a response is a claim, and no error.
+    /// </summary>
     public Acceptance? ExplainError(Comparison comparison)
     {
-        var (form, expected) = (new ResponseForm(comparison.Seen.Responses[0]!), new ResponseForm(comparison.Expected.Masked.Responses[0]!));
+        var (form, expected) =
+            (new ResponseForm(comparison.Seen.Responses[0]!), new ResponseForm(comparison.Expected.Masked.Responses[0]!));
         if (comparison.Seen.Result.HasRetried() || !form.Replaces(expected))
         {
             return null;

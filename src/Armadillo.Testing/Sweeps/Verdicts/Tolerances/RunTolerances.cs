@@ -28,7 +28,8 @@ internal sealed class AssumedKey() : Tolerance(SweepTolerances.AssumedKey, Sweep
     public Acceptance Explain(MaskedResult exact, MaskedResult assumed)
     {
         var fields = exact.AllRows.Zip(assumed.AllRows).SelectMany(rows => rows.First.Cells.Zip(rows.Second.Cells)
-            .Where(cells => cells.First.Text != cells.Second.Text).Select(cells => $"{rows.First.Row.Table.Name}.{cells.First.Field.Column}"));
+            .Where(cells => cells.First.Text != cells.Second.Text)
+            .Select(cells => $"{rows.First.Row.Table.Name}.{cells.First.Field.Column}"));
         return Accept($"{string.Join(", ", fields.Distinct())} counted as new keys, which they equal in every undisturbed run");
     }
 }
@@ -49,7 +50,9 @@ internal sealed class CallOrder() : Tolerance(SweepTolerances.CallOrder, SweepFi
     }
 }
 
-/// <summary>Cookies, trace ids and counts of attempts differ in correct runs. Their values may be secrets, so only names are shown.</summary>
+/// <summary>
+/// Cookies, trace ids and counts of attempts differ in correct runs. Their values may be secrets, so only names are shown.
+/// </summary>
 internal sealed class Headers() : Tolerance(SweepTolerances.Headers, SweepFindings.WrongResponse)
 {
     /// <param name="expected">The rows of the allowed result.</param>

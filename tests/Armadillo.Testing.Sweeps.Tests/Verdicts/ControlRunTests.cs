@@ -53,7 +53,8 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database) : ICla
             async token =>
             {
                 await database.ExecuteAsync("INSERT INTO bookings (seat_id) VALUES (0)", cancellationToken: token);
-                var seat = await database.ExecuteScalarAsync<int>("SELECT coalesce(min(seat_id), 0) FROM bookings WHERE id = 1");
+                var seat = await database.ExecuteScalarAsync<int>(
+                    "SELECT coalesce(min(seat_id), 0) FROM bookings WHERE id = 1", cancellationToken: token);
                 await database.ExecuteAsync("UPDATE bookings SET seat_id = $1 WHERE id = 1", [seat + 10], token);
             },
             _races));

@@ -156,6 +156,36 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database) : ICla
     }
 
     [Fact]
+    public async Task A_control_that_has_run_the_job_of_the_failure_before_it_does_not_excuse_a_double_credit()
+    {
+        var waitingJobs = 0;
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(
+            async token =>
+            {
+                await using var credit = database.DataSource.CreateCommand("UPDATE accounts SET balance = balance + 10 WHERE id = 1");
+                await database.ExecuteAsync("INSERT INTO orders DEFAULT VALUES", cancellationToken: token);
+                for (; waitingJobs > 0; waitingJobs--)
+                {
+                    await credit.ExecuteNonQueryAsync(token);
+                }
+
+                try
+                {
+                    await credit.ExecuteNonQueryAsync(token);
+                }
+                catch (NpgsqlException)
+                {
+                    waitingJobs++;
+                    await credit.ExecuteNonQueryAsync(token);
+                }
+            },
+            _failures with { Only = "after UPDATE accounts" }));
+
+        Assert.Matches(@"expected +written to accounts .*balance=110.*\s+but found +written to accounts .*balance=120", failure.Message);
+    }
+
+    [Fact]
     public async Task A_known_secret_stays_out_of_the_names_of_requests_in_which_its_number_is_replaced()
     {
         await using var redis = await ConnectionMultiplexer.ConnectAsync(stores["cache"].Access["connectionString"]);

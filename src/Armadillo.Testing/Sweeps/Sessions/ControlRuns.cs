@@ -89,6 +89,11 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         {
             _extraCount++;
             await RunAsync(order).ConfigureAwait(false);
+            if (count == 0 && session.Actions.Count == 1 && DropLeftoverWork())
+            {
+                await RunAsync(order).ConfigureAwait(false);
+            }
+
             current = JudgeAgain(seen);
         }
 
@@ -112,6 +117,29 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         }
 
         return new Explanation(current);
+    }
+
+    /// <summary>
+    /// A job that a failure has left waiting may outlive the reset, and run in the next control. That control would look like the very bug
+    /// that the sweep is after, and would excuse it.
+    /// </summary>
+    /// <returns>Whether the last control was dropped.</returns>
+    private bool DropLeftoverWork()
+    {
+        var allowed = verdict.Allowed!;
+        var repeated = new HashSet<string>();
+        verdict.DropControls(control =>
+        {
+            var effects = Suspicions.FindRepeatedEffects(control, allowed);
+            repeated.UnionWith(effects);
+            return effects.Count > 0;
+        });
+        if (repeated.Count > 0)
+        {
+            session.Coverage.AddGap($"work that a failure seems to have left for the run after it: {string.Join("; ", repeated)}");
+        }
+
+        return repeated.Count > 0;
     }
 
     private bool WantsControl(FindingException finding, bool isRare) =>

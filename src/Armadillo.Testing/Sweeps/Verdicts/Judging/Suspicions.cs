@@ -28,6 +28,17 @@ internal static class Suspicions
             .Where(name => !complete.Exists(order => order.All(names => names.Contains(name))));
     }
 
+    /// <summary>Returns the effects that earlier controls have, and that a further one has more often than any of them.</summary>
+    public static List<string> FindRepeatedEffects(Control control, AllowedResults allowed)
+    {
+        var earlier = allowed.Controls.Where(other => (other.Order, other.HasRestart) == (control.Order, control.HasRestart))
+            .SelectMany(CountEffects).ToLookup(effect => effect.Key, effect => effect.Value);
+        var repeated = CountEffects(control).Where(effect => earlier.Contains(effect.Key) && effect.Value > earlier[effect.Key].Max());
+        return [.. repeated.Select(effect => effect.Key)];
+
+        static IEnumerable<KeyValuePair<string, int>> CountEffects(Control run) => run.Result.Effects.CountBy(logged => logged.Name);
+    }
+
     /// <summary>A duration or a number of seconds left is in a response or a new row, and a lost update is in a changed one.</summary>
     private static bool DifferInMeasurements(List<RowDifference> differences)
     {

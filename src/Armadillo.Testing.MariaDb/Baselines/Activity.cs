@@ -61,6 +61,12 @@ internal sealed class Activity
         return activity;
     }
 
+    public Activity LeaveOutFlushes(long count)
+    {
+        _statements["flush"] = _statements.GetValueOrDefault("flush") - count;
+        return this;
+    }
+
     /// <summary>Whether another session has written a row since these counters were read.</summary>
     public async Task<bool> HaveOthersWrittenAsync(SqlSession session, CancellationToken cancellationToken)
     {

@@ -11,7 +11,7 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 /// Resets the main database on a server that others run. The server's counters include their work, so all its definitions and tables are
 /// compared after each test. Only rows and counters are put back; any other difference loads the database from a dump.
 /// </summary>
-internal sealed class DatabaseBaseline(Topology topology, ServerContext server, TimeProvider time) : SqlBaseline(topology, server, time)
+internal sealed class DatabaseBaseline(SqlBaselines all) : SqlBaseline(all)
 {
     private string _login = "";
 

@@ -1,5 +1,4 @@
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
@@ -25,13 +24,13 @@ internal sealed class MariaDbBaseline : SqlBaseline
     /// <summary>Whether only the start of applications has happened since the slow path.</summary>
     private bool _isRestored;
 
-    public MariaDbBaseline(Topology topology, ServerContext server, TimeProvider time)
-        : base(topology, server, time) => _locks = new LockHolders(IsTestConnection, time);
+    public MariaDbBaseline(SqlBaselines all)
+        : base(all) => _locks = new LockHolders(IsTestConnection, all.Time);
 
     protected override async Task CaptureAsync(SqlSession session, CancellationToken cancellationToken)
     {
         // Closes MyISAM and Aria tables for the copy, and empties the caches of sequences, so that the first test gets the same ids as all.
-        await session.ExecuteAsync("FLUSH LOCAL TABLES", cancellationToken).ConfigureAwait(false);
+        await FlushTablesAsync(session, cancellationToken).ConfigureAwait(false);
         await CaptureDatabasesAsync(session, cancellationToken).ConfigureAwait(false);
         _variables = await GlobalVariables.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         _preparedTransactions = await ReadPreparedTransactionsAsync(session, cancellationToken).ConfigureAwait(false);
@@ -76,7 +75,7 @@ internal sealed class MariaDbBaseline : SqlBaseline
     private async Task MarkAsync(CancellationToken cancellationToken)
     {
         var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
-        _mark = (await Activity.ReadAsync(session, cancellationToken).ConfigureAwait(false), Instance.GetLastRun());
+        _mark = (await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false), Instance.GetLastRun());
         _mustCompareAll = true;
     }
 
@@ -115,7 +114,7 @@ internal sealed class MariaDbBaseline : SqlBaseline
     private async Task<string?> ResetTablesOnceAsync(SqlSession session, HashSet<TableName> restored, CancellationToken cancellationToken)
     {
         // Read first: whatever is written from here on, by an application or by the reset, is compared again after the next test.
-        var activity = await Activity.ReadAsync(session, cancellationToken).ConfigureAwait(false);
+        var activity = await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false);
         if (activity.DescribeUnknownStatement(_mark.Activity) is { } statement)
         {
             return statement;

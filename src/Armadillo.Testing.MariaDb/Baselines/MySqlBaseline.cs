@@ -1,5 +1,4 @@
 using Armadillo.Testing.Kits;
-using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Tables;
 
@@ -21,8 +20,8 @@ internal sealed class MySqlBaseline : SqlBaseline
     /// <summary>Whether only the start of applications has happened since the slow path.</summary>
     private bool _isRestored;
 
-    public MySqlBaseline(Topology topology, ServerContext server, TimeProvider time)
-        : base(topology, server, time) => _locks = new LockHolders(IsTestConnection, time);
+    public MySqlBaseline(SqlBaselines all)
+        : base(all) => _locks = new LockHolders(IsTestConnection, all.Time);
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
     {
@@ -40,7 +39,7 @@ internal sealed class MySqlBaseline : SqlBaseline
 
         return await EndTransactionsAsync(session, _locks, _preparedTransactions, cancellationToken).ConfigureAwait(false)
             ?? await _variables.DescribeChangeAsync(session, cancellationToken).ConfigureAwait(false)
-            ?? (await Activity.ReadAsync(session, cancellationToken).ConfigureAwait(false)).DescribeUnknownStatement(_mark.Activity)
+            ?? (await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false)).DescribeUnknownStatement(_mark.Activity)
             ?? await ResetTablesAsync(session, cancellationToken).ConfigureAwait(false);
     }
 
@@ -65,7 +64,7 @@ internal sealed class MySqlBaseline : SqlBaseline
     protected override async Task CaptureAsync(SqlSession session, CancellationToken cancellationToken)
     {
         // Closes MyISAM tables for the copy.
-        await session.ExecuteAsync("FLUSH LOCAL TABLES", cancellationToken).ConfigureAwait(false);
+        await FlushTablesAsync(session, cancellationToken).ConfigureAwait(false);
         await CaptureDatabasesAsync(session, cancellationToken).ConfigureAwait(false);
         _variables = await GlobalVariables.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         _preparedTransactions = await ReadPreparedTransactionsAsync(session, cancellationToken).ConfigureAwait(false);
@@ -77,7 +76,7 @@ internal sealed class MySqlBaseline : SqlBaseline
     private async Task MarkAsync(CancellationToken cancellationToken)
     {
         var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
-        _mark = (await Activity.ReadAsync(session, cancellationToken).ConfigureAwait(false), Instance.GetLastRun());
+        _mark = (await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false), Instance.GetLastRun());
     }
 
     /// <summary>A job that has read the rows of the test may write its result after they are gone, so that takes another pass.</summary>

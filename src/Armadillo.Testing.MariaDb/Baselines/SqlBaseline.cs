@@ -5,50 +5,40 @@ using Armadillo.Testing.MariaDb.Sql;
 namespace Armadillo.Testing.MariaDb.Baselines;
 
 /// <summary>What the resets of MariaDB, of MySQL and of a database on an existing server have in common.</summary>
-internal abstract class SqlBaseline(Topology topology, ServerContext server, TimeProvider time)
-    : ServerBaseline(topology, server.Instance), IAsyncDisposable
+internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topology, all.Server.Instance)
 {
     /// <summary>An application that writes all the time must not keep the reset from ending.</summary>
     protected const int MaxPasses = 3;
 
-    private volatile bool _isOutdated;
+    private volatile int _setUpChanges;
     private SavedDatabases _captured = null!;
 
-    public sealed override bool IsOutdated => _isOutdated;
+    public sealed override bool IsOutdated => _setUpChanges != all.SetUpChanges;
 
     public sealed override string AdviceOnLostObjects =>
         $"If it creates its tables late or at first use, set {nameof(MariaDbSpec.KeepNewObjects)} = true in the {nameof(MariaDbSpec)}.";
 
-    protected ServerContext Server => server;
+    protected ServerContext Server => all.Server;
 
     /// <summary>The databases at the baseline, with the new tables that have been kept since.</summary>
     protected SavedDatabases Databases { get; private set; } = null!;
 
-    protected BaselineSession Connection { get; } = new(server);
+    protected BaselineSession Connection => all.Connection;
 
-    protected LockRetry Retry { get; } = new(time);
-
-    public static SqlBaseline Create(Topology topology, ServerContext server, TimeProvider time) =>
-        server.IsExisting ? new DatabaseBaseline(topology, server, time)
-        : server.Product.IsMySql ? new MySqlBaseline(topology, server, time)
-        : new MariaDbBaseline(topology, server, time);
-
-    public void MarkOutdated() => _isOutdated = true;
+    protected LockRetry Retry { get; } = new(all.Time);
 
     public sealed override async Task CaptureAsync(CancellationToken cancellationToken)
     {
-        _isOutdated = false;
+        _setUpChanges = all.SetUpChanges;
 
         // Not the connection of the reset, which never waits for a lock.
-        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        var session = await SqlSession.OpenAsync(Server, cancellationToken).ConfigureAwait(false);
         await using var disposesSession = session.ConfigureAwait(false);
         await CaptureAsync(session, cancellationToken).ConfigureAwait(false);
     }
 
     public sealed override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
-        ServerDump.CreateAsync(server, Databases?.Rows.Excluded ?? [], cancellationToken);
-
-    public ValueTask DisposeAsync() => Connection.DisposeAsync();
+        ServerDump.CreateAsync(Server, Databases?.Rows.Excluded ?? [], cancellationToken);
 
     protected static async Task<HashSet<string>> ReadPreparedTransactionsAsync(SqlSession session, CancellationToken cancellationToken)
     {
@@ -58,10 +48,16 @@ internal abstract class SqlBaseline(Topology topology, ServerContext server, Tim
 
     protected abstract Task CaptureAsync(SqlSession session, CancellationToken cancellationToken);
 
+    protected Task FlushTablesAsync(SqlSession session, CancellationToken cancellationToken) =>
+        all.FlushTablesAsync(session, cancellationToken);
+
+    protected async Task<Activity> ReadActivityAsync(SqlSession session, CancellationToken cancellationToken) =>
+        (await Activity.ReadAsync(session, cancellationToken).ConfigureAwait(false)).LeaveOutFlushes(all.Flushes);
+
     protected async Task CaptureDatabasesAsync(SqlSession session, CancellationToken cancellationToken)
     {
-        Databases = _captured = await SavedDatabases.CaptureAsync(session, server, cancellationToken).ConfigureAwait(false);
-        Warn(server.Exclusions.DescribeUnmatched(
+        Databases = _captured = await SavedDatabases.CaptureAsync(session, Server, cancellationToken).ConfigureAwait(false);
+        Warn(Server.Exclusions.DescribeUnmatched(
             [.. Databases.Rows.Excluded.SelectMany(table => new[] { table.Name.Name, $"{table.Name}" })]));
         if (Databases.Rows.Tables.Any(saved => saved.Table.Name.Name.Equals("qrtz_triggers", StringComparison.OrdinalIgnoreCase)))
         {
@@ -79,9 +75,9 @@ internal abstract class SqlBaseline(Topology topology, ServerContext server, Tim
     {
         var definitions = await Retry.RunAsync(() => Definitions.ReadAsync(session, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
-        if (server.KeepsNewObjects && definitions.FindOnlyNewTables(Databases.Definitions) is [_, ..] added)
+        if (Server.KeepsNewObjects && definitions.FindOnlyNewTables(Databases.Definitions) is [_, ..] added)
         {
-            Databases = await Databases.AddNewTablesAsync(session, server, definitions, cancellationToken).ConfigureAwait(false);
+            Databases = await Databases.AddNewTablesAsync(session, Server, definitions, cancellationToken).ConfigureAwait(false);
             NoteKept(added);
         }
 

@@ -15,11 +15,11 @@ public sealed class MariaDbServer
     private readonly ServerContext _context;
     private readonly TestDatabases _databases;
 
-    internal MariaDbServer(ServerContext context, SqlBaseline baseline)
+    internal MariaDbServer(ServerContext context, SqlBaselines baselines)
     {
         _context = context;
         _databases = new TestDatabases(context);
-        Baseline = baseline;
+        Baselines = baselines;
     }
 
     /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
@@ -28,7 +28,7 @@ public sealed class MariaDbServer
     /// <summary>The connection string of the main database, for MySqlConnector and MySql.Data.</summary>
     public string ConnectionString => Instance.Access["connectionString"];
 
-    internal SqlBaseline Baseline { get; }
+    internal SqlBaselines Baselines { get; }
 
     /// <summary>
     /// Creates a fresh, migrated database. Dispose the database when it is no longer needed. Otherwise it is dropped at the next reset of
@@ -79,7 +79,7 @@ public sealed class MariaDbServer
     {
         if (ResourceOwner.Current is { Test: null } && !_context.IsExisting)
         {
-            Baseline.MarkOutdated();
+            Baselines.MarkOutdated();
         }
     }
 }

@@ -149,12 +149,12 @@ public sealed record MariaDbSpec : ITopologySpec
     IReadOnlyList<string> ITopologySpec.FindInputFiles() => [.. Migrations.SelectMany(migration => migration.FindInputFiles()).Distinct()];
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
-        .AddKit<MariaDbSpec, MariaDbServer>(CreateServer, static server => server.Baseline.DisposeAsync())
+        .AddKit<MariaDbSpec, MariaDbServer>(CreateServer, static server => server.Baselines.DisposeAsync())
         .WithRecordReader(static server => server.Instance, static server => server.CreateRecordReader())
         .WithLockProbe(static server => [server.Instance], static (server, _, id, token) => server.IsWaitingForLockAsync(id, token))
         .WithTestResource(
             static (server, token) => server.CreateTestDatabaseAsync(token), static (_, test) => test.DisposeAsync().AsTask())
-        .WithBaseline(static server => server.Baseline)
+        .WithBaseline(static server => server.Baselines.Create())
         .WithActivityProbe(static server => server.Instance, static server => server.CreateProbe())
         .WithBundleSection(
             "MariaDB queries", static server => server.Instance, static (server, token) => server.DescribeQueriesAsync(token));
@@ -168,7 +168,7 @@ public sealed record MariaDbSpec : ITopologySpec
             Exclusions = new ResetExclusions(spec.ExcludeFromReset),
             KeepsNewObjects = spec.KeepNewObjects,
         };
-        return new MariaDbServer(context, SqlBaseline.Create(topology, context, services.GetRequiredService<TimeProvider>()));
+        return new MariaDbServer(context, new SqlBaselines(topology, context, services.GetRequiredService<TimeProvider>()));
     }
 
     private Task CheckMigrationsAsync(ServerContext server, CancellationToken cancellationToken) =>

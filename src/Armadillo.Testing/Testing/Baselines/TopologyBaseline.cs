@@ -200,7 +200,13 @@ internal sealed class TopologyBaseline(
             return null;
         }
 
+        // A kit that returns the same object again would lose its baseline.
         var added = createKitBaselines();
+        if (added.Exists(servers.Contains))
+        {
+            return null;
+        }
+
         var generation = Interlocked.Increment(ref _generation);
         foreach (var server in added)
         {

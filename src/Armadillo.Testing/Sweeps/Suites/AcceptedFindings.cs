@@ -18,6 +18,7 @@ internal sealed class AcceptedFindings
 
     private static readonly JsonSerializerOptions _json = new(JsonSerializerDefaults.Web)
     {
+        AllowDuplicateProperties = false,
         AllowTrailingCommas = true,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         ReadCommentHandling = JsonCommentHandling.Skip,

@@ -26,6 +26,9 @@ internal sealed record RecordedRequest(CapturedRequest Captured, ApplicationHost
     /// <summary>Why the data before it is lost; null when it is not.</summary>
     public string? CheckpointFailure { get; init; }
 
+    /// <summary>Whether another request has begun meanwhile, whose statements count as its own.</summary>
+    public bool WasOverlapped { get; init; }
+
     /// <summary>The requests of the same test that have written before it.</summary>
     public IReadOnlyList<RecordedRequest> Earlier { get; init; } = [];
 
@@ -37,11 +40,11 @@ internal sealed record RecordedRequest(CapturedRequest Captured, ApplicationHost
     private IEnumerable<LoggedRequest> AllRequests => Traffic.SelectMany(traffic => traffic.Requests);
 
     /// <summary>A request that no endpoint has handled is named after its path, without the values in it.</summary>
-    public static string NameRoute(CapturedRequest request) => request.Route ?? $"{request.Method} {RequestNames.Generalize(request.Path)}";
+    public static string NameRoute(CapturedRequest request) =>
+        request.Route ?? $"{request.Method} {RequestNames.Generalize(RequestSecrets.HideInPath(request.Path))}";
 
-    /// <summary>Returns whether it takes a way that another has taken. A cache that is warm saves reads, and makes no new way.</summary>
-    public bool IsCoveredBy(RecordedRequest other) =>
-        Route == other.Route && Writes.SetEquals(other.Writes) && Statements.IsSubsetOf(other.Statements);
+    public static bool AreCopies(CapturedRequest one, CapturedRequest other) =>
+        one.Method == other.Method && one.Path == other.Path && one.Values.SequenceEqual(other.Values);
 
     /// <summary>Returns whether two requests may write the same table. A write that names none may.</summary>
     public bool MayShareRowsWith(RecordedRequest other)

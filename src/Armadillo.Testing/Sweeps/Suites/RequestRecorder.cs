@@ -108,7 +108,7 @@ internal sealed class RequestRecorder : IAsyncDisposable
         catch (Exception e)
         {
             // The test may have broken a server on purpose, and must go on.
-            return (checkpoints, $"the data before it could not be saved: {e.Message}");
+            return (checkpoints, $"the data before it could not be saved: {_watched[0].Lease.Topology.HideSecrets(e.Message)}");
         }
         finally
         {

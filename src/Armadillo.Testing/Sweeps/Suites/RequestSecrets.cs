@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Sweeps.Verdicts;
 
@@ -12,12 +13,24 @@ internal static partial class RequestSecrets
     /// <summary>So may one in a path, such as the id in a link that resets a password.</summary>
     private const int MinPathLength = 16;
 
+    private const int MaxWholeBodyLength = 4096;
+
+    /// <summary>The name of a body that is a single value. Only its path tells what it is.</summary>
+    private const string WholeBody = "(body)";
+
+    /// <summary>Replaces the segments of a path that may be tokens.</summary>
+    public static string HideInPath(string path) =>
+        string.Join('/', path.Split('/').Select(segment => segment.Length >= MinPathLength ? "*" : segment));
+
     public static IEnumerable<string> Find(CapturedRequest request)
     {
         foreach (var (name, value) in request.Values.SelectMany(Expand))
         {
-            var isOpaque = name.StartsWith('?') ? value.Length >= MinQueryLength : value.Length >= MinPathLength && IsInPath(value);
-            if (isOpaque || SecretName().IsMatch(name))
+            // A word, as in ?include=payments, would hide the table of that name, and so change the entries of findings.
+            var isWord = value.Length < MinPathLength && value.All(char.IsAsciiLetterLower);
+            var isOpaque =
+                name.StartsWith('?') ? value.Length >= MinQueryLength && !isWord : value.Length >= MinPathLength && IsInPath(value);
+            if (isOpaque || SecretName().IsMatch(name == WholeBody ? request.Path : name))
             {
                 yield return value;
             }
@@ -30,29 +43,47 @@ internal static partial class RequestSecrets
     {
         if (entry.Name.Length == 0)
         {
-            var parts = MultipartField().Matches(entry.Value).Select(part => (part.Groups["name"].Value, part.Groups["value"].Value));
-            return FieldParser.Parse("body", entry.Value).Select(field => (field.Name, field.Value ?? "")).Concat(parts);
+            var parts = MultipartField().Matches(entry.Value).Concat(XmlField().Matches(entry.Value))
+                .Select(part => (part.Groups["name"].Value, part.Groups["value"].Value));
+            return FieldParser.Parse(WholeBody, entry.Value.TrimStart('\uFEFF')).Select(field => (field.Name, Value: field.Value ?? ""))
+                .Where(field => field.Name != WholeBody || field.Value.Length <= MaxWholeBodyLength).Concat(parts);
         }
 
         if (entry.Name.Equals("Cookie", StringComparison.OrdinalIgnoreCase))
         {
-            return entry.Value.Split(';').Select(cookie => (entry.Name, cookie.Split('=', 2)[^1].Trim()));
+            return entry.Value.Split(';').Select(cookie => cookie.Split('=', 2)[^1].Trim(' ', '"'))
+                .SelectMany(value => new[] { (entry.Name, value), (entry.Name, Uri.UnescapeDataString(value)) });
         }
 
-        // The credentials follow the name of their scheme.
         return entry.Name.EndsWith("Authorization", StringComparison.OrdinalIgnoreCase)
-            ? [(entry.Name, entry.Value.Split(' ')[^1])]
+            ? ListCredentials(entry.Value).Select(value => (entry.Name, value))
             : [entry];
     }
 
+    /// <summary>The credentials follow the name of their scheme. An application decodes the password of the scheme Basic.</summary>
+    private static IEnumerable<string> ListCredentials(string authorization)
+    {
+        var credentials = authorization.Split(' ')[^1];
+        yield return credentials;
+        var bytes = new byte[credentials.Length];
+        if (authorization.StartsWith("Basic ", StringComparison.OrdinalIgnoreCase)
+            && Convert.TryFromBase64String(credentials, bytes, out var length))
+        {
+            yield return Encoding.UTF8.GetString(bytes, 0, length).Split(':', 2)[^1];
+        }
+    }
+
     [GeneratedRegex(
-        "pass|pwd|secret|token|authorization|cookie|credential|signature|session"
-        + "|(api|access|private|shared)[_-]?key|(reset|recovery|auth|factor)[_-]?code"
-        + @"|(\b|_)(pin|otp|cvc|cvv)\b|card[_-]?number",
+        "pass|pwd|secret|token|authorization|cookie|credential|signature|session|jwt|bearer|assertion"
+        + "|(api|access|private|shared|subscription|functions|licen[cs]e)[_-]?key|(reset|recovery|auth|factor|verification)[_-]?code"
+        + @"|(\b|_)(pin|otp|cvc|cvv|auth)\b|(?-i:[a-z](Pin|Otp|Cvc|Cvv))\b|card[_-]?number|^\?(code|key)$",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex SecretName();
 
     [GeneratedRegex(
         @"form-data; name=""?(?<name>[^"";\r\n]+)""?\r\n([^\r\n]+\r\n)*\r\n(?<value>[^\r\n]{1,500})\r\n", RegexOptions.ExplicitCapture)]
     private static partial Regex MultipartField();
+
+    [GeneratedRegex(@"<(?<name>[\w:.-]{1,100})( [^<>]{0,500})?>(?<value>[^<>]{1,500})</", RegexOptions.ExplicitCapture)]
+    private static partial Regex XmlField();
 }

@@ -25,6 +25,9 @@ internal sealed class RequestSweep(RecordedRequest origin, RecordedTraffic traff
         NamesOptions = false,
     };
 
+    /// <summary>What the last copy that <see cref="ProbeAsync"/> has sent has done.</summary>
+    public List<LoggedRequest> Probed { get; private set; } = [];
+
     /// <summary>Sends one copy of a request.</summary>
     /// <returns>Its result, or why it does not do what the request has done.</returns>
     public async Task<(RunResult? Result, string? Mismatch)> ProbeAsync(RecordedRequest request)
@@ -42,7 +45,8 @@ internal sealed class RequestSweep(RecordedRequest origin, RecordedTraffic traff
                 return (null, $"it got {request.Captured.Status}, and its copy {outcome.Status}");
             }
 
-            if (!session.ListRequests().Exists(logged => logged.HasEffect))
+            Probed = session.ListRequests();
+            if (!Probed.Exists(logged => logged.HasEffect))
             {
                 return (null, "its copy writes nothing");
             }

@@ -10,6 +10,9 @@ internal enum RouteVerdict
     ServerError,
     Accepted,
     Passed,
+
+    /// <summary>Only for a row: its sweeps have passed, but something was left out.</summary>
+    PartlySwept,
     NotSwept,
 }
 
@@ -40,6 +43,10 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
     /// <summary>What a sweep that has passed has covered.</summary>
     public SweepSummary? Summary { get; init; }
 
+    /// <summary>The data that a sweep that has passed could not read.</summary>
+    public IEnumerable<string> UnreadData =>
+        Summary?.NotCovered.Where(gap => gap.StartsWith("the data of ", StringComparison.Ordinal)) ?? [];
+
     /// <summary>For example <c>race with its copy</c>.</summary>
     public string Description => (Sweep, Routes.Count) switch
     {
@@ -63,6 +70,7 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
         RouteVerdict.ServerError => "server error",
         RouteVerdict.Accepted => "accepted",
         RouteVerdict.Passed => "passed",
+        RouteVerdict.PartlySwept => "partly swept",
         _ => "not swept",
     };
 

@@ -20,7 +20,7 @@ internal static class SuitePage
           table { width: 100%; margin-top: 16px; border-collapse: collapse; } a { color: inherit; }
           th, td { padding: 5px 12px 5px 0; border-bottom: 1px solid var(--line); text-align: left; vertical-align: top; }
           td:first-child { font-weight: 600; white-space: nowrap; } td:last-child, .NotSwept { color: var(--soft); }
-          .WrongData, .WrongResponse, .ServerError { color: var(--bad); } .Accepted { color: var(--accent); }
+          .WrongData, .WrongResponse, .ServerError { color: var(--bad); } .Accepted, .PartlySwept { color: var(--accent); }
           pre { padding: 10px; border: 1px solid var(--line); border-radius: 6px; background: var(--panel); overflow-x: auto;
             font: 12.5px/1.4 ui-monospace, "DejaVu Sans Mono", monospace; }
         </style>

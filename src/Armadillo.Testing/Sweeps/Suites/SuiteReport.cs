@@ -13,7 +13,10 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="Sweeps">Its sweeps, the worst first.</param>
 internal sealed record RouteRow(string Name, List<RouteSweep> Sweeps)
 {
-    public RouteVerdict Verdict => Sweeps[0].Verdict;
+    public RouteVerdict Verdict =>
+        Sweeps[0].Verdict == RouteVerdict.Passed && Sweeps.Exists(sweep => sweep.Verdict == RouteVerdict.NotSwept || sweep.UnreadData.Any())
+            ? RouteVerdict.PartlySwept
+            : Sweeps[0].Verdict;
 
     /// <summary>Says what was found, why a finding is accepted, what a pass has tolerated, and what was left out.</summary>
     public string Remarks => string.Join("; ", Sweeps.SelectMany(ListRemarks).Distinct());
@@ -35,6 +38,11 @@ internal sealed record RouteRow(string Name, List<RouteSweep> Sweeps)
             yield return $"tolerated {summary.Tolerances}";
         }
 
+        foreach (var data in sweep.UnreadData)
+        {
+            yield return $"not compared: {data}";
+        }
+
         if (sweep.Verdict == RouteVerdict.NotSwept)
         {
             var reason = sweep.Text.Split('\n')[0].TrimEnd(':', '.');
@@ -52,7 +60,9 @@ internal sealed class SuiteReport(ArmadilloOptions options, AcceptedFindings acc
 
     private readonly ConcurrentQueue<RouteSweep> _sweeps = [];
     private readonly ConcurrentDictionary<string, List<string>> _routes = [];
-    private readonly ConcurrentDictionary<string, bool> _overlapping = [];
+
+    /// <summary>Why the calls of a route were not swept. That is shown only if nothing else is known about it.</summary>
+    private readonly ConcurrentDictionary<string, string> _reasons = [];
 
     public SweepSelection Selection { get; } = new(options, accepted);
 
@@ -78,17 +88,38 @@ internal sealed class SuiteReport(ArmadilloOptions options, AcceptedFindings acc
 
     public void Add(List<RouteSweep> sweeps) => sweeps.ForEach(_sweeps.Enqueue);
 
-    public void NoteRoutes(string application, CapturedRequest request) => _routes.GetOrAdd(application, _ => [.. request.ListRoutes()]);
+    /// <summary>Lists a request that may have written, and was left out.</summary>
+    public void Omit(string route, string reason, TestIdentity test)
+    {
+        if (Selection.Includes(route))
+        {
+            _sweeps.Enqueue(new RouteSweep([route], "", RouteVerdict.NotSwept, reason) { Test = test });
+        }
+    }
 
-    /// <summary>Notes a request whose statements could not be told from those of another.</summary>
-    public void NoteOverlap(CapturedRequest request) => _overlapping[RecordedRequest.NameRoute(request)] = true;
+    /// <summary>Learns the routes of an application from one of its requests.</summary>
+    /// <param name="application">The application.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="reason">What the report says if no request to its route is swept; null for the default.</param>
+    public void NoteCall(string application, CapturedRequest request, string? reason)
+    {
+        var routes = _routes.GetOrAdd(application, _ => [.. request.ListRoutes()]);
+        if (request.Route is not { } route || reason is null)
+        {
+            return;
+        }
+
+        // Applications with the same name may differ in their routes.
+        if (_reasons.TryAdd(route, reason) && !routes.Exists(declared => Matches(declared, route)))
+        {
+            _routes.TryAdd($"{application}\n{route}", [.. request.ListRoutes()]);
+        }
+    }
 
     /// <returns>Why the run fails; null when it does not.</returns>
     public string? Publish(AssemblyRun run)
     {
-        var directory = run.Services.GetRequiredService<IOptions<TestOptions>>().Value.BundleDirectory;
-        var path = Path.Combine(BundlePaths.CreateDirectory(directory).FullName, "sweep-report.html");
-        File.WriteAllText(path, SuitePage.Compose(this));
+        var path = WritePage(run.Services.GetRequiredService<IOptions<TestOptions>>().Value);
         var text = $"{SuiteText.Compose(this)}\nReport: {path}";
         ConsoleLine.WriteAlways($"\n{text}");
         run.CiReport.AppendSummary(SuiteText.ComposeMarkdown(this));
@@ -104,6 +135,21 @@ internal sealed class SuiteReport(ArmadilloOptions options, AcceptedFindings acc
     private static bool Matches(string declared, string route) =>
         declared == route || (declared.Split(' ', 2) is [AnyMethod, var path] && route.Split(' ', 2)[^1] == path);
 
+    /// <returns>The path of the page, or why there is none.</returns>
+    private string WritePage(TestOptions tests)
+    {
+        try
+        {
+            var path = Path.Combine(BundlePaths.CreateDirectory(tests.BundleDirectory).FullName, "sweep-report.html");
+            File.WriteAllText(path, SuitePage.Compose(this));
+            return path;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"its page cannot be written. {e.Message}";
+        }
+    }
+
     private List<RouteRow> ListRows()
     {
         List<RouteSweep> sweeps = [.. _sweeps, .. Selection.Obstacles];
@@ -112,9 +158,7 @@ internal sealed class SuiteReport(ArmadilloOptions options, AcceptedFindings acc
         {
             if (!reached.Any(name => Matches(route, name)))
             {
-                var reason = _overlapping.Keys.Any(name => Matches(route, name))
-                    ? "it was sent only while another request or a sweep was running"
-                    : "the suite never called it with a write";
+                var reason = _reasons.FirstOrDefault(call => Matches(route, call.Key)).Value ?? "the suite never called it with a write";
                 sweeps.Add(new RouteSweep([route], "", RouteVerdict.NotSwept, reason));
             }
         }

@@ -59,6 +59,7 @@ internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
 
         await SweepAsync(test, static _ => true, restoresPresent: false).ConfigureAwait(false);
         _tests.TryRemove(scope, out _);
+        test.ListOverlappingRoutes().ForEach(route => Report.Omit(route, "it overlapped with another request or a sweep", test.Test));
         test.Dispose();
         if (test.Findings.Count > 0)
         {
@@ -115,6 +116,10 @@ internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
                 return;
             }
         }
+
+        var request = await passAsync().ConfigureAwait(false);
+        Report.NoteCall(
+            Identify(host, services), request, "it was called outside of a test, or its application uses no observed server of a fixture");
     }
 
     private async Task RecordAsync(
@@ -128,11 +133,12 @@ internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
         var recorder = await RequestRecorder.TryBeginAsync(leases).ConfigureAwait(false);
         if (recorder is null)
         {
-            Report.NoteOverlap(await passAsync().ConfigureAwait(false));
+            Report.NoteCall(application, await test.PassOverlappingAsync(passAsync).ConfigureAwait(false), reason: null);
             return;
         }
 
         await using var endsRecording = recorder.ConfigureAwait(false);
+        var overlapCount = test.OverlapCount;
         var timing = new SweepTiming(leases[0].Topology.Parts.Deadlines.Multiplier, leases[0].TestBed.Options.QuietPeriod);
         if (!_housekeeping.TryGetValue(application, out var housekeeping))
         {
@@ -140,8 +146,9 @@ internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
         }
 
         var request = await recorder.RecordAsync(host, housekeeping, timing, passAsync).ConfigureAwait(false);
-        Report.NoteRoutes(application, request.Captured);
-        test.Add(request);
+        var hasSucceeded = request.Captured.Status < 400;
+        Report.NoteCall(application, request.Captured, hasSucceeded ? "it wrote nothing to an observed server before it responded" : null);
+        test.Add(request with { WasOverlapped = test.OverlapCount != overlapCount });
     }
 
     /// <param name="test">The requests of a test.</param>
@@ -157,6 +164,7 @@ internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
         await _turn.WaitAsync().ConfigureAwait(false);
         test.IsSweeping = true;
         var present = new List<Checkpoint>();
+        List<RouteSweep>? results = null;
         try
         {
             var leases = requests.SelectMany(request => request.Traffic).Select(traffic => traffic.Lease).Distinct();
@@ -168,13 +176,18 @@ internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
                 }
             }
 
-            var results = await Report.Selection.SweepAsync(requests, test.Test).ConfigureAwait(false);
+            results = await Report.Selection.SweepAsync(requests, test.Test).ConfigureAwait(false);
             Report.Add(results);
             test.Findings.AddRange(results.Where(result => result.IsFinding));
             foreach (var checkpoint in present)
             {
                 await checkpoint.RestoreAsync(CancellationToken.None).ConfigureAwait(false);
             }
+        }
+        catch (Exception e) when (results is null)
+        {
+            var reason = $"the data of its test could not be saved: {SweepSelection.Describe(requests[0], e)}";
+            requests.ForEach(request => Report.Omit(request.Route, reason, test.Test));
         }
         finally
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Suites;
@@ -15,6 +16,9 @@ internal sealed class SweepSelection(ArmadilloOptions options, AcceptedFindings 
     /// <summary>A request that cannot be replayed is tried again in so many tests.</summary>
     private const int MaxAttempts = 3;
 
+    /// <summary>So often two kinds of request that both change rows are tried, until two of them change the same one.</summary>
+    private const int MaxPairAttempts = 16;
+
     private readonly List<string> _sweeps = SweepKinds.Parse(options.Sweep);
     private readonly ResetExclusions _routes = new(options.SweepRoutes);
     private readonly List<RequestGroup> _kinds = [];
@@ -26,7 +30,8 @@ internal sealed class SweepSelection(ArmadilloOptions options, AcceptedFindings 
     public TimeSpan Elapsed => _clock.Elapsed;
 
     /// <summary>Why each kind of request that could not be swept in any test was left out.</summary>
-    public IEnumerable<RouteSweep> Obstacles => _kinds.Where(kind => !kind.IsSwept).Select(kind => kind.Obstacle).OfType<RouteSweep>();
+    public IEnumerable<RouteSweep> Obstacles =>
+        _kinds.Where(kind => FindSwept(kind.Example) is null).Select(kind => kind.Obstacle).OfType<RouteSweep>();
 
     public bool IsOutOfTime => options.SweepTimeLimit is { } limit && _clock.Elapsed >= limit;
 
@@ -34,7 +39,7 @@ internal sealed class SweepSelection(ArmadilloOptions options, AcceptedFindings 
 
     /// <summary>Returns whether sweeping the requests of a test may change its data.</summary>
     public bool MayHaveWork(IReadOnlyList<RecordedRequest> requests) =>
-        !IsOutOfTime && (requests.Count > 1 || !_kinds.Exists(kind => kind.IsSwept && requests[0].IsCoveredBy(kind.Example)));
+        !IsOutOfTime && (requests.Count > 1 || FindSwept(requests[0]) is null);
 
     /// <summary>Sweeps what is new among the writing requests of a test.</summary>
     public async Task<List<RouteSweep>> SweepAsync(IReadOnlyList<RecordedRequest> requests, TestIdentity test)
@@ -65,6 +70,10 @@ internal sealed class SweepSelection(ArmadilloOptions options, AcceptedFindings 
         return results.ConvertAll(result => result with { Test = test });
     }
 
+    /// <summary>Returns the first line of a failure, without secrets.</summary>
+    public static string Describe(RecordedRequest request, Exception failure) =>
+        request.Traffic[0].Lease.Topology.HideSecrets(failure.Message.ReplaceLineEndings("\n").Split('\n')[0]);
+
     private static bool ShareRows(RunResult one, RunResult other)
     {
         return ListOldRows(one).Intersect(ListOldRows(other)).Any();
@@ -79,20 +88,31 @@ internal sealed class SweepSelection(ArmadilloOptions options, AcceptedFindings 
         request.Traffic.ForEach(traffic => traffic.Lease.Topology.Parts.Secrets.Add(secrets));
     }
 
-    private static string Describe(RecordedRequest request, Exception failure) =>
-        request.Traffic[0].Lease.Topology.HideSecrets(failure.Message.ReplaceLineEndings("\n").Split('\n')[0]);
-
     private static string Explain(RecordedRequest request, string mismatch)
     {
+        if (request.WasOverlapped)
+        {
+            return $"{mismatch}; it overlapped with another request";
+        }
+
         var cause = RequestState.HasCheckpoints(request)
             ? "the application or a mock may use up a value in memory"
             : "its servers can only be reset to their baseline, so the data that the test has written without a request is missing";
         return $"{mismatch}; {cause}";
     }
 
+    /// <summary>Values may change the text of a statement, so writes are compared by their names.</summary>
+    private static List<string> ListMissingWrites(RecordedTraffic original, List<LoggedRequest> copy) =>
+    [
+        .. original.Requests.Where(logged => logged.Request.Kind == RequestKind.Write).Select(logged => logged.Name)
+            .Except(copy.Select(logged => logged.Name)),
+    ];
+
+    private RequestGroup? FindSwept(RecordedRequest request) => _kinds.Find(kind => kind.IsSwept && kind.Covers(request));
+
     private RequestGroup Classify(RecordedRequest request)
     {
-        if (_kinds.Find(kind => request.IsCoveredBy(kind.Example)) is { } known)
+        if ((FindSwept(request) ?? _kinds.Find(kind => kind.Covers(request))) is { } known)
         {
             return known;
         }
@@ -108,7 +128,7 @@ internal sealed class SweepSelection(ArmadilloOptions options, AcceptedFindings 
             return "SweepTimeLimit had passed";
         }
 
-        if (_kinds.Count(kind => kind.IsSwept && kind.Example.Route == request.Route) >= MaxKindsPerRoute)
+        if (FindSwept(request) is null && _kinds.Count(kind => kind.IsSwept && kind.Example.Route == request.Route) >= MaxKindsPerRoute)
         {
             return $"it sends more than {MaxKindsPerRoute} different sets of statements, and only the first were swept";
         }
@@ -127,7 +147,7 @@ internal sealed class SweepSelection(ArmadilloOptions options, AcceptedFindings 
         string? obstacle;
         try
         {
-            obstacle = FindObstacle(request) ?? await TrySweepAsync(request, results).ConfigureAwait(false);
+            obstacle = FindObstacle(request) ?? await TrySweepAsync(request, kind, results).ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -140,15 +160,26 @@ internal sealed class SweepSelection(ArmadilloOptions options, AcceptedFindings 
     }
 
     /// <returns>Why the request cannot be swept; null when it was.</returns>
-    private async Task<string?> TrySweepAsync(RecordedRequest request, List<RouteSweep> results)
+    private async Task<string?> TrySweepAsync(RecordedRequest request, RequestGroup kind, List<RouteSweep> results)
     {
         HideSecrets(request);
+        var cached = new List<RequestPattern>();
         foreach (var traffic in request.Traffic.Where(traffic => traffic.HasWritten))
         {
             var sweep = new RequestSweep(request, traffic, accepted);
-            if (await sweep.ProbeAsync(request).ConfigureAwait(false) is (_, { } mismatch))
+            var (probe, mismatch) = await sweep.ProbeAsync(request).ConfigureAwait(false);
+            if (mismatch is not null)
             {
                 return Explain(request, mismatch);
+            }
+
+            kind.ChangesRows |= probe!.Rows.Any(row => row.Kind == RowKind.Removed);
+            cached.AddRange(
+                traffic.Requests.Select(logged => logged.Request.Pattern).Except(sweep.Probed.Select(logged => logged.Request.Pattern)));
+            if (ListMissingWrites(traffic, sweep.Probed) is [_, ..] missing)
+            {
+                var reason = traffic.Lease.Topology.HideSecrets(Explain(request, $"its copy does not send {string.Join(", ", missing)}"));
+                results.Add(new RouteSweep([request.Route], "", RouteVerdict.NotSwept, reason));
             }
 
             if (_sweeps.Contains(SweepKinds.Races))
@@ -162,6 +193,7 @@ internal sealed class SweepSelection(ArmadilloOptions options, AcceptedFindings 
             }
         }
 
+        kind.CachedStatements.UnionWith(cached);
         return null;
     }
 
@@ -170,14 +202,26 @@ internal sealed class SweepSelection(ArmadilloOptions options, AcceptedFindings 
     {
         RecordedRequest[] pair = string.CompareOrdinal(earlier.Route, later.Route) <= 0 ? [earlier, later] : [later, earlier];
         var key = (Classify(pair[0]), Classify(pair[1]));
+        var isCopy = RecordedRequest.AreCopies(earlier.Captured, later.Captured);
+        if (_sweptPairs.Contains(key) || isCopy || !key.Item1.IsSwept || !key.Item2.IsSwept)
+        {
+            return;
+        }
+
         var attempts = _pairAttempts[key] = _pairAttempts.GetValueOrDefault(key) + 1;
-        var isCopy = earlier.Captured.Path == later.Captured.Path && earlier.Captured.Values.SequenceEqual(later.Captured.Values);
-        if (_sweptPairs.Contains(key) || attempts > MaxAttempts || isCopy || !key.Item1.IsSwept || !key.Item2.IsSwept)
+        if (attempts > MaxAttempts && !(key.Item1.ChangesRows && key.Item2.ChangesRows))
         {
             return;
         }
 
         var omitted = new RouteSweep([pair[0].Route, pair[1].Route], SweepKinds.Races, RouteVerdict.NotSwept, "SweepTimeLimit had passed");
+        if (attempts > MaxPairAttempts)
+        {
+            results.Add(omitted with { Text = $"only the first {MaxPairAttempts} pairs were tried, and none of them could race" });
+            _sweptPairs.Add(key);
+            return;
+        }
+
         try
         {
             if ((IsOutOfTime ? omitted : await TryRaceAsync(pair, [earlier, later]).ConfigureAwait(false)) is { } result)
@@ -223,5 +267,15 @@ internal sealed class SweepSelection(ArmadilloOptions options, AcceptedFindings 
         public int Attempts { get; set; }
 
         public RouteSweep? Obstacle { get; set; }
+
+        /// <summary>Whether its copy has changed or deleted a record, as opposed to adding some.</summary>
+        public bool ChangesRows { get; set; }
+
+        /// <summary>What the example has sent, and its copy has not. A warm cache saves reads, and makes no new kind.</summary>
+        public HashSet<RequestPattern> CachedStatements { get; } = [];
+
+        public bool Covers(RecordedRequest request) => request.Route == example.Route && request.Writes.SetEquals(example.Writes)
+            && request.Statements.IsSubsetOf(example.Statements)
+            && CachedStatements.IsSupersetOf(example.Statements.Except(request.Statements));
     }
 }

@@ -9,6 +9,7 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
     [InlineData("POST /pg/login")]
     [InlineData("GET /maria/visit")]
     [InlineData("GET /foreign/visit")]
+    [InlineData("POST /gap/count")]
     public void A_race_is_found_from_the_data_before_its_request(string route) =>
         Assert.True(run.Rows.Contains($"wrong data | {route} | race with its copy"), run.Output);
 
@@ -20,6 +21,18 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
             run.Rows);
         Assert.Contains("not swept | POST /pg/watch | it is a stream", run.Rows);
     }
+
+    [Theory]
+    [InlineData("partly swept | POST /gap/gift | its copy does not send UPDATE counters")]
+    [InlineData("not swept | GET /gap/track | it overlapped with another request")]
+    [InlineData("not swept | POST /gap/memory | it wrote nothing to an observed server")]
+    [InlineData("wrong data | PUT /gap/a/{id} + PUT /gap/b/{id} | race of two requests")]
+    public void No_request_is_left_out_silently(string row) =>
+        Assert.True(run.Rows.Exists(actual => actual.StartsWith(row, StringComparison.Ordinal)), run.Output);
+
+    [Fact]
+    public void A_later_test_gets_no_data_of_a_sweep() =>
+        Assert.Equal(["Failed", "Passed"], run.GetOutcomes("OnMariaDb.Visits").Order(StringComparer.Ordinal));
 
     [Fact]
     public void A_password_of_a_request_stays_out_of_the_report_although_the_application_stores_it()

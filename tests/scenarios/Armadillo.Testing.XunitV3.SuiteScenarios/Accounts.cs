@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
+using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.TestHost;
@@ -12,7 +13,7 @@ public static class Accounts
 {
     public const string Schema = """
         CREATE TABLE accounts (id int PRIMARY KEY, logins int NOT NULL DEFAULT 0, password varchar(50));
-        CREATE TABLE sessions (account int, password varchar(50));
+        CREATE TABLE sessions (account int, password varchar(100));
         """;
 
     public static async Task<WebApplication> StartAsync(string prefix, DbDataSource database)
@@ -26,11 +27,12 @@ public static class Accounts
         routes.MapPost("/accounts", () => RunAsync("INSERT INTO accounts (id) VALUES (1)"));
         routes.MapGet("/visit", async () =>
             await RunAsync($"UPDATE accounts SET logins = {await RunAsync("SELECT logins + 1 FROM accounts")}"));
-        routes.MapPost("/login", async (Login login) =>
+        routes.MapPost("/login", async (Login login, HttpRequest request) =>
         {
+            var basic = Encoding.UTF8.GetString(Convert.FromBase64String($"{request.Headers.Authorization}".Split(' ')[^1]));
             if (await RunAsync("SELECT account FROM sessions") is null)
             {
-                await RunAsync($"INSERT INTO sessions VALUES (1, '{login.Password}')");
+                await RunAsync($"INSERT INTO sessions VALUES (1, '{login.Password} {basic.Split(':')[^1]} {request.Cookies["s"]}')");
             }
         });
         routes.MapPost("/confirm", async (string code) =>

@@ -21,7 +21,12 @@ public sealed class Maria() : SystemFixture(new MariaDbSpec { Name = "db", Migra
 public sealed class OnPostgres(Postgres postgres) : IClassFixture<Postgres>
 {
     [Fact]
-    public Task Logs_in() => SendAsync(client => client.PostAsJsonAsync("/pg/login", new Login("Amber-Quartz-Tulip")));
+    public Task Logs_in() => SendAsync(client =>
+    {
+        client.DefaultRequestHeaders.Add("Authorization", $"Basic {Convert.ToBase64String("ann:Jade-Quartz"u8)}");
+        client.DefaultRequestHeaders.Add("Cookie", "s=Onyx%2FQuartz");
+        return client.PostAsJsonAsync("/pg/login", new Login("Amber-Quartz-Tulip"));
+    });
 
     [Fact]
     public Task Confirms() => SendAsync(client => client.PostAsync("/pg/confirm?code=once", null));
@@ -41,11 +46,14 @@ public sealed class OnPostgres(Postgres postgres) : IClassFixture<Postgres>
 
 public sealed class OnMariaDb(Maria maria) : IClassFixture<Maria>
 {
-    [Fact]
-    public async Task Visits()
+    /// <summary>The second row cannot insert its account if the first has left any data.</summary>
+    [Theory]
+    [InlineData("first")]
+    [InlineData("second")]
+    public async Task Visits(string row)
     {
         await using var database = new MySqlDataSource(maria["db"].Access["connectionString"]);
-        await Visit.RunAsync("/maria", database, client => client.GetAsync("/maria/visit"));
+        await Visit.RunAsync("/maria", database, client => client.GetAsync($"/maria/visit?row={row}"));
     }
 }
 

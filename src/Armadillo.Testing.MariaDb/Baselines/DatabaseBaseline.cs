@@ -1,5 +1,4 @@
 using Armadillo.Testing.MariaDb.Accounts;
-using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Copies;
 using Armadillo.Testing.MariaDb.Ownership;
 using Armadillo.Testing.MariaDb.Sql;

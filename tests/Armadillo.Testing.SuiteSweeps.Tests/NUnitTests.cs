@@ -39,7 +39,11 @@ public sealed class NUnitTests(AcceptingRun run, EmptyRun empty) : IClassFixture
         Assert.Equal("Passed", run["Vouchers.Redeems"].Outcome);
 
     [Fact]
-    public void The_failure_of_a_test_does_not_count() => Assert.Equal("NotExecuted", run["Orders.Fails_by_itself"].Outcome);
+    public void The_failure_of_a_test_does_not_count()
+    {
+        Assert.Equal("NotExecuted", run["Orders.Fails_by_itself"].Outcome);
+        Assert.Contains("1 test failed, so the suite may not have sent all of its requests.", run.Output, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_run_that_sweeps_nothing_fails()

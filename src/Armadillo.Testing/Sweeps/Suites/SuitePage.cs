@@ -30,8 +30,8 @@ internal static class SuitePage
     public static string Compose(SuiteReport report)
     {
         var page = new StringBuilder(Head);
-        page.Append(Element("h1", SuiteText.Summarize(report))).Append("<p class=\"legend\">").Append(Encode(SuiteText.Limits))
-            .Append("</p>\n");
+        page.Append(Element("h1", SuiteText.Summarize(report))).Append("<p class=\"legend\">")
+            .Append(Encode(SuiteText.DescribeLimits(report))).Append("</p>\n");
         page.Append("<table>\n<tr><th>Verdict<th>Route<th>Remarks\n");
         var sweeps =
             report.Findings.Concat(report.Rows.SelectMany(row => row.Sweeps).Where(sweep => !sweep.IsFinding && sweep.Test is not null))

@@ -64,9 +64,14 @@ internal sealed class SuiteReport(ArmadilloOptions options, AcceptedFindings acc
     /// <summary>Why the calls of a route were not swept. That is shown only if nothing else is known about it.</summary>
     private readonly ConcurrentDictionary<string, string> _reasons = [];
 
+    private int _failedTestCount;
+
     public SweepSelection Selection { get; } = new(options, accepted);
 
     public AcceptedFindings Accepted => accepted;
+
+    /// <summary>How many tests have failed by themselves.</summary>
+    public int FailedTestCount => _failedTestCount;
 
     public string Sweeps => string.Join(" and ", SweepKinds.Parse(options.Sweep)).Replace('-', ' ');
 
@@ -87,6 +92,8 @@ internal sealed class SuiteReport(ArmadilloOptions options, AcceptedFindings acc
     public IEnumerable<AcceptedFinding> Unchecked => accepted.Unused.Except(Obsolete);
 
     public void Add(List<RouteSweep> sweeps) => sweeps.ForEach(_sweeps.Enqueue);
+
+    public void NoteFailedTest() => Interlocked.Increment(ref _failedTestCount);
 
     /// <summary>Lists a request that may have written, and was left out.</summary>
     public void Omit(string route, string reason, TestIdentity test)
@@ -152,7 +159,10 @@ internal sealed class SuiteReport(ArmadilloOptions options, AcceptedFindings acc
 
     private List<RouteRow> ListRows()
     {
-        List<RouteSweep> sweeps = [.. _sweeps, .. Selection.Obstacles];
+        // Requests with different statements often meet the same bug.
+        var known = new HashSet<AcceptedFinding>();
+        var distinct = _sweeps.Where(sweep => sweep.Findings.Count == 0 || sweep.Accepted.Count + sweep.Findings.Count(known.Add) > 0);
+        List<RouteSweep> sweeps = [.. distinct, .. Selection.Obstacles];
         var reached = sweeps.SelectMany(sweep => sweep.Routes).ToHashSet();
         foreach (var route in _routes.Values.SelectMany(routes => routes).Distinct().Where(Selection.Includes))
         {

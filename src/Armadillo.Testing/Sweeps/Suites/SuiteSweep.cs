@@ -50,11 +50,16 @@ internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
         _tests[scope] = new TestRequests(test);
     }
 
-    public async Task EndTestAsync(TestScope scope, Problems problems)
+    public async Task EndTestAsync(TestScope scope, bool hasFailed, Problems problems)
     {
         if (!_tests.TryGetValue(scope, out var test))
         {
             return;
+        }
+
+        if (hasFailed)
+        {
+            Report.NoteFailedTest();
         }
 
         await SweepAsync(test, static _ => true, restoresPresent: false).ConfigureAwait(false);

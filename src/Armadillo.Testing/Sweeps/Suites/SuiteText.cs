@@ -7,8 +7,12 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <summary>Writes the report of a suite's sweep for the console, and as Markdown.</summary>
 internal static class SuiteText
 {
-    public const string Limits = "The tests' own results do not count in this run, because the copies of their requests reach their mocks. "
-        + "Calls to mocks are not compared.";
+    private const string Limits = "The tests' own results do not count in this run, because the copies of their requests reach their "
+        + "mocks. Calls to mocks are not compared.";
+
+    public static string DescribeLimits(SuiteReport report) => report.FailedTestCount == 0
+        ? Limits
+        : $"{Limits} {SweepText.Count(report.FailedTestCount, "test")} failed, so the suite may not have sent all of its requests.";
 
     public static string Summarize(SuiteReport report)
     {
@@ -25,7 +29,7 @@ internal static class SuiteText
 
     public static string Compose(SuiteReport report)
     {
-        var text = new StringBuilder(Summarize(report)).Append('\n').Append(Limits).Append('\n');
+        var text = new StringBuilder(Summarize(report)).Append('\n').Append(DescribeLimits(report)).Append('\n');
         var width = report.Rows.Select(row => row.Name.Length).DefaultIfEmpty().Max();
         foreach (var row in report.Rows)
         {
@@ -43,7 +47,8 @@ internal static class SuiteText
 
     public static string ComposeMarkdown(SuiteReport report)
     {
-        var text = new StringBuilder($"### {GitHubText.EscapeCell(Summarize(report))}\n\n{GitHubText.EscapeCell(Limits)}\n\n");
+        var text = new StringBuilder($"### {GitHubText.EscapeCell(Summarize(report))}\n\n");
+        text.Append(GitHubText.EscapeCell(DescribeLimits(report))).Append("\n\n");
         text.Append("| Verdict | Route | Remarks |\n|---|---|---|\n");
         foreach (var row in report.Rows)
         {

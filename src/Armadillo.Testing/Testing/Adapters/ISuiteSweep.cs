@@ -10,7 +10,7 @@ internal interface ISuiteSweep
     void BeginTest(TestScope scope, TestIdentity test);
 
     /// <summary>Sweeps the requests of a test, before its servers are reset.</summary>
-    Task EndTestAsync(TestScope scope, Problems problems);
+    Task EndTestAsync(TestScope scope, bool hasFailed, Problems problems);
 
     /// <summary>Publishes the report.</summary>
     void EndRun(Problems problems);

@@ -134,7 +134,8 @@ public sealed class TestScope
         FailurePointResults.Report(points, end);
         if (_assemblyRun.SuiteSweep is { } sweep)
         {
-            await end.Problems.TryAsync(() => Task.Run(() => sweep.EndTestAsync(this, end.Problems))).ConfigureAwait(false);
+            var hasFailed = end.Outcome == TestOutcome.Failed;
+            await end.Problems.TryAsync(() => Task.Run(() => sweep.EndTestAsync(this, hasFailed, end.Problems))).ConfigureAwait(false);
         }
 
         await Leases.EndAsync(end, hasRun: true).ConfigureAwait(false);

@@ -8,7 +8,7 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
 {
     private static readonly CallOrder _callOrder = new();
-    private static readonly Headers _headers = new();
+    private static readonly OtherHeaders _headers = new();
     private static readonly WorkAtStartup _workAtStartup = new();
 
     private readonly List<MaskedRow> _expected = [.. comparison.Expected.Masked.Rows];
@@ -103,7 +103,7 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
     /// <summary>A tolerated row may link others differently. It is then left out, and the others are compared again.</summary>
     private List<RowDifference> CompareReferences(List<MaskedRow> expectedResponses, List<MaskedRow> seenResponses)
     {
-        var differences = References.Compare(_expected.Concat(expectedResponses), _seen.Concat(seenResponses));
+        var differences = ReferenceMatcher.Compare(_expected.Concat(expectedResponses), _seen.Concat(seenResponses));
         var tolerated = new HashSet<string>();
         foreach (var difference in differences.Where(difference => difference.Row.Kind is RowKind.Added or RowKind.Removed))
         {

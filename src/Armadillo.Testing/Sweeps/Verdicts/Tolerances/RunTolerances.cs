@@ -53,7 +53,7 @@ internal sealed class CallOrder() : Tolerance(SweepTolerances.CallOrder, SweepFi
 /// <summary>
 /// Cookies, trace ids and counts of attempts differ in correct runs. Their values may be secrets, so only names are shown.
 /// </summary>
-internal sealed class Headers() : Tolerance(SweepTolerances.Headers, SweepFindings.WrongResponse)
+internal sealed class OtherHeaders() : Tolerance(SweepTolerances.Headers, SweepFindings.WrongResponse)
 {
     /// <param name="expected">The rows of the allowed result.</param>
     /// <param name="seen">The same rows of the run.</param>

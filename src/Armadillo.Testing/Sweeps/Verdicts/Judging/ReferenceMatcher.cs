@@ -4,7 +4,7 @@ using System.Text;
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>Compares which generated values are equal in two lists of rows that have the same texts.</summary>
-internal static class References
+internal static class ReferenceMatcher
 {
     /// <summary>
     /// Gives each row a hash of the rows with which it shares generated values, until that tells no further rows apart. That is color

@@ -10,7 +10,7 @@ using Armadillo.Testing.TestLifetime;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
-[assembly: SuiteSweep(typeof(SuiteSweep))]
+[assembly: SuiteSweep(typeof(SuiteSweeper))]
 
 namespace Armadillo.Testing.Sweeps.Suites;
 
@@ -19,7 +19,7 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// requests are swept when it has ended, or before their application stops.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing that must be released.")]
-internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
+internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
 {
     private readonly AssemblyRun _run;
     private readonly Lazy<SuiteReport> _report;
@@ -32,7 +32,7 @@ internal sealed class SuiteSweep : ISuiteSweep, IStartupWatcher
     /// <summary>Sweeps decide by timers too, so those of parallel tests must not compete for the CPU.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
-    public SuiteSweep(AssemblyRun run, ArmadilloOptions options)
+    public SuiteSweeper(AssemblyRun run, ArmadilloOptions options)
     {
         _run = run;
         _report = new Lazy<SuiteReport>(() => new SuiteReport(options, AcceptedFindings.Load(options.SweepAcceptedFile)));

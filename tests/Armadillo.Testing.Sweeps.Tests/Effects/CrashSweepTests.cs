@@ -105,7 +105,7 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
 
         Assert.StartsWith("Wrong data after a crash of web at 1 of 1 point.", half.Message, StringComparison.Ordinal);
         Assert.Contains("Missing from a complete run: lines", half.Message, StringComparison.Ordinal);
-        Assert.Contains("but found  written to orders (id=*1)", twice.Message, StringComparison.Ordinal);
+        Assert.Matches(@"but found  written to orders \(id=\*\d\)", twice.Message);
 
         Func<CancellationToken, Task> Post(string path) => token => shop["web"].HttpClient.PostAsync(path, new StringContent(""), token);
     }

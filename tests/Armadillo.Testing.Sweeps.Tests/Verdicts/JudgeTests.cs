@@ -141,6 +141,29 @@ public sealed class JudgeTests
     }
 
     [Fact]
+    public void A_refusal_of_an_action_that_has_happened_is_wrong_whatever_its_form()
+    {
+        var insert = Request("INSERT", "credits");
+        var specification = Specification.Of(_ => Run([_credit], Told(200, "{ 'total': 750 }")).With(insert));
+        var seen = Run([_credit], Told(409, "{ 'error': 'database' }")).With(insert with { Fate = RequestFate.ResponseLost });
+
+        Assert.Equal("WrongResponse", specification.Decide(seen));
+    }
+
+    [Fact]
+    public void A_result_that_equals_any_serial_order_needs_no_tolerance()
+    {
+        var (first, second) = (Call("POST", "/first"), Call("POST", "/second"));
+        static RunResult Both(params LoggedRequest[] calls) => Run([], Told(200), Told(200)).With(calls);
+        var specification = new Specification()
+            .Add("AB", _ => Run([], Told(200), null).With(first), _ => Both(first, second))
+            .Add("BA", _ => Run([], null, Told(200)).With(second), _ => Both(second, first));
+
+        Assert.Equal("equal", specification.Decide(Both(first, second)));
+        Assert.Equal("equal", specification.Decide(Both(second, first)));
+    }
+
+    [Fact]
     public void A_test_that_says_what_a_refusal_is_ends_the_guessing()
     {
         var page = Told(200, "The password could not be changed");

@@ -138,8 +138,11 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
             return wrong;
         }
 
-        return writes.FindAll(index =>
-            writes.Exists(other => _steps[other].Actor != _steps[index].Actor && ListWrites(other).Intersect(ListWrites(index)).Any()));
+        // The writes of a loop would fill the table.
+        var single = writes.GroupBy(index => (_steps[index].Actor, _steps[index].Pattern)).Where(equal => equal.Count() == 1)
+            .Select(equal => equal.First()).ToList();
+        return single.FindAll(index =>
+            single.Exists(other => _steps[other].Actor != _steps[index].Actor && ListWrites(other).Intersect(ListWrites(index)).Any()));
 
         IReadOnlyList<string> ListWrites(int index) => _steps[index].Request!.Request.Footprint?.Writes ?? [];
     }

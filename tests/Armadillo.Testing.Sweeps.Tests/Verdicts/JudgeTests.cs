@@ -192,8 +192,10 @@ public sealed class JudgeTests
     public void A_caller_that_is_told_the_key_of_another_row_has_a_wrong_response()
     {
         static RunResult Create(int start, int told) => Run(
-            [Added(Table("tickets", "id"), $"'id': {start}")], Told(201, location: $"/tickets/{start + told}"))
-            with { KeyRanges = [start] };
+            [Added(Table("tickets", "id"), $"'id': {start}")], Told(201, location: $"/tickets/{start + told}")) with
+        {
+            KeyRanges = [start],
+        };
         var specification = Specification.Of(run => Create(30_000_000 * run, told: 0));
 
         Assert.Equal("equal", specification.Decide(Create(80_000_000, told: 0)));

@@ -142,7 +142,10 @@ public sealed class MaskTests
                 Added(Table("orders", "id"), $"'id': {start + first}, 'name': 'ann'"),
                 Added(Table("orders", "id"), $"'id': {start + first + 1}, 'name': 'bob'"),
                 Added("facts", $"'value': 'INV-00{start + first + parent}/a', 'seat_id': {seat}"),
-            ]) with { KeyRanges = [start] };
+            ]) with
+        {
+            KeyRanges = [start],
+        };
         var specification = Specification.Of(run => Create(30_001_237 + (10_000 * run), parent: 0));
 
         Assert.Equal(Equal, specification.Decide(Create(40_001_237, parent: 0, first: 150)));
@@ -161,7 +164,10 @@ public sealed class MaskTests
             [
                 Added(Table("orders", "id"), $"'id': {30_000_000 * run}"),
                 Added("facts", $"'text': '{(30_000_000 * run) + owner} {Guid.NewGuid()}', 'byId': {{ '{30_000_000 * run}': 5 }}"),
-            ]) with { KeyRanges = [30_000_000 * run] };
+            ]) with
+        {
+            KeyRanges = [30_000_000 * run],
+        };
         var specification = Specification.Of(run => Create(run, owner: 0));
 
         Assert.Equal(Equal, specification.Decide(Create(3, owner: 0)));

@@ -61,11 +61,16 @@ public sealed class PromiseTests
             _ => Told(409, "{ 'error': 'exists' }"),
         });
         return Run(rows, [.. outcomes]).At(now).With(
-            Call("POST", "/charges?currency=eur", $"{{ 'order': {key}, 'cents': 250 }}", $"{token}")
-                with { Headers = [new("Tenant", "a")] },
+            Call("POST", "/charges?currency=eur", $"{{ 'order': {key}, 'cents': 250 }}", $"{token}") with
+            {
+                Headers = [new("Tenant", "a")],
+            },
             Call("PUT", $"/index/{key}", "tea"),
             Message($"{{ 'id': '{token}', 'type': 'placed' }}"),
-            Command("DEL", "cart")) with { KeyRanges = [key] };
+            Command("DEL", "cart")) with
+        {
+            KeyRanges = [key],
+        };
     }
 
     private static IEnumerable<(string Description, string Field, RunResult Result)> ListChanges(RunResult result)

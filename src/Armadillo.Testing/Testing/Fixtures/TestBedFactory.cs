@@ -69,8 +69,9 @@ internal static class TestBedFactory
             if (assemblyRun?.SuiteSweep is null && services.GetRequiredService<IOptions<ArmadilloOptions>>().Value.SweepsSuite)
             {
                 throw new InvalidOperationException(
-                    $"The setting Sweep (ARMADILLO_SWEEP) has no effect on {definition.Name}. It is a setting of the whole run, and needs "
-                    + "[assembly: ArmadilloTestFramework] for xUnit, or [assembly: ArmadilloTests] for NUnit.");
+                    $"The setting Sweep (ARMADILLO_SWEEP) works with xUnit and NUnit, and has no effect on {definition.Name}. It needs "
+                    + "[assembly: ArmadilloTestFramework] for xUnit, or [assembly: ArmadilloTests] for NUnit, and is a setting of the "
+                    + "whole run. MSTest and TUnit do not support it.");
             }
 
             var reports = new TestBedReports(options, assemblyRun?.WriteProgress ?? (static _ => { }), assemblyRun?.CiReport);

@@ -6,6 +6,16 @@ namespace Armadillo.Testing;
 /// Replaces <c>[TestClass]</c>: the constructor of the class, which must be partial, may ask for fixtures and services. Topologies are cleaned
 /// up after each test. A fixture is started for the first test that needs it and stopped after the last test of the assembly.
 /// </summary>
+/// <remarks>
+/// <para>
+/// The constructor can also ask for the <c>TestContext</c>. Classes run in parallel with <c>[assembly: Parallelize]</c>. The adapter cannot
+/// disable <c>[Timeout]</c> while you debug servers.
+/// </para>
+/// <para>
+/// If you reference the project instead of the package, also reference <c>Armadillo.Testing.MSTest.Generator</c> with
+/// <c>OutputItemType="Analyzer" ReferenceOutputAssembly="false"</c>.
+/// </para>
+/// </remarks>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class TopologyTestsAttribute : TestClassAttribute
 {

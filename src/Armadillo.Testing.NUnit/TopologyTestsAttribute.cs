@@ -14,6 +14,10 @@ namespace Armadillo.Testing;
 /// <c>[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]</c> an instance of the class is created for each test, and scoped services
 /// live as long as the test.
 /// </summary>
+/// <remarks>
+/// If the tests of a class remove servers, get <c>IFaults</c>, <c>ICrashReports</c> and similar services from the fixture, as in
+/// <c>cluster.Topology.Faults</c>. The next test gets a fresh topology, while the constructor arguments still belong to the old one.
+/// </remarks>
 [AttributeUsage(AttributeTargets.Class, AllowMultiple = true)]
 public sealed class TopologyTestsAttribute : NUnitAttribute, IFixtureBuilder2, IApplyToContext
 {

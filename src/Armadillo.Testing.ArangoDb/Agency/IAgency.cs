@@ -38,6 +38,10 @@ public interface IAgencyStore
 /// Writes below <see cref="AgencyPath.Plan"/>, <see cref="AgencyPath.Current"/> and <see cref="AgencyPath.Target"/> also increment the
 /// <c>Version</c> there, so that the servers notice them.
 /// </summary>
+/// <remarks>
+/// If the response to a write is lost, the client prevents the write from being applied late, and resends it only if it is missing from the
+/// agency's log. The IDs of such writes are stored in <c>arango/.armadillo</c>. Retries end at the test's deadline.
+/// </remarks>
 [ExclusiveAccess]
 public interface IAgency : IAgencyStore
 {

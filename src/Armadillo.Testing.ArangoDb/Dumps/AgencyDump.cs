@@ -5,6 +5,13 @@ using System.Text.Json.Nodes;
 namespace Armadillo.Testing.ArangoDb;
 
 /// <summary>The whole store of an agency at one moment, with its log: what <c>GET /_api/agency/state</c> and <c>/_api/cluster/agency-dump</c> return.</summary>
+/// <remarks>
+/// <para><c>Parse</c> reads dump files, including those written by ArangoDB's own tools.</para>
+/// <para>
+/// The state of every running agent is written to the topology's directory when a server crashes. It is also written before a topology
+/// stops, if its directory will be kept.
+/// </para>
+/// </remarks>
 public sealed class AgencyDump
 {
     private readonly JsonObject _document;

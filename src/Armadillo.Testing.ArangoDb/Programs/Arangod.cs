@@ -5,6 +5,11 @@ using Armadillo.Testing.ArangoDb.Programs;
 namespace Armadillo.Testing.ArangoDb;
 
 /// <summary>The arangod to run. The emulator is used only when chosen explicitly.</summary>
+/// <remarks>
+/// The server's JavaScript files are located relative to the executable, unless you set <c>JavaScriptDirectory</c>. A build tree that lacks
+/// <c>icudtl.dat</c> or <c>icudtl_legacy.dat</c> next to the executable gets those of its source. An image's entry point is bypassed, and
+/// secrets reach the container as files.
+/// </remarks>
 [TypeConverter(typeof(ArangodConverter))]
 public sealed record Arangod
 {
@@ -62,6 +67,24 @@ public sealed record Arangod
     /// A running deployment, for example on Kubernetes. Tests use it as it is, and are skipped when they need a server of their own to kill
     /// or restart.
     /// </summary>
+    /// <remarks>
+    /// <list type="bullet">
+    /// <item><description>With user credentials, only coordinators are available. With the deployment's JWT secret
+    /// (<c>ArangoDb:JwtSecretFile</c>), the library also uses the agency and all other servers that it can reach.</description></item>
+    /// <item><description>Nothing is stopped at the end. Tests that kill, suspend, restart, add or remove a server are skipped with the
+    /// reason.</description></item>
+    /// <item><description>The reset, <c>WaitUntilIdleAsync</c> and the leftover check do not watch the deployment, because others may be
+    /// using it. Only a <c>TestDatabase</c> and its user are dropped, by the process that created them. If that process is killed, they
+    /// stay; their name is <c>test_</c> and 32 hexadecimal digits.</description></item>
+    /// <item><description>A failure point or a maintenance mode that was already on stays on, also after <c>ClearAsync</c>. A maintenance
+    /// mode, log level or agency setting that others change during the test keeps their value. The event log says what was left
+    /// alone.</description></item>
+    /// <item><description>Tests are skipped if their change could not be undone safely: maintenance without the JWT secret, the agency's
+    /// delays, and cleaning out a server that others have cleaned out.</description></item>
+    /// <item><description>What a test asks for explicitly does happen, such as moving shards or writing to the agency. With the JWT secret,
+    /// the marks of the last tests stay in the agency at <c>arango/.armadillo/tests</c>.</description></item>
+    /// </list>
+    /// </remarks>
     /// <param name="address">
     /// Address of a single server, coordinator or agent, for example <c>https://root:password@db.example:8529</c>. With the secret in
     /// <see cref="ArangoSpec.JwtSecretFile"/> it needs no user, and agents and database servers can be used too.

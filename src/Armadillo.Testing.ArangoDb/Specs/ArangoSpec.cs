@@ -76,6 +76,10 @@ public abstract record ArangoSpec : ITopologySpec
     /// <summary>
     /// Directory that <see cref="ArangoTopology.SaveAsTemplateAsync"/> has written: the servers start with a copy of its data. Default: without data.
     /// </summary>
+    /// <remarks>
+    /// Each copy has its own ports and JWT secret, so copies can run at the same time. The number of agents must stay the same, but you can
+    /// add database servers and coordinators.
+    /// </remarks>
     [FileSetting]
     public string? Template { get; init; }
 
@@ -84,6 +88,26 @@ public abstract record ArangoSpec : ITopologySpec
     /// permissions, or the keys of a standalone agency. An existing deployment is never reset. Default: no, so documents stay for the next
     /// test, and a new database, collection or user fails the test as a leftover.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The reset takes the slow path for a document that it cannot write back. That is the case if computed values alter the document, or
+    /// if it was removed from a collection that does not accept keys from clients, such as one with custom shard keys.
+    /// </para>
+    /// <para>
+    /// The baseline's documents are kept in the memory of the test process. After a test that wrote data, the reset compares the
+    /// properties, indexes and checksum of each collection, and reads the keys of those that differ.
+    /// </para>
+    /// <list type="bullet">
+    /// <item><description>Applications: while one is running, new databases, collections, indexes, graphs, views and analyzers are kept
+    /// with their permissions, and the collections are emptied.</description></item>
+    /// <item><description><c>ExcludeFromReset</c> takes patterns for <c>COLLECTION</c> or <c>DATABASE.COLLECTION</c>, and for the paths of
+    /// a standalone agency.</description></item>
+    /// <item><description><c>WaitUntilIdleAsync</c> sees writes, new collections and open stream transactions, also without the
+    /// reset.</description></item>
+    /// <item><description><c>Tests:VerifyReset</c> compares all documents, definitions, users and permissions, which it reads over
+    /// HTTP.</description></item>
+    /// </list>
+    /// </remarks>
     public bool ResetData { get; init; }
 
     /// <summary>

@@ -65,6 +65,7 @@ public sealed partial class ArangoCluster
     /// Restarts servers one after the other while the cluster serves clients: agents, database servers, coordinators. A database server first passes
     /// the leadership of its shards to others and later gets it back; each step waits until the cluster has recovered.
     /// </summary>
+    /// <remarks>The leader of the agency restarts after the other agents.</remarks>
     /// <param name="servers">Default: all running servers.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public Task RestartOneByOneAsync(ServerSelection? servers = null, CancellationToken cancellationToken = default) =>

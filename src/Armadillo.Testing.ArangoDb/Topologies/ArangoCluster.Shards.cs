@@ -18,6 +18,16 @@ public sealed partial class ArangoCluster
     }
 
     /// <summary>Waits until every shard is led by its planned leader and all its followers have all data.</summary>
+    /// <remarks>
+    /// <para>
+    /// A write to a shard whose leader has failed needs no further wait: the coordinator sends it again to the new leader. That requires a
+    /// follower in sync, so call this method before the failure. If the old leader had already replicated the write, it is applied twice or
+    /// fails with a duplicate key.
+    /// </para>
+    /// <para>
+    /// If a test has disturbed a cluster, the next one begins when the servers are GOOD and the replicas of all shards are in sync.
+    /// </para>
+    /// </remarks>
     /// <param name="collection">Default: all collections, also those of the system.</param>
     /// <param name="database">Default: all databases.</param>
     /// <param name="timeout">Default: 2 minutes; multiplied by the option TimeoutMultiplier.</param>

@@ -57,6 +57,9 @@ public sealed partial class ArangoCluster : ArangoTopology
     }
 
     /// <summary>Yields the health of every server, then each change of it, as reported by the supervision.</summary>
+    /// <remarks>
+    /// Health changes and changes of the agency's leader are also recorded in the event log, with the test that was running.
+    /// </remarks>
     /// <exception cref="AgencyException">No agent responded for 30 s.</exception>
     public async IAsyncEnumerable<ServerHealthChange> WatchHealthAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {

@@ -13,6 +13,17 @@ public static class Linearizability
     private const long EvidenceSteps = 300_000;
 
     /// <summary>Checks a history against a model. It needs no servers.</summary>
+    /// <remarks>
+    /// <para>Sorting and copying the history do not count against the limits.</para>
+    /// <para>
+    /// A register whose written values are unique is checked in O(n log n) for any number of clients. For other histories, and rarely for
+    /// one with mismatched compare-and-sets, the cost grows exponentially with the number of concurrent and unknown writes to one key.
+    /// </para>
+    /// <para>
+    /// A violation shows a small set of operations that contradict each other regardless of the outcome of the others. If the checker
+    /// cannot find such a set quickly, it shows the operations closest to the contradiction and says so.
+    /// </para>
+    /// </remarks>
     /// <typeparam name="TState">The state of the model.</typeparam>
     /// <typeparam name="TInput">The type of an operation's input.</typeparam>
     /// <typeparam name="TOutput">The type of an operation's output.</typeparam>

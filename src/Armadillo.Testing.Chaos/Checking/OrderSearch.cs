@@ -2,9 +2,15 @@ namespace Armadillo.Testing.Chaos.Checking;
 
 /// <summary>Searches for an order of the operations of one key that respects real time and the model.</summary>
 /// <remarks>
+/// <para>
 /// This is the depth-first search of Wing and Gong, with Lowe's cache of visited configurations and his just-in-time order: an operation is
 /// linearized only when one that ends requires it. Two rules prune it further. A read-only operation is linearized as soon as it fits,
 /// because waiting gains nothing. Operations with an unknown outcome are tried only when all other ways are exhausted.
+/// </para>
+/// <para>
+/// For registers, a first pass lets unknown writes take effect repeatedly. That avoids trying their subsets, and what fails even then is a
+/// violation.
+/// </para>
 /// </remarks>
 internal sealed class OrderSearch
 {

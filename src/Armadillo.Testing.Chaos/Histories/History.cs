@@ -79,6 +79,11 @@ public sealed class History<TInput, TOutput>(TimeProvider? time = null) : IReadO
     }
 
     /// <summary>Adds the operations that <see cref="WriteJsonLines"/> or a failed chaos run has written.</summary>
+    /// <remarks>
+    /// Values are written with System.Text.Json. One that would not be read back unchanged, or that contains a secret, is written as
+    /// <c>inputText</c> or <c>outputText</c> instead, and <c>AddJsonLines</c> refuses such a line. A hierarchy of input types needs
+    /// <c>[JsonDerivedType]</c>.
+    /// </remarks>
     /// <exception cref="FormatException">A line is not an operation; the message has its number.</exception>
     public void AddJsonLines(Stream stream)
     {

@@ -12,6 +12,13 @@ public static class Model
     public static Model<string?, RegisterCommand, RegisterResult> Register { get; } = RegisterModel.Create();
 
     /// <summary>Creates a model from the sequential behavior of an object.</summary>
+    /// <remarks>
+    /// <list type="bullet">
+    /// <item><description>The step function must accept every input in every state.</description></item>
+    /// <item><description>Collections, records, tuples and <c>JsonNode</c> are compared by their content, and other types by their
+    /// <c>Equals</c>. A class without one is refused, unless you set <c>OutputComparer</c> or <c>StateComparer</c>.</description></item>
+    /// </list>
+    /// </remarks>
     /// <typeparam name="TState">The state of the object. It must be immutable, and equal states should be equal.</typeparam>
     /// <typeparam name="TInput">The type of an operation's input.</typeparam>
     /// <typeparam name="TOutput">The type of an operation's output.</typeparam>

@@ -132,6 +132,11 @@ public sealed partial class Nemesis
     /// <summary>
     /// Returns a nemesis that does not have to take effect, such as a rare failure point, provided that another one does.
     /// </summary>
+    /// <remarks>
+    /// A link fault counts as effective when it has affected a connection, and a failure point when it was hit. ArangoDB does not count
+    /// hits, so its failure points count if an operation failed or timed out while they were set. Process faults and custom faults always
+    /// count.
+    /// </remarks>
     public Nemesis AllowNoEffect() => new(_description, _validate, async (disruption, token) =>
     {
         (var before, disruption.NeedsEffect) = (disruption.NeedsEffect, false);

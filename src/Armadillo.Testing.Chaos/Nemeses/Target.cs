@@ -61,6 +61,9 @@ public sealed class Target
     }
 
     /// <summary>Returns this target among the servers of one role, as in <c>Target.One.Of("dbserver")</c>.</summary>
+    /// <remarks>
+    /// Without this, the seed chooses among the roles that fit. The replicas of PostgreSQL have the role <c>postgres-replica</c>.
+    /// </remarks>
     public Target Of(string role)
     {
         ArgumentException.ThrowIfNullOrEmpty(role);

@@ -55,6 +55,26 @@ public sealed record ChaosReport
     internal RunRecording Recording { get; init; } = null!;
 
     /// <summary>Returns the operations of the run, whatever its verdict. Unlike a saved history, they may contain secrets.</summary>
+    /// <remarks>
+    /// <list type="table">
+    /// <listheader><term>Workload</term> <description>Behavior</description></listheader>
+    /// <item><term><c>Register</c></term> <description>Input: <c>RegisterCommand</c>. Output: <c>RegisterResult</c>.</description></item>
+    /// <item>
+    /// <term><c>Set</c></term> <description>Input: <c>ChaosSetCommand</c>. Output: <c>object</c>; a <c>string[]</c> for a
+    /// read.</description>
+    /// </item>
+    /// <item>
+    /// <term><c>Queue</c>, <c>QueueConsumer</c></term> <description>Input: <c>ChaosQueueCommand</c>. Output: <c>object</c>; the ID for a
+    /// delivery, a <c>string[]</c> for a read.</description>
+    /// </item>
+    /// <item>
+    /// <term><c>Transactions</c></term> <description>Input: <c>ListAppendStep[]</c>. Output: <c>ListAppendStep[]</c>.</description>
+    /// </item>
+    /// <item>
+    /// <term><c>Invariant</c></term> <description>Input: <c>string</c>. Output: <c>object</c>; your value for a read.</description>
+    /// </item>
+    /// </list>
+    /// </remarks>
     /// <typeparam name="TInput">The input of the workload's operations.</typeparam>
     /// <typeparam name="TOutput">Their output.</typeparam>
     /// <exception cref="InvalidOperationException">The operations have other types; the message names them.</exception>
@@ -65,6 +85,9 @@ public sealed record ChaosReport
     }
 
     /// <summary>Writes <c>history.jsonl</c> and <c>history.html</c>. A run that does not pass writes them automatically.</summary>
+    /// <remarks>
+    /// A run that does not pass saves its files in a folder <c>chaos-run-N</c>, both in the topology's directory and in the failure bundle.
+    /// </remarks>
     /// <param name="directory">The directory, which is created if it is missing. Existing files with these names are replaced.</param>
     /// <returns>This report with the paths of the files.</returns>
     public ChaosReport SaveHistory(string directory)

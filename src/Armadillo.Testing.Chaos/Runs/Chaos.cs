@@ -4,6 +4,14 @@ using Armadillo.Testing.Chaos.Runs;
 namespace Armadillo.Testing.Chaos;
 
 /// <summary>An immutable description of a chaos run, which applies random faults during a workload and then checks its history.</summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item><description>Each fault of a schedule has its own seed, so it hits the same servers when shrinking leaves others out. The number
+/// of faults follows from their planned durations and not from the clock.</description></item>
+/// <item><description>One fault is active at a time, and the next waits for recovery. That makes a run mean the same on a slow
+/// machine.</description></item>
+/// </list>
+/// </remarks>
 /// <example>
 /// <code>
 /// await Chaos.On(etcd.Topology)

@@ -15,6 +15,7 @@ public sealed record ChaosOptions
     public TimeSpan QuietDuration { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The average pause of a client between two operations. At least zero. Default: 5 ms.</summary>
+    /// <remarks>After an error, a client waits up to 500 ms more.</remarks>
     public TimeSpan OperationInterval { get; init; } = TimeSpan.FromMilliseconds(5);
 
     /// <summary>
@@ -25,6 +26,7 @@ public sealed record ChaosOptions
     /// <summary>
     /// The time limit for the system's recovery after a fault, and for a last read. It must be greater than zero. Default: 60 s.
     /// </summary>
+    /// <remarks>This also limits <c>Until</c>, a custom fault and <c>Arrange</c>.</remarks>
     public TimeSpan RecoveryTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
@@ -59,6 +61,19 @@ public sealed record ChaosOptions
     /// The time for rerunning a failed schedule with fewer faults, to find the fewest that still fail. By default, the schedule is not
     /// shrunk.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// A failed schedule is rerun with fewer faults, until no fault can be left out or the time is up. A fault that is left out is replaced
+    /// by a pause of the same length, and the first and last attempts have no fault at all. The message shows the smallest run that failed.
+    /// In <c>ARMADILLO_CHAOS_SEED</c>, a value such as <c>1817104567:2,5</c> replays only its faults, and <c>1817104567:none</c> replays
+    /// none.
+    /// </para>
+    /// <para>
+    /// The attempts in between run only once, so a failure that depends on timing may keep faults that it does not need. <c>Invariant</c>,
+    /// <c>Linearizable</c> and <c>Custom</c> need <c>Arrange</c> to restore their data. A <c>NoProgress</c> run is shrunk only with
+    /// <c>Arrange</c>, and a run with a crash is never shrunk.
+    /// </para>
+    /// </remarks>
     public TimeSpan? ShrinkTimeout { get; init; }
 
     /// <summary>

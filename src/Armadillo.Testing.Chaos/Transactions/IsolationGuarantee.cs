@@ -4,6 +4,10 @@ namespace Armadillo.Testing.Chaos;
 /// An isolation level, in the terms of Adya's thesis. A database's level of the same name may promise less: REPEATABLE READ is
 /// <see cref="SnapshotIsolation"/> in PostgreSQL, and only <see cref="ReadCommitted"/> in MySQL.
 /// </summary>
+/// <remarks>
+/// In MariaDB 10.11, <c>REPEATABLE READ</c> is also only read committed. At every level, an acknowledged append that is missing from the
+/// last reads is a violation.
+/// </remarks>
 public enum IsolationGuarantee
 {
     /// <summary>Forbids G0, and reads that no order of the appends explains.</summary>

@@ -9,6 +9,11 @@ public sealed partial class Workload
     /// Publishes unique messages with some clients and consumes them with the others, also during the faults. At the end it drains the
     /// queue, and looks for lost, duplicated, invented and reordered messages.
     /// </summary>
+    /// <remarks>
+    /// Competing consumers reorder messages, so use one consumer with <c>OrderedByKey</c> unless the broker assigns each key to one. At the
+    /// end, the run publishes one more message. A missing message counts as lost when that one has arrived and no other has followed for
+    /// <c>SettleTimeout</c>.
+    /// </remarks>
     /// <param name="guarantees">The guarantees of the queue.</param>
     /// <param name="publish">Publishes a message, and returns when the broker has acknowledged it.</param>
     /// <param name="receive">

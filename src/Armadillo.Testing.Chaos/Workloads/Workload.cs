@@ -4,7 +4,19 @@ using Armadillo.Testing.Chaos.Workloads;
 namespace Armadillo.Testing.Chaos;
 
 /// <summary>Defines the operations of the clients in a chaos run, and how their history is checked.</summary>
-/// <remarks>An operation that returns has succeeded. One that throws or times out has an unknown outcome.</remarks>
+/// <remarks>
+/// <para>
+/// An operation that returns has succeeded. One that throws or times out has an unknown outcome.
+/// </para>
+/// <para>After the faults, every client performs its last reads, and all of them must agree.</para>
+/// <list type="bullet">
+/// <item><description>A last read that times out is repeated with four times the limit, from <c>OperationTimeout</c> up to
+/// <c>RecoveryTimeout</c>.</description></item>
+/// <item><description>A read of a set counts only if it contains a value that was added after the faults, so a lagging replica raises no
+/// false alarm. Missing values get <c>SettleTimeout</c> to appear. An unacknowledged value may be missing, but then it must be missing for
+/// every reader.</description></item>
+/// </list>
+/// </remarks>
 public sealed partial class Workload
 {
     private readonly Type _historyType;

@@ -7,6 +7,18 @@ namespace Armadillo.Testing.Containers;
 /// The services of a compose file as a topology. Each service is an instance of the same name; a port that the file publishes gets a free port of
 /// 127.0.0.1 instead, so that runs do not interfere with each other.
 /// </summary>
+/// <remarks>
+/// <para><c>COMPOSE_FILE</c>, <c>COMPOSE_PROFILES</c> and <c>COMPOSE_PROJECT_NAME</c> apply as in <c>docker compose up</c>.</para>
+/// <para>
+/// A service that exits with code 0 has completed; any other exit is a crash. A service whose completion others wait for can take up to 10
+/// minutes. <c>external_links</c> and <c>network_mode: container:…</c> can also refer to containers that are already running.
+/// </para>
+/// <para>
+/// These features are not supported: <c>provider</c>, <c>models</c>, <c>use_api_socket</c>, external secrets and configs, a volume's
+/// <c>subpath</c>, and services with static addresses on several networks. Such a key is an error unless it is listed in
+/// <c>IgnoredKeys</c>. A service with an ignored <c>provider</c> is omitted. All errors are reported together, with file and line.
+/// </para>
+/// </remarks>
 public sealed record ComposeSpec : ITopologySpec
 {
     /// <summary>The names that the docker command looks for by default. It merges that file with an override file, if there is one.</summary>

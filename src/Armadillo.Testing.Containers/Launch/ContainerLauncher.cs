@@ -9,6 +9,17 @@ using Docker.DotNet.Models;
 namespace Armadillo.Testing.Containers.Launch;
 
 /// <summary>Starts the containers of one topology. They live until the topology ends.</summary>
+/// <remarks>
+/// <para>
+/// Containers that are kept for the next run carry the label of the guardian that will delete them, so other runs leave them alone. Only
+/// the next run notices that such a container has exited.
+/// </para>
+/// <para>
+/// A container is another server process, and its output goes to the same files. Its exit is read from a process file descriptor, because
+/// engines do not distinguish exit code 137 from SIGKILL. The client is Docker.DotNet.Enhanced, as in Testcontainers, so a project can
+/// reference both libraries.
+/// </para>
+/// </remarks>
 /// <param name="connection">The engine.</param>
 /// <param name="topology">Name of the topology.</param>
 /// <param name="time">Clock for exit times and waits.</param>

@@ -1,6 +1,18 @@
 namespace Armadillo.Testing.MariaDb;
 
 /// <summary>A migrated database that belongs to one test. Tests that ask for one run in parallel on the same server.</summary>
+/// <remarks>
+/// <para>
+/// A <c>TestMariaDb</c> is loaded from a dump of the migrated main database, with its character set, tables, history, sequences, views,
+/// routines, triggers, events and privileges. Where a definition names the main database, the name is replaced with that of the copy,
+/// except inside a string. The fixture's <c>CreateDatabaseAsync</c> returns additional databases, which you must dispose.
+/// </para>
+/// <para>
+/// As after a restart of the server, a sequence continues after the values that it had cached. <c>mariadb-dump</c> cannot copy history that
+/// is based on transaction ids, rounds <c>FLOAT</c> columns of system-versioned tables to six digits, and can fail when the name of the
+/// database contains <c>'</c>, <c>"</c> or <c>\</c>.
+/// </para>
+/// </remarks>
 /// <param name="Name">The name of the database.</param>
 /// <param name="ConnectionString">The connection string for MySqlConnector and MySql.Data.</param>
 public sealed record TestMariaDb(string Name, string ConnectionString) : IAsyncDisposable

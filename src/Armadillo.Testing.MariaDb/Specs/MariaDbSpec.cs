@@ -14,6 +14,17 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.MariaDb;
 
 /// <summary>A MariaDB or MySQL server for tests. The spec is immutable; change it with <c>with</c>.</summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item><description>Applications and the fixture's <c>ConnectionString</c> use the main database, <c>Database</c>.</description></item>
+/// <item><description>Option files such as <c>my.cnf</c> are not read. The default character set is <c>utf8mb4</c>.</description></item>
+/// <item><description>The kit keeps the password out of command lines, logs and kept directories.</description></item>
+/// <item><description>Committed data survives a kill of the server, but not a power failure.</description></item>
+/// <item><description>Named time zones are loaded only with an <c>Image</c>, and only after the start, so <c>default_time_zone</c> must be
+/// an offset such as <c>+02:00</c>. With an installed server, use offsets, or add the output of <c>mariadb-tzinfo-to-sql</c> as a migration
+/// that begins with <c>USE mysql;</c>.</description></item>
+/// </list>
+/// </remarks>
 public sealed record MariaDbSpec : ITopologySpec
 {
     private const string DefaultName = "app";
@@ -25,6 +36,23 @@ public sealed record MariaDbSpec : ITopologySpec
     public string Name { get; init; } = "mariadb";
 
     /// <summary>The migrations that prepare the test databases, in order. Default: none.</summary>
+    /// <remarks>
+    /// <para>
+    /// The <c>mariadb</c> or <c>mysql</c> client runs each SQL migration, as <c>root</c> except on an existing server, so <c>DELIMITER</c>,
+    /// <c>SET NAMES</c> and dumps work. <c>source</c> and <c>LOAD DATA LOCAL INFILE</c> resolve paths against the directory of the file;
+    /// with an <c>Image</c>, their paths must be relative. A failure names the file and the line.
+    /// </para>
+    /// <list type="bullet">
+    /// <item><description>A file is UTF-8 unless it has a byte order mark or names its encoding, for example with <c>SET NAMES latin1</c>.
+    /// Invalid text is an error, and so is UTF-16 in a file that <c>source</c> reads. Binary columns can contain any
+    /// bytes.</description></item>
+    /// <item><description>If a dump has <c>USE shop</c>, set <c>Database</c> to that name. The start fails if all tables end up in such a
+    /// database.</description></item>
+    /// <item><description>The part that undoes a migration (<c>-- migrate:down</c>, <c>-- +goose Down</c>) is skipped.</description></item>
+    /// <item><description>A script with <c>BEGIN ... END</c> and no <c>DELIMITER</c> goes to the server as a whole, as goose and dbmate
+    /// send it. It cannot use <c>source</c>, and a failure names only the file.</description></item>
+    /// </list>
+    /// </remarks>
     public IReadOnlyList<MariaDbMigration> Migrations { get; init; } = [];
 
     /// <summary>The name of the main database. Default: <c>app</c>; a unique name on an <see cref="ExistingServer"/>.</summary>
@@ -54,12 +82,69 @@ public sealed record MariaDbSpec : ITopologySpec
     /// The path or name of <c>mariadbd</c> or MySQL's <c>mysqld</c>; with <see cref="Image"/>, in the image. Client tools are searched for
     /// in the same directory first. Default: <c>mariadbd</c>; in an image that lacks it, <c>mysqld</c>.
     /// </summary>
+    /// <remarks>
+    /// <para>These rules apply to MySQL 8.4 and 9, which the kit detects:</para>
+    /// <list type="bullet">
+    /// <item><description>The binary log and the X Protocol are off. <c>Arguments = ["--log-bin"]</c> turns the binary log
+    /// on.</description></item>
+    /// <item><description>MySQL takes several seconds to start, and so does its slow reset.</description></item>
+    /// <item><description>The fast reset compares all tables after each test, so it takes longer with more rows in the baseline. It
+    /// restores rows and <c>AUTO_INCREMENT</c> counters. A changed table with an <c>INSERT</c> or <c>DELETE</c> trigger takes the slow
+    /// path, like every other change.</description></item>
+    /// <item><description>The reset may wait up to a second for a lock. An application that runs a transaction at that moment can get a
+    /// deadlock error.</description></item>
+    /// </list>
+    /// </remarks>
     public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Uses an existing server, instead of <see cref="Image"/> or <see cref="Executable"/>: an administrator's connection string, or
     /// <c>mysql://user:password@host:port</c>. The library creates databases and a user there, and removes them. Default: none.
     /// </summary>
+    /// <remarks>
+    /// <para>A random name is recorded before its object is created, and belongs to the run until that ends or is cleaned up.</para>
+    /// <para>
+    /// In a URL, percent-encode special characters, and append options of the connection string as in <c>?SslMode=Required</c>. If the
+    /// client tools are not on PATH, set <c>Executable</c> to one of them.
+    /// </para>
+    /// <list type="bullet">
+    /// <item><description>All runs must connect to the same server, not through a load balancer, because they recognize a killed run by its
+    /// free <c>GET_LOCK</c> lock.</description></item>
+    /// <item><description>Only the main database is reset. Rows are restored while applications stay connected. After any other change, or
+    /// when a transaction stays open for 3 s, the user's connections are closed and the database is loaded from a dump. What a superuser
+    /// changes elsewhere stays.</description></item>
+    /// <item><description>The administrator needs the <c>PROCESS</c> privilege, so that a wait for an idle system sees the connections and
+    /// open transactions.</description></item>
+    /// <item><description>Test databases get no privileges for other users. <c>Settings</c> and <c>Arguments</c> are an
+    /// error.</description></item>
+    /// </list>
+    /// <para>
+    /// Each run lists its databases and its user in a separate database, <c>armadillo_…_record</c>. Copies, renamed users and dumps that
+    /// you restore after the run are not in that list, so they stay. The output names similar objects of earlier runs that you must drop
+    /// yourself.
+    /// </para>
+    /// <list type="bullet">
+    /// <item><description>A name of your choice also needs a marker: an empty procedure in the database, a privilege of the user. If a test
+    /// or a migration in code drops the procedure or creates the database again, as <c>EnsureDeleted</c> does, the database is neither
+    /// reset nor dropped. Later tests get a unique name, and further migrations fail. Leave out <c>Database</c> for such a suite. An SQL
+    /// script may drop and create its own database.</description></item>
+    /// <item><description>After a kill, a database with a name of your choice stays if its tables differ from the result of the migrations,
+    /// because your application may have written to it since.</description></item>
+    /// <item><description>Only the connections of the created user are closed, and none while another account has the same
+    /// name.</description></item>
+    /// </list>
+    /// <para>
+    /// Migrations run as the created user, who has privileges only on the main database. The server refuses other databases, accounts and
+    /// global settings. With <c>Superuser</c>, the user gets all global privileges after the last migration. Until then it may only name
+    /// any <c>DEFINER</c>, and it has <c>SUPER</c> if the binary log requires that for triggers and functions. MySQL's binary log is on by
+    /// default, so these need <c>Superuser</c> or the server's option <c>log_bin_trust_function_creators</c>.
+    /// </para>
+    /// <para>
+    /// Privileges do not protect databases that are open to every account, such as <c>test</c>, or against a <c>DEFINER</c> or
+    /// <c>SUPER</c>. The library therefore refuses a script that names such a database or changes the server, before it runs. It cannot
+    /// check dynamic SQL or migrations in code.
+    /// </para>
+    /// </remarks>
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>

@@ -7,6 +7,20 @@ using Armadillo.Testing.MongoDb.Protocol;
 namespace Armadillo.Testing.MongoDb;
 
 /// <summary>A running MongoDB server or replica set. The server is reset to its baseline after each test that asks for it.</summary>
+/// <remarks>
+/// <para>The reset follows these rules:</para>
+/// <list type="bullet">
+/// <item><description>While an application is running, new collections and indexes stay, and the collections are emptied. Otherwise they
+/// are dropped.</description></item>
+/// <item><description>A transaction waits up to 5 s for a lock (<c>maxTransactionLockRequestTimeoutMillis</c>) instead of 5 ms, so that no
+/// reset makes it fail.</description></item>
+/// <item><description>Open transactions get 1 s to end, and are then aborted. Writers wait while the baseline is
+/// captured.</description></item>
+/// <item><description>The server keeps the files of dropped collections open for snapshot reads. Whenever 150 have accumulated, the kit
+/// discards the history, so a snapshot session of a parallel test may fail. Set <c>minSnapshotHistoryWindowInSeconds</c> in <c>Settings</c>
+/// to prevent that.</description></item>
+/// </list>
+/// </remarks>
 [ExclusiveAccess]
 public sealed class MongoDbServer
 {

@@ -22,6 +22,10 @@ public sealed record MongoDbSpec : ITopologySpec
     public string Name { get; init; } = "mongodb";
 
     /// <summary>Runs the servers from an image, for example <c>mongo:8</c>. Default: none.</summary>
+    /// <remarks>
+    /// The kit starts <c>mongod</c> directly. It sets <c>GLIBC_TUNABLES=glibc.pthread.rseq=1</c>, because with the official image's value
+    /// MongoDB 8 refuses the kernels 6.19 to 7.0.13.
+    /// </remarks>
     public string? Image { get; init => field = _assigned.Add(value); }
 
     /// <summary>The executable: a path, or a name on PATH. Default: <c>mongod</c>.</summary>

@@ -4,10 +4,13 @@ namespace Armadillo.Testing.Postgres;
 /// An immutable description of an application under test, in any language, that has a separate database. Change it with <c>with</c>.
 /// </summary>
 /// <remarks>
+/// <para>
 /// The executable gets the environment variables <c>DATABASE_URL</c> (through PgBouncer when it runs), <c>DIRECT_URL</c>, <c>PORT</c>,
 /// <c>HOST</c> and <c>INSTANCE_NAME</c>. In <see cref="Arguments"/>, <see cref="Environment"/> and commands, <c>{port}</c>, <c>{url}</c>,
 /// <c>{directUrl}</c>, <c>{connectionString}</c> and <c>{directConnectionString}</c> are replaced; write <c>{{url}}</c> for the text
 /// <c>{url}</c>.
+/// </para>
+/// <para>With Prisma, the pooled URL ends with <c>?pgbouncer=true</c>.</para>
 /// </remarks>
 /// <param name="Name">The name of the instance: 1 to 50 letters, digits, hyphens and underscores.</param>
 /// <param name="Program">

@@ -7,6 +7,20 @@ using Armadillo.Testing.Postgres.Replication;
 namespace Armadillo.Testing.Postgres;
 
 /// <summary>The running PostgreSQL of a topology, and PgBouncer when there is one. Disposing it stops the topology.</summary>
+/// <remarks>
+/// <para>After a slow reset, the kit empties all of Npgsql's pools for this server.</para>
+/// <para>
+/// The reset waits up to 1 s for transactions that began during the test. A transaction of an application in the test process is rolled
+/// back if it has written data and is now idle, because tests use the same connection pool. Any other transaction of an application may
+/// stay open. The first reset after its commit removes its rows and resets the sequences that it used.
+/// </para>
+/// <para>
+/// The fast reset reads the write-ahead log with <c>pg_walinspect</c>. Without that contrib module it rewrites all tables after each test.
+/// If a test writes more than <c>wal_keep_size</c> (64 MB), the slow path may be taken. If a table has an access method other than
+/// <c>heap</c>, each test gets a fresh topology. Tables that have become bloated through resets are compacted with <c>VACUUM FULL</c>,
+/// which briefly blocks readers.
+/// </para>
+/// </remarks>
 [ExclusiveAccess]
 public sealed class PostgresServer : IAsyncDisposable
 {
@@ -90,6 +104,10 @@ public sealed class PostgresServer : IAsyncDisposable
     /// Creates a fresh, migrated database. Dispose the database when it is no longer needed. Otherwise it is dropped after the exclusive
     /// test that created it, or else when the server stops.
     /// </summary>
+    /// <remarks>
+    /// A database that is created in a class's setup becomes part of the baseline at that fixture's first exclusive test. Until then, a
+    /// slow reset after another test can remove it.
+    /// </remarks>
     public async Task<TestDatabase> CreateDatabaseAsync(CancellationToken cancellationToken = default)
     {
         var owner = ResourceOwner.Current;

@@ -24,6 +24,18 @@ public sealed record PostgresSpec : ITopologySpec
     public string Name { get; init; } = PostgresTopologyBuilder.Role;
 
     /// <summary>The migrations that prepare the test databases, in order. Default: none.</summary>
+    /// <remarks>
+    /// <para>
+    /// Migrations run in a template whose name is not <c>Database</c>. Write <c>:"DBNAME"</c> where a script needs the name, as in
+    /// <c>ALTER DATABASE :"DBNAME" SET …</c> or <c>GRANT CONNECT ON DATABASE :"DBNAME" TO …</c>; each copy gets these settings and
+    /// privileges. Remove <c>CREATE DATABASE</c> and <c>\connect</c> for the tests' database: the start fails if all tables end up in
+    /// another one.
+    /// </para>
+    /// <para>
+    /// Files are read as UTF-8, with or without a byte order mark, unless they set an encoding, as in
+    /// <c>SET client_encoding = 'LATIN1'</c>. Invalid text is an error, and so is a UTF-16 file.
+    /// </para>
+    /// </remarks>
     public IReadOnlyList<Migration> Migrations { get; init; } = [];
 
     /// <summary>Extensions that the migrations need, for example <c>pg_trgm</c>; created before them. Default: none.</summary>
@@ -37,6 +49,9 @@ public sealed record PostgresSpec : ITopologySpec
     /// <summary>
     /// The name of the user that owns all databases of tests. Default: <c>tester</c>; on an existing server, a unique name.
     /// </summary>
+    /// <remarks>
+    /// If you name the user or the database <c>postgres</c>, the library names its own superuser or maintenance database <c>armadillo</c>.
+    /// </remarks>
     public string? User { get; init => field = _assigned.Add(value); }
 
     /// <summary>The password of that user. Default: a random one.</summary>
@@ -52,6 +67,65 @@ public sealed record PostgresSpec : ITopologySpec
     /// Uses a server that already runs, such as a service container in CI, instead of <see cref="Image"/> or an installed one: the
     /// connection string or the URL of a superuser. The library creates a user and databases there, and removes them. Default: none.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// To prove its origin, a database is created with an OID that is a hash of the run's random id and the database's name. Unlike a
+    /// comment, the OID exists from the first moment, and it stops matching when the database is renamed or created again. A role gets the
+    /// setting <c>armadillo.run</c>, which holds the run's id and the role's OID and name, in the transaction that creates it.
+    /// </para>
+    /// <para>
+    /// Migrations connect through a proxy. Privileges cannot confine them, because extensions and event triggers need a superuser. The
+    /// proxy wraps each statement that may touch a shared catalog in a block that compares those catalogs, and fails before the commit if
+    /// an object of others differs.
+    /// </para>
+    /// <list type="bullet">
+    /// <item><description>The reset rewrites all tables. After a schema change, it replaces the database with a copy. That copy exists only
+    /// if no application was connected when the baseline was captured. Otherwise the next test gets a fresh topology.</description></item>
+    /// <item><description><c>Settings</c> apply to the user's sessions. A server-wide setting must already have the requested
+    /// value.</description></item>
+    /// </list>
+    /// <para><c>Tests:VerifyReset</c> requires a <c>pg_dump</c> that is at least as new as the server.</para>
+    /// <list type="table">
+    /// <listheader><term>Object</term> <description>Behavior</description></listheader>
+    /// <item>
+    /// <term>a database of the library</term> <description>It is removed: at the end, or by the next run after a kill. It stays: if
+    /// somebody has renamed it; after a kill, also if somebody else is connected, or if it has the name from <c>Database</c> and differs
+    /// from the migrated template.</description>
+    /// </item>
+    /// <item>
+    /// <term>another database that a test creates</term> <description>It is removed: after the test, if the test process created it through
+    /// Npgsql as the tests' user, without an <c>OWNER</c> clause. It stays: otherwise, for example if an application process created it; it
+    /// is not reset either.</description>
+    /// </item>
+    /// <item>
+    /// <term>a role that a migration creates</term> <description>It is removed: when the last run that needs it has ended. It stays: if
+    /// others have given it objects, privileges or members, or are logged in as it.</description>
+    /// </item>
+    /// </list>
+    /// <para>
+    /// Migrations run at every start, as a superuser, and must stay in their own database. A migration fails before it changes anything
+    /// elsewhere if it does one of the following, whether in a script, in an included file or in code:
+    /// </para>
+    /// <list type="bullet">
+    /// <item><description>It connects to another database, as <c>\connect shop</c> does. Only queries in the database <c>postgres</c> are
+    /// allowed.</description></item>
+    /// <item><description>It creates or drops another database, a tablespace or a physical replication slot, runs <c>ALTER SYSTEM</c>, ends
+    /// other sessions, or calls <c>dblink</c>.</description></item>
+    /// <item><description>It changes another database, or a role that no test run created, as in <c>ALTER ROLE developer PASSWORD …</c> or
+    /// <c>GRANT ALL ON DATABASE shop TO clerk</c>. A statement that changes nothing, such as a repeated <c>GRANT</c>, is
+    /// allowed.</description></item>
+    /// </list>
+    /// <para>
+    /// Because of the proxy, code migrations get a loopback address that works only while they run. If a migration defines a routine that
+    /// changes roles, a statement that calls it cannot have parameters, commit, or return a result to code, <c>\gset</c> or <c>\gexec</c>.
+    /// Such a statement fails with the cause.
+    /// </para>
+    /// <para>
+    /// This guards against mistakes. It does not see shell commands, files on the server, foreign tables, triggers, views, statements that
+    /// a function assembles from fragments, or connections that code opens to another address. Tests are not checked, so with
+    /// <c>Superuser</c> they can change anything.
+    /// </para>
+    /// </remarks>
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>
@@ -88,9 +162,22 @@ public sealed record PostgresSpec : ITopologySpec
     /// <summary>
     /// The number of streaming replicas, 0 to 5. They are named <c>NAME-replica-1</c> and so on, and have the same settings. Default: none.
     /// </summary>
+    /// <remarks>
+    /// The replicas are created with <c>pg_basebackup</c> after the migrations, and use the primary's image if it has one. Other servers of
+    /// a system reach them as <c>{db-replica-1:connectionString}</c> or <c>{db:multiHostConnectionString}</c>. For synchronous replication,
+    /// <c>synchronous_standby_names</c> lists instance names in double quotes, or is <c>*</c>.
+    /// </remarks>
     public int Replicas { get; init => field = _assigned.Add(value); }
 
     /// <summary>Server settings, for example <c>max_connections</c>. They override those that this library sets for speed, such as <c>fsync=off</c>.</summary>
+    /// <remarks>
+    /// <list type="bullet">
+    /// <item><description>The server runs with <c>fsync=off</c>, so committed data survives a server crash but not a power
+    /// failure.</description></item>
+    /// <item><description>An <c>Image</c> keeps its own <c>postgresql.conf</c>, such as the <c>shared_preload_libraries</c> of TimescaleDB.
+    /// The kit's settings and <c>Settings</c> override it.</description></item>
+    /// </list>
+    /// </remarks>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
 
     /// <summary>
@@ -114,6 +201,12 @@ public sealed record PostgresSpec : ITopologySpec
     /// Whether later runs may reuse the result of the migrations. A result that depends on external commands, environment variables or the
     /// time is never cached. Default: true.
     /// </summary>
+    /// <remarks>
+    /// The result is reused until a migration, a file that it reads, a setting, an extension or the server changes. Code migrations also
+    /// run again after each build that changed something, once a day, and when their captured values differ. One that captures an object
+    /// which cannot be compared, such as a stream, is never cached. Static fields, environment variables and the clock that the code reads
+    /// are not compared.
+    /// </remarks>
     public bool CacheMigrations { get; init => field = _assigned.Add(value); } = true;
 
     /// <summary>

@@ -6,6 +6,25 @@ using Armadillo.Testing.RabbitMq.Protocol;
 namespace Armadillo.Testing.RabbitMq;
 
 /// <summary>A running RabbitMQ server. The server is reset to its baseline after each test that asks for it.</summary>
+/// <remarks>
+/// <para>The reset follows these rules:</para>
+/// <list type="bullet">
+/// <item><description>Messages that wait in a queue without consumers are part of the baseline, and are published again after each test.
+/// They keep their exchange and routing key if that route leads to no other queue; otherwise they arrive through the default
+/// exchange.</description></item>
+/// <item><description>Exclusive queues are emptied. If a stream has messages at the baseline, a change to it requires a fresh
+/// topology.</description></item>
+/// <item><description>A new queue stays if it is exclusive or has a consumer, unless the queue or consumer belongs to a connection that the
+/// test left open. Such connections are closed. Connect long-lived clients in <c>OnStartedAsync</c>.</description></item>
+/// <item><description>While an application is running, all other new exchanges and queues are emptied and kept with their bindings, because
+/// the server does not record who declared them. Without an application, they are deleted.</description></item>
+/// <item><description>The reset waits until consumers have acknowledged their messages; it cannot wait for consumers that acknowledge
+/// automatically. A quorum queue reports these numbers every 200 ms, so one with consumers delays each reset until its next
+/// report.</description></item>
+/// <item><description>If the kit's user has no permissions in a virtual host, it is granted them for the duration of the
+/// reset.</description></item>
+/// </list>
+/// </remarks>
 [ExclusiveAccess]
 public sealed class RabbitMqServer : IDisposable
 {

@@ -19,6 +19,16 @@ public sealed record RabbitMqSpec : ITopologySpec
     public string Name { get; init; } = "rabbitmq";
 
     /// <summary>Runs the server from an image, for example <c>rabbitmq:4-management</c>. Default: none.</summary>
+    /// <remarks>
+    /// <para>
+    /// The kit starts the server directly, and <c>Settings</c> and <c>Plugins</c> replace the image's <c>rabbitmq.conf</c>, <c>conf.d</c>
+    /// and enabled plugins. The definitions reach the container, also with a remote engine.
+    /// </para>
+    /// <para>
+    /// An absolute path in <c>load_definitions</c> that does not exist on this machine means a file of the image. The kit cannot add its
+    /// user to that file, so <c>User</c> and <c>Password</c> must be those of an administrator in it.
+    /// </para>
+    /// </remarks>
     public string? Image { get; init => field = _assigned.Add(value); }
 
     /// <summary>The executable: a path, or a name on PATH. Default: the first <c>rabbitmq-server</c> on PATH, else Debian's.</summary>
@@ -29,9 +39,40 @@ public sealed record RabbitMqSpec : ITopologySpec
     /// management API is on port 15672. Tests get a new user and new virtual hosts there. This takes precedence over <see cref="Image"/>
     /// and <see cref="Executable"/>. Default: none.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The kit's mark is in the description of a virtual host and in a tag of the user. A run is dead if no connection holds the exclusive
+    /// queue of its lock virtual host, and the durable queue there has a message.
+    /// </para>
+    /// <list type="bullet">
+    /// <item><description>The kit's user has the tag <c>policymaker</c>, and access only to the kit's virtual hosts. The reset closes only
+    /// that user's connections.</description></item>
+    /// <item><description>The reset restores the fixture's virtual host, and the failure bundle shows only the kit's virtual hosts. Where
+    /// the reset would restart the server, and after each test if the baseline has a stream, the next test gets a fresh topology. A quorum
+    /// queue with consumers adds several seconds to each reset, because the server reports its unacknowledged messages only every 5
+    /// s.</description></item>
+    /// <item><description>The kit's virtual hosts and user carry a random mark that is valid only for their name. Copies therefore stay,
+    /// and so does a virtual host that somebody deleted and created again.</description></item>
+    /// <item><description>A killed run is recognized by a message in its virtual host <c>armadillo-…-lock</c>. Without that message, as
+    /// after an import of the server's definitions, nothing is deleted and the output names the mark.</description></item>
+    /// <item><description><c>Plugins</c> must be enabled on the server. Definitions must be those of one virtual host, without users,
+    /// permissions or global parameters. The URIs of their shovels and federation upstreams must be <c>amqp:///VIRTUAL_HOST</c>, with the
+    /// name of the fixture's virtual host.</description></item>
+    /// <item><description>Other <c>Settings</c> and <c>amqps</c> are errors.</description></item>
+    /// </list>
+    /// </remarks>
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>The user of connection strings, without a colon. Default: <c>guest</c>; on an existing server a unique name.</summary>
+    /// <remarks>
+    /// <list type="bullet">
+    /// <item><description>The user is an administrator, and its name cannot contain a colon.</description></item>
+    /// <item><description>The server reads the password from a private file, which is deleted even when the logs are
+    /// kept.</description></item>
+    /// <item><description>The settings <c>default_user</c>, <c>default_pass</c> and <c>default_vhost</c> do the same as the properties;
+    /// different values are an error.</description></item>
+    /// </list>
+    /// </remarks>
     public string? User { get; init => field = _assigned.Add(value); }
 
     /// <summary>The password of <see cref="User"/>. Default: a random one.</summary>
@@ -44,6 +85,12 @@ public sealed record RabbitMqSpec : ITopologySpec
     /// Plugins to enable besides <c>rabbitmq_management</c>, for example <c>rabbitmq_consistent_hash_exchange</c>. Those that listen get
     /// free ports. Default: none.
     /// </summary>
+    /// <remarks>
+    /// <c>Plugins</c> are enabled in addition to <c>rabbitmq_management</c>. One that the server does not have fails the start. The
+    /// listeners of the bundled plugins get free ports of 127.0.0.1, named <c>mqtt</c>, <c>web-mqtt</c>, <c>stomp</c>, <c>web-stomp</c>,
+    /// <c>stream</c> and <c>prometheus</c>. Other servers get them with a placeholder such as <c>{rabbitmq:address.mqtt}</c>, and tests
+    /// with <c>server.Instance.Plan.Allocation.GetPort("mqtt")</c>.
+    /// </remarks>
     [ListSetting]
     public IReadOnlyList<string> Plugins { get; init => field = _assigned.Add(value); } = [];
 
@@ -51,6 +98,19 @@ public sealed record RabbitMqSpec : ITopologySpec
     /// A JSON file with exported definitions, or a directory of such files, which the server imports at its start. A relative path starts
     /// at the directory of the test assembly. Default: none.
     /// </summary>
+    /// <remarks>
+    /// <para>The settings <c>load_definitions</c> and <c>definitions.local.path</c> do the same.</para>
+    /// <list type="bullet">
+    /// <item><description>The file is UTF-8 unless it has a byte order mark. It may contain comments and trailing
+    /// commas.</description></item>
+    /// <item><description>The kit adds its user, as an administrator with access to every virtual host. If the definitions have a
+    /// <c>guest</c> and the spec chooses neither <c>User</c> nor <c>Password</c>, that user is <c>armadillo</c>.</description></item>
+    /// <item><description>To log in as a user of the definitions, set <c>User</c>, and also <c>Password</c> if the file has only its hash.
+    /// That user becomes an administrator.</description></item>
+    /// <item><description>Without a <c>VirtualHost</c>, the fixture uses <c>/</c>, or the first virtual host of the definitions if they do
+    /// not have <c>/</c>.</description></item>
+    /// </list>
+    /// </remarks>
     public string? DefinitionsFile { get; init => field = _assigned.Add(value); }
 
     /// <summary>

@@ -22,6 +22,23 @@ public sealed record RedisSpec : ITopologySpec
     /// Runs the server from an image, for example <c>redis:8</c> or <c>valkey/valkey:8</c>, with the modules that the official images load.
     /// Default: none.
     /// </summary>
+    /// <remarks>
+    /// <para>The kit starts the server directly, and loads the modules that the entry points of the official images load:</para>
+    /// <list type="table">
+    /// <listheader><term>Image</term> <description>Modules</description></listheader>
+    /// <item><term><c>redis</c> 8 and later</term> <description>those in <c>/usr/local/lib/redis/modules</c></description></item>
+    /// <item><term><c>valkey/valkey-bundle</c></term> <description>those in <c>/usr/lib/valkey</c></description></item>
+    /// <item>
+    /// <term><c>redis/redis-stack-server</c>, <c>redis/redis-stack</c></term> <description>those of Redis Stack, with their default
+    /// arguments</description>
+    /// </item>
+    /// </list>
+    /// <para>
+    /// Load others with the setting <c>loadmodule</c>. A module that the spec names is not loaded twice, so that is also the way to change
+    /// its arguments. The image's <c>redis-stack.conf</c>, <c>REDIS_ARGS</c> and <c>VALKEY_EXTRA_FLAGS</c> are not read; use
+    /// <c>Settings</c>. Search indexes work only in database 0, so their tests need the fixture instead of a <c>TestRedis</c>.
+    /// </para>
+    /// </remarks>
     public string? Image { get; init => field = _assigned.Add(value); }
 
     /// <summary>The executable: a path, or a name on PATH, for example <c>valkey-server</c>. Default: <c>redis-server</c>.</summary>
@@ -31,6 +48,48 @@ public sealed record RedisSpec : ITopologySpec
     /// Uses an existing server: <c>redis://[user:password@]host:port</c>, or a connection string of StackExchange.Redis. Only empty
     /// databases are used there. This takes precedence over <see cref="Image"/> and <see cref="Executable"/>. Default: none.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The tests' user has a random name that ends with its checksum. Keys carry no evidence of their creator, so the kit watches the
+    /// connections.
+    /// </para>
+    /// <list type="bullet">
+    /// <item><description>The fixture and each <c>TestRedis</c> claim a database that is empty and that no other client has selected, from
+    /// the highest number down, and empty it afterwards. Database 0 is never used. A claim is a subscription to the channel
+    /// <c>armadillo-testing:database:NUMBER</c>, so it ends with its process.</description></item>
+    /// <item><description>When all databases are claimed, a test waits up to 2 minutes for one, and a fixture 30 s. Redis has 16 by
+    /// default; <c>--databases 64</c> allows more parallel tests.</description></item>
+    /// <item><description>The reset restores the keys of the fixture's database, and the failure bundle lists only claimed databases. Other
+    /// databases, settings, users, functions and search indexes are not reset. The kit never sends <c>FLUSHALL</c>, <c>FLUSHDB</c>,
+    /// <c>CONFIG</c>, <c>SWAPDB</c> or <c>DEBUG</c>, but it does not stop your tests from sending them.</description></item>
+    /// <item><description>The keys of a killed test process stay, because nothing proves that nobody else has written to that database.
+    /// Later runs skip it, and name it when no database is left.</description></item>
+    /// </list>
+    /// <para>Percent-encode special characters in the URL. Without a password in it, <c>Password</c> is used to log in.</para>
+    /// <para>
+    /// Each fixture creates an ACL user with the rights and password of the one in the address, and removes it at the end. Before the kit
+    /// deletes keys, it looks for clients of any other user in that database. If there is one, the keys stay, the output names the client,
+    /// and the next test gets another database.
+    /// </para>
+    /// <para>
+    /// Redis does not record who wrote a key. A client goes unnoticed if it writes to a claimed database and then disconnects or selects
+    /// another one before the check. If an application does that, keep it in the low database numbers, or let the library start the server.
+    /// </para>
+    /// <list type="table">
+    /// <listheader>
+    /// <term>The user in the address may not run</term> <description>Consequence, which the output also states</description>
+    /// </listheader>
+    /// <item>
+    /// <term><c>ACL LIST</c>, <c>SETUSER</c> or <c>DELUSER</c></term> <description>a client that connects during the tests as the same user
+    /// counts as one of the tests</description>
+    /// </item>
+    /// <item>
+    /// <term><c>CLIENT LIST</c></term> <description>the start fails unless <c>INFO</c> shows that the server has no other client, or other
+    /// tests are running; later clients go unnoticed</description>
+    /// </item>
+    /// </list>
+    /// <para>The rule <c>-@dangerous</c> removes all of these commands. Allow at least <c>+client|list</c> for such a user.</para>
+    /// </remarks>
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>The password that clients need, which connection strings include. It cannot contain a comma. Default: none.</summary>
@@ -40,6 +99,20 @@ public sealed record RedisSpec : ITopologySpec
     /// Directives of <c>redis.conf</c> with their values as written there, for example <c>maxmemory-policy</c> and <c>allkeys-lru</c>. They
     /// override those of this library. Default: none.
     /// </summary>
+    /// <remarks>
+    /// <list type="bullet">
+    /// <item><description>The setting <c>requirepass</c> and the argument <c>--requirepass</c> do the same as <c>Password</c>; different
+    /// values are an error.</description></item>
+    /// <item><description>The kit reserves the settings <c>port</c>, <c>bind</c>, <c>dir</c>, <c>daemonize</c> and
+    /// <c>logfile</c>.</description></item>
+    /// <item><description><c>Arguments</c> override <c>Settings</c>, can repeat a directive, and can contain
+    /// placeholders.</description></item>
+    /// <item><description>Passwords and <c>user</c> directives go into a private file, which is deleted even when the logs are
+    /// kept.</description></item>
+    /// <item><description>A <c>Password</c> cannot contain a comma, or begin or end with white space, because StackExchange.Redis cannot
+    /// represent such a value.</description></item>
+    /// </list>
+    /// </remarks>
     public IReadOnlyDictionary<string, string> Settings { get; init => field = _assigned.Add(value); } = new Dictionary<string, string>();
 
     /// <summary>
@@ -52,6 +125,17 @@ public sealed record RedisSpec : ITopologySpec
     /// The name of a server in the same <see cref="SystemSpec"/> that this one replicates. The replica receives the primary's password, and
     /// is ready when it has the primary's data. Default: none.
     /// </summary>
+    /// <remarks>
+    /// <list type="bullet">
+    /// <item><description>The arguments <c>--replicaof</c>, <c>{primary:host}</c>, <c>{primary:port}</c> do the same. A replica can follow
+    /// another replica.</description></item>
+    /// <item><description>A replica requires no password unless it has a <c>Password</c>. Give all servers the same one if they are to swap
+    /// roles.</description></item>
+    /// <item><description>With <c>[AllowLinkFaults]</c>, replication goes through links, and each server announces the port of its link, so
+    /// that connections that Sentinel arranges go through links too. <c>ExecuteAsync</c> and <c>WaitForCatchUpAsync</c> connect
+    /// directly.</description></item>
+    /// </list>
+    /// </remarks>
     public string? ReplicaOf { get; init => field = _assigned.Add(value); }
 
     /// <summary>

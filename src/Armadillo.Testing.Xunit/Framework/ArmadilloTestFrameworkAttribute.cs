@@ -11,6 +11,13 @@ namespace Armadillo.Testing;
 /// The assembly attribute that enables the adapter: <c>[assembly: ArmadilloTestFramework]</c>. Test classes may then ask for fixtures and
 /// services in their constructors, and topologies are cleaned up after each test.
 /// </summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item><description>Each row of another library's theory, such as <c>[SkippableTheory]</c>, is a separate test. If that library reports
+/// rows only after they have run, they cannot be reset in between, and all but the first fail.</description></item>
+/// <item><description>xUnit v2 has no attachments, so the output contains the paths of crash reports.</description></item>
+/// </list>
+/// </remarks>
 [AttributeUsage(AttributeTargets.Assembly)]
 [TestFrameworkDiscoverer("Armadillo.Testing.FrameworkDiscoverer", "Armadillo.Testing.Xunit")]
 public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkAttribute

@@ -13,6 +13,15 @@ namespace Armadillo.Testing;
 /// The assembly attribute that enables the adapter: <c>[assembly: ArmadilloTestFramework]</c>. Test classes may then ask for fixtures and
 /// services in their constructors, and topologies are cleaned up after each test.
 /// </summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item><description>Both <c>dotnet test</c> and Microsoft.Testing.Platform executables are supported.</description></item>
+/// <item><description>Test case orderers receive wrapped test cases, so use <c>IXunitTestCase</c> rather than
+/// <c>XunitTestCase</c>.</description></item>
+/// <item><description>A self-executing test case from another library, such as one that retries, counts as one test for all its attempts.
+/// Its rows are separate tests.</description></item>
+/// </list>
+/// </remarks>
 [AttributeUsage(AttributeTargets.Assembly)]
 public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkAttribute
 {

@@ -3,6 +3,18 @@ using Armadillo.Testing.Sweeps;
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>Runs actions in each of their orders.</summary>
+/// <remarks>
+/// <para>
+/// Orders come early if they have few preemptions, at statements that conflict with the other action. If an invariant fails repeatedly in a
+/// serial order, the message says that the cause is not a race condition. After a minor finding, the sweep goes on, and reports the worst.
+/// </para>
+/// <para>
+/// No request announces when a queue in the application starts its work, so the sweep waits for a quiet moment after each step. If an
+/// action with such a queue has 16 or more reads of data that nothing writes, those reads pass freely. They are not steps, so neither the
+/// report nor the letters of an order show them. Beyond the default <c>TimeBudget</c>, the sweep then tries only the orders that depart
+/// from a serial one once.
+/// </para>
+/// </remarks>
 public static class RaceSweepExtensions
 {
     /// <summary>

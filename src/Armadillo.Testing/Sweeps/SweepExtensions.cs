@@ -1,6 +1,26 @@
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>Runs an action again and again, with a failure at each of its points.</summary>
+/// <remarks>
+/// <para>
+/// To find the parallel effects, the sweep records the action a second time and holds each effect. A request that arrives while an effect
+/// is held does not depend on it. Of four or more equal parallel writes, only a few get points.
+/// </para>
+/// <para>
+/// A point's name has <c>*</c> in place of numbers, and of the parts that differ between recordings, as in <c>SET price:*</c>. The second
+/// effect with the same name ends with <c>#2</c>.
+/// </para>
+/// <para>
+/// Routine background writes, such as a scheduler's renewal of its lease, add no points. The sweep watches the idle system for 1.2 s, and
+/// ignores a request that has the same statement and outcome as one in that time. An effect must also occur in two recordings. If the first
+/// two differ, the sweep restarts the application and records a third. The summary names all effects that it has left out.
+/// </para>
+/// <para>
+/// A sweep of activities is also used when <c>Only</c> names one, such as <c>after Npgsql #1</c>. It misses work without the trace id of
+/// the action, and counts the invariant as restored the first time it holds. Its points are numbered within their source, so an extra query
+/// after a restart shifts them unnoticed. It restarts the application only after the action has ended.
+/// </para>
+/// </remarks>
 public static class SweepExtensions
 {
     /// <summary>Returns what a crash sweep or a sweep of lost responses has compared, masked, accepted and left out.</summary>

@@ -8,6 +8,7 @@ namespace Armadillo.Testing.Links;
 /// The thread that serves all sockets of the links of one topology. It alone touches listeners, connections and the state of faults, so
 /// they need no locks. It is not a thread of the pool, which a test may exhaust with clients that block until the link has forwarded.
 /// </summary>
+/// <remarks>Timers and the lookups of callers have dedicated threads for the same reason.</remarks>
 internal sealed class LinkLoop : IDisposable
 {
     /// <summary>Copies of it stay below the size of the large object heap.</summary>

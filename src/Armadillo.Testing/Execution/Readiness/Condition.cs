@@ -8,6 +8,7 @@ using Armadillo.Testing.Readiness;
 namespace Armadillo.Testing;
 
 /// <summary>A condition to wait for. Conditions are values that can be stored and combined, and are checked only during a wait.</summary>
+/// <remarks>During a wait, a condition is checked when something changes, and otherwise every 25 to 500 ms.</remarks>
 public abstract class Condition
 {
     private protected Condition()
@@ -47,6 +48,7 @@ public abstract class Condition
     public static Condition Tcp() => new DelegateCondition("the port accepts connections", ConnectAsync);
 
     /// <summary>Returns a condition that is met when the instance has logged a matching line since its last launch.</summary>
+    /// <remarks>Colour codes in the line are ignored.</remarks>
     /// <param name="pattern">Matched against single lines of standard output and standard error.</param>
     public static Condition LogLine(Regex pattern) => new LogLineCondition(pattern);
 

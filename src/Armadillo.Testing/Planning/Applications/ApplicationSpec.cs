@@ -8,6 +8,22 @@ namespace Armadillo.Testing;
 /// Describes your .NET application as a server of a system. The executable, port, settings and readiness are derived from the project
 /// reference.
 /// </summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item><description>Environment: <c>DOTNET_ENVIRONMENT</c> or <c>ASPNETCORE_ENVIRONMENT</c> is taken from the spec, then from the test
+/// process. The default is <c>Development</c>. Either variable works for both web applications and workers.</description></item>
+/// <item><description>Settings: The application uses the <c>appsettings</c> files of its project. <c>launchSettings.json</c> is ignored, so
+/// put its environment variables in the spec's <c>Environment</c>.</description></item>
+/// <item><description>Addresses: The <c>Urls</c> setting and the <c>Kestrel</c> endpoints are moved to free ports on 127.0.0.1.
+/// <c>HttpClient</c> uses the first endpoint that supports HTTP/1.1. The others become named ports, in lowercase, as in
+/// <c>{web:url.grpc}</c>. An HTTPS endpoint without its own certificate uses plain HTTP. An address that is set in code cannot be
+/// moved.</description></item>
+/// <item><description>Dependencies: Each application runs from its own build output. If a code coverage tool has instrumented the copy next
+/// to the tests, that copy runs instead.</description></item>
+/// <item><description>An application that cannot start twice with the same result, for example because it recreates its database, gets a
+/// fresh topology instead of a restart.</description></item>
+/// </list>
+/// </remarks>
 /// <typeparam name="TProgram">Any type of the application's project, usually <c>Program</c>.</typeparam>
 /// <param name="Name">The name of the server, for example <c>web</c>.</param>
 public sealed record ApplicationSpec<TProgram>(string Name) : ITopologySpec

@@ -10,8 +10,29 @@ namespace Armadillo.Testing;
 /// sweeps and failure bundles like any other server.
 /// </summary>
 /// <remarks>
+/// <para>
 /// The server starts before the servers that the library launches. Clients reach it through a link, which keeps its port when the server
 /// restarts on another one.
+/// </para>
+/// <para>If the fixture overrides <c>OnStartedAsync</c>, the test after a restart gets a fresh topology.</para>
+/// <list type="bullet">
+/// <item><description>These servers start in parallel, because other servers need their values. They can depend only on each
+/// other.</description></item>
+/// <item><description>One port has a link. Connections to other ports, and those that the server opens, cannot be
+/// disturbed.</description></item>
+/// <item><description>The address must be replaceable: <c>host:port</c>, <c>host,port</c>, or the keywords <c>Host</c> and <c>Port</c> in a
+/// connection string. Otherwise clients get the direct address, and a connection fault fails with the reason. The same happens if the
+/// client verifies the certificate of a remote host, or if the server advertises its own address. Images of Kafka, Redpanda and Pulsar are
+/// known to do that; set <c>AdvertisesOwnAddress</c> for any other such server.</description></item>
+/// <item><description>A fresh topology has a new container, for example after a crash, or after the restart of one with
+/// <c>WithAutoRemove</c> or a tmpfs. A container that your code has started, or that has <c>WithReuse</c> or <c>WithCleanUp(false)</c>, is
+/// only reset. Named volumes keep their data.</description></item>
+/// <item><description>Fixtures can share a <c>static</c> container. It is deleted when no fixture uses it, and created again for the next
+/// one. Classes that run in parallel see each other's data and resets, and cannot stop it.</description></item>
+/// <item><description>After a restart, the pools of Npgsql, SqlClient and Oracle's driver in the test process are emptied. Only Npgsql is
+/// tested.</description></item>
+/// <item><description><c>WaitUntilIdleAsync</c> does not see these servers. Sweeps do, because they read the traffic.</description></item>
+/// </list>
 /// </remarks>
 /// <example>
 /// <code>

@@ -51,6 +51,7 @@ public sealed class ArmadilloOptions
     /// When the start of a topology prints the process IDs of its servers and waits for a debugger. With a pause, all timeouts of this
     /// library are multiplied by 1,000, and <see cref="RunTimeout"/> is infinite. Default: never.
     /// </summary>
+    /// <remarks>With an adapter, a pause also disables xUnit's <c>Timeout</c> and NUnit's <c>[CancelAfter]</c>.</remarks>
     public DebuggerPause PauseForDebugger { get; set; }
 
     /// <summary>How processes are started. Default: the best way that the system offers.</summary>

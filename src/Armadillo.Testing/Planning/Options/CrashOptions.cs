@@ -7,6 +7,10 @@ public sealed class CrashOptions
     /// The maximum size of a core file in bytes, unless the server sets <c>ProcessLimits.CoreBytes</c>. Default: 2 GiB. With 0 none is
     /// written, and reports have no stacks.
     /// </summary>
+    /// <remarks>
+    /// Compressed core files require <c>zstd</c>, <c>lz4</c> or <c>xz</c>. A core file on a different disk than the server's directory is
+    /// not moved. Neither is that of a child process in a custom working directory, because it could belong to any process.
+    /// </remarks>
     public long MaxCoreBytes { get; set; } = 2L << 30;
 
     /// <summary>
@@ -19,12 +23,16 @@ public sealed class CrashOptions
     public bool CoreBeforeKill { get; set; }
 
     /// <summary>The effect of a sanitizer or valgrind report on the running test. Default: the test fails.</summary>
+    /// <remarks>
+    /// Reports go to the server's log directory. Existing options in <c>ASAN_OPTIONS</c> and similar environment variables are preserved.
+    /// </remarks>
     public SanitizerMode Sanitizers { get; set; } = SanitizerMode.FailTest;
 
     /// <summary>
     /// Whether gdb is attached to each server at its start to print the stacks after a crash, for machines without core files. This costs
     /// memory and time, and the servers cannot be suspended. Default: false.
     /// </summary>
+    /// <remarks>Such servers cannot be checked for leaks. Do not use this for Java or .NET, which handle SIGSEGV themselves.</remarks>
     public bool AttachDebugger { get; set; }
 
     /// <summary>

@@ -14,6 +14,10 @@ public sealed class TestOptions
     /// <summary>
     /// The maximum number of characters of logs in the output of one test, 1000 to 10 000 000; important lines come first. Default: 64 000.
     /// </summary>
+    /// <remarks>
+    /// Lines that the failure message shows are left out. After a crash or a failed sweep, the limit is 1,000 characters if a failure
+    /// bundle has the rest, unless <c>LogSlices</c> is <c>Always</c>.
+    /// </remarks>
     public int MaxLogCharacters { get; set; } = 64_000;
 
     /// <summary>
@@ -30,6 +34,10 @@ public sealed class TestOptions
     /// <summary>
     /// The directory of the failure bundles; the last 50 are kept. Default: <c>TestFailures</c> next to the test assembly.
     /// </summary>
+    /// <remarks>
+    /// A new bundle replaces an earlier run's bundle for the same test, and the oldest of earlier runs are deleted when there are more than
+    /// 50. The library recognizes its bundles by their content and name, so your own files and renamed bundles stay.
+    /// </remarks>
     public string? BundleDirectory { get; set; }
 
     /// <summary>
@@ -40,6 +48,11 @@ public sealed class TestOptions
     /// <summary>
     /// Whether each server is dumped after every reset and compared with its baseline. A difference fails the test. Default: false.
     /// </summary>
+    /// <remarks>
+    /// The dumps come from <c>pg_dumpall</c>, <c>mariadb-dump --all-databases</c>, <c>DEBUG DIGEST</c>, and RabbitMQ's exported definitions
+    /// with the queue depths. MongoDB and ArangoDB are read with the same client that resets them. A server that a <c>Reset</c> callback
+    /// resets is not checked, and the output of the first test says so.
+    /// </remarks>
     public bool VerifyReset { get; set; }
 
     /// <summary>
@@ -70,6 +83,28 @@ public sealed class TestOptions
     /// How long fresh servers are kept running for reuse by the next run of the same tests, at most one day. The next run uses them unless
     /// its spec, executables or environment have changed. Server reuse is off in CI. By default, no servers are kept.
     /// </summary>
+    /// <remarks>
+    /// <list type="bullet">
+    /// <item><description>The servers are fresh. An unused spare topology starts after the first test, and the run does not end until it
+    /// has started. This doubles the memory usage, so it is skipped when memory is low.</description></item>
+    /// <item><description>They are reused if nothing has changed: the spec, the files that it names, the code that it calls, executables,
+    /// command lines and environment variables. Otherwise the run prints the reason and starts new servers. Editing a test has no effect
+    /// unless the spec calls code in the test project. Debug and Release builds have separate servers.</description></item>
+    /// <item><description><c>OnStartedAsync</c> runs in every run. One-time commands that have completed, such as migrations, do not run
+    /// again.</description></item>
+    /// <item><description>They expire. When the duration has passed after the run, they stop and their files are deleted.
+    /// <c>armadillo ps</c> lists them, and <c>armadillo stop</c> stops them if no other topology is running.</description></item>
+    /// </list>
+    /// <para>These servers are never reused:</para>
+    /// <list type="bullet">
+    /// <item><description>Servers that depend on the test process: those with <c>AllowLinkFaults</c> or <c>AllowDiskFaults</c>, containers
+    /// with <c>SharedNamespace</c>, and topologies with an application that has failure points.</description></item>
+    /// <item><description>Servers that would conflict with their spare: those with fixed ports, and containers with a writable host
+    /// directory.</description></item>
+    /// <item><description>Existing servers, and servers that Testcontainers or your code starts.</description></item>
+    /// <item><description>Containers in Docker Desktop, in rootless Docker, or on another machine.</description></item>
+    /// </list>
+    /// </remarks>
     public TimeSpan? KeepWarm { get; set; }
 
     /// <summary>Whether the tests run on a CI machine, which has no next run and may wait for all processes to end.</summary>
@@ -81,6 +116,25 @@ public sealed class TestOptions
     /// <summary>
     /// Which tests share a topology. Default: the tests of one fixture, unless its kit shares servers between equal specs.
     /// </summary>
+    /// <remarks>
+    /// <para>Fixtures share a topology only when all of the following are provably equal:</para>
+    /// <list type="bullet">
+    /// <item><description>The spec, including its private fields, its delegates and the values that they capture.</description></item>
+    /// <item><description>The options and registered services. If a factory captures the fixture, the fixture's class and all its fields
+    /// are compared too.</description></item>
+    /// <item><description>The data from <c>OnStartedAsync</c>, if a kit resets the topology. The fixtures must have the same class and
+    /// equal fields, unless neither overrides the method. On a topology without a reset, such as ArangoDB without <c>ResetData</c>, each
+    /// class adds its data once.</description></item>
+    /// </list>
+    /// <para>
+    /// If you start a fixture with <c>StartAsync</c>, or first use its servers outside a test, it gets its own servers unless you set
+    /// <c>Sharing</c>.
+    /// </para>
+    /// <para>
+    /// An object whose content cannot be compared, such as a stream or an <c>HttpClient</c>, is equal only to itself. The progress output
+    /// names such objects. Static fields and environment variables that a delegate reads at run time are not compared.
+    /// </para>
+    /// </remarks>
     public TopologySharing Sharing { get; set; } = TopologySharing.Fixture;
 
     /// <summary>
@@ -105,6 +159,7 @@ public sealed class TestOptions
     /// The maximum growth in a server's file descriptors since the end of a class's first test, 0 or more. The test that exceeds the limit
     /// fails. The first test is not counted, because it fills the server's caches and pools. Default: no limit.
     /// </summary>
+    /// <remarks>The test that exceeds the limit becomes the reference for the following tests.</remarks>
     public int? MaxNewDescriptorsPerClass { get; set; }
 
     /// <summary>The same as <see cref="MaxNewDescriptorsPerClass"/> for TCP sockets. Default: no limit.</summary>

@@ -10,7 +10,15 @@ using Microsoft.Extensions.Options;
 namespace Armadillo.Testing.Plans;
 
 /// <summary>Turns a spec into a plan.</summary>
-/// <remarks>It leases ports, creates directories and asks executables for their options. It starts only the servers of callbacks.</remarks>
+/// <remarks>
+/// <para>
+/// It leases ports, creates directories and asks executables for their options. It starts only the servers of callbacks.
+/// </para>
+/// <para>
+/// The server of a callback starts during planning, because other command lines contain its values. It then acts as a process without an
+/// ID. Like an existing server, it has an upstream: the address behind its links, which may change while they keep their ports.
+/// </para>
+/// </remarks>
 internal sealed class TopologyPlanner(
     PortLeases ports,
     WorkspaceRoot workspaces,

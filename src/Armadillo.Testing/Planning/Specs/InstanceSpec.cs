@@ -22,6 +22,18 @@ public sealed record InstanceSpec
     /// The executable: a path, or a bare name that is looked up on PATH when the plan is made. With <see cref="Container"/> it is looked up
     /// in the image, and an empty one means the image's entry point.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// On Windows, a name without an extension is resolved with <c>PATHEXT</c>. The library uses the <c>dotnet.exe</c> that runs the tests,
+    /// and falls back to the one in <c>DOTNET_ROOT</c> or on <c>PATH</c>.
+    /// </para>
+    /// <para>
+    /// Arguments of a batch file are quoted so that <c>cmd.exe</c> does not interpret <c>"</c>, <c>%</c>, <c>&amp;</c>, <c>|</c>, <c>^</c>
+    /// or <c>!</c>. They reach an executable unchanged if the batch file passes them on as <c>%*</c> or <c>%1</c>, without <c>call</c> or
+    /// delayed expansion. Arguments with line breaks and command lines longer than 8,191 characters are rejected.
+    /// </para>
+    /// <para>The quoting of percent signs is untested, because Wine's <c>cmd.exe</c> expands them twice.</para>
+    /// </remarks>
     public required string Program { get; init; }
 
     /// <summary>
@@ -88,6 +100,7 @@ public sealed record InstanceSpec
     /// callback gets the server's own values, such as <c>connectionString</c>, <c>host</c> and <c>port</c>, which lead past its link. The
     /// sweep opens and disposes the connection, and finds the tables in <c>INFORMATION_SCHEMA</c>. Default: none.
     /// </summary>
+    /// <remarks>The summary of the sweep names the columns that the driver cannot read.</remarks>
     public Func<IReadOnlyDictionary<string, string>, System.Data.Common.DbConnection>? CreateConnection { get; init; }
 
     /// <summary>Dependencies that must be ready before the launch. Default: none.</summary>
@@ -101,6 +114,7 @@ public sealed record InstanceSpec
     /// must query the current state, so a log line is not suitable. Link faults do not affect it. If a test leaves the role with a
     /// different leader, none or several, the next test gets a fresh topology. Default: none.
     /// </summary>
+    /// <remarks>After a test, the cleanup waits up to 20 s for an election if there was a fault or restart, and 2 s otherwise.</remarks>
     public Condition? Leader { get; init; }
 
     /// <summary>

@@ -25,6 +25,12 @@ namespace Armadillo.Testing;
 /// </list>
 /// A server starts after those that it refers to. Servers that refer to each other's addresses start together.
 /// Write <c>{{port}}</c> for the text <c>{port}</c>.
+/// <para>
+/// Server and value names are case-insensitive. An unknown placeholder, value, port or role causes an error that lists the valid ones. So
+/// does an unknown server, if its name is a lowercase word or resembles a known name, as in <c>{node-4:address}</c>. Other text in braces
+/// is left unchanged, such as JSON or the log format <c>{Timestamp:HH}</c>. Placeholders in <c>LogFiles</c>, <c>Diagnostics</c>,
+/// <c>Readiness</c> and <c>Leader</c> cannot name a server.
+/// </para>
 /// </remarks>
 public sealed record ServerSpec : ITopologySpec
 {
@@ -66,6 +72,9 @@ public sealed record ServerSpec : ITopologySpec
     /// The group that the server belongs to, for <c>{each ROLE:TEXT}</c> and <see cref="Leader"/>. Set it when the members of one cluster
     /// have different specs. Default: <see cref="Name"/>.
     /// </summary>
+    /// <remarks>
+    /// A PostgreSQL server has the role <c>postgres</c> and an application the role <c>application</c>, whatever their names.
+    /// </remarks>
     public string? Role { get; init; }
 
     /// <inheritdoc cref="InstanceSpec.Leader"/>

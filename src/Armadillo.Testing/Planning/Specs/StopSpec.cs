@@ -11,6 +11,12 @@ public sealed record StopSpec
     /// The signal that requests a graceful stop. Default: the one that the image of its container names, otherwise SIGTERM. A process on
     /// Windows gets Ctrl+C for SIGTERM and SIGINT, and is killed for any other signal.
     /// </summary>
+    /// <remarks>
+    /// On Windows, each server has its own hidden console, so Ctrl+C reaches it and its children but not the test host. A server without a
+    /// console is killed, as is every server when <c>dotnet.exe</c> cannot be found. Such a kill counts as a clean stop unless
+    /// <c>IsSignalExitClean</c> is false. The test host stops ignoring Ctrl+C when it starts the first server, because servers would
+    /// inherit that setting.
+    /// </remarks>
     public ProcessSignal Signal
     {
         get => _signal ?? ProcessSignal.Terminate;
@@ -30,6 +36,10 @@ public sealed record StopSpec
     /// The time between the stop request and SIGKILL. Default: 30 s; multiplied by the option TimeoutMultiplier. After a test that timed
     /// out, a server that writes nothing for 5 s is killed earlier, because it probably hangs.
     /// </summary>
+    /// <remarks>
+    /// After a test that timed out, the server is killed at the latest after a third of this time. A Compose service gets its
+    /// <c>stop_grace_period</c>, or 10 s.
+    /// </remarks>
     public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>

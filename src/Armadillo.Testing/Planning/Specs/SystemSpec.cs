@@ -9,6 +9,17 @@ namespace Armadillo.Testing;
 /// <c>{db:connectionString}</c> in its arguments, environment variables and files, and starts when they are ready. Servers that refer to
 /// each other's addresses start together.
 /// </summary>
+/// <remarks>
+/// <para>What one of the specs applies to "all instances" affects only its own.</para>
+/// <para>
+/// Dictionaries and groups of settings are merged by key with the values in code. A list or ArangoDB's <c>Options</c> set in code replaces
+/// the configured one.
+/// </para>
+/// <para>
+/// ArangoDB specs cannot distinguish a property that is set to its default value from one that is not set. Set such a value in the
+/// fixture's <c>Configure</c> method, which receives the configured servers and runs last.
+/// </para>
+/// </remarks>
 public sealed record SystemSpec : ITopologySpec
 {
     /// <summary>Creates an empty spec; set <see cref="Servers"/>.</summary>

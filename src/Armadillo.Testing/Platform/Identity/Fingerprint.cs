@@ -4,6 +4,10 @@ namespace Armadillo.Testing.Identity;
 /// Everything that a value consisted of when the fingerprint was taken. This is the library's only notion of "the same": for the equality
 /// of specs, for sharing, and, with <see cref="StoredFingerprint"/>, for caches and server reuse.
 /// </summary>
+/// <remarks>
+/// A fingerprint walks the fields, items, delegates and captured variables of a value. A framework object that it does not know equals only
+/// itself, and a graph that is too large equals nothing.
+/// </remarks>
 internal sealed class Fingerprint
 {
     private Fingerprint(IReadOnlyList<FingerprintPart> parts) => Parts = parts;

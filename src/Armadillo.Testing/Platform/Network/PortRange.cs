@@ -4,6 +4,10 @@ using System.Globalization;
 namespace Armadillo.Testing;
 
 /// <summary>The range of ports that instances get; both ends are included.</summary>
+/// <remarks>
+/// A port's lease is machine-wide, and lasts until the topology ends. It is held by a bound abstract socket on Linux and by a locked file
+/// on other platforms, and either is released when its process ends.
+/// </remarks>
 /// <param name="First">The lowest port, 1024 to 65535.</param>
 /// <param name="Last">The highest port, <paramref name="First"/> to 65535.</param>
 [TypeConverter(typeof(PortRangeConverter))]

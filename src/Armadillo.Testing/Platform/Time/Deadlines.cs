@@ -1,6 +1,20 @@
 namespace Armadillo.Testing.Time;
 
 /// <summary>Computes until when the steps of one topology may take.</summary>
+/// <remarks>
+/// <list type="table">
+/// <listheader><term>Step</term> <description>Ends at</description></listheader>
+/// <item>
+/// <term>a wait, or the retries of an agency request</term> <description>the earliest of its own timeout, the start timeout,
+/// <c>ArmadilloOptions.RunTimeout</c>, and <c>Topology.TestDeadline</c> if a test sets it and nobody is debugging</description>
+/// </item>
+/// <item><term>a stop, the cleanup after a test, a single request</term> <description>its own timeout</description></item>
+/// <item>
+/// <term>a part of a crash report or failure bundle</term> <description>a fixed limit of a few seconds, because others wait for the report;
+/// only <c>StackTimeout</c> is multiplied</description>
+/// </item>
+/// </list>
+/// </remarks>
 /// <param name="time">The clock.</param>
 /// <param name="multiplier">Factor for every timeout.</param>
 /// <param name="run">End of the test run.</param>

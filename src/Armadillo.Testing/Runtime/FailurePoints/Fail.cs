@@ -16,6 +16,10 @@ public sealed record Fail
     public static Fail Crash { get; } = new(FailAction.Crash);
 
     /// <summary>Holds the caller until the test releases it or clears the point.</summary>
+    /// <remarks>
+    /// If a caller is still held at the end of the test, the application is restarted, so that the request cannot continue during the next
+    /// test.
+    /// </remarks>
     public static Fail Pause { get; } = new(FailAction.Pause);
 
     internal FailAction Action { get; }
@@ -53,6 +57,11 @@ public sealed record Fail
     }
 
     /// <summary>Turns on a failure point that is built into a server. The server's code determines the effect.</summary>
+    /// <remarks>
+    /// MongoDB takes JSON as data, and supports one of <c>Times</c>, <c>AfterSkipping</c> and <c>WithProbability</c> without a seed.
+    /// ArangoDB supports none of them. A mode that the server does not support is rejected. A server's failure points are lost when its
+    /// process exits; their hit counts are unknown then, so they do not fail the test.
+    /// </remarks>
     /// <param name="data">Arguments of the point, in the format of the server. Default: none.</param>
     public static Fail Enable(string? data = null) => new(FailAction.Enable) { Text = data };
 

@@ -9,7 +9,18 @@ namespace Armadillo.Testing;
 /// the fixture, or <see cref="TopologySpec.AllowLinkFaults"/>. They never affect this library's health checks and resets.
 /// </summary>
 /// <remarks>
+/// <para>
 /// A test fails if one of these faults affects nothing; see <see cref="Fault.AllowNoEffect"/>. Durations are limited to one hour.
+/// </para>
+/// <para>
+/// Coming from Toxiproxy: <c>enabled: false</c> is <c>RefuseConnectionsAsync</c>, <c>reset_peer</c> is <c>ResetConnectionsAsync</c>,
+/// <c>timeout</c> is <c>DropAsync</c>, <c>latency</c> is <c>DelayAsync</c>, <c>bandwidth</c> is <c>LimitBandwidthAsync</c>,
+/// <c>limit_data</c> is <c>CutAfterAsync</c>, <c>slicer</c> is <c>SliceAsync</c>, and <c>slow_close</c> is <c>DelayCloseAsync</c>.
+/// </para>
+/// <para>
+/// PgBouncer 1.18 crashes when a client cancels a command that a fault holds between PgBouncer and PostgreSQL, and then disconnects. Npgsql
+/// does that after its <c>Command Timeout</c>.
+/// </para>
 /// </remarks>
 public static class ConnectionFaultExtensions
 {

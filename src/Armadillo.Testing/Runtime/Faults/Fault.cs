@@ -4,6 +4,22 @@ using Armadillo.Testing.Kits;
 namespace Armadillo.Testing;
 
 /// <summary>A handle for a fault that affects instances or their connections. Dispose the handle to heal the fault.</summary>
+/// <remarks>
+/// <para>
+/// Data that a fault still holds at the end of a test is never delivered, and its connections are reset. If the test healed the fault
+/// itself, servers have up to one second to finish the released requests.
+/// </para>
+/// <para>
+/// An application in the topology is killed before the reset and restarted after it if a fault affected its connections, or suspended it or
+/// one of its servers. This keeps it from retrying or continuing the test's work. Code in the test process is not stopped, so await or
+/// cancel it.
+/// </para>
+/// <para>
+/// A fault that the fixture applies, for example in <c>OnStartedAsync</c>, stays active for all tests. A test's pending requests have one
+/// second to complete before their connections are reset; requests between instances continue. If a test heals such a fault, the next test
+/// gets a fresh topology.
+/// </para>
+/// </remarks>
 public sealed class Fault : IAsyncDisposable
 {
     private static readonly TimeSpan _defaultEffectTimeout = TimeSpan.FromSeconds(30);
@@ -86,6 +102,18 @@ public sealed class Fault : IAsyncDisposable
     /// needs a quorum, its killed and suspended peers are brought back too, and a partition that separates it from them is healed. Links
     /// deliver held data immediately, but the instances may need more time to recover.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// A restarted member cannot become ready while most of its peers, or a server that it depends on, are down. The library then heals the
+    /// kills and suspensions of those servers too, and the test output says so. It does this after one second if the member is idle, or up
+    /// to 10 s later if the member keeps using the CPU. A partition that separates the member from those servers is healed in the same way,
+    /// after three seconds.
+    /// </para>
+    /// <para>
+    /// Peers are instances that share a <c>Leader</c> condition, or have each other's ports in their arguments, environment variables or
+    /// files.
+    /// </para>
+    /// </remarks>
     /// <exception cref="IneffectiveFaultException">The fault had no effect. With an adapter, the test fails at its end instead.</exception>
     public async Task HealAsync(CancellationToken cancellationToken = default)
     {

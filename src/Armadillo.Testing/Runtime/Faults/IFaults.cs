@@ -45,6 +45,7 @@ public interface IFaults
     Task<Fault> PartitionAsync(IEnumerable<Instance> one, IEnumerable<Instance> other, CancellationToken cancellationToken = default);
 
     /// <summary>Cuts every link between an instance and all others, both ways.</summary>
+    /// <remarks>Instances that are added later still reach the isolated one.</remarks>
     /// <param name="instance">The instance.</param>
     /// <param name="cancellationToken">Cancels the call before a link is cut.</param>
     /// <exception cref="ArgumentException">The instance is the only one, or belongs to another topology.</exception>

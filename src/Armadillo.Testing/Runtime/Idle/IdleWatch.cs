@@ -8,6 +8,16 @@ namespace Armadillo.Testing.Idle;
 /// Waits until the servers and applications of one topology are idle. It uses the system's clock, because servers do not follow an
 /// injected one.
 /// </summary>
+/// <remarks>
+/// <para>
+/// A probe reads what has changed: the blocks in PostgreSQL's write-ahead log, MongoDB's oplog, the keys that Redis invalidates, and the
+/// tables to which MariaDB has counted writes. On existing servers, and on ArangoDB, it compares all data after a write.
+/// </para>
+/// <para>
+/// <c>Hosts</c> learns of applications in the test process from the diagnostic events of the generic host, and follows their threads
+/// through an <c>AsyncLocal</c>, because the CPU time of the process would also count other tests.
+/// </para>
+/// </remarks>
 internal static class IdleWatch
 {
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(25);

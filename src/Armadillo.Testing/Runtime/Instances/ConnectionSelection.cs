@@ -102,6 +102,7 @@ public sealed record ConnectionSelection
     /// Starts the fault on each connection at the first request that contains a text, for example <c>COMMIT</c>. The request must not be
     /// encrypted or compressed.
     /// </summary>
+    /// <remarks>Earlier requests that arrive together with the text are affected too.</remarks>
     /// <param name="requestText">
     /// The text, which is compared as UTF-8 and is case-sensitive. It does not match the beginning of a longer word.
     /// </param>

@@ -55,6 +55,13 @@ public sealed class Instance : IInstanceInfo
     /// A client for requests to the instance, which accepts relative addresses such as <c>/orders</c>. The cookies and default headers that
     /// a test adds are removed after the test.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The client uses HTTP/1.1, which an HTTP/2-only application rejects with status 400. Set its <c>DefaultRequestVersion</c> to 2.0 and
+    /// its <c>DefaultVersionPolicy</c> to <c>RequestVersionExact</c>.
+    /// </para>
+    /// <para>Cookies and headers from <c>OnStartedAsync</c> stay. The client never uses a proxy for loopback addresses.</para>
+    /// </remarks>
     /// <exception cref="InvalidOperationException">The instance has no port.</exception>
     public HttpClient HttpClient => _parts.Clients.GetOwn(ReachableEndpoint);
 
@@ -205,6 +212,10 @@ public sealed class Instance : IInstanceInfo
     public Task ResumeAsync(CancellationToken cancellationToken = default) => _parts.Faults.ResumeAsync(cancellationToken);
 
     /// <summary>Sends a signal to the process. An exit that the signal causes counts as a crash.</summary>
+    /// <remarks>
+    /// On Windows, SIGTERM and SIGINT send Ctrl+C, SIGKILL terminates the process, and SIGSTOP and SIGCONT suspend and resume it with its
+    /// descendants. Other signals throw.
+    /// </remarks>
     /// <exception cref="InstanceStateException">No process is running.</exception>
     public Task SignalAsync(ProcessSignal signal, CancellationToken cancellationToken = default) =>
         _parts.Faults.SignalAsync(signal, cancellationToken);

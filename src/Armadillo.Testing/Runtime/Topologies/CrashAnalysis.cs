@@ -9,6 +9,11 @@ using Armadillo.Testing.Stacks;
 namespace Armadillo.Testing.Topologies;
 
 /// <summary>Creates crash reports.</summary>
+/// <remarks>
+/// <c>CrashReportText</c> formats the report. The function and line come from the core file (<c>Stacks</c>), from sanitizers
+/// (<c>Sanitizers</c>), or from the server's output (<c>Execution/Logs/FailureMessages</c>). The launcher starts the debugger, so that it
+/// cannot outlive the test host. A missing tool or permission is explained in the report and never causes an exception.
+/// </remarks>
 internal static class CrashAnalysis
 {
     private const int MaxLaterBytes = 4 * 1024 * 1024;

@@ -10,6 +10,10 @@ namespace Armadillo.Testing.Topologies;
 /// <summary>
 /// Holds the crash reports and expected crashes of one topology, and cancels pending waits after an unexpected crash.
 /// </summary>
+/// <remarks>
+/// Unless the restart policy restarts the server, a crash cancels every pending wait and request of its topology. Later ones fail with the
+/// same report until a test accepts the crash. Accepting covers every exit in the event log at that time, even if its report is not ready.
+/// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "If it were disposable, the service scope of a test would dispose it too early. A token source without a timer needs no disposal.")]
 internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandler
 {

@@ -4,6 +4,10 @@ namespace Armadillo.Testing;
 /// The crashes of a topology, and how a test expects one. An unexpected crash fails the running test;
 /// an expected one does not.
 /// </summary>
+/// <remarks>
+/// One second after an unexpected crash, xUnit v3 cancels <c>TestContext.Current.CancellationToken</c>, and TUnit cancels the test's token
+/// unless the test has <c>[Retry]</c>. NUnit interrupts the thread of a test instead of abandoning it.
+/// </remarks>
 [ExclusiveAccess]
 public interface ICrashReports
 {

@@ -183,8 +183,29 @@ public sealed class Topology : IAsyncDisposable
     /// open transaction, pending message, new connection or new object, and no application has been using the CPU.
     /// </summary>
     /// <remarks>
+    /// <para>
     /// The wait cannot see work that waits for a timer or the next poll, or work on a server without a kit. Empty polls do not count,
     /// nor do excluded tables and the heartbeats that were running before the baseline.
+    /// </para>
+    /// <para>
+    /// A message is pending while it is unacknowledged, or waits in a queue with a consumer. For an application in the test process, the
+    /// CPU usage of its hosted services and requests counts. Statements that wait for a lock do not count.
+    /// </para>
+    /// <para>
+    /// Heartbeats, such as that of a scheduler which renews its lease, are recognized before the first test: the application rewrites the
+    /// same row, document or key, holds a row lock or blocks a thread of the pool for 2 s, or uses the CPU for 10 s without writing. The
+    /// output of the first test lists them. What begins during a test never becomes one, so exclude the lease table of an application that
+    /// each test starts.
+    /// </para>
+    /// <para>
+    /// A transaction that a killed process has left open on MongoDB does not count. ArangoDB does not say who owns a transaction, so the
+    /// wait ignores those that were open when an application exited and are still open 2 s later.
+    /// </para>
+    /// <para>
+    /// The baseline is captured after the same wait, and so is the state after an application has been restarted. Give the application a
+    /// <c>Readiness</c> condition if its startup waits for a timer or an external event. On Linux, the time that a starting application
+    /// waits for a CPU does not count against the timeout.
+    /// </para>
     /// </remarks>
     /// <param name="timeout">Default: <see cref="TestOptions.IdleTimeout"/>; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -198,6 +219,7 @@ public sealed class Topology : IAsyncDisposable
     /// Waits until exactly one instance meets its <see cref="InstanceSpec.Leader"/> condition, and returns that instance. Stopped and
     /// suspended instances are not queried.
     /// </summary>
+    /// <remarks>A running member that does not respond delays the wait, because it could be a second leader.</remarks>
     /// <param name="among">The candidates. Default: all instances with a leader condition, which must then have the same role.</param>
     /// <param name="timeout">The timeout. Default: 60 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

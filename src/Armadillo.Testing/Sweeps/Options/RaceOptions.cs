@@ -41,6 +41,9 @@ public sealed partial record RaceOptions
     /// <c>A first; B before A's UPDATE accounts</c>. It also takes the letters of an order, such as <c>ABBA</c>, which mean another order
     /// when the code gains a query. Default: all.
     /// </summary>
+    /// <remarks>
+    /// If the statement that it names no longer exists, the sweep tries all orders. The value <c>free runs</c> selects the free runs.
+    /// </remarks>
     public string? Only { get; init; }
 
     /// <inheritdoc cref="SweepOptions.Output"/>

@@ -13,6 +13,11 @@ public sealed record SweepOptions
     public bool Throw { get; init; }
 
     /// <summary>Time that the application gets to restore the invariant. Default: 10 s, times the option TimeoutMultiplier.</summary>
+    /// <remarks>
+    /// A wrong result is checked again for this long after the system has become idle, and for 1 s once a point has failed. If the result
+    /// is right but recorded effects are missing, a crash sweep waits for them for this long, at least 10 s. It does not wait for the
+    /// effects of the request itself unless the application polls a server.
+    /// </remarks>
     public TimeSpan RecoveryTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The only point to try, as a failed sweep names it, for example <c>after INSERT orders</c>. Default: all.</summary>

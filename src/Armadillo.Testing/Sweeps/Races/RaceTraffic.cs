@@ -5,6 +5,10 @@ namespace Armadillo.Testing.Sweeps.Races;
 /// request follows from the last step unless it is known to be another's. A mistake costs coverage and causes no false alarm, because
 /// every delay could also happen in production.
 /// </summary>
+/// <remarks>
+/// A request belongs to an action if the action makes no progress without it. A run that has learned something new in this way is repeated
+/// before it counts.
+/// </remarks>
 /// <param name="knowledge">What earlier runs have shown. This run adds to it.</param>
 /// <param name="emit">Takes the commands.</param>
 internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> emit)

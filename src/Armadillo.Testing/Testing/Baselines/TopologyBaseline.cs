@@ -10,6 +10,10 @@ namespace Armadillo.Testing.Baselines;
 /// The baselines of all servers of one topology, and the reset to them: the fast path of each kit where it suffices, else its slow path
 /// with a restart of the dependent applications, else a fresh topology.
 /// </summary>
+/// <remarks>
+/// The fast path is repeated after each restart, because applications write at startup. A fixture's <c>StartAsync</c> captures a
+/// provisional baseline. An adapter replaces it at the first test, because an application may have started in between.
+/// </remarks>
 /// <param name="topology">The topology.</param>
 /// <param name="servers">The servers that are reset.</param>
 /// <param name="options">The options.</param>

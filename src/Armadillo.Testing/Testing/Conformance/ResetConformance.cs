@@ -8,6 +8,7 @@ namespace Armadillo.Testing.Conformance;
 /// <see cref="ServerBaseline.DumpAsync"/> must equal that of the baseline. First each change has a round of its own, in which the dump
 /// must show it. Then come seeded random combinations, some with a fault.
 /// </summary>
+/// <remarks>The suite also fails if a change that is marked <c>IsFast</c> takes the slow path.</remarks>
 /// <typeparam name="TServer">The kit's type for a running server.</typeparam>
 public sealed class ResetConformance<TServer>
     where TServer : class

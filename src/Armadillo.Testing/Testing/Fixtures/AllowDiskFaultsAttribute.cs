@@ -4,6 +4,9 @@ namespace Armadillo.Testing;
 /// Puts the data directory of each server of a fixture on a separate disk, which <see cref="DiskFaultExtensions.FillDiskAsync"/> can fill.
 /// See <see cref="LifecycleOptions.AllowDiskFaults"/>.
 /// </summary>
+/// <remarks>
+/// The servers of the topology run in one mount namespace, which only the servers and file descriptors of the test host keep alive.
+/// </remarks>
 /// <example>
 /// <code>
 /// [AllowDiskFaults]

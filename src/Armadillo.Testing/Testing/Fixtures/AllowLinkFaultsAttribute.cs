@@ -4,6 +4,17 @@ namespace Armadillo.Testing;
 /// Routes the connections to the servers of a fixture through links, so that <see cref="IFaults"/> can disturb them: those of the tests
 /// and those between servers. See <see cref="TopologySpec.AllowLinkFaults"/>.
 /// </summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item><description>An instance that is not running refuses the connections of tests, and resets those of other
+/// instances.</description></item>
+/// <item><description>A client that learns addresses from a cluster connects to peer ports. On Linux, its connections still count as test
+/// connections.</description></item>
+/// <item><description>In an ArangoDB cluster, health and agency show the peer ports, and coordinators advertise their direct port to
+/// clients.</description></item>
+/// </list>
+/// <para>A link adds more latency with hundreds of open connections.</para>
+/// </remarks>
 /// <example>
 /// <code>
 /// [AllowLinkFaults]

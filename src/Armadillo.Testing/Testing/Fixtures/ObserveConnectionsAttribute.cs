@@ -4,6 +4,31 @@ namespace Armadillo.Testing;
 /// Routes the connections to the servers of a fixture through links that read the traffic, so that sweeps find their points and orders
 /// there. It includes <see cref="AllowLinkFaultsAttribute"/>.
 /// </summary>
+/// <remarks>
+/// <para>
+/// A race sweep orders a connection that it cannot read by turns. A replay names a turn by its number, as in <c>A's request #2/3</c>. Any
+/// two turns to a server may conflict, and a turn with the size of a background job's poll is not held.
+/// </para>
+/// <para>If the connections are observed, the library avoids TLS where nobody has asked for it:</para>
+/// <list type="table">
+/// <listheader><term>Server</term> <description>Default</description></listheader>
+/// <item>
+/// <term>PostgreSQL or MariaDB, started by the kit</term> <description>The server offers no TLS, unless its <c>Settings</c> or
+/// <c>Arguments</c> configure it.</description>
+/// </item>
+/// <item>
+/// <term>MySQL, started by the kit</term> <description>The kit's <c>connectionString</c> turns TLS off. Other clients need
+/// <c>SSL Mode=Disabled;AllowPublicKeyRetrieval=true</c>.</description>
+/// </item>
+/// <item>
+/// <term>a local Testcontainers module or callback server with <c>PostgresProtocol</c> or <c>MariaDbProtocol</c></term> <description>Its
+/// <c>connectionString</c> turns TLS off, unless it has a setting about TLS.</description>
+/// </item>
+/// <item>
+/// <term>an existing server</term> <description>Its address decides. For PostgreSQL, add <c>?sslmode=disable</c>.</description>
+/// </item>
+/// </list>
+/// </remarks>
 /// <example>
 /// <code>
 /// [ObserveConnections]

@@ -16,6 +16,30 @@ namespace Armadillo.Testing;
 /// A fixture that runs a topology in any test framework. An empty subclass is a complete fixture for a spec such as <c>ClusterSpec</c>. The
 /// topology starts before the first test that needs it, or at its first use, and stops when the fixture is disposed.
 /// </summary>
+/// <remarks>
+/// <para>A test gets isolation, cleanup and reports in each of these cases:</para>
+/// <list type="table">
+/// <listheader><term>The fixture is</term> <description>The test is tied to it</description></listheader>
+/// <item><term>a constructor parameter, or declared for its class or collection</term> <description>from its start</description></item>
+/// <item>
+/// <term>in an instance field, static field or collection of a class fixture, or in a static field of the test class</term>
+/// <description>from its start, if the fixture is running</description>
+/// </item>
+/// <item>
+/// <term>anywhere else, such as in a static class or in the assembly's setup</term> <description>from its first use of the fixture; later
+/// tests of the class from their start</description>
+/// </item>
+/// </list>
+/// <para>
+/// Tests of the last kind run one at a time, because they could otherwise wait for each other's fixtures. A test that only takes isolated
+/// resources from a fixture does not get exclusive access.
+/// </para>
+/// <para>
+/// A test that only uses an address which was stored elsewhere, for example in an environment variable, cannot be tied to the fixture. If
+/// no test is tied to a fixture whose address was read, the run prints a warning. Ask for the fixture in the constructor, or call
+/// <c>ResetAsync</c>.
+/// </para>
+/// </remarks>
 /// <typeparam name="TSpec">The spec.</typeparam>
 [FingerprintIgnore]
 [DebuggerTypeProxy(typeof(TopologyFixture<>.DebuggerView))]
@@ -50,6 +74,26 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     /// one. Before the first test, and before <see cref="OnStartedAsync"/>, the fixture starts it, waits until it is idle, and disposes it.
     /// What it has written is in the baseline of every test. Default: none.
     /// </summary>
+    /// <remarks>
+    /// <list type="bullet">
+    /// <item><description>The application must tolerate its own schema and seed at the next start. A seed that inserts its rows again adds
+    /// them for that test. One that fills only an empty table does nothing, even if a test has changed its settings or mocks. Test
+    /// migrations and seeds on a fixture without this property.</description></item>
+    /// <item><description>A shared application must write nothing new when a test starts it, because the reset after that test undoes
+    /// it.</description></item>
+    /// <item><description>Other applications: return an <c>IHost</c>, or a task. If a background service seeds after a pause, return the
+    /// task of a method that waits for it and then returns the factory.</description></item>
+    /// <item><description>In a system, set the property in the constructor, and read
+    /// <c>servers["db"].Access["connectionString"]</c>.</description></item>
+    /// <item><description>The application runs before <c>OnStartedAsync</c>. It does not prepare a <c>TestDatabase</c>, which needs
+    /// <c>Migrations</c>. For tables that are created at first use, also set <c>KeepNewObjects</c>.</description></item>
+    /// </list>
+    /// <para>
+    /// When a kit's fixture with this property is disposed, the next equal one takes over its server and baseline. This requires the same
+    /// lambda or method, which captures no variable, and no <c>ExcludeFromReset</c>, <c>OnStartedAsync</c> or other set-up that writes.
+    /// Static fields and environment variables that the code reads are not compared.
+    /// </para>
+    /// </remarks>
     /// <example>
     /// <code>
     /// private readonly PostgresFixture _postgres = new() { BaselineApplication = db => new ShopFactory(db.ConnectionString) };
@@ -100,6 +144,16 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     /// Returns the servers to the baseline: heals faults, starts stopped servers and restores the data. Without an adapter, call this
     /// method before or after each test, while no other test uses the servers.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// When only fresh servers can restore the baseline, <c>ResetAsync</c> starts them, and their connection strings differ. After
+    /// <c>CaptureBaselineAsync</c> it fails with the reason instead.
+    /// </para>
+    /// <para>
+    /// When slow resets have cost a run more than 3 s, and a fixture had at least four of them that made up a third of its resets, the
+    /// console shows the cause and the remedy at the end of the run.
+    /// </para>
+    /// </remarks>
     /// <param name="cancellationToken">Cancels the wait for tests that are using the servers.</param>
     /// <exception cref="InvalidOperationException">The fixture was started by its first use, so it has no baseline.</exception>
     /// <exception cref="TestCleanupException">The reset failed.</exception>

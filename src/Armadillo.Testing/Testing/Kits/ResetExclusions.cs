@@ -3,7 +3,16 @@ using System.Text.RegularExpressions;
 namespace Armadillo.Testing.Kits;
 
 /// <summary>The patterns of a spec's <c>ExcludeFromReset</c>, which mean the same in every kit.</summary>
-/// <remarks>In a pattern, <c>*</c> stands for any text. All other characters stand for themselves, in upper or lower case.</remarks>
+/// <remarks>
+/// <para>
+/// In a pattern, <c>*</c> stands for any text. All other characters stand for themselves, in upper or lower case.
+/// </para>
+/// <para>
+/// The sequences and partitions of a table are excluded with it. Foreign keys are not checked, so exclude the tables that an excluded one
+/// refers to. The slow path still restores everything. The output of the first test names a pattern that matches nothing, and the patterns
+/// that Quartz or Marten needs.
+/// </para>
+/// </remarks>
 public sealed class ResetExclusions
 {
     private readonly List<(string Text, Regex Expression)> _patterns = [];

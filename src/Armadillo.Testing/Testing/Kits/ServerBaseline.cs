@@ -8,7 +8,15 @@ namespace Armadillo.Testing.Kits;
 /// The state that every test finds on one server, and the two ways back to it. A kit derives from this class and registers it with
 /// <see cref="KitBuilder{TServer}.WithBaseline"/>; the core decides when each method is called, and restarts dependent applications.
 /// </summary>
-/// <remarks>The server runs whenever a method is called, and no test uses it. Applications may.</remarks>
+/// <remarks>
+/// <para>
+/// The server runs whenever a method is called, and no test uses it. Applications may.
+/// </para>
+/// <para>
+/// Where the owner of an open transaction cannot be determined, as in a system with applications and containers or link faults, the SQL
+/// kits take the slow path.
+/// </para>
+/// </remarks>
 public abstract class ServerBaseline
 {
     private readonly List<string> _notes = [];

@@ -47,6 +47,10 @@ public sealed class SqlMigration
     /// Runs all SQL files of a directory, in the order of the tool that they were written for: Flyway, Prisma, dbmate, goose,
     /// golang-migrate, Diesel, or by number.
     /// </summary>
+    /// <remarks>
+    /// Down migrations are skipped: <c>U1__name.sql</c>, <c>1_name.down.sql</c>, <c>down.sql</c>, and the part of a file after a marker
+    /// such as <c>-- migrate:down</c>. So is <c>1_name_down.sql</c>, if <c>1_name_up.sql</c> or <c>1_name.sql</c> is in the same directory.
+    /// </remarks>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
     /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
     /// <exception cref="SpecException">The directory has no migration.</exception>

@@ -6,7 +6,14 @@ namespace Armadillo.Testing.TestLifetime;
 /// The lifetime of a test on a topology, however the test has reached the fixture. Steps begin from the top and end from the bottom:
 /// first faults are healed, then what the test owns is removed, then the servers are reset, and then the test is judged.
 /// </summary>
-/// <remarks>With several topologies, each step runs on all of them before the next one does, so every report knows every failure.</remarks>
+/// <remarks>
+/// <para>
+/// With several topologies, each step runs on all of them before the next one does, so every report knows every failure.
+/// </para>
+/// <para>
+/// Every step ends even if another has failed, but after a crash or a failed cleanup the steps skip their remaining work on the servers.
+/// </para>
+/// </remarks>
 internal static class TestSteps
 {
     public static TestStep[] Create(TopologyLease lease) =>

@@ -6,9 +6,51 @@ namespace Armadillo.Testing;
 /// Runs an instance in a container instead of as a process of this machine. Needs the package Armadillo.Testing.Containers and Docker or Podman.
 /// </summary>
 /// <remarks>
+/// <para>
 /// The instance's executable replaces the entry point of the image; without an executable, its arguments go to the image's own entry point.
 /// The container sees the topology's directory when a command line, variable or file of the instance refers to it: under the same path,
 /// except on Windows (see <see cref="InstanceAllocation.GetServerPath"/>).
+/// </para>
+/// <para>
+/// On Windows, the container uses Linux paths: <c>C:\…\armadillo-shop-…\db\data</c> becomes <c>/armadillo-shop-…/db/data</c>. The library
+/// translates paths in placeholders, arguments, environment variables and commands that run in the container. Call
+/// <c>plan.Self.GetServerPath(path)</c> for a path that your own code writes into a file, and for a path with spaces below the topology's
+/// directory. The container runs as the image's user. Copied files are readable by every user in the container, unless <c>User</c> is
+/// numeric, which makes them private to that user.
+/// </para>
+/// <list type="bullet">
+/// <item><description>Exit status: The signal and exit code are exact on Linux 6.15 or later with a local engine. Otherwise, exit codes
+/// above 128 are interpreted as signals, because engines report both the same way. This also applies to a process that exits within
+/// milliseconds on a busy machine. An out-of-memory kill is reported in either case.</description></item>
+/// <item><description>Processes: The executable is not PID 1 in its container, so signals terminate it as usual. Set
+/// <c>RunsAsInitProcess</c> for images whose supervisor must be PID 1, such as s6. If the engine is not on the local Linux machine, PID 1
+/// is the engine's init process.</description></item>
+/// <item><description>Environment: The container gets the environment variables of the spec and the image, and none from the test
+/// host.</description></item>
+/// <item><description>Faults: A container's disk cannot be filled, and an application in a container has no failure points. Containers on
+/// the <c>Topology</c> network reach each other without links. A fault between them is an error, and a fault on all connections to one of
+/// them affects only those from the host.</description></item>
+/// <item><description>Limits: <c>MemoryBytes</c> and <c>Processors</c> of the <c>ContainerSpec</c> limit memory and
+/// CPUs.</description></item>
+/// <item><description>Debuggers: <c>PauseForDebugger: BeforeStart</c> and <c>Crashes:AttachDebugger</c> have no
+/// effect.</description></item>
+/// <item><description>Logs: They are in the instance's directory as usual. They are not in <c>docker logs</c>, because a second copy would
+/// slow down the server.</description></item>
+/// </list>
+/// <para>
+/// If the test host dies, a helper process deletes its containers, networks and volumes. On Windows and macOS, or if the engine uses TLS or
+/// ssh, the helper uses the <c>docker</c> or <c>podman</c> command. It keeps checking for 30 s, because a busy engine can complete requests
+/// late. If the helper dies too, the next run deletes what is left.
+/// </para>
+/// <para>Images are never deleted. A container, network or volume is deleted only when both of these hold:</para>
+/// <list type="bullet">
+/// <item><description>A test host created it. It has the labels <c>armadillo.host</c> and <c>armadillo.owner</c>, and the label
+/// <c>armadillo.name</c> equals its name. A container that you rename, or start from an image made with <c>docker commit</c>, therefore
+/// stays.</description></item>
+/// <item><description>That test host is dead. Its process has ended, or its Linux machine has rebooted since. The resources of a test host
+/// on another machine or in another container stay, whatever their age. After a day, each run logs a warning with their
+/// <c>armadillo.host</c> label, which you can pass to <c>docker ps -a --filter label=…</c>.</description></item>
+/// </list>
 /// </remarks>
 public sealed record ContainerSpec
 {
@@ -29,6 +71,11 @@ public sealed record ContainerSpec
     public string Image { get; init; }
 
     /// <summary>Builds the image under the given name, once per test process. By default, the image is not built.</summary>
+    /// <remarks>
+    /// The image is built once per test process, using the engine's layer cache. A Dockerfile that requires BuildKit, for example for
+    /// <c>RUN --mount</c>, is built with <c>docker buildx</c>, which must be installed. The build honors <c>.dockerignore</c>, or a
+    /// Dockerfile-specific file such as <c>Dockerfile.dockerignore</c> in its place.
+    /// </remarks>
     public ImageBuild? Build { get; init; }
 
     /// <summary>
@@ -44,6 +91,11 @@ public sealed record ContainerSpec
     public IReadOnlyDictionary<string, int> Ports { get; init; }
 
     /// <summary>The network. Default: chosen by the engine and <see cref="Ports"/>.</summary>
+    /// <remarks>
+    /// If an argument or environment variable of a container outside the host's network contains the address of a server on the host's
+    /// 127.0.0.1, the start fails. A container's fixed port is exempt, because that address may be meant for a browser. On Debian 12,
+    /// Podman's <c>dnsname</c> plugin is in the package <c>golang-github-containernetworking-plugin-dnsname</c>.
+    /// </remarks>
     public ContainerNetwork Network { get; init; }
 
     /// <summary>

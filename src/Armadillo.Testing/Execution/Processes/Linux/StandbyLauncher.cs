@@ -13,6 +13,11 @@ namespace Armadillo.Testing.Processes;
 internal sealed record StandbyServer(string Name, int Id, ProcessIdentity Process, string Marker);
 
 /// <summary>Launches servers by handing out those that another process has left running. Launches everything else, and each of them a second time, as usual.</summary>
+/// <remarks>
+/// With <c>Tests:KeepWarm</c>, the guardian outlives its test host (<c>Standby</c>), until the next test host takes the servers over, one
+/// of them exits, or their time is up. A run with the same spec plans the topology again with the old ports and directory. If the plan is
+/// also the same, this launcher hands out the processes, and the start proceeds without preparations and seeds.
+/// </remarks>
 [SupportedOSPlatform("linux")]
 internal sealed class StandbyLauncher : IProcessLauncher
 {

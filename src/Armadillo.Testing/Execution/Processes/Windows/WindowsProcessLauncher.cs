@@ -6,6 +6,10 @@ using Microsoft.Extensions.Logging;
 namespace Armadillo.Testing.Processes;
 
 /// <summary>Launches each server in a job object and a console of its own. Servers write their output directly into files.</summary>
+/// <remarks>
+/// Descendants are suspended and killed through the job, and Windows kills the job when the test host dies. Only a process attached to a
+/// server's console can send it Ctrl+C, so the guardian's assembly runs briefly to do that.
+/// </remarks>
 [SupportedOSPlatform("windows")]
 internal sealed partial class WindowsProcessLauncher(TimeProvider timeProvider, ILogger logger) : IProcessLauncher
 {

@@ -130,7 +130,7 @@ public sealed class NewProjectTests(Installation installation)
     }
 
     /// <summary>Both test platforms also succeed when they find no test.</summary>
-    private static void AssertPassed(int count, string output) =>
+    internal static void AssertPassed(int count, string output) =>
         Assert.True(Regex.IsMatch(output, $@"(Passed|succeeded): +{count}\b"), output);
 
     private static async Task AssertFailurePointTestIsSkippedOnReleaseBuildAsync(Shell project)

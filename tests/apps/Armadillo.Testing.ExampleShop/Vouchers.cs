@@ -7,7 +7,6 @@ internal static class Vouchers
 {
     public static void MapWithRace(WebApplication app)
     {
-        #region docs/tutorial.md
         app.MapPost("/vouchers/{id}/redeem", async (int id, NpgsqlDataSource db) =>
         {
             await using var check = db.CreateCommand($"SELECT redeemed FROM vouchers WHERE id = {id}");
@@ -23,12 +22,10 @@ internal static class Vouchers
             await redeem.ExecuteNonQueryAsync();
             return Results.Ok();
         });
-        #endregion
     }
 
     public static void MapFixed(WebApplication app)
     {
-        #region docs/tutorial.md
         app.MapPost("/vouchers/{id}/redeem", async (int id, NpgsqlDataSource db) =>
         {
             await using var redeem = db.CreateCommand($"""
@@ -37,6 +34,5 @@ internal static class Vouchers
                 """);
             return await redeem.ExecuteNonQueryAsync() == 1 ? Results.Ok() : Results.Conflict();
         });
-        #endregion
     }
 }

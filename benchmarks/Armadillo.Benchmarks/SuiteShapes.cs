@@ -1,39 +1,75 @@
 using System.Diagnostics;
+using Armadillo.Testing.Postgres;
 
 namespace Armadillo.Benchmarks;
 
 /// <summary>
-/// Time of <c>dotnet test</c> for three common shapes of a suite, against the same tests with Testcontainers and Respawn. Needs the engine
-/// of scripts/container-engine.sh, and the root of the repository as working directory.
+/// Time of <c>dotnet test</c> for three common shapes of a suite, against the same tests with Testcontainers and Respawn, and against the
+/// limit. Needs the engine of scripts/container-engine.sh, and the root of the repository as working directory.
 /// </summary>
-internal static class SuiteShapes
+internal sealed class SuiteShapes(string limitServer)
 {
     private const int Rounds = 3;
     private const string Project = "benchmarks/Suites/Tests";
 
+    private static readonly string[] _sides = ["Armadillo", "Testcontainers", "Limit"];
+
     public static async Task RunAsync()
     {
-        foreach (var side in new[] { "Armadillo", "Testcontainers" })
+        await using var postgres = new PostgresFixture();
+        await postgres.StartAsync();
+        await new SuiteShapes(postgres.Server.SuperuserConnectionString).MeasureAsync();
+    }
+
+    private async Task MeasureAsync()
+    {
+        await BuildAsync();
+
+        // Creates and migrates the databases of the limit.
+        await TestAsync("Limit", "ServerPerClass");
+        foreach (var shape in new[] { "FactoryPerTest", "ServerPerClass", "OneFactory" })
+        {
+            var series = _sides.ToDictionary(side => side, side => new Series($"{shape}, {side}"));
+
+            // Alternately, so that other work on the machine slows all sides.
+            for (var round = 0; round < Rounds; round++)
+            {
+                foreach (var side in _sides)
+                {
+                    series[side].Add(await TestAsync(side, shape));
+                }
+            }
+
+            Series.Print([.. _sides.Select(side => series[side])]);
+        }
+    }
+
+    /// <summary>Builds each side. The library gets the precompiled assemblies that its packages carry.</summary>
+    private async Task BuildAsync()
+    {
+        var packages = Directory.CreateTempSubdirectory("packages-");
+        await RunDotnetAsync("msbuild", "scripts/Pack.proj", $"-p:PackageDirectory={packages.FullName}");
+        packages.Delete(recursive: true);
+        foreach (var side in _sides)
         {
             await RunDotnetAsync("build", Project, "-c", "Release", $"-p:Side={side}");
         }
 
-        foreach (var shape in new[] { "FactoryPerTest", "ServerPerClass", "OneFactory" })
+        foreach (var assembly in Directory.GetFiles($"{Project}/bin/Armadillo", "Armadillo.*.dll"))
         {
-            var (ours, theirs) = (new Series(shape), new Series("the same with Testcontainers and Respawn"));
-
-            // Alternately, so that other work on the machine slows both sides.
-            for (var round = 0; round < Rounds; round++)
+            var name = Path.GetFileNameWithoutExtension(assembly);
+            var precompiled = $"src/{name}/obj/Release/net10.0/ready-to-run/{name}.dll";
+            if (File.Exists(precompiled))
             {
-                ours.Add(await RunDotnetAsync("test", $"{Project}/bin/Armadillo/Tests.dll", "--filter", shape));
-                theirs.Add(await RunDotnetAsync("test", $"{Project}/bin/Testcontainers/Tests.dll", "--filter", shape));
+                File.Copy(precompiled, assembly, overwrite: true);
             }
-
-            Series.Print(ours, theirs);
         }
     }
 
-    private static async Task<TimeSpan> RunDotnetAsync(params string[] arguments)
+    private Task<TimeSpan> TestAsync(string side, string shape) =>
+        RunDotnetAsync("test", $"{Project}/bin/{side}/Tests.dll", "--filter", shape);
+
+    private async Task<TimeSpan> RunDotnetAsync(params string[] arguments)
     {
         var begin = Stopwatch.GetTimestamp();
         using var process = Process.Start(new ProcessStartInfo("dotnet", arguments)
@@ -46,6 +82,7 @@ internal static class SuiteShapes
                 ["DOCKER_API_VERSION"] = "1.41",
                 ["TESTCONTAINERS_RYUK_DISABLED"] = "true",
                 ["TESTCONTAINERS_HOST_OVERRIDE"] = "127.0.0.1",
+                ["LIMIT_SERVER"] = limitServer,
             },
         })!;
         var output = await process.StandardOutput.ReadToEndAsync();

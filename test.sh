@@ -105,6 +105,8 @@ trap finish EXIT
 configuration="${CONFIGURATION:-Debug}"
 # Instrumentation for optimization costs more than it saves in processes that live for seconds.
 export DOTNET_TieredPGO=0
+# Mapping compiled code twice slows down every start, and idle threads that spin take the CPUs from those with work.
+export DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 export RunAnalyzersDuringBuild=true
 # Compiles native code after a change of these programs, otherwise does nothing. The guardian becomes a part of the library; the emulator takes a
 # minute, during which everything else is built.
@@ -140,4 +142,4 @@ export DOTNET_TC_CallCountingDelayMs=EA60
 assemblies=()
 for project in $projects; do assemblies+=("$project/bin/$configuration/net10.0/${project##*/}.dll"); done
 dotnet "tests/shared/TestRunner/bin/$configuration/net10.0/TestRunner.dll" "${assemblies[@]}" "${options[@]}" \
-  --jobs "${JOBS:-3}" --flaky-file artifacts/flaky.txt
+  --jobs "${JOBS:-3}" --flaky-file artifacts/flaky.txt --times-file artifacts/test-times.tsv

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Armadillo.Testing.Commands;
 
 namespace TestRunner.Tests;
@@ -115,8 +116,21 @@ public sealed class RerunTests : IDisposable
     }
 
     [Fact]
-    public async Task A_filter_leaves_tests_out() =>
-        AssertEnd(await RunAsync("--filter", $"FullyQualifiedName={Planted}.Fact"), exitCode: 0, "1 passed, 0 failed, 0 skipped");
+    public async Task A_filter_leaves_tests_out_and_the_others_get_their_times()
+    {
+        var timesFile = Path.Combine(_directory, "times.tsv");
+
+        var result = await RunAsync("--filter", $"FullyQualifiedName={Planted}.Theory", "--times-file", timesFile);
+
+        AssertEnd(result, exitCode: 0, "3 passed, 0 failed, 0 skipped");
+        Assert.StartsWith("The slowest tests", result.Lines[^3], StringComparison.Ordinal);
+        Assert.Matches($@"^ +\d+\.\d\d s  {Planted}.Theory$", result.Lines[^2]);
+        var rows = (await File.ReadAllLinesAsync(timesFile)).Skip(1).Select(line => line.Split('\t')).ToList();
+        Assert.Equal(3, rows.Count);
+        Assert.All(rows, row => Assert.StartsWith($"{Planted}.Theory(row: ", row[2], StringComparison.Ordinal));
+        var seconds = rows.ConvertAll(row => double.Parse(row[0], CultureInfo.InvariantCulture));
+        Assert.Equal(seconds.OrderDescending(), seconds);
+    }
 
     [Fact]
     public async Task Strict_turns_reruns_off()

@@ -16,6 +16,8 @@ internal enum Outcome
 /// <param name="Output">What it wrote.</param>
 internal sealed record TestResult(string Name, string Method, Outcome Outcome, string Message, string StackTrace, string Output)
 {
+    public TimeSpan Duration { get; init; }
+
     public string Summary => $"{Name}: {Message.Trim().Split('\n')[0].TrimEnd()}";
 
     public string Details => string.Join('\n', ((string[])[Message, StackTrace, Output]).Where(part => part.Length > 0));

@@ -7,15 +7,21 @@ var jobs = new Option<int>("--jobs") { Description = "How many assemblies run at
 var timeout = new Option<int>("--timeout") { Description = "Seconds after which a test host is stopped", DefaultValueFactory = _ => 1500 };
 var filter = new Option<string>("--filter") { Description = "Selects tests, as for dotnet test" };
 var flakyFile = new Option<FileInfo>("--flaky-file") { Description = "Receives the failures of flaky tests", Required = true };
+var timesFile = new Option<FileInfo>("--times-file") { Description = "Receives the time of each test" };
 var command = new RootCommand("Runs test assemblies and ends with one line: N passed, N failed, N skipped.")
 {
-    assemblies, strict, jobs, timeout, filter, flakyFile,
+    assemblies, strict, jobs, timeout, filter, flakyFile, timesFile,
 };
 command.SetAction(async arguments =>
 {
     var verdict = new Verdict(arguments.GetRequiredValue(flakyFile), allowsSkips: Environment.GetEnvironmentVariable("CI") is null or "");
     using var host = new TestHost(TimeSpan.FromSeconds(arguments.GetValue(timeout)), arguments.GetValue(filter));
     var runs = await Schedule.RunAsync(host, arguments.GetRequiredValue(assemblies), arguments.GetValue(jobs));
+    if (arguments.GetValue(timesFile) is { } times)
+    {
+        TimeReport.Write(runs, times);
+    }
+
     var flaky = arguments.GetValue(strict) ? [] : await Reruns.FindFlakyAsync(host, runs);
     if (host.Undiscovered.GetDirectories().Length is > 0 and var count)
     {

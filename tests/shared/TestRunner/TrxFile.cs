@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Xml;
 using System.Xml.Linq;
 
@@ -48,7 +49,10 @@ internal sealed record TrxFile(IReadOnlyList<TestResult> Results, string? Error)
             "NotExecuted" => Outcome.Skipped,
             _ => Outcome.Failed,
         };
-        return new TestResult(result.Attribute("testName")!.Value, method, outcome, Text("Message"), Text("StackTrace"), Text("StdOut"));
+        return new TestResult(result.Attribute("testName")!.Value, method, outcome, Text("Message"), Text("StackTrace"), Text("StdOut"))
+        {
+            Duration = TimeSpan.Parse((string?)result.Attribute("duration") ?? "0", CultureInfo.InvariantCulture),
+        };
 
         string Text(string element) => result.Descendants(_trx + element).FirstOrDefault()?.Value ?? "";
     }

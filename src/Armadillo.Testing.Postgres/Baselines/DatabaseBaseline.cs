@@ -222,17 +222,22 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
     {
         var sequences = relations.FindAll(relation => IsSequence(relation) && !transaction.IsBusy(relation));
         var tables = relations.FindAll(relation => !IsSequence(relation));
-        await _rows.RestoreAsync(connection, ResetTransaction.PrepareWriting, tables, cancellationToken).ConfigureAwait(false);
-        await _sequences.RestoreAsync(connection, sequences, cancellationToken).ConfigureAwait(false);
-        await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
-        var compacted = await _growth.CompactAsync(connection, tables, cancellationToken).ConfigureAwait(false);
-        if (sequences.Count + compacted.Count > 0)
+        var first = _sequences.BuildRestoreStatements(sequences).Prepend(ResetTransaction.PrepareWriting);
+        await _rows.RestoreAsync(connection, first, tables, cancellationToken).ConfigureAwait(false);
+        var storage = await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+
+        // RESTART has given the sequences new files.
+        var restarted = sequences.Select(sequence => sequence.Id).ToHashSet();
+        _relations = _relations.ConvertAll(relation =>
+            restarted.Contains(relation.Id) ? relation with { File = storage[relation.Id].File } : relation);
+        var compacted = await _growth.CompactAsync(connection, tables, storage, cancellationToken).ConfigureAwait(false);
+        if (compacted.Count > 0)
         {
-            // RESTART and VACUUM FULL have given them new files.
+            // So has VACUUM FULL, also for the large values.
             var files = (await connection.QueryAsync(
                 $"""
                 SELECT oid, pg_relation_filenode(oid), pg_relation_filenode(reltoastrelid) FROM pg_class
-                WHERE oid IN ({string.Join(", ", sequences.Concat(compacted).Select(relation => relation.Id))})
+                WHERE oid IN ({string.Join(", ", compacted.Select(relation => relation.Id))})
                 """,
                 row => (row.GetFieldValue<uint>(0), (Rows: row.GetFieldValue<uint>(1), Toast: row.GetFieldValue<uint?>(2))),
                 cancellationToken).ConfigureAwait(false)).ToDictionary();

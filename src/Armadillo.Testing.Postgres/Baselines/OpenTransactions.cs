@@ -39,16 +39,17 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
     {
         var begin = _checkedAt;
         _checkedAt = await ReadClockAsync(cancellationToken).ConfigureAwait(false);
+        object[] times = [_capturedAt, begin, _checkedAt];
         var query = string.Create(
             CultureInfo.InvariantCulture,
             $"""
-            SELECT pid, coalesce(client_port, -1), backend_xid IS NOT NULL, {ToMicroseconds("backend_start")} > {_capturedAt},
+            SELECT pid, coalesce(client_port, -1), backend_xid IS NOT NULL, {ToMicroseconds("backend_start")} > $1,
                 xact_start < clock_timestamp() - interval '1 second', state LIKE 'idle%'
             FROM pg_stat_activity
             WHERE backend_type = 'client backend' AND application_name <> '{PostgresAccess.ApplicationName}'
-                AND datid IN ({string.Join(", ", databases)}) AND {ToMicroseconds("xact_start")} BETWEEN {begin} AND {_checkedAt}
+                AND datid IN ({string.Join(", ", databases)}) AND {ToMicroseconds("xact_start")} BETWEEN $2 AND $3
             """);
-        var sessions = await ListAsync(query, cancellationToken).ConfigureAwait(false);
+        var sessions = await ListAsync(query, times, cancellationToken).ConfigureAwait(false);
         var ofTest = sessions.ToDictionary(session => session.Pid, session => session.IsNew ? isTestConnection(session.Port) : false);
         if (sessions.Count > 0 && pgBouncer is not null)
         {
@@ -65,7 +66,7 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
         while (sessions.Exists(session => !session.IsOld && (session.HasWritten || ofTest.GetValueOrDefault(session.Pid) == true)))
         {
             await Task.Delay(_pollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
-            sessions = await ListAsync(query, cancellationToken).ConfigureAwait(false);
+            sessions = await ListAsync(query, times, cancellationToken).ConfigureAwait(false);
         }
 
         // Such a connection is as old as the application, but a transaction that has written and then stands still was forgotten.
@@ -88,8 +89,9 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
 
     private static string ToMicroseconds(string time) => $"(extract(epoch FROM {time}) * 1000000)::bigint";
 
-    private Task<List<Session>> ListAsync(string query, CancellationToken cancellationToken) => client.QueryAsync(
+    private Task<List<Session>> ListAsync(string query, object[] times, CancellationToken cancellationToken) => client.QueryAsync(
         query,
+        times,
         row => new Session(row.GetInt32(0), row.GetInt32(1), row.GetBoolean(2), row.GetBoolean(3), row.GetBoolean(4), row.GetBoolean(5)),
         cancellationToken);
 

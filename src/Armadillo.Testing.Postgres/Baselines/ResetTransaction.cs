@@ -57,7 +57,19 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
         }
     }
 
-    public Task CommitAsync(CancellationToken cancellationToken) => connection.ExecuteAsync(["COMMIT"], cancellationToken);
+    /// <summary>Commits, and returns the storage of the locked relations by their OIDs.</summary>
+    /// <remarks>The session is new, so a query that reads a catalog would take longer to plan than the commit takes.</remarks>
+    public async Task<Dictionary<uint, RelationStorage>> CommitAsync(CancellationToken cancellationToken)
+    {
+        var rows = _wanted.Select(relation =>
+            $"('{relation.Id}'::oid, pg_relation_filenode('{relation.Id}'), "
+            + $"pg_relation_size('{relation.Id}', 'main'), pg_total_relation_size('{relation.Id}'))");
+        var storage = await connection.QueryAsync(
+            $"COMMIT; VALUES {string.Join(", ", rows)}",
+            row => (row.GetFieldValue<uint>(0), new RelationStorage(row.GetFieldValue<uint>(1), row.GetInt64(2), row.GetInt64(3))),
+            cancellationToken).ConfigureAwait(false);
+        return storage.ToDictionary();
+    }
 
     /// <summary>RESTART is the only way to lock a sequence, and it also makes sessions discard the values in their CACHE.</summary>
     private static string BuildLockStatement(Relation relation) => relation.Kind == RelationKind.Sequence
@@ -77,3 +89,9 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
         _hasBegun = true;
     }
 }
+
+/// <summary>Where a table or sequence is stored, and how much space it takes.</summary>
+/// <param name="File">The number of its file.</param>
+/// <param name="RowBytes">The size of that file.</param>
+/// <param name="TotalBytes">Its size with large values and indexes.</param>
+internal sealed record RelationStorage(uint File, long RowBytes, long TotalBytes);

@@ -31,13 +31,13 @@ internal sealed class StoredRows(string directory)
 
     /// <summary>Replaces the rows of tables, in the caller's transaction. TRUNCATE would make readers wait, or show them no rows.</summary>
     /// <param name="connection">The database.</param>
-    /// <param name="firstStatement">Runs before that, without a round trip of its own.</param>
+    /// <param name="first">Statements that run before that, without a round trip of their own.</param>
     /// <param name="tables">The tables.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task RestoreAsync(
-        NpgsqlConnection connection, string firstStatement, IReadOnlyList<Relation> tables, CancellationToken cancellationToken)
+        NpgsqlConnection connection, IEnumerable<string> first, IReadOnlyList<Relation> tables, CancellationToken cancellationToken)
     {
-        await connection.ExecuteAsync([firstStatement, .. tables.Select(table => $"DELETE FROM ONLY {table.Name}")], cancellationToken)
+        await connection.ExecuteAsync([.. first, .. tables.Select(table => $"DELETE FROM ONLY {table.Name}")], cancellationToken)
             .ConfigureAwait(false);
         foreach (var table in tables.Where(table => _tablesWithRows.Contains(table.Id)))
         {

@@ -17,10 +17,9 @@ internal sealed class StoredSequences
         }
     }
 
-    /// <summary>Sets sequences back, in the caller's transaction, which has restarted them. That is enough for new ones.</summary>
-    public Task RestoreAsync(NpgsqlConnection connection, IEnumerable<Relation> sequences, CancellationToken cancellationToken) =>
-        connection.ExecuteAsync(
-            sequences.Where(sequence => _positions.ContainsKey(sequence.Id)).Select(BuildSetStatement), cancellationToken);
+    /// <summary>Returns what sets sequences back in a transaction that has restarted them. A restart is enough for new ones.</summary>
+    public IEnumerable<string> BuildRestoreStatements(IEnumerable<Relation> sequences) =>
+        sequences.Where(sequence => _positions.ContainsKey(sequence.Id)).Select(BuildSetStatement);
 
     /// <summary>Remembers how far block sequences have advanced, and advances those that a test or the slow path has set back.</summary>
     public async Task KeepAheadAsync(NpgsqlConnection connection, IEnumerable<Relation> sequences, CancellationToken cancellationToken)

@@ -25,17 +25,11 @@ internal sealed class TableGrowth
 
     /// <summary>Compacts the tables that are above their limits, unless they are in use.</summary>
     /// <returns>Those that may have new files.</returns>
-    public async Task<List<Relation>> CompactAsync(NpgsqlConnection connection, List<Relation> tables, CancellationToken cancellationToken)
+    public async Task<List<Relation>> CompactAsync(
+        NpgsqlConnection connection, List<Relation> tables, Dictionary<uint, RelationStorage> storage, CancellationToken cancellationToken)
     {
-        var sizes = (await connection.QueryAsync(
-            $"""
-            SELECT id, pg_relation_size(id), pg_total_relation_size(id)
-            FROM unnest(ARRAY[{string.Join(", ", tables.Select(table => table.Id))}]::oid[]) id
-            """,
-            row => (row.GetFieldValue<uint>(0), (Rows: row.GetInt64(1), Total: row.GetInt64(2))),
-            cancellationToken).ConfigureAwait(false)).ToDictionary();
-        var grown = tables.FindAll(table =>
-            _limits.TryGetValue(table.Id, out var limit) && (sizes[table.Id].Rows > limit.Rows || sizes[table.Id].Total > limit.Total));
+        var grown = tables.FindAll(table => _limits.TryGetValue(table.Id, out var limit)
+            && (storage[table.Id].RowBytes > limit.Rows || storage[table.Id].TotalBytes > limit.Total));
         foreach (var table in grown)
         {
             try

@@ -105,10 +105,11 @@ internal sealed class WalReader
             $"""
             SELECT database::oid, file::oid, xid, coalesce(pg_xact_status(xid::text::xid8) = 'in progress', false) FROM (
                 SELECT DISTINCT ids[1]::bigint, ids[2]::bigint, xid::text::bigint
-                FROM pg_get_wal_records_info('{_position}', '{end}'), regexp_match(block_ref, 'rel [0-9]+/([0-9]+)/([0-9]+)') ids
+                FROM pg_get_wal_records_info($1::pg_lsn, $2::pg_lsn), regexp_match(block_ref, 'rel [0-9]+/([0-9]+)/([0-9]+)') ids
                 WHERE resource_manager = 'Sequence' OR (resource_manager IN ('Heap', 'Heap2') AND record_type ~ 'INSERT|UPDATE|DELETE')
                 {earlier}) changes (database, file, xid)
             """,
+            [_position, end],
             row => (Change: new Change(row.GetFieldValue<uint>(0), row.GetFieldValue<uint>(1), row.GetInt64(2)), IsOpen: row.GetBoolean(3)),
             cancellationToken).ConfigureAwait(false);
         _position = end;

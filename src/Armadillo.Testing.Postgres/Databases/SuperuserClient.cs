@@ -27,9 +27,19 @@ internal sealed class SuperuserClient(Instance server, PostgresAccess access) : 
     }
 
     /// <summary>Runs a query.</summary>
-    public async Task<List<T>> QueryAsync<T>(string query, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
+    public Task<List<T>> QueryAsync<T>(string query, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken) =>
+        QueryAsync(query, [], read, cancellationToken);
+
+    /// <summary>Runs a query with values for <c>$1</c>, <c>$2</c> and so on. A query that is repeated is then parsed only once.</summary>
+    public async Task<List<T>> QueryAsync<T>(
+        string query, object[] values, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
     {
         using var command = CreateCommand(query);
+        foreach (var value in values)
+        {
+            command.Parameters.Add(new NpgsqlParameter { Value = value });
+        }
+
         return await command.ReadRowsAsync(read, cancellationToken).ConfigureAwait(false);
     }
 

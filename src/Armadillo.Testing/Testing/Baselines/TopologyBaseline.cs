@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
@@ -449,6 +450,11 @@ internal sealed class TopologyBaseline(
 
         async Task<string?> TryAsync(ServerBaseline server)
         {
+            if (server is not CallbackBaseline)
+            {
+                LibraryWork.EnterPolling();
+            }
+
             try
             {
                 return _slowReasons.GetValueOrDefault(server.Instance) ?? await server.TryResetAsync(limit.Token).ConfigureAwait(false);

@@ -86,6 +86,15 @@ app.MapPost("/late", async (Store store) =>
     _ = Task.Delay(TimeSpan.FromSeconds(1.5)).ContinueWith(_ => store.RunAsync(AddLines), TaskScheduler.Default);
     await store.RunAsync(AddOrder).ContinueWith(_ => { }, TaskScheduler.Default);
 });
+if (builder.Configuration["Repairs"] is not null)
+{
+    // Once after each start, and later than a sweep watches the idle system.
+    const string AddMissingLine = "INSERT INTO lines SELECT gen_random_uuid() FROM orders WHERE NOT EXISTS (SELECT FROM lines)";
+    var repair = Task.Delay(TimeSpan.FromSeconds(2.5))
+        .ContinueWith(_ => app.Services.GetRequiredService<Store>().RunAsync(AddMissingLine), TaskScheduler.Default).Unwrap();
+    app.MapPost("/wait-for-repair", async () => { await repair; });
+}
+
 if (builder.Configuration["Registers"] is not null)
 {
     await app.Services.GetRequiredService<Store>().RunAsync("INSERT INTO charges VALUES ($1)", $"started as {Environment.ProcessId}");

@@ -13,6 +13,9 @@ internal sealed record PointOutcome(Exception? Failure, List<SequenceRow> Rows)
     /// <summary>Whether the application got less time to recover than the test allows.</summary>
     public bool HadShortTimeout { get; init; }
 
+    /// <summary>Whether it got no time, because an earlier run has shown that it does nothing after a restart.</summary>
+    public bool WasBeyondRepair { get; init; }
+
     public string Events { get; init; } = "";
 }
 
@@ -147,6 +150,12 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         {
             text.Append("\n\nAfter the first broken point, the application got only ").Append(SweepTiming.Format(Host.Timing.Silence))
                 .Append(" to recover. Replay a later point to give it the whole RecoveryTimeout.");
+        }
+
+        if (_broken.Exists(entry => entry.Outcome.WasBeyondRepair))
+        {
+            text.Append("\n\nThe sweep did not wait for a repair at every point: ").Append(Subject)
+                .Append(" sent nothing after its restart, as during the whole RecoveryTimeout after an earlier crash.");
         }
 
         if (_unreached.Count > 0)

@@ -171,7 +171,7 @@ internal sealed class EffectSweep
         // A sweep that has failed anyway does not spend the whole timeout again on each further point.
         var isHasty = _report.HasFailed && _options.RecoveryTimeout > Host.Timing.Silence;
         var timeout = isHasty ? Host.Timing.Silence / Host.Timing.Multiplier : _options.RecoveryTimeout;
-        var failure = await _session.JudgeAsync(timeout).ConfigureAwait(false);
+        var (failure, isBeyondRepair) = await JudgeAsync(timeout).ConfigureAwait(false);
         if (failure is null && !_report.HasFailed)
         {
             var effectCount = _session.EffectCount;
@@ -190,9 +190,32 @@ internal sealed class EffectSweep
 
         return new PointOutcome(failure, SequenceRow.Of(_session.ListLog()))
         {
-            HadShortTimeout = isHasty,
+            HadShortTimeout = isHasty && !isBeyondRepair,
+            WasBeyondRepair = isBeyondRepair,
             Events = _session.Wire.Invoke(_session.Wire.Log.FormatEvents),
         };
+    }
+
+    /// <returns>What is wrong, and whether it was not checked again because nothing can repair it.</returns>
+    private async Task<(Exception? Failure, bool IsBeyondRepair)> JudgeAsync(TimeSpan timeout)
+    {
+        var isBeyondRepair = false;
+        if (!_setting.IsCrash)
+        {
+            return (await _session.JudgeAsync(timeout).ConfigureAwait(false), isBeyondRepair);
+        }
+
+        var restarts = new SilentRestarts(_session);
+        var failure = await _session.JudgeAsync(timeout, IsFinalAsync).ConfigureAwait(false);
+        if (failure is not null && !isBeyondRepair)
+        {
+            restarts.Learn(timeout);
+        }
+
+        return (failure, isBeyondRepair);
+
+        async Task<bool> IsFinalAsync() =>
+            isBeyondRepair = await restarts.ProvesNoRepairAsync(_options.RecoveryTimeout).ConfigureAwait(false);
     }
 
     private async Task RepeatIfFailedAsync()

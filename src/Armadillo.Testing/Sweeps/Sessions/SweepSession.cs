@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.FailurePoints;
@@ -65,8 +66,10 @@ internal sealed class SweepSession : IAsyncDisposable
 
     public LateWork LateWork { get; }
 
-    /// <summary>Whether the sweep has killed the application in some run.</summary>
-    public bool HasCrashed { get; private set; }
+    /// <summary>When the sweep last killed the application, as a timestamp of the system; null before the first time.</summary>
+    public long? KillTimestamp { get; private set; }
+
+    public bool HasCrashed => KillTimestamp is not null;
 
     public SweepCoverage Coverage { get; } = new();
 
@@ -117,11 +120,15 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>Watches the system while it has no work.</summary>
     public async Task LearnHousekeepingAsync()
     {
-        // Until the housekeeping is known, its effects would keep the connections from being idle.
-        await WaitUntilIdleAsync(new SilentProbe()).ConfigureAwait(false);
-        Wire.Invoke(() => Wire.Activity.IsLearning = true);
-        await Task.Delay(_isKnownToBeQuiet ? TimeSpan.Zero : Host.Timing.Learning, TimeProvider.System, Host.CancellationToken)
-            .ConfigureAwait(false);
+        if (!await CompleteSilenceAsync().ConfigureAwait(false))
+        {
+            // Until the housekeeping is known, its effects would keep the connections from being idle.
+            await WaitUntilIdleAsync(new SilentProbe()).ConfigureAwait(false);
+            Wire.Invoke(() => Wire.Activity.IsLearning = true);
+            await Task.Delay(_isKnownToBeQuiet ? TimeSpan.Zero : Host.Timing.Learning, TimeProvider.System, Host.CancellationToken)
+                .ConfigureAwait(false);
+        }
+
         _consumerCount = Wire.Invoke(() =>
         {
             Wire.Activity.IsLearning = false;
@@ -145,8 +152,9 @@ internal sealed class SweepSession : IAsyncDisposable
 
     /// <summary>Checks the result on an idle system. It counts as correct only if nothing has happened since the system was idle.</summary>
     /// <param name="recoveryTimeout">How long a wrong result is checked again.</param>
+    /// <param name="isFinalAsync">Says whether a wrong result need not be checked again.</param>
     /// <returns>What is wrong; null for nothing.</returns>
-    public async Task<Exception?> JudgeAsync(TimeSpan recoveryTimeout)
+    public async Task<Exception?> JudgeAsync(TimeSpan recoveryTimeout, Func<Task<bool>>? isFinalAsync = null)
     {
         var wasWrong = false;
         await LateWork.WaitAsync().ConfigureAwait(false);
@@ -154,7 +162,7 @@ internal sealed class SweepSession : IAsyncDisposable
         {
             await WaitUntilIdleAsync().ConfigureAwait(false);
             var effectCount = EffectCount;
-            var failure = await Host.WaitForInvariantAsync(recoveryTimeout, CheckAndNoteAsync).ConfigureAwait(false);
+            var failure = await Host.WaitForInvariantAsync(recoveryTimeout, CheckAndNoteAsync, isFinalAsync).ConfigureAwait(false);
             if (failure is null && wasWrong)
             {
                 Coverage.AddTimerDecisions(
@@ -202,7 +210,7 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>Notes that the application was killed, so that what it sends from now on may be the work of its start.</summary>
     public void NoteKill()
     {
-        HasCrashed = true;
+        KillTimestamp = Stopwatch.GetTimestamp();
         Wire.Invoke(() => Wire.Log.HasKilled = true);
         AddRemark(Application!.Name, "restarts");
     }
@@ -246,6 +254,25 @@ internal sealed class SweepSession : IAsyncDisposable
     }
 
     private static bool LacksReset(Instance server) => server.Plan.Spec.IsStartedByCallback && !CallbackBaseline.AppliesTo(server);
+
+    /// <summary>Watches a system that has been silent since it was last idle for only the remaining time.</summary>
+    /// <returns>Whether it has now been silent for all the time of learning.</returns>
+    private async Task<bool> CompleteSilenceAsync()
+    {
+        // The links show neither what starts a job in the test process, nor the failure points that a job passes.
+        var topology = Host.Topology;
+        var areAllApplicationsLinked = !topology.Activity.Hosts.Any()
+            && topology.Instances.Any(instance => WireClients.IsApplication(topology, instance));
+        if (!areAllApplicationsLinked || Host.Arrange is not null || Application is { Plan.Spec.HasFailurePoints: true }
+            || topology.Activity.LastIdle is not { } idle || _links.LastRequest > idle)
+        {
+            return false;
+        }
+
+        var remaining = SweepTiming.Max(Host.Timing.Learning - Stopwatch.GetElapsedTime(idle), TimeSpan.Zero);
+        await Task.Delay(remaining, TimeProvider.System, Host.CancellationToken).ConfigureAwait(false);
+        return _links.LastRequest < idle;
+    }
 
     private void SetChecking(bool isRunning)
     {

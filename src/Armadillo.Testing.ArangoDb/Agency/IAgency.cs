@@ -105,7 +105,8 @@ public interface IAgency : IAgencyStore
     /// <param name="findProblem">Returns what is wrong with the value, <see langword="null"/> for nothing. The last reason is part of the exception.</param>
     /// <param name="timeout">Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <inheritdoc cref="WaitForAsync(AgencyPath, Func{JsonNode?, bool}, TimeSpan?, CancellationToken, string)"/>
+    /// <inheritdoc cref="WaitForAsync(AgencyPath, Func{JsonNode?, bool}, TimeSpan?, CancellationToken, string)"
+    ///     path="/*[self::returns or self::exception]"/>
     Task<JsonNode?> WaitForAsync(AgencyPath path, Func<JsonNode?, string?> findProblem, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>Returns the configuration and state of an agent.</summary>

@@ -106,7 +106,7 @@ public sealed partial class ArangoServer
     /// <param name="body">JSON body, or <see langword="null"/>.</param>
     /// <param name="headers">The additional request headers by name.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
-    /// <inheritdoc cref="SendAsync(HttpMethod, string, JsonNode?, CancellationToken)"/>
+    /// <inheritdoc cref="SendAsync(HttpMethod, string, JsonNode?, CancellationToken)" path="/exception"/>
     public Task<ArangoResponse> SendAsync(
         HttpMethod method, string path, JsonNode? body, IReadOnlyDictionary<string, string> headers, CancellationToken cancellationToken = default)
     {

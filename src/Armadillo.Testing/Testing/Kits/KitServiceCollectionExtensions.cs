@@ -23,7 +23,8 @@ public static class KitServiceCollectionExtensions
         return services.AddKit<TSpec, TServer>((_, topology, spec) => create(topology, spec), closeAsync);
     }
 
-    /// <inheritdoc cref="AddKit{TSpec, TServer}(IServiceCollection, Func{Topology, TSpec, TServer}, Func{TServer, ValueTask})"/>
+    /// <inheritdoc cref="AddKit{TSpec, TServer}(IServiceCollection, Func{Topology, TSpec, TServer}, Func{TServer, ValueTask})"
+    ///     path="/*[not(self::param)]"/>
     /// <param name="services">The collection.</param>
     /// <param name="create">Creates the object for a running server; also gets the service container.</param>
     /// <param name="closeAsync">Closes its connections at the end. Default: disposes it if it can be disposed.</param>

@@ -5,6 +5,7 @@
 # instead of packages, and the first test of the README. Then it makes the mistakes that new users make,
 # those in first-test-mistakes.cs in one run, and checks what they are told.
 # Usage: scripts/first-test.sh [xunit|xunit3|xunit4|nunit|mstest|tunit|servers|postgres|efcore8|submodule ...]     Default: all.
+# TESTED_PACKAGES can be the absolute path of a folder with the packages of one version, which are then used instead.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 documentation=$PWD
@@ -12,8 +13,12 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 unset ARMADILLO_ARANGOD
 
-[ "$*" = submodule ] || scripts/pack.sh "$work/feed"
-mkdir -p "$work/feed"
+mkdir "$work/feed"
+if [ -n "${TESTED_PACKAGES:-}" ]; then
+    cp "$TESTED_PACKAGES"/*.nupkg "$work/feed"
+elif [ "$*" != submodule ]; then
+    scripts/pack.sh "$work/feed"
+fi
 cat > "$work/nuget.config" <<EOF
 <configuration>
   <packageSources>

@@ -169,6 +169,36 @@ jobs:
       - name: Fail if the test was skipped or not found
         run: grep -q '<UnitTestResult .* outcome="Passed"' recipe.trx
 
+  site:
+    name: Build the site
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-dotnet@v6
+        with:
+          dotnet-version: 10.0.x
+      - run: scripts/build-docs.sh
+      - uses: actions/upload-pages-artifact@v5
+        with:
+          path: artifacts/site
+
+  publish-site:
+    name: Publish the site
+    if: github.ref == 'refs/heads/main'
+    needs: [site]
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - id: deployment
+        uses: actions/deploy-pages@v5
+
   publish:
     name: Publish the packages
     if: startsWith(github.ref, 'refs/tags/v')

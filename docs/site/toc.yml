@@ -1,0 +1,6 @@
+- name: Manual
+  href: docs/
+  topicHref: docs/index.md
+- name: API reference
+  href: api/
+  topicUid: Armadillo.Testing

@@ -28,12 +28,14 @@ print_code() {
 
 # Writes PATH.md, which shows a source file, or the files of a folder with links to the pages of its subfolders.
 write_source_page() {
-  local path=$1 entries entry
+  local path=$1 parent entries entry
+  parent=$(dirname "$path")
   [ ! -e "$pages/$path.md" ] || return 0
   entries=$(list_files "$path" | cut -c "$((${#path} + 2))-" | cut -d / -f 1 | sort -u)
   mkdir -p "$(dirname "$pages/$path")"
   {
     printf -- '---\n_noindex: true\n_disableNextArticle: true\n---\n# %s\n\n' "$path"
+    if [ -f "$pages/$parent.md" ]; then printf 'In [%s](../%s.md).\n\n' "$parent" "${parent##*/}"; fi
     if [ -f "$path" ]; then print_code "$path"; fi
     while read -r entry; do
       [ -n "$entry" ] && [ -d "$path/$entry" ] || continue
@@ -69,8 +71,8 @@ copy_page() {
 dotnet build docs/site/Assemblies.csproj -c Debug --nologo -v quiet -clp:ErrorsOnly
 
 rm -rf $pages artifacts/site
-while read -r page; do copy_page "$page"; done < <(list_files '*.md' ':!docs/site' ':!src' ':!templates' ':!.github')
 write_source_page samples
+while read -r page; do copy_page "$page"; done < <(list_files '*.md' ':!docs/site' ':!src' ':!templates' ':!.github')
 cp -R docs/toc.yml docs/images $pages/docs
 cp docs/site/toc.yml $pages
 

@@ -2,9 +2,14 @@
 apiRules:
   - exclude:
       uidRegex: ^Armadillo\.Testing\.Adapters\b
+  # Only NUnit calls it.
+  - exclude:
+      uidRegex: \.TopologyTestsAttribute\.BuildFrom\b
   # Every record has these.
   - exclude:
-      uidRegex: \.(Equals|GetHashCode|ToString|PrintMembers|Deconstruct|EqualityContract|op_Equality|op_Inequality|#ctor)\b
+      uidRegex: \.(Equals|GetHashCode|op_Equality|op_Inequality)\b
+  - exclude:
+      uidRegex: \.(ToString|PrintMembers|Deconstruct|EqualityContract|#ctor)\b
       hasAttribute:
         uid: System.Runtime.CompilerServices.CompilerGeneratedAttribute
   # The members that all objects, exceptions and attributes inherit.

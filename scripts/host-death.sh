@@ -1,6 +1,6 @@
 #!/bin/sh
-# Makes a test host with eight servers die repeatedly, in ten ways, and reports what is left and how soon the rest ended.
-# Usage: scripts/host-death.sh [rounds per way, default 10: 100 deaths]
+# Makes a test host with eight servers die repeatedly, in eleven ways, and reports what is left and how soon the rest ended.
+# Usage: scripts/host-death.sh [rounds per way, default 10: 110 deaths]
 set -eu
 cd "$(dirname "$0")/.."
 log=$(mktemp)

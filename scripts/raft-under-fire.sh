@@ -11,4 +11,5 @@ ARMADILLO_FIRE_SECONDS=${1:-60} ARMADILLO_FIRE_MEMBERS=${2:-3} ARMADILLO_FIRE_SE
     ARMADILLO_FIRE_LOG=$log dotnet test emulator/tests/Armadillo.ArangodEmulator.Tests --nologo ${NO_BUILD:+--no-build} \
     --filter 'FullyQualifiedName~under_a_new_fire' || result=$?
 cat "$log"
+if [ "$result" = 0 ]; then rm -f "$log".member*; else echo "The logs of the agents are in $log.member*" >&2; fi
 exit "$result"

@@ -77,7 +77,15 @@ cp -R docs/toc.yml docs/images $pages/docs
 cp docs/site/toc.yml $pages
 
 # Not the default command of DocFX, which also makes PDF files with a browser.
-$docfx metadata docs/site/docfx.json --warningsAsErrors --logLevel warning
-$docfx build docs/site/docfx.json --warningsAsErrors --logLevel warning
+for step in metadata build; do
+  $docfx $step docs/site/docfx.json --warningsAsErrors --logLevel warning || { echo "Fix the warnings and errors above." >&2; exit 1; }
+done
+
+# The search does not end a word at "<", so it would find no generic method or type by its name. DocFX has no setting for this.
+worker=artifacts/site/public/search-worker.min.js
+search=$(<$worker)
+separator='separator=/[\s\-.()'
+[[ $search == *"$separator"* ]] || { echo "$worker has changed. Adapt this script to it." >&2; exit 1; }
+printf '%s\n' "${search/"$separator"/"$separator<>,"}" > $worker
 echo "The site is in artifacts/site."
 [ $# = 0 ] || exec $docfx serve artifacts/site --hostname 127.0.0.1 --port 8080

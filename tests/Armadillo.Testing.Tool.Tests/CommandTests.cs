@@ -186,6 +186,19 @@ public sealed partial class CommandTests : IAsyncLifetime
         async Task<string> QueryAsync(string database, string sql) => (await RunAsync(Start("psql", database, "-Atc", sql))).Output.Trim();
     }
 
+    [Theory]
+    [InlineData("101", "TimeoutMultiplier")]
+    [InlineData("slow", "slow")]
+    public async Task A_wrong_setting_is_an_invalid_configuration(string value, string expected)
+    {
+        var variables = new Dictionary<string, string> { ["ARMADILLO_TIMEOUT_MULTIPLIER"] = value };
+
+        var result = await RunAsync(Start(ToolPath, variables, "up", Spec));
+
+        Assert.Equal(ToolExitCodes.InvalidConfiguration, result.ExitCode);
+        Assert.Contains(expected, result.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task The_exit_code_tells_a_wrong_description_from_a_failed_start()
     {

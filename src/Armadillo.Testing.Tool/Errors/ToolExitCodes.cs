@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Options;
+
 namespace Armadillo.Testing.Tool.Errors;
 
 /// <summary>The exit codes of <c>armadillo</c>, so that scripts can tell failures apart.</summary>
@@ -24,7 +26,7 @@ internal static class ToolExitCodes
     public static int? For(Exception error) => error switch
     {
         OperationCanceledException => Interrupted,
-        SpecException or ConfigurationException => InvalidConfiguration,
+        SpecException or ConfigurationException or OptionsValidationException => InvalidConfiguration,
         TopologyStartException => StartFailed,
         ToolException toolException => toolException.ExitCode,
         WorkspaceException or HttpRequestException or IOException or UnauthorizedAccessException => Failure,

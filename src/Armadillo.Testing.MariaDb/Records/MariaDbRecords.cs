@@ -9,14 +9,6 @@ namespace Armadillo.Testing.MariaDb.Records;
 /// <summary>Reads the rows of the clients' databases.</summary>
 internal sealed class MariaDbRecords(ServerContext server) : RecordReader
 {
-    public override async Task<bool> CanChangeByItselfAsync(CancellationToken cancellationToken)
-    {
-        var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
-        await using var closesSession = session.ConfigureAwait(false);
-        var events = await session.QueryAsync("SELECT event_name FROM information_schema.events", cancellationToken).ConfigureAwait(false);
-        return events.Count > 0;
-    }
-
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {
         var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);

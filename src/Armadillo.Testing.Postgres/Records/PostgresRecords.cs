@@ -27,22 +27,9 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
         FROM pg_constraint k JOIN pg_attribute a ON a.attrelid = k.conrelid AND a.attnum = ANY (k.conkey) WHERE k.contype = 'f'
         """;
 
-    /// <summary>Finds the worker of a scheduler such as pg_cron, a subscription, and a statement that is still running.</summary>
-    private const string WorkerQuery = $"""
-        SELECT EXISTS (SELECT FROM pg_subscription) OR EXISTS (
-            SELECT FROM pg_stat_activity
-            WHERE CASE backend_type WHEN 'client backend' THEN state <> 'idle' AND application_name <> '{PostgresAccess.ApplicationName}'
-                ELSE backend_type NOT IN (
-                    'archiver', 'autovacuum launcher', 'autovacuum worker', 'background writer', 'checkpointer', 'io worker',
-                    'logical replication launcher', 'walsender', 'walsummarizer', 'walwriter') END)
-        """;
-
     private IEnumerable<string> Databases => server.Instances.All.Concat<PostgresDatabase>(server.KeptDatabases)
         .Concat(server.GetCreatedDatabases(Kits.ResourceOwner.Current?.Test)).Append(server.Queue.MainDatabase)
         .Select(database => database.Name).Distinct();
-
-    public override async Task<bool> CanChangeByItselfAsync(CancellationToken cancellationToken) =>
-        (await server.SuperuserClient.QueryAsync(WorkerQuery, row => row.GetBoolean(0), cancellationToken).ConfigureAwait(false))[0];
 
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {

@@ -86,13 +86,23 @@ app.MapPost("/late", async (Store store) =>
     _ = Task.Delay(TimeSpan.FromSeconds(1.5)).ContinueWith(_ => store.RunAsync(AddLines), TaskScheduler.Default);
     await store.RunAsync(AddOrder).ContinueWith(_ => { }, TaskScheduler.Default);
 });
-if (builder.Configuration["Repairs"] is not null)
+if (builder.Configuration["Journal"] is { } journal)
 {
-    // Once after each start, and later than a sweep watches the idle system.
-    const string AddMissingLine = "INSERT INTO lines SELECT gen_random_uuid() FROM orders WHERE NOT EXISTS (SELECT FROM lines)";
-    var repair = Task.Delay(TimeSpan.FromSeconds(2.5))
-        .ContinueWith(_ => app.Services.GetRequiredService<Store>().RunAsync(AddMissingLine), TaskScheduler.Default).Unwrap();
-    app.MapPost("/wait-for-repair", async () => { await repair; });
+    app.MapPost("/forget", () => File.Delete(journal));
+    app.MapPost("/journal", async (Store store) =>
+    {
+        await File.WriteAllTextAsync(journal, "an order");
+        await store.RunAsync(AddOrder);
+        await store.RunAsync(AddLine);
+        File.Delete(journal);
+    });
+
+    // A new process sends nothing unless the journal asks for a repair, and that comes after the system has looked idle.
+    if (File.Exists(journal))
+    {
+        _ = Task.Delay(TimeSpan.FromSeconds(2.5))
+            .ContinueWith(_ => app.Services.GetRequiredService<Store>().RunAsync(AddLine), TaskScheduler.Default);
+    }
 }
 
 if (builder.Configuration["Registers"] is not null)

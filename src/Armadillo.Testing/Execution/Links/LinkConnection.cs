@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.Protocols;
@@ -57,9 +56,6 @@ internal sealed class LinkConnection : ITapOwner
     public LinkTarget Target { get; }
 
     public IPEndPoint CallerAddress { get; }
-
-    /// <summary>When the caller has connected, or last sent data, as a timestamp of the system.</summary>
-    public long LastRequest { get; private set; } = Stopwatch.GetTimestamp();
 
     /// <summary>Reads its traffic; null when its port is not observed.</summary>
     public ConnectionTap? Tap { get; }
@@ -320,11 +316,6 @@ internal sealed class LinkConnection : ITapOwner
 
     private void Admit(LinkPipe pipe, LinkChunkKind kind, ReadOnlySpan<byte> data)
     {
-        if (pipe == _requests && kind == LinkChunkKind.Data)
-        {
-            LastRequest = Stopwatch.GetTimestamp();
-        }
-
         if (Tap is null)
         {
             Forward(pipe.Direction, kind, data);

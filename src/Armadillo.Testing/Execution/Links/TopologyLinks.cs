@@ -31,7 +31,6 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     private Task _lastLookup = Task.CompletedTask;
     private long _connectionCount;
-    private long _lastRequestOfClosed;
     private IWireGate? _gate;
     private volatile IReadOnlyList<LinkFault> _publishedFaults = [];
     private volatile LinkLoop? _loop;
@@ -49,9 +48,6 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     /// <summary>Number of open connections.</summary>
     public int ConnectionCount => _loop?.Invoke(() => _connections.Count) ?? 0;
-
-    /// <summary>When any caller last connected or sent data, as a timestamp of the system; 0 before the first.</summary>
-    public long LastRequest => Invoke(() => _connections.Keys.Select(GetLastRequest).Append(_lastRequestOfClosed).Max());
 
     /// <summary>The observed connections that are open. Only the loop may use them.</summary>
     public List<ConnectionTap> Taps => [.. _connections.Keys.Select(connection => connection.Tap).OfType<ConnectionTap>()];
@@ -271,15 +267,11 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         return wasThere;
     }
 
-    /// <summary>A test's call to an instance that is down starts nothing. HttpClient makes one after a crash by itself.</summary>
-    private static long GetLastRequest(LinkConnection connection) =>
-        connection is { Target.IsForTests: true, Tap.HasReachedServer: false } ? 0 : connection.LastRequest;
-
     private List<LinkConnection> ListConnections() => [.. _connections.OrderBy(entry => entry.Value).Select(entry => entry.Key)];
 
     private void Accept(Socket socket, LinkTarget target)
     {
-        var connection = new LinkConnection(socket, target, _loop!, _timers, OnClosed);
+        var connection = new LinkConnection(socket, target, _loop!, _timers, closed => _connections.Remove(closed));
         _connections[connection] = _connectionCount++;
         connection.Tap?.SetGate(_gate);
         connection.Open(_faults);
@@ -287,12 +279,6 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         {
             _ = IdentifyAsync([connection]);
         }
-    }
-
-    private void OnClosed(LinkConnection connection)
-    {
-        _connections.Remove(connection);
-        _lastRequestOfClosed = Math.Max(_lastRequestOfClosed, GetLastRequest(connection));
     }
 
     /// <summary>

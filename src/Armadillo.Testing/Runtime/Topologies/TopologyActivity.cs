@@ -1,9 +1,7 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Idle;
-using Armadillo.Testing.Instances;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -21,9 +19,6 @@ internal sealed class TopologyActivity(Topology topology)
     /// <summary>Only the wait before the baseline adds to them, so that no test changes the waits of a later one.</summary>
     private ImmutableHashSet<string> _heartbeats = [];
 
-    /// <summary>When a wait last found the system idle, as a timestamp of the system, and the launches of its instances then.</summary>
-    private (long Timestamp, List<InstanceRun?> Runs)? _lastIdle;
-
     /// <summary>The probes of the kits. Null unless a fixture runs the topology, because the kits' servers belong to it.</summary>
     public IEnumerable<KitProbes>? Kits { get; set; }
 
@@ -37,12 +32,6 @@ internal sealed class TopologyActivity(Topology topology)
 
     /// <summary>Whether the first start was not over in time. The servers of such a system are not watched after restarts.</summary>
     public bool IsNeverIdle { get; private set; }
-
-    /// <summary>An application that has sent nothing after its restart in a sweep, and the recovery timeout of that sweep.</summary>
-    public (InstancePlan Plan, TimeSpan Duration)? SilentRestart { get; set; }
-
-    /// <summary>When a wait last found the system idle, as a timestamp of the system; null if an instance was launched since.</summary>
-    public long? LastIdle => _lastIdle is { } idle && idle.Runs.SequenceEqual(ListRuns()) ? idle.Timestamp : null;
 
     private IEnumerable<int> ClientPorts =>
         topology.Instances.SelectMany(instance => instance.Plan.Allocation.ClientPorts).Select(port => port.Value);
@@ -164,10 +153,7 @@ internal sealed class TopologyActivity(Topology topology)
 
     private List<WatchedProbe> CreateServerSources() => [.. (Kits ?? []).SelectMany(kit => kit.Create())];
 
-    private List<InstanceRun?> ListRuns() => [.. topology.Instances.Select(instance => instance.Parts.Run)];
-
-    private async Task<IdleResult> RunAsync(
-        List<WatchedProbe> sources, IdleRules rules, Deadline deadline, CancellationToken cancellationToken)
+    private Task<IdleResult> RunAsync(List<WatchedProbe> sources, IdleRules rules, Deadline deadline, CancellationToken cancellationToken)
     {
         foreach (var instance in topology.Instances)
         {
@@ -180,11 +166,7 @@ internal sealed class TopologyActivity(Topology topology)
         var hosts = new HostProbe(() => ApplicationHosts.Alive.Where(MayUse), rules.IsStartup);
         sources.Add(new WatchedProbe("the test process", Instance: null, hosts));
         var request = new IdleRequest(sources, rules, deadline);
-        var runs = ListRuns();
-        var result = await topology.Parts.Crashes.CancelOnCrashAsync(token => IdleWatch.WaitAsync(request, token), cancellationToken)
-            .ConfigureAwait(false);
-        _lastIdle = result.Verdict == IdleVerdict.Idle ? (Stopwatch.GetTimestamp(), runs) : null;
-        return result;
+        return topology.Parts.Crashes.CancelOnCrashAsync(token => IdleWatch.WaitAsync(request, token), cancellationToken);
     }
 
     private bool Uses(ApplicationHost host) => host.Uses(Key, ClientPorts);

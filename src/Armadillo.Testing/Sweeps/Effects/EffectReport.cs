@@ -13,8 +13,8 @@ internal sealed record PointOutcome(Exception? Failure, List<SequenceRow> Rows)
     /// <summary>Whether the application got less time to recover than the test allows.</summary>
     public bool HadShortTimeout { get; init; }
 
-    /// <summary>Whether it got no time, because an earlier run has shown that it does nothing after a restart.</summary>
-    public bool WasBeyondRepair { get; init; }
+    /// <summary>Whether nothing was sent during a long wait for a repair.</summary>
+    public bool HasWaitedInVain { get; init; }
 
     public string Events { get; init; } = "";
 }
@@ -152,10 +152,10 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
                 .Append(" to recover. Replay a later point to give it the whole RecoveryTimeout.");
         }
 
-        if (_broken.Exists(entry => entry.Outcome.WasBeyondRepair))
+        if (Host.NamesOptions && _broken.Exists(entry => entry.Outcome.HasWaitedInVain))
         {
-            text.Append("\n\nThe sweep did not wait for a repair at every point: ").Append(Subject)
-                .Append(" sent nothing after its restart, as during the whole RecoveryTimeout after an earlier crash.");
+            text.Append("\n\nThe sweep waited ").Append(SweepTiming.Format(Host.Deadlines.Scale(options.RecoveryTimeout)))
+                .Append(" for a repair, and nothing was sent. If no job repairs data later, RecoveryTimeout = TimeSpan.Zero fails sooner.");
         }
 
         if (_unreached.Count > 0)

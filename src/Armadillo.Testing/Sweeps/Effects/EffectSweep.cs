@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Sweeps.Verdicts;
 
@@ -171,7 +172,7 @@ internal sealed class EffectSweep
         // A sweep that has failed anyway does not spend the whole timeout again on each further point.
         var isHasty = _report.HasFailed && _options.RecoveryTimeout > Host.Timing.Silence;
         var timeout = isHasty ? Host.Timing.Silence / Host.Timing.Multiplier : _options.RecoveryTimeout;
-        var (failure, isBeyondRepair) = await JudgeAsync(timeout).ConfigureAwait(false);
+        var failure = await _session.JudgeAsync(timeout).ConfigureAwait(false);
         if (failure is null && !_report.HasFailed)
         {
             var effectCount = _session.EffectCount;
@@ -190,33 +191,15 @@ internal sealed class EffectSweep
 
         return new PointOutcome(failure, SequenceRow.Of(_session.ListLog()))
         {
-            HadShortTimeout = isHasty && !isBeyondRepair,
-            WasBeyondRepair = isBeyondRepair,
+            HadShortTimeout = isHasty,
+            HasWaitedInVain = !isHasty && timeout > Host.Timing.Silence && WasSilentFor(timeout),
             Events = _session.Wire.Invoke(_session.Wire.Log.FormatEvents),
         };
     }
 
-    /// <returns>What is wrong, and whether it was not checked again because nothing can repair it.</returns>
-    private async Task<(Exception? Failure, bool IsBeyondRepair)> JudgeAsync(TimeSpan timeout)
-    {
-        var isBeyondRepair = false;
-        if (!_setting.IsCrash)
-        {
-            return (await _session.JudgeAsync(timeout).ConfigureAwait(false), isBeyondRepair);
-        }
-
-        var restarts = new SilentRestarts(_session);
-        var failure = await _session.JudgeAsync(timeout, IsFinalAsync).ConfigureAwait(false);
-        if (failure is not null && !isBeyondRepair)
-        {
-            restarts.Learn(timeout);
-        }
-
-        return (failure, isBeyondRepair);
-
-        async Task<bool> IsFinalAsync() =>
-            isBeyondRepair = await restarts.ProvesNoRepairAsync(_options.RecoveryTimeout).ConfigureAwait(false);
-    }
+    /// <summary>Silence proves nothing about the next wait: a repair may depend on a file, or on a timer of that run.</summary>
+    private bool WasSilentFor(TimeSpan duration) => _session.Housekeeping.Requests.Count == 0
+        && _session.ListRequests().TrueForAll(logged => logged.WasDuringCheck || Stopwatch.GetElapsedTime(logged.Timestamp) > duration);
 
     private async Task RepeatIfFailedAsync()
     {

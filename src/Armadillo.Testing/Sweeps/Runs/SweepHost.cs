@@ -85,17 +85,15 @@ internal sealed class SweepHost(
     /// <summary>Checks the invariant until it holds.</summary>
     /// <param name="timeout">How long it is retried.</param>
     /// <param name="checkAsync">Makes one check. Default: calls the invariant.</param>
-    /// <param name="isFinalAsync">Says whether a failed check need not be repeated.</param>
     /// <returns>How the invariant is broken; null when it holds.</returns>
-    public async Task<Exception?> WaitForInvariantAsync(
-        TimeSpan timeout, Func<Task<Exception?>>? checkAsync = null, Func<Task<bool>>? isFinalAsync = null)
+    public async Task<Exception?> WaitForInvariantAsync(TimeSpan timeout, Func<Task<Exception?>>? checkAsync = null)
     {
         var (deadline, schedule) = (Deadlines.After(timeout), default(PollSchedule));
         while (true)
         {
             var isLastCheck = deadline.HasPassed;
             var failure = await (checkAsync?.Invoke() ?? CheckInvariantAsync([])).ConfigureAwait(false);
-            if (failure is null || isLastCheck || (isFinalAsync is not null && await isFinalAsync().ConfigureAwait(false)))
+            if (failure is null || isLastCheck)
             {
                 return failure;
             }

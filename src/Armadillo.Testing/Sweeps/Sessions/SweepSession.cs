@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.FailurePoints;
@@ -66,10 +65,8 @@ internal sealed class SweepSession : IAsyncDisposable
 
     public LateWork LateWork { get; }
 
-    /// <summary>When the sweep last killed the application, as a timestamp of the system; null before the first time.</summary>
-    public long? KillTimestamp { get; private set; }
-
-    public bool HasCrashed => KillTimestamp is not null;
+    /// <summary>Whether the sweep has killed the application in some run.</summary>
+    public bool HasCrashed { get; private set; }
 
     public SweepCoverage Coverage { get; } = new();
 
@@ -120,15 +117,10 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>Watches the system while it has no work.</summary>
     public async Task LearnHousekeepingAsync()
     {
-        if (!await CompleteSilenceAsync().ConfigureAwait(false))
-        {
-            // Until the housekeeping is known, its effects would keep the connections from being idle.
-            await WaitUntilIdleAsync(new SilentProbe()).ConfigureAwait(false);
-            Wire.Invoke(() => Wire.Activity.IsLearning = true);
-            await Task.Delay(_isKnownToBeQuiet ? TimeSpan.Zero : Host.Timing.Learning, TimeProvider.System, Host.CancellationToken)
-                .ConfigureAwait(false);
-        }
-
+        // Until the housekeeping is known, its effects would keep the connections from being idle.
+        await WaitUntilIdleAsync(new SilentProbe()).ConfigureAwait(false);
+        Wire.Invoke(() => Wire.Activity.IsLearning = true);
+        await Task.Delay(GetLearningTime(), TimeProvider.System, Host.CancellationToken).ConfigureAwait(false);
         _consumerCount = Wire.Invoke(() =>
         {
             Wire.Activity.IsLearning = false;
@@ -152,9 +144,8 @@ internal sealed class SweepSession : IAsyncDisposable
 
     /// <summary>Checks the result on an idle system. It counts as correct only if nothing has happened since the system was idle.</summary>
     /// <param name="recoveryTimeout">How long a wrong result is checked again.</param>
-    /// <param name="isFinalAsync">Says whether a wrong result need not be checked again.</param>
     /// <returns>What is wrong; null for nothing.</returns>
-    public async Task<Exception?> JudgeAsync(TimeSpan recoveryTimeout, Func<Task<bool>>? isFinalAsync = null)
+    public async Task<Exception?> JudgeAsync(TimeSpan recoveryTimeout)
     {
         var wasWrong = false;
         await LateWork.WaitAsync().ConfigureAwait(false);
@@ -162,7 +153,7 @@ internal sealed class SweepSession : IAsyncDisposable
         {
             await WaitUntilIdleAsync().ConfigureAwait(false);
             var effectCount = EffectCount;
-            var failure = await Host.WaitForInvariantAsync(recoveryTimeout, CheckAndNoteAsync, isFinalAsync).ConfigureAwait(false);
+            var failure = await Host.WaitForInvariantAsync(recoveryTimeout, CheckAndNoteAsync).ConfigureAwait(false);
             if (failure is null && wasWrong)
             {
                 Coverage.AddTimerDecisions(
@@ -210,7 +201,7 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>Notes that the application was killed, so that what it sends from now on may be the work of its start.</summary>
     public void NoteKill()
     {
-        KillTimestamp = Stopwatch.GetTimestamp();
+        HasCrashed = true;
         Wire.Invoke(() => Wire.Log.HasKilled = true);
         AddRemark(Application!.Name, "restarts");
     }
@@ -255,23 +246,24 @@ internal sealed class SweepSession : IAsyncDisposable
 
     private static bool LacksReset(Instance server) => server.Plan.Spec.IsStartedByCallback && !CallbackBaseline.AppliesTo(server);
 
-    /// <summary>Watches a system that has been silent since it was last idle for only the remaining time.</summary>
-    /// <returns>Whether it has now been silent for all the time of learning.</returns>
-    private async Task<bool> CompleteSilenceAsync()
+    /// <summary>
+    /// The quiet period that has just ended counts if nothing was sent in it. An earlier silence does not: the test may have started or
+    /// unblocked a poller since.
+    /// </summary>
+    private TimeSpan GetLearningTime()
     {
-        // The links show neither what starts a job in the test process, nor the failure points that a job passes.
-        var topology = Host.Topology;
-        var areAllApplicationsLinked = !topology.Activity.Hosts.Any()
-            && topology.Instances.Any(instance => WireClients.IsApplication(topology, instance));
-        if (!areAllApplicationsLinked || Host.Arrange is not null || Application is { Plan.Spec.HasFailurePoints: true }
-            || topology.Activity.LastIdle is not { } idle || _links.LastRequest > idle)
+        if (_isKnownToBeQuiet)
         {
-            return false;
+            return TimeSpan.Zero;
         }
 
-        var remaining = SweepTiming.Max(Host.Timing.Learning - Stopwatch.GetElapsedTime(idle), TimeSpan.Zero);
-        await Task.Delay(remaining, TimeProvider.System, Host.CancellationToken).ConfigureAwait(false);
-        return _links.LastRequest < idle;
+        // The log does not show the failure points that a job passes.
+        if (ListRequests().Count > 0 || Application is { Plan.Spec.HasFailurePoints: true })
+        {
+            return Host.Timing.Learning;
+        }
+
+        return Host.Timing.Learning - Host.Timing.QuietPeriod;
     }
 
     private void SetChecking(bool isRunning)

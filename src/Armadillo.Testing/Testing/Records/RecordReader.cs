@@ -17,10 +17,6 @@ public abstract class RecordReader
     /// <summary>Reads which other tables a request to a table can reach. Default: unknown, so it may reach all.</summary>
     /// <param name="cancellationToken">Cancels the read.</param>
     public virtual Task<TableGraph?> ReadSchemaAsync(CancellationToken cancellationToken) => Task.FromResult<TableGraph?>(null);
-
-    /// <summary>Returns whether the data can change without a request, as by a scheduled job or an expiry. Default: yes.</summary>
-    /// <param name="cancellationToken">Cancels the read.</param>
-    public virtual Task<bool> CanChangeByItselfAsync(CancellationToken cancellationToken) => Task.FromResult(true);
 }
 
 /// <summary>Gives the core the readers of one kit.</summary>

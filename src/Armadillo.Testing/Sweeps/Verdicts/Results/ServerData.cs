@@ -57,21 +57,6 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
         _hasReadSchemas = true;
     }
 
-    /// <summary>Returns whether the data of a server that was written may change without a request.</summary>
-    public async Task<bool> CanChangeByItselfAsync()
-    {
-        foreach (var server in _watched.Keys)
-        {
-            if (!_readers.TryGetValue(server, out var reader)
-                || await CallAsync(server, reader.CanChangeByItselfAsync).ConfigureAwait(false))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     /// <summary>Adds what requests may have changed to the tables that are read.</summary>
     /// <param name="requests">The requests of a run.</param>
     /// <param name="getGroup">Returns the same name for servers that may hold the same data, such as a pooler and its server.</param>

@@ -2,8 +2,9 @@
 # Builds everything and runs all tests. Installs the Debian packages that the tests need when run as root, otherwise names them.
 # Reruns each failed test alone, three times; up to three tests that then pass are reported as flaky and do not fail the run.
 # Ends with the names of failed and flaky tests and one line: N passed, N failed, N skipped. With CI set, a skipped test is a failure.
-# Usage: ./test.sh [--strict] [--quick | NAME | --changed [COMMIT]]
+# Usage: ./test.sh [--strict] [--matrix] [--quick | NAME | --changed [COMMIT]]
 #   --strict             Does not rerun failed tests.
+#   --matrix             Adds the slow rows that repeat a test with other values, and more random rounds of each reset.
 #   --quick              Builds and runs only the fast tests of the core, the kits, the sweeps and one adapter.
 #   NAME                 Builds and runs only the test projects with NAME in their name.
 #   --changed [COMMIT]   Builds and runs only those that a change since COMMIT (default: the last commit) can affect.
@@ -13,7 +14,13 @@ cd "$(dirname "$0")"
 fail() { echo "$1" >&2; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 
 options=() selection=()
-for argument; do if [ "$argument" = --strict ]; then options+=(--strict); else selection+=("$argument"); fi; done
+for argument; do
+  case $argument in
+    --strict) options+=(--strict) ;;
+    --matrix) export TEST_MATRIX=1 TEST_RESET_ROUNDS=${TEST_RESET_ROUNDS:-20} ;;
+    *) selection+=("$argument") ;;
+  esac
+done
 set -- "${selection[@]}"
 
 command -v dotnet >/dev/null || fail "dotnet was not found. Install the .NET SDK that global.json names and put it on PATH."

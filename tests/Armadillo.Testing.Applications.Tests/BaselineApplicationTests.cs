@@ -21,7 +21,7 @@ public sealed class BaselineApplicationTests
     [InlineData("efcore", "")]
     [InlineData("efmigrations", "sample")]
     [InlineData("dbup", "sample")]
-    [InlineData("fluentmigrator", "sample")]
+    [MatrixData("fluentmigrator", "sample")]
     [InlineData("martenschema", "")]
     public async Task A_factory_for_each_test_finds_its_schema_and_resets_are_fast(string migrator, string seeds)
     {
@@ -47,7 +47,7 @@ public sealed class BaselineApplicationTests
 
     [Theory]
     [InlineData(1, false)]
-    [InlineData(2, false)]
+    [MatrixData(2, false)]
     [InlineData(3, true)]
     public async Task In_any_order_each_test_has_the_data_that_it_has_alone(int seed, bool isMariaDb)
     {

@@ -10,7 +10,7 @@ public sealed class ChosenNamesTests : ServerTestBase
     private const string Identity = "SELECT concat_ws('|', current_database(), current_user, current_setting('is_superuser'))";
 
     [Theory]
-    [InlineData("shop", "Clerk", "on purpose: s3cret", false)]
+    [MatrixData("shop", "Clerk", "on purpose: s3cret", false)]
     [InlineData("postgres", "postgres", "postgres-s3cret", true)]
     [InlineData("my \"d'b\" $$; \\ł", "o'\"ne $$; \\ł", "p'a\"s;s $$ \\ wörd", false)]
     public async Task The_names_reach_every_client(string database, string user, string password, bool isSuperuser)

@@ -30,10 +30,10 @@ public sealed class KilledHostTests : IDisposable
 
     /// <summary>Early kills hit initdb and the copy into the cache, late ones the migrations or the running servers.</summary>
     [Theory]
-    [InlineData(400)]
+    [MatrixData(400)]
     [InlineData(800)]
-    [InlineData(1200)]
-    [InlineData(1600)]
+    [MatrixData(1200)]
+    [MatrixData(1600)]
     [InlineData(2400)]
     public async Task A_killed_host_leaves_no_server_and_no_incomplete_cache_entry(int milliseconds)
     {
@@ -51,7 +51,7 @@ public sealed class KilledHostTests : IDisposable
 
         // The next host starts with the files that are left.
         var next = Start();
-        Assert.Equal("ready", await next.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(2)));
+        Assert.Equal("ready", await next.StandardOutput.ReadLineAsync());
         next.Kill();
         await next.WaitForExitAsync();
         await WaitUntilNothingRunsAsync();
@@ -62,7 +62,8 @@ public sealed class KilledHostTests : IDisposable
     {
         Process[] hosts = [Start(), Start()];
 
-        var answers = await Task.WhenAll(hosts.Select(host => host.StandardOutput.ReadLineAsync())).WaitAsync(TimeSpan.FromMinutes(2));
+        // A host ends with the cause when its start times out. A shorter limit here would hide that, and fail on a busy machine.
+        var answers = await Task.WhenAll(hosts.Select(host => host.StandardOutput.ReadLineAsync()));
 
         foreach (var host in hosts)
         {
@@ -83,7 +84,7 @@ public sealed class KilledHostTests : IDisposable
         await change.WaitForExitAsync();
         var host = Start("setpriv", "--reuid=54321", "--regid=54321", "--clear-groups");
 
-        Assert.Equal("ready", await host.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(2)));
+        Assert.Equal("ready", await host.StandardOutput.ReadLineAsync());
         host.Kill();
         await host.WaitForExitAsync();
         await WaitUntilNothingRunsAsync();

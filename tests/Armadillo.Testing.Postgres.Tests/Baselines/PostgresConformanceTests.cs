@@ -13,7 +13,7 @@ public sealed class PostgresConformanceTests(ITestOutputHelper output)
         var suite = new ResetConformance<PostgresServer>
         {
             Changes = Catalogue.Changes,
-            Rounds = ResetRounds.Or(12),
+            Rounds = ResetRounds.Or(4),
             FaultShare = 0.3,
             Log = output.WriteLine,
         };

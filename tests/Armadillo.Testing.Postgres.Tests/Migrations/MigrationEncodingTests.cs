@@ -8,7 +8,7 @@ public sealed class MigrationEncodingTests : ServerTestBase
     private const string DownPart = "-- migrate:down\r\nDROP TABLE t;\r\n";
 
     [Theory]
-    [InlineData("")]
+    [MatrixData("")]
     [InlineData(DownPart)]
     public async Task Files_that_differ_only_in_bytes_of_Latin_1_have_their_own_results(string end)
     {

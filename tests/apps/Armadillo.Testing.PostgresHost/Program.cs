@@ -12,6 +12,7 @@ await services.GetRequiredService<IPostgresStarter>().StartAsync(new PostgresSpe
     ExistingServer = existingServer,
     Database = args.ElementAtOrDefault(1),
     User = args.ElementAtOrDefault(2),
+    StartTimeout = TimeSpan.FromMinutes(10),
     PgBouncer = existingServer is null,
     Migrations = [Migration.FromSql("CREATE TABLE t (id integer)")],
 });

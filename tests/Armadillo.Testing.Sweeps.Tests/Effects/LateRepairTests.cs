@@ -3,7 +3,7 @@ namespace Armadillo.Testing.Sweeps.Tests.Effects;
 [Needs("postgres")]
 public sealed class LateRepairTests
 {
-    private const string Advice = "for a repair, and nothing was sent";
+    private const string Advice = "for a repair, and saw no request";
 
     [Fact]
     public async Task A_repair_is_awaited_although_the_application_looks_idle_and_was_silent_in_an_earlier_sweep()
@@ -19,6 +19,33 @@ public sealed class LateRepairTests
 
         Assert.Contains(Advice, failure.Message, StringComparison.Ordinal);
         Assert.Equal(["after INSERT orders"], points);
+    }
+
+    [Fact]
+    public async Task A_wait_in_which_a_repair_was_tried_is_not_called_needless()
+    {
+        await using var shop = new RepairingShop();
+        await shop.StartAsync();
+        var web = shop["web"];
+        var options = new SweepOptions
+        {
+            Only = "after INSERT orders",
+            Arrange = token => web.HttpClient.PostAsync("/forget", token),
+            RecoveryTimeout = TimeSpan.FromSeconds(4),
+        };
+
+        // The repair adds the line, but knows nothing of the deposit.
+        var failure = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(
+            web,
+            async token =>
+            {
+                await web.HttpClient.PostAsync("/journal", token);
+                await web.HttpClient.PostAsync("/deposit", token);
+            },
+            options));
+
+        Assert.Equal(SweepFindings.WrongData, failure.Findings);
+        Assert.DoesNotContain(Advice, failure.Message, StringComparison.Ordinal);
     }
 
     [ObserveConnections]

@@ -100,8 +100,8 @@ if (builder.Configuration["Journal"] is { } journal)
     // A new process sends nothing unless the journal asks for a repair, and that comes after the system has looked idle.
     if (File.Exists(journal))
     {
-        _ = Task.Delay(TimeSpan.FromSeconds(2.5))
-            .ContinueWith(_ => app.Services.GetRequiredService<Store>().RunAsync(AddLine), TaskScheduler.Default);
+        app.Lifetime.ApplicationStarted.Register(() => Task.Delay(TimeSpan.FromSeconds(2.5))
+            .ContinueWith(_ => app.Services.GetRequiredService<Store>().RunAsync(AddLine), TaskScheduler.Default));
     }
 }
 

@@ -13,9 +13,6 @@ internal sealed record PointOutcome(Exception? Failure, List<SequenceRow> Rows)
     /// <summary>Whether the application got less time to recover than the test allows.</summary>
     public bool HadShortTimeout { get; init; }
 
-    /// <summary>Whether nothing was sent during a long wait for a repair.</summary>
-    public bool HasWaitedInVain { get; init; }
-
     public string Events { get; init; } = "";
 }
 
@@ -32,6 +29,12 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
     private readonly List<(string Point, PointOutcome Outcome)> _broken = [];
 
     public bool HasFailed => _broken.Count > 0;
+
+    /// <summary>Whether a wrong result has stayed wrong for the whole RecoveryTimeout.</summary>
+    public bool HasWaitedInVain { get; set; }
+
+    /// <summary>Whether anybody has sent a request while the sweep was waiting for a recovery, at any point.</summary>
+    public bool HasSeenRequestInWait { get; set; }
 
     private SweepHost Host => session.Host;
 
@@ -152,12 +155,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
                 .Append(" to recover. Replay a later point to give it the whole RecoveryTimeout.");
         }
 
-        if (Host.NamesOptions && _broken.Exists(entry => entry.Outcome.HasWaitedInVain))
-        {
-            text.Append("\n\nThe sweep waited ").Append(SweepTiming.Format(Host.Deadlines.Scale(options.RecoveryTimeout)))
-                .Append(" for a repair, and nothing was sent. If no job repairs data later, RecoveryTimeout = TimeSpan.Zero fails sooner.");
-        }
-
+        AppendAdviceOnWaiting(text);
         if (_unreached.Count > 0)
         {
             text.AppendList("\nThese points were recorded, but not reached again:", _unreached);
@@ -170,6 +168,18 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             Failures = _broken.ConvertAll(entry => entry.Outcome.Failure!),
             DrawRuns = () => SequenceDiagram.DrawAll(runs, Host.GetMask(), showsReplay: false),
         };
+    }
+
+    /// <summary>Only the user can rule out a repair. After a silent wait, the next may still have one that depends on a file.</summary>
+    private void AppendAdviceOnWaiting(StringBuilder text)
+    {
+        var wait = Host.Deadlines.Scale(options.RecoveryTimeout);
+        var wasSilent = !HasSeenRequestInWait && session.Housekeeping.Requests.Count == 0;
+        if (Host.NamesOptions && HasWaitedInVain && wasSilent && wait > Host.Timing.Silence)
+        {
+            text.Append("\n\nThe sweep waited ").Append(SweepTiming.Format(wait))
+                .Append(" for a repair, and saw no request. If no job repairs data later, RecoveryTimeout = TimeSpan.Zero fails sooner.");
+        }
     }
 
     private void AppendDetails(StringBuilder text, PointOutcome outcome)

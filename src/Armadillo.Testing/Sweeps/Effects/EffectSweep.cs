@@ -172,7 +172,10 @@ internal sealed class EffectSweep
         // A sweep that has failed anyway does not spend the whole timeout again on each further point.
         var isHasty = _report.HasFailed && _options.RecoveryTimeout > Host.Timing.Silence;
         var timeout = isHasty ? Host.Timing.Silence / Host.Timing.Multiplier : _options.RecoveryTimeout;
+        var waitStart = Stopwatch.GetTimestamp();
         var failure = await _session.JudgeAsync(timeout).ConfigureAwait(false);
+        _report.HasSeenRequestInWait |= _session.ListRequests().Exists(logged => logged.Timestamp > waitStart);
+        _report.HasWaitedInVain |= failure is not null && !isHasty;
         if (failure is null && !_report.HasFailed)
         {
             var effectCount = _session.EffectCount;
@@ -192,14 +195,9 @@ internal sealed class EffectSweep
         return new PointOutcome(failure, SequenceRow.Of(_session.ListLog()))
         {
             HadShortTimeout = isHasty,
-            HasWaitedInVain = !isHasty && timeout > Host.Timing.Silence && WasSilentFor(timeout),
             Events = _session.Wire.Invoke(_session.Wire.Log.FormatEvents),
         };
     }
-
-    /// <summary>Silence proves nothing about the next wait: a repair may depend on a file, or on a timer of that run.</summary>
-    private bool WasSilentFor(TimeSpan duration) => _session.Housekeeping.Requests.Count == 0
-        && _session.ListRequests().TrueForAll(logged => logged.WasDuringCheck || Stopwatch.GetElapsedTime(logged.Timestamp) > duration);
 
     private async Task RepeatIfFailedAsync()
     {

@@ -120,7 +120,8 @@ internal sealed class SweepSession : IAsyncDisposable
         // Until the housekeeping is known, its effects would keep the connections from being idle.
         await WaitUntilIdleAsync(new SilentProbe()).ConfigureAwait(false);
         Wire.Invoke(() => Wire.Activity.IsLearning = true);
-        await Task.Delay(GetLearningTime(), TimeProvider.System, Host.CancellationToken).ConfigureAwait(false);
+        await Task.Delay(_isKnownToBeQuiet ? TimeSpan.Zero : Host.Timing.Learning, TimeProvider.System, Host.CancellationToken)
+            .ConfigureAwait(false);
         _consumerCount = Wire.Invoke(() =>
         {
             Wire.Activity.IsLearning = false;
@@ -245,26 +246,6 @@ internal sealed class SweepSession : IAsyncDisposable
     }
 
     private static bool LacksReset(Instance server) => server.Plan.Spec.IsStartedByCallback && !CallbackBaseline.AppliesTo(server);
-
-    /// <summary>
-    /// The quiet period that has just ended counts if nothing was sent in it. An earlier silence does not: the test may have started or
-    /// unblocked a poller since.
-    /// </summary>
-    private TimeSpan GetLearningTime()
-    {
-        if (_isKnownToBeQuiet)
-        {
-            return TimeSpan.Zero;
-        }
-
-        // The log does not show the failure points that a job passes.
-        if (ListRequests().Count > 0 || Application is { Plan.Spec.HasFailurePoints: true })
-        {
-            return Host.Timing.Learning;
-        }
-
-        return Host.Timing.Learning - Host.Timing.QuietPeriod;
-    }
 
     private void SetChecking(bool isRunning)
     {

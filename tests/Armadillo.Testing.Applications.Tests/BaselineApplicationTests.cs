@@ -21,7 +21,7 @@ public sealed class BaselineApplicationTests
     [InlineData("efcore", "")]
     [InlineData("efmigrations", "sample")]
     [InlineData("dbup", "sample")]
-    [MatrixData("fluentmigrator", "sample")]
+    [InlineData("fluentmigrator", "sample")]
     [InlineData("martenschema", "")]
     public async Task A_factory_for_each_test_finds_its_schema_and_resets_are_fast(string migrator, string seeds)
     {

@@ -6,5 +6,5 @@ namespace Armadillo.Testing.Tests.Baselines;
 internal static class ResetRounds
 {
     public static int Or(int usual) =>
-        Environment.GetEnvironmentVariable("TEST_RESET_ROUNDS") is { } rounds ? int.Parse(rounds, CultureInfo.InvariantCulture) : usual;
+        Math.Max(usual, int.Parse(Environment.GetEnvironmentVariable("TEST_RESET_ROUNDS") ?? "0", CultureInfo.InvariantCulture));
 }

@@ -123,6 +123,8 @@ public abstract class LocalProcessLauncherTests(ProcessLauncherKind kind) : Proc
     [Fact]
     public async Task A_cancelled_launch_starts_nothing()
     {
+        // A launcher that is ready waits for nothing, so no wait notices the token.
+        await Bench.StartAsync("true");
         using var cancelled = new CancellationTokenSource();
         await cancelled.CancelAsync();
         var touched = Path.Combine(Bench.Directory, "touched");

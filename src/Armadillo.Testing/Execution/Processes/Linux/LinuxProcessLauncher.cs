@@ -83,6 +83,7 @@ internal sealed partial class LinuxProcessLauncher : IProcessLauncher
 
         var guardian = await _guardian.WaitAsync(cancellationToken).ConfigureAwait(false);
         await guardian.Connection.Ready.WaitAsync(cancellationToken).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
         ThrowIfEnded(guardian, launch);
 
         var id = guardian.Connection.CreateRequestId();

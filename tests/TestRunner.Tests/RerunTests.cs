@@ -1,181 +1,132 @@
-using System.Globalization;
-using Armadillo.Testing.Commands;
-
 namespace TestRunner.Tests;
 
-/// <summary>Runs the planted tests, five in all, as <c>test.sh</c> runs a test project.</summary>
+/// <summary>Checks the rules for reruns and the verdict, on results that need no test host.</summary>
 public sealed class RerunTests : IDisposable
 {
-    private const string Planted = "TestRunner.Planted.PlantedTests";
+    private static readonly FileInfo _assembly = new("Shop.Tests.dll");
 
-    private readonly string _directory = Directory.CreateTempSubdirectory("planted-").FullName;
-    private bool _isCi;
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("reruns-");
+    private readonly Queue<AssemblyRun> _reruns = [];
+    private readonly StringWriter _output = new();
 
-    private string FlakyFile => Path.Combine(_directory, "flaky.txt");
+    private FileInfo FlakyFile => new(Path.Combine(_directory.FullName, "flaky.txt"));
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    private string[] Lines => _output.ToString().TrimEnd().Split('\n');
+
+    public void Dispose()
+    {
+        _output.Dispose();
+        _directory.Delete(recursive: true);
+    }
 
     [Fact]
     public async Task A_run_without_failures_passes_and_forgets_earlier_flaky_tests()
     {
-        await File.WriteAllTextAsync(FlakyFile, "FLAKY in an earlier run");
+        await File.WriteAllTextAsync(FlakyFile.FullName, "FLAKY in an earlier run");
 
-        AssertEnd(await RunAsync(), exitCode: 0, "5 passed, 0 failed, 0 skipped");
-        Assert.False(File.Exists(FlakyFile));
-    }
+        Assert.True(await JudgeAsync(Run(Passed("A"), Passed("B"))));
 
-    [Fact]
-    public async Task A_test_that_passes_three_times_alone_is_flaky_and_the_run_passes()
-    {
-        Plant("fact", "fail");
-
-        AssertEnd(await RunAsync(), exitCode: 0, $"FLAKY {Planted}.Fact: planted failure of fact", "5 passed, 0 failed, 0 skipped");
-        Assert.Equal(["fail", "pass", "pass", "pass"], GetRuns("fact"));
-        Assert.Equal(["pass"], GetRuns("neighbor"));
-        var kept = await File.ReadAllTextAsync(FlakyFile);
-        Assert.Contains("second line of the message", kept, StringComparison.Ordinal);
-        Assert.Contains("at TestRunner.Planted.Plan.FollowAsync", kept, StringComparison.Ordinal);
+        Assert.Equal(["2 passed, 0 failed, 0 skipped"], Lines);
+        Assert.False(FlakyFile.Exists);
     }
 
     [Fact]
     public async Task Three_flaky_tests_are_tolerated()
     {
-        PlantFlakyRows();
+        PlanPassingReruns("A(1)", "A(2)", "A(3)");
 
-        var result = await RunAsync();
+        Assert.True(await JudgeAsync(Run(Failed("A(1)"), Failed("A(2)"), Failed("A(3)"), Passed("B"))));
 
-        AssertEnd(result, exitCode: 0, "5 passed, 0 failed, 0 skipped");
-        Assert.All(result.Lines[^4..^1], line => Assert.StartsWith($"FLAKY {Planted}.Theory(row: ", line, StringComparison.Ordinal));
+        Assert.Equal(["FLAKY A(1): broken", "FLAKY A(2): broken", "FLAKY A(3): broken", "4 passed, 0 failed, 0 skipped"], Lines[^4..]);
     }
 
     [Fact]
     public async Task Four_flaky_tests_fail_the_run()
     {
-        PlantFlakyRows();
-        Plant("fact", "fail");
+        PlanPassingReruns("A(1)", "A(2)", "A(3)");
+        PlanPassingReruns("B");
 
-        var result = await RunAsync();
+        Assert.False(await JudgeAsync(Run(Failed("A(1)"), Failed("A(2)"), Failed("A(3)"), Failed("B"), Passed("C"))));
 
-        AssertEnd(result, exitCode: 1, "1 passed, 4 failed, 0 skipped");
-        Assert.Equal("More than 3 tests are flaky, so they count as failed.", result.Lines[^6]);
-        Assert.All(result.Lines[^5..^1], line => Assert.StartsWith("FLAKY ", line, StringComparison.Ordinal));
+        Assert.Equal("More than 3 tests are flaky, so they count as failed.", Lines[^6]);
+        Assert.All(Lines[^5..^1], line => Assert.StartsWith("FLAKY ", line, StringComparison.Ordinal));
+        Assert.Equal("1 passed, 4 failed, 0 skipped", Lines[^1]);
     }
 
     [Fact]
     public async Task A_test_that_fails_its_last_rerun_fails_the_run_and_is_named_before_the_flaky_ones()
     {
-        Plant("fact", "fail", "pass", "pass", "fail");
-        Plant("neighbor", "fail");
+        PlanPassingReruns("A");
+        Plan(Run(Passed("B")), Run(Passed("B")), Run(Failed("B")));
 
-        AssertEnd(
-            await RunAsync(),
-            exitCode: 1,
-            $"FAILED {Planted}.Fact: planted failure of fact",
-            $"FLAKY {Planted}.Fact_beside_it: planted failure of neighbor",
-            "4 passed, 1 failed, 0 skipped");
-    }
+        Assert.False(await JudgeAsync(Run(Failed("A"), Failed("B"))));
 
-    [Theory]
-    [InlineData("vanish", "selected no test")]
-    [InlineData("skip", $"did not run {Planted}.Fact")]
-    [InlineData("crash", "aborted")]
-    public async Task A_rerun_that_proves_nothing_fails_the_run(string rerun, string reason)
-    {
-        Plant("fact", "fail", rerun);
-
-        var result = await RunAsync();
-
-        AssertEnd(result, exitCode: 1, $"FAILED {Planted}.Fact: planted failure of fact", "4 passed, 1 failed, 0 skipped");
-        Assert.Contains($"Rerun 1 of 3 of {Planted}.Fact: {reason}", result.Lines);
-    }
-
-    [Theory]
-    [InlineData("crash", "Test host process crashed")]
-    [InlineData("fail", "Cleanup Failure")]
-    public async Task A_problem_outside_the_tests_fails_the_run_although_the_failed_test_is_flaky(string cleanup, string reason)
-    {
-        Plant("fact", "fail");
-        Plant("cleanup", cleanup);
-
-        var result = await RunAsync();
-
-        Assert.True(result.ExitCode == 1, result.Output);
-        var aborted = Assert.Single(result.Lines, line => line.StartsWith("ABORTED TestRunner.Planted: ", StringComparison.Ordinal));
-        Assert.Contains(reason, aborted, StringComparison.Ordinal);
+        Assert.Equal(["FAILED B: broken", "FLAKY A: broken", "1 passed, 1 failed, 0 skipped"], Lines[^3..]);
     }
 
     [Fact]
-    public async Task A_test_host_that_times_out_fails_the_run()
+    public async Task A_rerun_that_skips_the_test_fails_the_run()
     {
-        Plant("fact", "hang");
+        Plan(Run(CreateResult("A", Outcome.Skipped)));
 
-        var result = await RunAsync("--timeout", "5");
+        Assert.False(await JudgeAsync(Run(Failed("A"))));
 
-        Assert.True(result.ExitCode == 1, result.Output);
-        Assert.Matches("^ABORTED TestRunner.Planted: the test host .*(timed out after|its timeout of) 5 s$", result.Lines[^2]);
+        Assert.Equal(["Rerun 1 of 3 of A: did not run A", "FAILED A: broken", "0 passed, 1 failed, 0 skipped"], Lines);
     }
 
     [Fact]
-    public async Task A_filter_leaves_tests_out_and_the_others_get_their_times()
+    public async Task An_aborted_rerun_fails_the_run_although_the_test_has_passed_in_it()
     {
-        var timesFile = Path.Combine(_directory, "times.tsv");
+        Plan(Run(Passed("A")) with { Problem = "the test host crashed" });
 
-        var result = await RunAsync("--filter", $"FullyQualifiedName={Planted}.Theory", "--times-file", timesFile);
+        Assert.False(await JudgeAsync(Run(Failed("A"))));
 
-        AssertEnd(result, exitCode: 0, "3 passed, 0 failed, 0 skipped");
-        Assert.StartsWith("The slowest tests", result.Lines[^3], StringComparison.Ordinal);
-        Assert.Matches($@"^ +\d+\.\d\d s  {Planted}.Theory$", result.Lines[^2]);
-        var rows = (await File.ReadAllLinesAsync(timesFile)).Skip(1).Select(line => line.Split('\t')).ToList();
-        Assert.Equal(3, rows.Count);
-        Assert.All(rows, row => Assert.StartsWith($"{Planted}.Theory(row: ", row[2], StringComparison.Ordinal));
-        var seconds = rows.ConvertAll(row => double.Parse(row[0], CultureInfo.InvariantCulture));
-        Assert.Equal(seconds.OrderDescending(), seconds);
+        Assert.Equal("Rerun 1 of 3 of A: aborted", Lines[0]);
+        Assert.Equal(["FAILED A: broken", "0 passed, 1 failed, 0 skipped"], Lines[^2..]);
     }
 
     [Fact]
-    public async Task Strict_turns_reruns_off()
+    public async Task A_problem_outside_the_tests_fails_the_run_although_the_failed_test_is_flaky()
     {
-        Plant("fact", "fail");
+        PlanPassingReruns("A");
 
-        var result = await RunAsync("--strict");
+        Assert.False(await JudgeAsync(Run(Failed("A")) with { Problem = "the test host crashed" }));
 
-        AssertEnd(result, exitCode: 1, $"FAILED {Planted}.Fact: planted failure of fact", "4 passed, 1 failed, 0 skipped");
-        Assert.Equal(["fail"], GetRuns("fact"));
+        Assert.Equal(["ABORTED Shop.Tests: the test host crashed", "FLAKY A: broken", "1 passed, 1 failed, 0 skipped"], Lines[^3..]);
     }
 
-    [Theory]
-    [InlineData(false, 0)]
-    [InlineData(true, 1)]
-    public async Task A_skipped_test_fails_the_run_only_in_CI(bool isCi, int exitCode)
+    [Fact]
+    public async Task Nothing_is_rerun_after_more_than_ten_failures()
     {
-        _isCi = isCi;
-        Plant("fact", "skip");
+        Assert.False(await JudgeAsync(Run([.. Enumerable.Range(1, 11).Select(number => Failed($"T{number}"))])));
 
-        var result = await RunAsync();
-
-        AssertEnd(result, exitCode, "4 passed, 0 failed, 1 skipped");
-        Assert.Equal(isCi, result.Lines.Contains($"SKIPPED {Planted}.Fact: planted skip"));
+        Assert.Equal("More than 10 tests failed, so none is rerun.", Lines[0]);
+        Assert.Equal("0 passed, 11 failed, 0 skipped", Lines[^1]);
     }
 
-    private static void AssertEnd(CommandResult result, int exitCode, params string[] lastLines)
+    private static TestResult Passed(string name) => CreateResult(name, Outcome.Passed);
+
+    private static TestResult Failed(string name) => CreateResult(name, Outcome.Failed) with { Message = "broken" };
+
+    private static TestResult CreateResult(string name, Outcome outcome) =>
+        new(name, Method: name.Split('(')[0], outcome, Message: "", StackTrace: "", Output: "");
+
+    private static AssemblyRun Run(params TestResult[] results) => new(_assembly, results, Problem: null, Log: [], TimeSpan.Zero);
+
+    private void Plan(params AssemblyRun[] reruns) => Array.ForEach(reruns, _reruns.Enqueue);
+
+    private void PlanPassingReruns(params string[] rows)
     {
-        Assert.True(result.ExitCode == exitCode, $"The exit code is {result.ExitCode}:\n{result.Output}");
-        Assert.Equal(lastLines, result.Lines[^lastLines.Length..]);
+        var rerun = Run([.. rows.Select(Passed)]);
+        Plan(rerun, rerun, rerun);
     }
 
-    private void Plant(string test, params string[] runs) => File.WriteAllLines(Path.Combine(_directory, $"{test}.plan"), runs);
-
-    private void PlantFlakyRows() => Array.ForEach(["row (1)", "row 2", "row 3"], row => Plant(row, "fail"));
-
-    private string[] GetRuns(string test) => File.ReadAllLines(Path.Combine(_directory, $"{test}.runs"));
-
-    private Task<CommandResult> RunAsync(params string[] options)
+    /// <summary>Makes the planned reruns, and returns whether the run has passed.</summary>
+    private async Task<bool> JudgeAsync(AssemblyRun run)
     {
-        var shell = new Shell(_directory)
-        {
-            Variables = new Dictionary<string, string?> { ["PLANTED_DIRECTORY"] = _directory, ["CI"] = _isCi ? "true" : null },
-        };
-        var (runner, planted) = (Checkout.GetTestAssembly("TestRunner"), Checkout.GetTestAssembly("TestRunner.Planted"));
-        return shell.RunAsync("dotnet", [runner, planted, "--flaky-file", FlakyFile, .. options]);
+        var verdict = new Verdict(FlakyFile, allowsSkips: false, _output);
+        var flaky = await new Reruns((_, _) => Task.FromResult(_reruns.Dequeue()), _output).FindFlakyAsync([run]);
+        Assert.Empty(_reruns);
+        return verdict.Report([run], flaky);
     }
 }

@@ -14,7 +14,8 @@ var command = new RootCommand("Runs test assemblies and ends with one line: N pa
 };
 command.SetAction(async arguments =>
 {
-    var verdict = new Verdict(arguments.GetRequiredValue(flakyFile), allowsSkips: Environment.GetEnvironmentVariable("CI") is null or "");
+    var allowsSkips = Environment.GetEnvironmentVariable("CI") is null or "";
+    var verdict = new Verdict(arguments.GetRequiredValue(flakyFile), allowsSkips, Console.Out);
     using var host = new TestHost(TimeSpan.FromSeconds(arguments.GetValue(timeout)), arguments.GetValue(filter));
     var runs = await Schedule.RunAsync(host, arguments.GetRequiredValue(assemblies), arguments.GetValue(jobs));
     if (arguments.GetValue(timesFile) is { } times)
@@ -22,7 +23,7 @@ command.SetAction(async arguments =>
         TimeReport.Write(runs, times);
     }
 
-    var flaky = arguments.GetValue(strict) ? [] : await Reruns.FindFlakyAsync(host, runs);
+    var flaky = arguments.GetValue(strict) ? [] : await new Reruns(host.RunAsync, Console.Out).FindFlakyAsync(runs);
     if (host.Undiscovered.GetDirectories().Length is > 0 and var count)
     {
         Console.WriteLine($"{count} test methods were not discovered for lack of data; see \"Conformance checks\" in CONTRIBUTING.md.");

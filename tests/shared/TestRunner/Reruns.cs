@@ -1,7 +1,9 @@
 namespace TestRunner;
 
 /// <summary>Tells flaky tests from broken ones by running each failed test alone.</summary>
-internal static class Reruns
+/// <param name="runAloneAsync">Runs the tests of one method of an assembly.</param>
+/// <param name="output">Receives a line for each rerun.</param>
+internal sealed class Reruns(Func<FileInfo, string, Task<AssemblyRun>> runAloneAsync, TextWriter output)
 {
     private const int Count = 3;
 
@@ -9,11 +11,11 @@ internal static class Reruns
     private const int MostFailures = 10;
 
     /// <summary>Returns the failures of the tests that pass every rerun.</summary>
-    public static async Task<IReadOnlyList<TestResult>> FindFlakyAsync(TestHost host, IReadOnlyList<AssemblyRun> runs)
+    public async Task<IReadOnlyList<TestResult>> FindFlakyAsync(IReadOnlyList<AssemblyRun> runs)
     {
         if (runs.Sum(run => run[Outcome.Failed].Count) > MostFailures)
         {
-            Console.WriteLine($"More than {MostFailures} tests failed, so none is rerun.");
+            await output.WriteLineAsync($"More than {MostFailures} tests failed, so none is rerun.");
             return [];
         }
 
@@ -23,7 +25,7 @@ internal static class Reruns
             // A filter cannot select every row of a theory by itself, so the rows are rerun together.
             foreach (var failures in run[Outcome.Failed].GroupBy(failure => failure.Method))
             {
-                if (await PassesEveryRerunAsync(host, run.Assembly, failures))
+                if (await PassesEveryRerunAsync(run.Assembly, failures))
                 {
                     flaky.AddRange(failures);
                 }
@@ -33,14 +35,14 @@ internal static class Reruns
         return flaky;
     }
 
-    private static async Task<bool> PassesEveryRerunAsync(TestHost host, FileInfo assembly, IGrouping<string, TestResult> failures)
+    private async Task<bool> PassesEveryRerunAsync(FileInfo assembly, IGrouping<string, TestResult> failures)
     {
         for (var number = 1; number <= Count; number++)
         {
-            var rerun = await host.RunAsync(assembly, failures.Key);
+            var rerun = await runAloneAsync(assembly, failures.Key);
             var problem = FindProblem(rerun, failures);
             var summary = $"Rerun {number} of {Count} of {failures.Key}: {problem ?? "passed"}";
-            Console.WriteLine(string.Join('\n', [summary, .. rerun.DescribeFailures()]));
+            await output.WriteLineAsync(string.Join('\n', [summary, .. rerun.DescribeFailures()]));
             if (problem is not null)
             {
                 return false;

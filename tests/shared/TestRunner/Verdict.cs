@@ -8,11 +8,13 @@ internal sealed class Verdict
 
     private readonly FileInfo _flakyFile;
     private readonly bool _allowsSkips;
+    private readonly TextWriter _output;
 
-    public Verdict(FileInfo flakyFile, bool allowsSkips)
+    public Verdict(FileInfo flakyFile, bool allowsSkips, TextWriter output)
     {
         _flakyFile = flakyFile;
         _allowsSkips = allowsSkips;
+        _output = output;
 
         // Before the tests start, so that an interrupted run does not leave the failures of an earlier one.
         flakyFile.Directory!.Create();
@@ -40,31 +42,31 @@ internal sealed class Verdict
 
         if (!toleratesFlaky)
         {
-            Console.WriteLine($"More than {MostFlakyTests} tests are flaky, so they count as failed.");
+            _output.WriteLine($"More than {MostFlakyTests} tests are flaky, so they count as failed.");
         }
 
         if (!_allowsSkips && skipped.Count > 0)
         {
-            Console.WriteLine("Skipped tests are failures in CI.");
+            _output.WriteLine("Skipped tests are failures in CI.");
             Print([.. skipped.Select(result => $"SKIPPED {result.Summary}")]);
         }
 
         Print(aborted);
         Print([.. failed.Select(failure => $"FAILED {failure.Summary}")]);
         Print([.. flaky.Select(failure => $"FLAKY {failure.Summary}")]);
-        Console.WriteLine($"{passedCount} passed, {failedCount} failed, {skipped.Count} skipped");
+        _output.WriteLine($"{passedCount} passed, {failedCount} failed, {skipped.Count} skipped");
         return runs.Count > 0 && failedCount == 0 && (_allowsSkips || skipped.Count == 0);
     }
 
     private static string? DescribeProblem(AssemblyRun run) =>
         (run.Problem ?? (run.Results.Count == 0 ? "no test ran" : null)) is { } problem ? $"ABORTED {run.Name}: {problem}" : null;
 
-    private static void Print(List<string> lines)
+    private void Print(List<string> lines)
     {
-        lines.Take(ShownNames).ToList().ForEach(Console.WriteLine);
+        lines.Take(ShownNames).ToList().ForEach(_output.WriteLine);
         if (lines.Count > ShownNames)
         {
-            Console.WriteLine($"… and {lines.Count - ShownNames} more");
+            _output.WriteLine($"… and {lines.Count - ShownNames} more");
         }
     }
 }

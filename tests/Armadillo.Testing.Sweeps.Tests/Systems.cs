@@ -32,9 +32,14 @@ public static class Schema
 
     public static ApplicationSpec<Store> Application(string name) => new(name) { Environment = { ["Db"] = "{db:connectionString}" } };
 
+    /// <summary>
+    /// Sends a request exactly once. <see cref="HttpClient"/> repeats a request without content when its connection is closed, and that
+    /// repetition may arrive at any moment of a restart.
+    /// </summary>
     public static async Task PostAsync(this HttpClient client, string path, CancellationToken cancellationToken)
     {
-        using var response = await client.PostAsync(path, content: null, cancellationToken);
+        using var content = new StringContent("");
+        using var response = await client.PostAsync(path, content, cancellationToken);
         response.EnsureSuccessStatusCode();
     }
 

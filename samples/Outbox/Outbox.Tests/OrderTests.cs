@@ -67,7 +67,9 @@ public sealed class OrderTests(OrderSystem shop, TestDatabase database) : IClass
 
     private async Task PostAsync(string path, CancellationToken cancellationToken = default)
     {
-        using var response = await _web.HttpClient.PostAsync(path, content: null, cancellationToken);
+        // HttpClient repeats a request without content when a crash closes its connection, which could store a second order.
+        using var content = new StringContent("");
+        using var response = await _web.HttpClient.PostAsync(path, content, cancellationToken);
         response.EnsureSuccessStatusCode();
     }
 

@@ -6,7 +6,8 @@ namespace Armadillo.Testing.Testcontainers.Tests;
 /// <summary>Sweeps two bugs and their correct twins on a module without a kit and without an invariant, in portable SQL.</summary>
 /// <param name="system">Has a server <c>db</c> with the tables <c>accounts</c> and <c>orders</c>.</param>
 /// <param name="driver">Its driver.</param>
-internal sealed class ModuleSweeps(SystemFixture system, DbProviderFactory driver)
+/// <param name="connectionString">The application's connection string. Default: that of <c>db</c>.</param>
+internal sealed class ModuleSweeps(SystemFixture system, DbProviderFactory driver, string? connectionString = null)
 {
     private const string Insert = "INSERT INTO orders (code) SELECT 'tea'";
 
@@ -68,7 +69,7 @@ internal sealed class ModuleSweeps(SystemFixture system, DbProviderFactory drive
     private async Task<object?> RunAsync(string sql)
     {
         await using var connection = driver.CreateConnection()!;
-        connection.ConnectionString = system["db"].Access["connectionString"];
+        connection.ConnectionString = connectionString ?? system["db"].Access["connectionString"];
         await connection.OpenAsync();
         await using var command = connection.CreateCommand();
         command.CommandText = sql;

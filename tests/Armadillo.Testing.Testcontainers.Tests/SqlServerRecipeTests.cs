@@ -86,7 +86,7 @@ public sealed class SqlServerRecipeTests
     {
         await using var system = await CreateFixtureAsync($"{Migrations}INSERT INTO missing_table VALUES (1);\nGO\nSELECT 1;");
 
-        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => system.StartAsync());
+        var failure = await Assert.ThrowsAsync<SpecException>(() => system.StartAsync());
 
         Assert.Contains("Invalid object name 'missing_table'", failure.Message, StringComparison.Ordinal);
     }

@@ -33,14 +33,15 @@ public sealed class InstalledToolTests(Installation installation) : IAsyncLifeti
     }
 
     [Theory]
-    [InlineData("redis")]
-    [InlineData("mariadb")]
-    [InlineData("rabbitmq")]
+    [InlineData("redis", @"connectionString 127\.0\.0\.1:\d+,defaultDatabase=0")]
+    [InlineData("mariadb", @"connectionString Server=127\.0\.0\.1;Port=\d+;User ID=root;Database=app")]
+    [InlineData("rabbitmq", @"connectionString amqp://guest:[0-9a-f]{32}@127\.0\.0\.1:\d+/%2F")]
     [Needs("redis-server", "mariadbd", "rabbitmq-server")]
-    public async Task It_starts_the_server_of_every_other_kit(string kit)
+    public async Task It_starts_the_server_of_every_other_kit_and_says_how_to_connect(string kit, string expected)
     {
-        await UpAsync(kit);
+        var output = await UpAsync(kit);
 
+        Assert.Matches(expected, output);
         Assert.Matches($"{kit} +healthy", await _shell.CheckAsync(installation.ToolPath, "health"));
     }
 

@@ -22,7 +22,12 @@ public sealed partial class CommandTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await RunAsync("stop");
+        // A topology is listed in this directory while it runs.
+        if (Directory.Exists(Path.Combine(_root, $"armadillo.{Environment.UserName}")))
+        {
+            await RunAsync("stop");
+        }
+
         Directory.Delete(_root, recursive: true);
     }
 
@@ -144,14 +149,13 @@ public sealed partial class CommandTests : IAsyncLifetime
         Assert.Contains("pair.json, line 2: ", (await RunAsync("up", Spec)).Error, StringComparison.Ordinal);
     }
 
+    /// <summary>The tests of the installed package cover the kits whose servers take seconds to start.</summary>
     [Theory]
     [InlineData("redis", @"connectionString 127\.0\.0\.1:\d+,defaultDatabase=0")]
-    [InlineData("mariadb", @"connectionString Server=127\.0\.0\.1;Port=\d+;User ID=root;Database=app")]
-    [InlineData("rabbitmq", @"connectionString amqp://guest:[0-9a-f]{32}@127\.0\.0\.1:\d+/%2F")]
     [InlineData("single", @"user +root\s+password +\(empty\)", "--server", "emulator")]
     [InlineData("agency", @"tokenFile +/.+/superuser\.jwt", "--server", "emulator")]
-    [Needs("redis-server", "rabbitmq-server", "mariadbd", "postgres")]
-    public async Task Every_kit_says_how_to_connect(string word, string expected, params string[] options)
+    [Needs("redis-server")]
+    public async Task A_kit_says_how_to_connect(string word, string expected, params string[] options)
     {
         var up = await RunAsync(["up", word, "--detach", .. options]);
 

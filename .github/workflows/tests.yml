@@ -23,7 +23,7 @@ jobs:
   linux:
     name: All tests on Linux
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     # test.sh installs Debian's packages and starts a container engine of its own, whose data cannot be on an overlay file system.
     container:
       image: debian:12
@@ -62,7 +62,8 @@ jobs:
             echo "Attempt $attempt failed."
           done
           exit 1
-      - run: ./test.sh --strict
+      # The repetitions run before a release.
+      - run: ./test.sh --strict ${{ startsWith(github.ref, 'refs/tags/v') && '--matrix' || '' }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
@@ -141,6 +142,8 @@ jobs:
       PROJECT: tests/Armadillo.Testing.${{ matrix.project }}.Tests
       # Where the image of MySQL has mysqld.
       MYSQL_SERVER_DIRECTORY: /usr/sbin
+      TEST_MATRIX: 1
+      TEST_RESET_ROUNDS: 4
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-dotnet@v6

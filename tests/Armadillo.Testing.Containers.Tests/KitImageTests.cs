@@ -42,6 +42,15 @@ public sealed class KitImageTests : ContainerTest
         touch root/usr/local/lib/redis/modules/empty.so
         """;
 
+    public enum Engine
+    {
+        /// <summary>The engine of this machine.</summary>
+        Local,
+
+        /// <summary>As on Windows: an engine behind a port, with separate paths.</summary>
+        Remote,
+    }
+
     [Fact]
     [Needs("container-engine")]
     public Task A_test_has_a_Redis_database_in_a_container() => UseAsync<TestRedis>(new RedisSpec { Image = RedisImage }, async database =>
@@ -97,9 +106,11 @@ public sealed class KitImageTests : ContainerTest
         Assert.Equal("value", await replica.ExecuteAsync("GET", "key"));
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(Engine.Local)]
+    [MatrixData(Engine.Remote)]
     [Needs("container-engine")]
-    public async Task A_test_has_a_virtual_host_of_RabbitMQ_in_a_container()
+    public async Task A_test_has_a_virtual_host_of_RabbitMQ_in_a_container(Engine engine)
     {
         const string Image = "armadillo-tests/rabbitmq:3";
         await DebianImage.CreateAsync(Image, "/usr/bin/erl", "/usr/lib/erlang /usr/lib/rabbitmq", "/usr/lib/rabbitmq/bin");
@@ -108,7 +119,7 @@ public sealed class KitImageTests : ContainerTest
         await File.WriteAllTextAsync(definitions, """{ "vhosts": [{ "name": "shop" }] }""");
 
         // The user exists only if the server has read the definitions.
-        await UseAsync<TestVirtualHost>(new RabbitMqSpec { Image = Image, DefinitionsFile = definitions }, async virtualHost =>
+        await UseAsync<TestVirtualHost>(new RabbitMqSpec { Image = Image, DefinitionsFile = definitions }, engine, async virtualHost =>
         {
             await using var connection = await new ConnectionFactory { Uri = new Uri(virtualHost.ConnectionString) }.CreateConnectionAsync();
             await using var channel = await connection.CreateChannelAsync(new CreateChannelOptions(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true));
@@ -119,9 +130,11 @@ public sealed class KitImageTests : ContainerTest
         });
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(Engine.Local)]
+    [MatrixData(Engine.Remote)]
     [Needs("container-engine")]
-    public async Task A_test_has_a_MariaDB_database_in_a_container_whose_installation_stays_as_it_is()
+    public async Task A_test_has_a_MariaDB_database_in_a_container_whose_installation_stays_as_it_is(Engine engine)
     {
         const string Image = "armadillo-tests/mariadb:10";
         const string Programs = "/usr/sbin/mariadbd /usr/bin/mariadb-install-db /usr/bin/my_print_defaults /usr/bin/resolveip "
@@ -138,8 +151,9 @@ public sealed class KitImageTests : ContainerTest
             chmod +x root/opt/guard/chown
             """;
         await DebianImage.CreateAsync(Image, Programs, "/usr/share/mysql /usr/lib/mysql/plugin", "/opt/guard", GuardInstallation);
+        var migration = MariaDbMigration.FromSql("CREATE TABLE t (id int); INSERT INTO t VALUES (42)");
 
-        await UseAsync<TestMariaDb>(new MariaDbSpec { Image = Image, Migrations = [MariaDbMigration.FromSql("CREATE TABLE t (id int); INSERT INTO t VALUES (42)")] }, async database =>
+        await UseAsync<TestMariaDb>(new MariaDbSpec { Image = Image, Migrations = [migration] }, engine, async database =>
         {
             await using var connection = new MySqlConnection(database.ConnectionString);
             await connection.OpenAsync();
@@ -161,7 +175,7 @@ public sealed class KitImageTests : ContainerTest
         var spec = new MariaDbSpec { Image = Image, Password = "top secret", Migrations = [migration] };
 
         // MariaDB covers the remote engine for this kit.
-        await UseAsync<TestMariaDb>(spec, includesRemoteEngine: false, async database =>
+        await UseAsync<TestMariaDb>(spec, Engine.Local, async database =>
         {
             await using var connection = new MySqlConnection(database.ConnectionString);
             await connection.OpenAsync();
@@ -171,9 +185,11 @@ public sealed class KitImageTests : ContainerTest
         });
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(Engine.Local)]
+    [MatrixData(Engine.Remote)]
     [Needs("container-engine", "mongod")]
-    public async Task A_test_has_a_MongoDB_database_in_a_container_on_a_kernel_that_needs_restartable_sequences()
+    public async Task A_test_has_a_MongoDB_database_in_a_container_on_a_kernel_that_needs_restartable_sequences(Engine engine)
     {
         const string Image = "armadillo-tests/mongo:8";
         var executable = new FileInfo(Prerequisites.GetPath("mongod")) is { LinkTarget: not null } link
@@ -193,7 +209,7 @@ public sealed class KitImageTests : ContainerTest
         await DebianImage.CreateAsync(
             Image, executable, "/usr/share/zoneinfo/Asia/Tokyo", "/opt/kernel", wrapper, "ENV GLIBC_TUNABLES=glibc.pthread.rseq=0");
 
-        await UseAsync<TestMongoDb>(new MongoDbSpec { Image = Image }, async database =>
+        await UseAsync<TestMongoDb>(new MongoDbSpec { Image = Image }, engine, async database =>
         {
             var orders = new MongoClient(database.ConnectionString).GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
             await orders.InsertOneAsync([]);
@@ -202,37 +218,35 @@ public sealed class KitImageTests : ContainerTest
         });
     }
 
-    /// <summary>
-    /// Starts the server with the engine of this machine, and as on Windows: with a remote engine and separate paths. Gives the test what a
-    /// test class gets in its constructor.
-    /// </summary>
-    private Task UseAsync<TResource>(ITopologySpec spec, Func<TResource, Task> testAsync) =>
-        UseAsync(spec, includesRemoteEngine: true, testAsync);
-
-    private async Task UseAsync<TResource>(ITopologySpec spec, bool includesRemoteEngine, Func<TResource, Task> testAsync)
+    /// <summary>Starts the server with each engine, which is affordable for Redis.</summary>
+    private async Task UseAsync<TResource>(ITopologySpec spec, Func<TResource, Task> testAsync)
     {
-        using var remoteEngine = EnginePort.Open();
-        string[] engines = [Environment.GetEnvironmentVariable("DOCKER_HOST")!, $"tcp://127.0.0.1:{remoteEngine.Port}"];
-        foreach (var engine in includesRemoteEngine ? engines : engines[..1])
+        await UseAsync(spec, Engine.Local, testAsync);
+        await UseAsync(spec, Engine.Remote, testAsync);
+    }
+
+    /// <summary>Starts the server, and gives the test what a test class gets in its constructor.</summary>
+    private async Task UseAsync<TResource>(ITopologySpec spec, Engine engine, Func<TResource, Task> testAsync)
+    {
+        using var port = EnginePort.Open();
+        var isRemote = engine == Engine.Remote;
+        var collection = new ServiceCollection().AddArmadillo(options =>
         {
-            var collection = new ServiceCollection().AddArmadillo(options =>
-            {
-                options.RootDirectory = Root;
-                options.Containers.Pull = ImagePullPolicy.Never;
-                options.Containers.Engine = engine;
-                options.Containers.HasSeparatePaths = engine.StartsWith("tcp:", StringComparison.Ordinal);
-            });
-            spec.AddServices(collection);
-            await using var services = collection.BuildServiceProvider();
-            await using var topology = await services.GetRequiredService<ITopologyStarter>().StartAsync(spec);
-            services.GetRequiredService<TopologyAccessor>().Set(topology);
-            var factory = services.GetServices<ITestResourceFactory>().Single(factory => factory.Type == typeof(TResource));
-            var resource = await factory.CreateAsync(test: null!, CancellationToken.None);
+            options.RootDirectory = Root;
+            options.Containers.Pull = ImagePullPolicy.Never;
+            options.Containers.Engine = isRemote ? $"tcp://127.0.0.1:{port.Port}" : Environment.GetEnvironmentVariable("DOCKER_HOST");
+            options.Containers.HasSeparatePaths = isRemote;
+        });
+        spec.AddServices(collection);
+        await using var services = collection.BuildServiceProvider();
+        await using var topology = await services.GetRequiredService<ITopologyStarter>().StartAsync(spec);
+        services.GetRequiredService<TopologyAccessor>().Set(topology);
+        var factory = services.GetServices<ITestResourceFactory>().Single(factory => factory.Type == typeof(TResource));
+        var resource = await factory.CreateAsync(test: null!, CancellationToken.None);
 
-            await testAsync((TResource)resource);
+        await testAsync((TResource)resource);
 
-            await factory.ReleaseAsync(resource, TestOutcome.Passed);
-        }
+        await factory.ReleaseAsync(resource, TestOutcome.Passed);
     }
 
     private sealed class ReplicatedCache() : SystemFixture(

@@ -70,30 +70,50 @@ public sealed class PostgresImageTests : ContainerTest
             usesCache: false);
     }
 
-    /// <summary>The data directory of a remote container is out of reach, so there the slow path is a fresh topology.</summary>
     [Fact]
     [Needs("container-engine")]
-    public async Task A_server_and_its_replica_in_containers_are_reset_with_any_engine()
+    public Task A_server_and_its_replica_in_containers_are_reset() => TestResetsAsync(engine: null, "slow reset of [^\n]*$");
+
+    [Fact]
+    [Needs("container-engine")]
+    [MatrixOnly(nameof(A_server_and_its_replica_in_containers_are_reset))]
+    public async Task A_server_and_its_replica_are_reset_with_a_remote_engine()
+    {
+        using var remote = EnginePort.Open();
+        await TestResetsAsync($"tcp://127.0.0.1:{remote.Port}", "fresh topology");
+    }
+
+    /// <summary>The data directory of a remote container is out of reach.</summary>
+    [Fact]
+    [Needs("container-engine")]
+    public async Task With_a_remote_engine_the_slow_path_is_a_fresh_topology()
     {
         await CreateImageAsync();
         using var remote = EnginePort.Open();
-        (string?, string)[] cases = [(null, "slow reset of [^\n]*$"), ($"tcp://127.0.0.1:{remote.Port}", "fresh topology")];
-        foreach (var (engine, slowPath) in cases)
-        {
-            await using var tests = new TestSeries<InContainer>(() => new InContainer(engine));
-            var system = tests.Fixture;
+        await using var tests = new TestSeries<InContainer>(() => new InContainer($"tcp://127.0.0.1:{remote.Port}", replicas: 0));
 
-            Assert.Equal("", await tests.RunAsync(async () =>
-            {
-                await system.RunAsync("UPDATE t SET id = 43");
-                await system.GetServer<PostgresServer>().WaitForReplicasAsync();
-                Assert.Equal(43, await system.RunAsync("SELECT id FROM t", "db-replica-1"));
-            }));
-            Assert.Matches(slowPath, await tests.RunAsync(() => system.GetServer<PostgresServer>().Replicas[0].PromoteAsync()));
-            Assert.Matches(engine is null ? "slow reset of db:" : slowPath, await tests.RunAsync(() => system.RunAsync("DROP TABLE t")));
-            await tests.RunAsync(async () =>
-                Assert.Equal(42, await system.RunAsync("SELECT id FROM t WHERE pg_is_in_recovery()", "db-replica-1")));
-        }
+        var output = await tests.RunAsync(() => tests.Fixture.RunAsync("DROP TABLE t"));
+
+        Assert.Contains("fresh topology", output, StringComparison.Ordinal);
+        await tests.RunAsync(async () => Assert.Equal(42, await tests.Fixture.RunAsync("SELECT id FROM t")));
+    }
+
+    private static async Task TestResetsAsync(string? engine, string slowPath)
+    {
+        await CreateImageAsync();
+        await using var tests = new TestSeries<InContainer>(() => new InContainer(engine, replicas: 1));
+        var system = tests.Fixture;
+
+        Assert.Equal("", await tests.RunAsync(async () =>
+        {
+            await system.RunAsync("UPDATE t SET id = 43");
+            await system.GetServer<PostgresServer>().WaitForReplicasAsync();
+            Assert.Equal(43, await system.RunAsync("SELECT id FROM t", "db-replica-1"));
+        }));
+        Assert.Matches(slowPath, await tests.RunAsync(() => system.GetServer<PostgresServer>().Replicas[0].PromoteAsync()));
+        Assert.Matches(engine is null ? "slow reset of db:" : slowPath, await tests.RunAsync(() => system.RunAsync("DROP TABLE t")));
+        await tests.RunAsync(async () =>
+            Assert.Equal(42, await system.RunAsync("SELECT id FROM t WHERE pg_is_in_recovery()", "db-replica-1")));
     }
 
     private async Task TestServerAsync(Action<ArmadilloOptions> configure, bool usesCache)
@@ -172,10 +192,10 @@ public sealed class PostgresImageTests : ContainerTest
         }
     }
 
-    private sealed class InContainer(string? engine) : SystemFixture(new PostgresSpec
+    private sealed class InContainer(string? engine, int replicas) : SystemFixture(new PostgresSpec
     {
         Name = "db",
-        Replicas = 1,
+        Replicas = replicas,
         Image = Image,
         StartTimeout = TimeSpan.FromMinutes(5),
         CacheMigrations = false,

@@ -24,7 +24,7 @@ public sealed class HostDeathTests(ITestOutputHelper output) : IDisposable
     [InlineData("exit", 4)]
     public async Task Neither_processes_nor_ports_outlive_the_host(string death, int divisor)
     {
-        var rounds = Math.Max(1, Programs.GetCount("HOST_DEATH_ROUNDS", 10) / divisor);
+        var rounds = Math.Max(1, Programs.GetCount("HOST_DEATH_ROUNDS", Matrix.Choose(usual: 1, inMatrix: 10)) / divisor);
         for (var round = 0; round < rounds; round++)
         {
             using var host = await DoomedTopologyHost.StartAsync(_root);

@@ -24,6 +24,9 @@ public sealed class SuiteSweepTests(SweptMSTestRun run) : IClassFixture<SweptMST
 
 public sealed class MSTestInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.MSTest.Scenarios");
 
+[MatrixOnly("XunitHungRunTests")]
+public sealed class MSTestHungRunTests() : HungRunTests("Armadillo.Testing.MSTest.Scenarios");
+
 /// <summary>Checks the scenarios that all adapters share and those that are specific to MSTest.</summary>
 public sealed class ScenarioTests(MSTestRun run) : SharedScenarioTests(run), IClassFixture<MSTestRun>
 {

@@ -57,7 +57,7 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
         var conformance = new ResetConformance<MariaDbServer>
         {
             Changes = [.. GetFastChanges(), .. GetSlowChanges()],
-            Rounds = ResetRounds.Or(2),
+            Rounds = ResetRounds.Or(1),
             Log = output.WriteLine,
         };
 

@@ -4,6 +4,9 @@ namespace Armadillo.Testing.NUnit.Tests;
 
 public sealed class NUnitInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.NUnit.Scenarios");
 
+[MatrixOnly("XunitHungRunTests")]
+public sealed class NUnitHungRunTests() : HungRunTests("Armadillo.Testing.NUnit.Scenarios");
+
 /// <summary>Checks the scenarios that all adapters share and those that are specific to NUnit.</summary>
 public sealed class ScenarioTests(NUnitRun run) : SharedScenarioTests(run), IClassFixture<NUnitRun>
 {

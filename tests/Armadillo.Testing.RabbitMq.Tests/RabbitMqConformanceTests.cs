@@ -51,7 +51,7 @@ public sealed class RabbitMqConformanceTests(ITestOutputHelper output)
                 Http("PUT global-parameters/g# {'name':'g#','value':#}"),
                 Http("PUT user-limits/reader/max-connections {'value':#}") with { IsFast = false },
             ],
-            Rounds = ResetRounds.Or(4),
+            Rounds = ResetRounds.Or(1),
 
             // Each restart takes seconds.
             FaultShare = 0.05,

@@ -10,6 +10,8 @@ public sealed class TUnitRun() : SuiteRun("Armadillo.Testing.TUnit.Scenarios")
 
 public sealed class TUnitInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.TUnit.Scenarios", TestPlatform.Program);
 
+public sealed class TUnitHungRunTests() : HungRunTests("Armadillo.Testing.TUnit.Scenarios", TestPlatform.Program);
+
 /// <summary>Checks the scenarios that all adapters share and those that are specific to TUnit.</summary>
 public sealed class ScenarioTests(TUnitRun run) : SharedScenarioTests(run), IClassFixture<TUnitRun>
 {

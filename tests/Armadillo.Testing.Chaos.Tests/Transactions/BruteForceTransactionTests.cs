@@ -7,7 +7,7 @@ namespace Armadillo.Testing.Chaos.Tests.Transactions;
 /// <summary>Compares the checker with a search that runs the transactions in every order, and that knows nothing about graphs.</summary>
 public sealed class BruteForceTransactionTests
 {
-    private const int Count = 5000;
+    private static readonly int _count = Matrix.Choose(usual: 1250, inMatrix: 5000);
 
     private static readonly string[] _keys = ["x", "y", "z"];
     private static readonly Lists _empty = _keys.ToImmutableDictionary(key => key, _ => ImmutableList<int>.Empty);
@@ -20,7 +20,7 @@ public sealed class BruteForceTransactionTests
     public void Random_histories_get_the_same_verdict(IsolationGuarantee level)
     {
         var violations = 0;
-        for (var seed = 0; seed < Count; seed++)
+        for (var seed = 0; seed < _count; seed++)
         {
             // Snapshot isolation depends on the order of appends, which only a read can show.
             var random = new Random(seed);
@@ -36,7 +36,7 @@ public sealed class BruteForceTransactionTests
             violations += expected == Verdict.Violated ? 1 : 0;
         }
 
-        Assert.InRange(violations, Count / 20, Count * 9 / 10);
+        Assert.InRange(violations, _count / 20, _count * 9 / 10);
     }
 
     /// <summary>Interleaves the steps of transactions in a database whose reads may be dirty, stale or from a snapshot.</summary>

@@ -13,8 +13,8 @@ public sealed class PostgresConformanceTests(ITestOutputHelper output)
         var suite = new ResetConformance<PostgresServer>
         {
             Changes = Catalogue.Changes,
-            Rounds = ResetRounds.Or(4),
-            FaultShare = 0.3,
+            Rounds = ResetRounds.Or(1),
+            FaultShare = Matrix.Choose(usual: 1, inMatrix: 0.3),
             Log = output.WriteLine,
         };
 

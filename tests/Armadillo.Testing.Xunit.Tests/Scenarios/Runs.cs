@@ -15,6 +15,8 @@ public sealed class ScopedRun() : SuiteRun("Armadillo.Testing.Xunit.ScopedScenar
 
 public sealed class XunitInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.Xunit.ScopedScenarios");
 
+public sealed class XunitHungRunTests() : HungRunTests("Armadillo.Testing.Xunit.ScopedScenarios");
+
 /// <summary>A run in which servers are being debugged.</summary>
 public sealed class DebuggedRun() : SuiteRun("Armadillo.Testing.Xunit.ScopedScenarios")
 {

@@ -19,7 +19,13 @@ public sealed class Xunit4Run() : SuiteRun("Armadillo.Testing.XunitV3.Xunit4Scen
 
 public sealed class Xunit3InterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.XunitV3.ScopedScenarios");
 
+public sealed class Xunit3HungRunTests() : HungRunTests("Armadillo.Testing.XunitV3.ScopedScenarios");
+
+[MatrixOnly(nameof(Xunit3InterruptedRunTests))]
 public sealed class Xunit4InterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.XunitV3.Xunit4Scenarios");
+
+[MatrixOnly(nameof(Xunit3HungRunTests))]
+public sealed class Xunit4HungRunTests() : HungRunTests("Armadillo.Testing.XunitV3.Xunit4Scenarios");
 
 /// <summary>A run in which servers are being debugged.</summary>
 public sealed class DebuggedRun() : SuiteRun("Armadillo.Testing.XunitV3.ScopedScenarios")

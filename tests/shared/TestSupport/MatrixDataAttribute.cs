@@ -10,10 +10,7 @@ namespace Armadillo.TestSupport;
 [AttributeUsage(AttributeTargets.Method, AllowMultiple = true)]
 public sealed class MatrixDataAttribute(params object?[] values) : DataAttribute
 {
-    /// <summary>Whether this run includes such rows.</summary>
-    public static bool IsRequested => Environment.GetEnvironmentVariable("TEST_MATRIX") is { Length: > 0 };
-
     public IReadOnlyList<object?> Values => values;
 
-    public override IEnumerable<object?[]> GetData(MethodInfo testMethod) => IsRequested ? [values] : [];
+    public override IEnumerable<object?[]> GetData(MethodInfo testMethod) => Matrix.IsRequested ? [values] : [];
 }

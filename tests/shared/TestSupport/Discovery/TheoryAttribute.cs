@@ -13,6 +13,6 @@ public sealed class SkippingTheoryDiscoverer(IMessageSink sink) : TheoryDiscover
 {
     public override IEnumerable<IXunitTestCase> Discover(
         ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo theoryAttribute) =>
-        UnmetNeeds.CreateSkippedTest(DiagnosticMessageSink, discoveryOptions, testMethod)
+        TestSelection.FindReplacement(DiagnosticMessageSink, discoveryOptions, testMethod)
         ?? base.Discover(discoveryOptions, testMethod, theoryAttribute);
 }

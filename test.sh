@@ -4,7 +4,7 @@
 # Ends with the names of failed and flaky tests and one line: N passed, N failed, N skipped. With CI set, a skipped test is a failure.
 # Usage: ./test.sh [--strict] [--matrix] [--quick | NAME | --changed [COMMIT]]
 #   --strict             Does not rerun failed tests.
-#   --matrix             Adds the slow rows that repeat a test with other values, and more random rounds of each reset.
+#   --matrix             Repeats tests for other versions, frameworks, images and seeds.
 #   --quick              Builds and runs only the fast tests of the core, the kits, the sweeps and one adapter.
 #   NAME                 Builds and runs only the test projects with NAME in their name.
 #   --changed [COMMIT]   Builds and runs only those that a change since COMMIT (default: the last commit) can affect.
@@ -58,13 +58,14 @@ tools=$!
 export PATH="$PWD/artifacts/tools:$PATH"
 
 # Most tests wait for servers, so several projects share the processors. The longest ones start first, so that none runs alone at the end.
-longest="emulator/tests/Armadillo.ArangodEmulator.Tests $(printf 'tests/Armadillo.Testing.%s.Tests ' Containers Packages Windows TUnit Postgres Applications Sweeps SuiteSweeps MariaDb RabbitMq Xunit XunitV3)"
+longest="emulator/tests/Armadillo.ArangodEmulator.Tests $(printf 'tests/Armadillo.Testing.%s.Tests ' Containers Packages Postgres Sweeps Applications SuiteSweeps Testcontainers RabbitMq MariaDb Kits Examples)"
+longest="$longest tests/Armadillo.Testing.Tests samples/Chaos samples/Outbox/Outbox.Tests"
 projects="$longest $(printf '%s\n' tests/*.Tests $(grep -rl --include='*.csproj' Microsoft.NET.Test.Sdk samples | xargs -n 1 dirname | sort) | grep -vxF "$(tr ' ' '\n' <<<"$longest")")"
 case "${1:-}" in
   "") ;;
   --quick)
     projects=$(printf 'tests/Armadillo.Testing.%sTests ' Sweeps. "" Postgres. MariaDb. ArangoDb. NUnit. MongoDb. RabbitMq. Redis. Kits.)
-    options+=(--filter "$(sed -n 's/^\([A-Za-z.]\)/FullyQualifiedName!~\1/p' tests/slow-tests.txt | paste -sd '&')") ;;
+    options+=(--filter "$(sed -n 's/^\([A-Za-z._]\)/FullyQualifiedName!~\1/p' tests/slow-tests.txt | paste -sd '&')") ;;
   --changed) projects=$(printf '%s\n' $projects | scripts/affected-tests.sh "${2:-HEAD}") ;;
   *) projects=$(for project in $projects; do case $(basename "$project") in *"$1"*) echo "$project" ;; esac; done) ;;
 esac
@@ -146,6 +147,7 @@ export DOTNET_TC_CallCountingDelayMs=EA60
 
 [ -z "$engine" ] || if wait "$engine"; then eval "$(<"$results/engine")"; cat "$results/engine.log" >&2; else export CONTAINER_TESTS="$(tail -1 "$results/engine.log")"; fi
 
+[ -n "${TEST_MATRIX:-}" ] || echo "Each behaviour is tested once. --matrix adds other versions, frameworks, images and seeds."
 assemblies=()
 for project in $projects; do assemblies+=("$project/bin/$configuration/net10.0/${project##*/}.dll"); done
 dotnet "tests/shared/TestRunner/bin/$configuration/net10.0/TestRunner.dll" "${assemblies[@]}" "${options[@]}" \

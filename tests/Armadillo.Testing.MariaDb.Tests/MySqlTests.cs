@@ -67,6 +67,7 @@ public sealed class MySqlTests(FurnishedMySql fixture, ITestOutputHelper output)
     }
 
     [Fact]
+    [MatrixOnly(nameof(MariaDbExistingServerTests))]
     public async Task It_serves_as_an_existing_server()
     {
         var checks = new ExistingServerChecks(MySql.Server, $"{Prerequisites.MySqlServer}ump", Prerequisites.MySqlServer);

@@ -17,6 +17,7 @@ public sealed class MySqlTests
 {
     [Fact]
     [Needs("mysql")]
+    [MatrixOnly(nameof(MariaDbTests))]
     public async Task The_reader_and_the_race_sweep_work_as_on_MariaDB()
     {
         await using var mySql = new MySql();

@@ -1,4 +1,3 @@
-using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Workspaces;
@@ -6,46 +5,82 @@ using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing.Baselines;
 
-/// <summary>Holds the baseline of the current topology of a fixture, and deletes its files even where the logs are kept.</summary>
+/// <summary>Holds the baselines of the current topology of a fixture, and deletes their files even where the logs are kept.</summary>
 internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<TestOptions> options) : IDisposable
 {
-    private TopologyBaseline? _current;
-    private IDisposable? _startupWatch;
+    /// <summary>The baselines with the data of a set-up.</summary>
+    private readonly List<TopologyBaseline> _added = [];
+    private TopologyBaseline? _ofFixture;
+    private TopologyBaseline? _active;
+    private volatile bool _mayHaveChanged;
 
     /// <summary>Whether a kit or a spec asks for a reset.</summary>
     public bool Resets(TopologySpec spec) =>
         kits.Any(kit => kit.AppliesTo(spec)) || spec.Instances.Any(instance =>
             instance.ResetDataDirectory || instance.RestartAfterEachTest || instance.Reset is not null || instance.IsStartedByCallback);
 
-    /// <summary>Returns the baseline of a topology, which may not be captured yet. The caller has the topology to itself.</summary>
+    /// <summary>Returns the baseline of the fixture, which may not be captured yet. The caller has the topology to itself.</summary>
     public TopologyBaseline Get(Topology topology)
     {
-        if (_current?.Topology != topology)
+        if (_ofFixture?.Topology != topology)
         {
             Dispose();
-            var servers = CreateKitBaselines();
-            var others = topology.Instances.Except(servers.Select(server => server.Instance)).ToList();
-            servers.AddRange(others.Where(CallbackBaseline.AppliesTo).Select(instance => new CallbackBaseline(topology, instance)));
-            var directories = topology.Instances
-                .Where(instance => instance.Plan.Spec.ResetDataDirectory && !servers.Exists(server => server.Instance == instance))
-                .Select(instance => new DataDirectoryBaseline(topology, instance));
-            _current = new TopologyBaseline(topology, [.. servers, .. directories], options.Value, CreateKitBaselines);
-            _startupWatch = _current.Startup is { } startup ? HostStartup.Watch(startup) : null;
+            _ofFixture = TopologyBaseline.Create(new BaselineFactory(topology, kits, options.Value));
         }
 
-        return _current;
+        return _ofFixture;
+    }
+
+    /// <summary>Returns the baseline that the next reset restores: that of the fixture, or one with the data of a set-up.</summary>
+    public TopologyBaseline GetActive(Topology topology)
+    {
+        var ofFixture = Get(topology);
+        return _active ?? ofFixture;
+    }
+
+    /// <summary>Returns whether the servers are known to be at a baseline.</summary>
+    public bool IsAt(TopologyBaseline baseline) => GetActive(baseline.Topology) == baseline && !_mayHaveChanged;
+
+    /// <summary>Notes that the servers are at a baseline.</summary>
+    public void Activate(TopologyBaseline baseline)
+    {
+        _active = baseline;
+        _mayHaveChanged = false;
+    }
+
+    /// <summary>Notes that code runs on the servers after which no reset follows.</summary>
+    public void NoteChange() => _mayHaveChanged = true;
+
+    /// <summary>Returns another baseline of the same servers, which is yet to be captured.</summary>
+    public TopologyBaseline Add(TopologyBaseline model)
+    {
+        var added = model.CreateSibling();
+        _added.Add(added);
+        return added;
+    }
+
+    /// <summary>Deletes the added baselines that nobody needs anymore. The caller has the topology to itself.</summary>
+    public void DeleteExcept(IEnumerable<TopologyBaseline> needed)
+    {
+        foreach (var baseline in _added.Except(needed).Where(baseline => baseline != _active).ToList())
+        {
+            _added.Remove(baseline);
+            baseline.Delete();
+        }
     }
 
     public void Dispose()
     {
-        Interlocked.Exchange(ref _startupWatch, null)?.Dispose();
-        if (_current is not null && ServerBaseline.GetStorageRoot(_current.Topology) is var directory && Directory.Exists(directory))
+        _added.ForEach(baseline => baseline.Startup.Dispose());
+        _added.Clear();
+        _ofFixture?.Startup.Dispose();
+        if (_ofFixture is not null && ServerBaseline.GetStorageRoot(_ofFixture.Topology) is var directory && Directory.Exists(directory))
         {
             FileErrors.Ignore(() => WritableDirectory.Delete(directory));
         }
 
-        _current = null;
+        _ofFixture = null;
+        _active = null;
+        _mayHaveChanged = false;
     }
-
-    private List<ServerBaseline> CreateKitBaselines() => [.. kits.SelectMany(kit => kit.Create())];
 }

@@ -13,6 +13,25 @@ namespace Armadillo.Testing.Baselines;
 /// <param name="timeout">The limit for one restore.</param>
 internal sealed class Checkpoint(Topology topology, IReadOnlyList<ServerBaseline> servers, TimeSpan timeout) : IDisposable
 {
+    /// <summary>Saves the present data.</summary>
+    /// <param name="topology">The topology.</param>
+    /// <param name="servers">A new baseline for each server.</param>
+    /// <param name="generation">Tells their files from those of other baselines.</param>
+    /// <param name="timeout">The limit for the capture, and for each restore.</param>
+    public static async Task<Checkpoint> CaptureAsync(Topology topology, List<ServerBaseline> servers, int generation, TimeSpan timeout)
+    {
+        foreach (var server in servers)
+        {
+            server.Generation = generation;
+            server.HasOnlyFastPath = true;
+            server.BeginCapture();
+        }
+
+        using var limit = Deadline.After(timeout, topology.Parts.Services.Time).CreateTokenSource(CancellationToken.None);
+        await Task.WhenAll(servers.Select(server => server.CaptureAsync(limit.Token))).ConfigureAwait(false);
+        return new Checkpoint(topology, servers, timeout);
+    }
+
     public bool Covers(string server) => servers.Any(captured => captured.Instance.Name == server);
 
     /// <exception cref="InvalidOperationException">The fast path cannot undo what has happened since.</exception>

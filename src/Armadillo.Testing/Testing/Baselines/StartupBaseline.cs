@@ -10,9 +10,11 @@ namespace Armadillo.Testing.Baselines;
 /// if later tests share that very application. Any other startup is reset after its test. No data changes during a test, and a test that
 /// would depend on an earlier one in another way is refused.
 /// </summary>
-[SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing that must be released.")]
-internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatcher
+[SuppressMessage("Usage", "CA2213", Justification = "A semaphore without a wait handle holds nothing that must be released.")]
+internal sealed class StartupBaseline : IStartupPolicy, IStartupWatcher
 {
+    private readonly TopologyBaseline _baseline;
+    private readonly IDisposable _watch;
     private readonly SemaphoreSlim _turn = new(1);
 
     /// <summary>The startups of the running test.</summary>
@@ -34,21 +36,40 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
     /// <summary>Whether a reset has removed what an application wrote at its start.</summary>
     private bool _hasResetStartup;
 
+    /// <summary>Whether a shared application had written nothing when its startup ended, and so may write later.</summary>
+    private bool _mayHaveMissedStartup;
+
+    public StartupBaseline(TopologyBaseline baseline)
+    {
+        _baseline = baseline;
+        _watch = HostStartup.Watch(this);
+    }
+
+    public bool ComparesData => true;
+
+    public string? Remedy => StartupAdvice.Replacement;
+
     public bool WatchesCaller => _owner is { } owner && owner.Test == ResourceOwner.Current?.Test;
 
     /// <summary>The startup in the baseline, if an earlier test has run it.</summary>
     private Startup? Inherited => _included is { } included && !_startups.Contains(included) ? included : null;
 
-    /// <summary>Lets a test start applications. Null lets nobody.</summary>
+    public IStartupPolicy CopyFor(TopologyBaseline other) => new StartupBaseline(other);
+
+    public IEnumerable<string> ExplainFailure(IEnumerable<Exception> exceptions) =>
+        [$"a test finds no schema before it starts its application. {StartupAdvice.Replacement}"];
+
+    public void Dispose() => _watch.Dispose();
+
     public async Task SetOwnerAsync(StartupOwner? owner)
     {
         using var turn = await TakeTurnAsync().ConfigureAwait(false);
-        (_owner, _pending) = (owner, null);
+        _owner = owner;
+        _pending = null;
         _startups.Clear();
     }
 
-    /// <summary>Notes that the baseline has been captured again, with whatever the running applications have written.</summary>
-    public void Forget()
+    public void OnCapturing()
     {
         _included = null;
         _startups.Clear();
@@ -78,14 +99,18 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
             return;
         }
 
-        var successors = baseline.Topology.Activity.Hosts.Where(other => other.BuildTimestamp > host.BuildTimestamp);
+        var successors = _baseline.Topology.Activity.Hosts.Where(other => other.BuildTimestamp > host.BuildTimestamp);
         if (successors.Except(_outdatedHosts.Keys).FirstOrDefault(IsApplication) is { } successor)
         {
             throw StartupAdvice.Refuse($"{successor.Name} was started on the data of an application that has stopped since");
         }
 
         RemoveIncluded();
-        await baseline.ResetBeforeTestAsync(fastPathTimeout, cancellationToken).ConfigureAwait(false);
+        var report = await _baseline.Reset.RunAsync(fastPathTimeout, cancellationToken).ConfigureAwait(false);
+        if (report.FreshTopologyReason is { } reason)
+        {
+            throw StartupAdvice.Refuse($"the data of an earlier application cannot be removed from '{_baseline.Topology.Name}': {reason}");
+        }
     }
 
     /// <summary>Prepares a reset that a test has asked for. An application that the test is still running keeps its startup.</summary>
@@ -99,8 +124,6 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
     }
 
     /// <summary>Decides which startup the reset after a test keeps.</summary>
-    /// <param name="hasFailed">Whether the test has failed by itself.</param>
-    /// <returns>Why the test may have had wrong data; null when its data was right.</returns>
     public async Task<Exception?> EndTestAsync(bool hasFailed)
     {
         using var turn = await TakeTurnAsync().ConfigureAwait(false);
@@ -117,8 +140,13 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
             refusal ??= StartupAdvice.SuspectMissingStartup();
         }
 
-        // Without an adapter nothing shows what is shared, so an application counts as shared for as long as it runs.
-        if (_included is { Host: { } host } && (search is null ? !host.IsAlive : Inherited is null && !IsShared(host)))
+        _mayHaveMissedStartup |= _startups.Exists(startup => startup is { HasWrittenNothing: true, Base: null } && IsShared(startup.Host!));
+        if (hasFailed && _mayHaveMissedStartup)
+        {
+            refusal ??= StartupAdvice.SuspectLateStartup();
+        }
+
+        if (IncludedStartupEndsWithTest(search))
         {
             RemoveIncluded();
         }
@@ -154,7 +182,7 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
         // When two hosts start at once, nobody can tell whose writes are whose.
         var startup = _pending is { Host: null } ? _pending : new Startup();
         _pending = null;
-        if (_owner is null || !baseline.Topology.Activity.MayUse(host))
+        if (_owner is null || !_baseline.Topology.Activity.MayUse(host))
         {
             return;
         }
@@ -184,7 +212,7 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
         }
 
         // A background service may still be migrating.
-        var activity = baseline.Topology.Activity;
+        var activity = _baseline.Topology.Activity;
         var wait = _included is null
             ? activity.WaitForBaselineAsync(owner.CancellationToken)
             : activity.WaitForStartupAsync(owner.CancellationToken);
@@ -196,7 +224,7 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
         }
 
         startup.BackgroundWork = [.. host.FindBackgroundWork()];
-        if (await baseline.AddStartupAsync(owner.CancellationToken).ConfigureAwait(false) is { } warnings)
+        if (await _baseline.AddStartupAsync(owner.CancellationToken).ConfigureAwait(false) is { } warnings)
         {
             _included = startup;
             warnings.ForEach(owner.Report);
@@ -211,10 +239,26 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
         StartupAdvice.Refuse($"the servers hold what {host.Name} wrote when an earlier test started it");
 
     private async Task<bool> IsAtBaselineAsync(StartupOwner owner) =>
-        await baseline.FindChangedServersAsync(owner.CancellationToken).ConfigureAwait(false) is [];
+        await _baseline.FindChangedServersAsync(owner.CancellationToken).ConfigureAwait(false) is [];
+
+    private bool IncludedStartupEndsWithTest(HostSearch? search)
+    {
+        if (_included is not { Host: { } host })
+        {
+            return false;
+        }
+
+        // Without an adapter nothing shows what is shared, so an application counts as shared for as long as it runs.
+        if (search is null)
+        {
+            return !host.IsAlive;
+        }
+
+        return Inherited is null && !IsShared(host);
+    }
 
     /// <summary>Tells an application from a stub, which has nothing to do with the servers.</summary>
-    private bool IsApplication(ApplicationHost host) => host.IsUnderTestServer || baseline.Topology.Activity.IsConfiguredIn(host);
+    private bool IsApplication(ApplicationHost host) => host.IsUnderTestServer || _baseline.Topology.Activity.IsConfiguredIn(host);
 
     private bool IsShared(ApplicationHost host) => host.IsAlive && _owner?.Search?.FindsInAssembly(host) is true;
 
@@ -256,8 +300,9 @@ internal sealed class StartupBaseline(TopologyBaseline baseline) : IStartupWatch
 
     private void RemoveIncluded()
     {
-        (_included, _hasResetStartup) = (null, true);
-        baseline.RemoveStartup();
+        _included = null;
+        _hasResetStartup = true;
+        _baseline.RemoveStartup();
     }
 
     private async Task<IDisposable> TakeTurnAsync()

@@ -103,7 +103,7 @@ internal sealed class ConformanceRounds<TServer>(
             throw Fail(description, cause.Message, cause);
         }
 
-        var report = baseline.LastReport ?? throw Fail(description, "The topology was replaced without a reset.");
+        var report = baseline.Reset.LastReport ?? throw Fail(description, "The topology was replaced without a reset.");
         Result = report.NeedsFreshTopology ? Result with { FreshTopologies = Result.FreshTopologies + 1 }
             : report.WasSlow ? Result with { SlowResets = Result.SlowResets + 1 }
             : Result with { FastResets = Result.FastResets + 1 };

@@ -18,13 +18,13 @@ internal static class BaselineApplicationRun
     {
         var topology = testBed.Topology;
         var baseline = testBed.Services.GetRequiredService<BaselineStore>().Get(topology);
-        baseline.HasApplication = true;
+        var startup = baseline.UseFixtureStartup();
         ApplicationHosts.NoteUse(topology.Activity.Key);
         try
         {
             // On the thread pool, so that a startup that blocks does not hold up a crash report or the disposal of the fixture.
             await topology
-                .CancelOnCrashAsync(token => Task.Run(() => StartAndDisposeAsync(Create, baseline, token), token), cancellationToken)
+                .CancelOnCrashAsync(token => Task.Run(() => StartAndDisposeAsync(Create, topology, startup, token), token), cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
@@ -42,9 +42,9 @@ internal static class BaselineApplicationRun
         IDisposable Create() => create(new BaselineServers(topology, isSystem: testBed.Spec is SystemSpec));
     }
 
-    private static async Task StartAndDisposeAsync(Func<IDisposable> create, TopologyBaseline baseline, CancellationToken cancellationToken)
+    private static async Task StartAndDisposeAsync(
+        Func<IDisposable> create, Topology topology, FixtureStartup startup, CancellationToken cancellationToken)
     {
-        var topology = baseline.Topology;
         object? application = create();
         if (application is Task task)
         {
@@ -65,7 +65,7 @@ internal static class BaselineApplicationRun
                 ConsoleLine.Write($"[{topology.Name}] {line}");
             }
 
-            await CheckBackgroundServicesAsync(services, baseline).ConfigureAwait(false);
+            startup.UnfinishedServices = await FindUnfinishedServicesAsync(services).ConfigureAwait(false);
             if (application is IHost host)
             {
                 await host.StopAsync(cancellationToken).ConfigureAwait(false);
@@ -106,7 +106,7 @@ internal static class BaselineApplicationRun
     }
 
     /// <summary>A service that is still running may be a poller, or a seed that waits for a timer. Only the user can tell.</summary>
-    private static async Task CheckBackgroundServicesAsync(IServiceProvider services, TopologyBaseline baseline)
+    private static async Task<List<string>> FindUnfinishedServicesAsync(IServiceProvider services)
     {
         var running = new List<string>();
         foreach (var service in services.GetServices<IHostedService>().OfType<BackgroundService>())
@@ -121,10 +121,6 @@ internal static class BaselineApplicationRun
             }
         }
 
-        if (running.Count > 0)
-        {
-            baseline.StartupWarning = $"the {Option} was stopped when it was idle, while {string.Join(", ", running)} had not finished. "
-                + $"If that migrates or seeds after a pause, let {Option} return a task that waits for it.";
-        }
+        return running;
     }
 }

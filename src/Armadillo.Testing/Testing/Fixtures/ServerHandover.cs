@@ -28,7 +28,7 @@ internal static class ServerHandover
     /// <summary>Returns whether the next fixture may get the servers.</summary>
     public static bool CanBeKept(TestBed testBed) =>
         testBed is { UnusableReason: null, NeedsReplacement: false, CanBeReplaced: true }
-        && GetBaseline(testBed) is { HasOnlyFixtureData: true, CanAddStartup: true } baseline
+        && GetBaseline(testBed) is { HasOnlyFixtureData: true, HasOnlyOwnKitServers: true } baseline
         && !baseline.Servers.Any(server => server.HasKeptObjects);
 
     /// <summary>Returns servers that are exactly at their baseline; null when there are none.</summary>
@@ -44,7 +44,7 @@ internal static class ServerHandover
         {
             var baseline = GetBaseline(testBed);
             isAtBaseline = await baseline.IsUntouchedAsync(cancellationToken).ConfigureAwait(false);
-            baseline.IsProvisional = true;
+            baseline.MakeProvisional(hasOnlyFixtureData: true);
         }
         finally
         {

@@ -22,7 +22,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     private bool _isFirstReset;
 
     /// <summary>Whether a reset has something to return to.</summary>
-    public bool HasBaseline => _lease is not null || Baseline.HasBeenCaptured;
+    public bool HasBaseline => _lease is not null || Baseline.State != BaselineState.Missing;
 
     private TopologyBaseline Baseline => testBed.Services.GetRequiredService<BaselineStore>().Get(testBed.Topology);
 
@@ -41,7 +41,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
             if (!HasBaseline)
             {
                 await BeginAsync(cancellationToken).ConfigureAwait(false);
-                (Baseline.IsProvisional, Baseline.HasOnlyFixtureData) = (true, isFirstUse);
+                Baseline.MakeProvisional(hasOnlyFixtureData: isFirstUse);
                 testBed.RememberedTopology = null;
             }
         }
@@ -49,7 +49,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
 
     /// <summary>Notes that an adapter's first test is yet to come. What starts before it joins the baseline anyway.</summary>
     public Task BeginSetUpAsync() =>
-        Baseline is { IsProvisional: true, Startup: { } startup } ? startup.SetOwnerAsync(null) : Task.CompletedTask;
+        Baseline.State == BaselineState.Provisional ? Baseline.Startup.SetOwnerAsync(null) : Task.CompletedTask;
 
     /// <summary>Makes the present state the baseline.</summary>
     public Task CaptureAsync(CancellationToken cancellationToken) => RunAloneAsync(
@@ -75,9 +75,10 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     /// <summary>Makes the provisional baseline the final one, because tests may have run since without an adapter's knowledge.</summary>
     public void KeepBaseline()
     {
-        if (Baseline.IsProvisional)
+        if (Baseline.State == BaselineState.Provisional)
         {
-            (Baseline.IsProvisional, _isFirstReset) = (false, true);
+            Baseline.MakeFinal();
+            _isFirstReset = true;
             testBed.RememberedTopology = testBed.Topology;
         }
     }
@@ -105,7 +106,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
             }
 
             await _lease!.ResetAsync().ConfigureAwait(false);
-            if (Interlocked.Exchange(ref _isFirstReset, false) && Baseline.LastReport is { WasSlow: true })
+            if (Interlocked.Exchange(ref _isFirstReset, false) && Baseline.Reset.LastReport is { WasSlow: true })
             {
                 ConsoleLine.WriteAlways($"[{topology.Name}] is back at its state after {fixture}.StartAsync. "
                     + "To keep what an application has created since, call CaptureBaselineAsync when it has started.");

@@ -14,46 +14,35 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
 
     public override async Task BeginAsync()
     {
-        if (lease.Baseline is { IsEmpty: false } baseline)
+        if (lease.Baseline is not { IsEmpty: false } baseline)
         {
-            await (baseline.Startup?.SetOwnerAsync(null) ?? Task.CompletedTask).ConfigureAwait(false);
-            if (baseline.IsProvisional && !await baseline.IsUntouchedAsync(lease.Run.CancellationToken).ConfigureAwait(false))
-            {
-                baseline.Discard();
-            }
-
-            baseline.IsProvisional = false;
-            await (baseline.Startup?.PrepareTestAsync(lease.CleanupTimeout / 2, lease.Run.CancellationToken) ?? Task.CompletedTask)
-                .ConfigureAwait(false);
-            var (begin, wasNeverIdle) = (Stopwatch.GetTimestamp(), lease.Topology.Activity.IsNeverIdle);
-            var lines = await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, lease.Run.CancellationToken).ConfigureAwait(false);
-            if (!wasNeverIdle && lease.Topology.Activity.IsNeverIdle)
-            {
-                Summary?.AddSlowStart(lease.TestBed.FixtureName, TimeLosses.NeverIdle, Stopwatch.GetElapsedTime(begin));
-            }
-
-            lines.ForEach(lease.Report);
-            _runningInstances = [.. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
-            _baseline = baseline;
-            await (baseline.Startup?.SetOwnerAsync(CreateStartupOwner()) ?? Task.CompletedTask).ConfigureAwait(false);
+            return;
         }
+
+        var cancellationToken = lease.Run.CancellationToken;
+        await baseline.ConfirmAsync(cancellationToken).ConfigureAwait(false);
+        await baseline.Startup.PrepareTestAsync(lease.CleanupTimeout / 2, cancellationToken).ConfigureAwait(false);
+        await CaptureAsync(baseline, cancellationToken).ConfigureAwait(false);
+        _runningInstances = [.. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
+        _baseline = baseline;
+        await baseline.Startup.SetOwnerAsync(CreateStartupOwner()).ConfigureAwait(false);
     }
 
     public override Task ExamineAsync(TestEnd end)
     {
-        if (end.Outcome != TestOutcome.Failed)
+        if (end.Outcome != TestOutcome.Failed || _baseline is null)
         {
             return Task.CompletedTask;
         }
 
-        if (_baseline?.ApplicationWarning is { } warning)
+        if (_baseline.Reset.ApplicationWarning is { } warning)
         {
             lease.Run.WriteOutput(lease.Topology.HideSecrets($"[{lease.Topology.Name}] possible cause, from an earlier reset: {warning}"));
         }
 
-        if (_baseline?.StartupWarning is { } startupWarning)
+        foreach (var cause in _baseline.Startup.ExplainFailure(end.FailureChain))
         {
-            lease.Run.WriteOutput($"[{lease.Topology.Name}] possible cause: {startupWarning}");
+            lease.Run.WriteOutput($"[{lease.Topology.Name}] possible cause: {cause}");
         }
 
         return Task.CompletedTask;
@@ -61,14 +50,19 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
 
     public override async Task RestoreAsync(TestEnd end)
     {
+        if (_baseline is not { } baseline)
+        {
+            return;
+        }
+
         if (!lease.HasTest)
         {
             // Without an adapter, only the reset shows that a test has ended.
-            await EndStartupsAsync(end).ConfigureAwait(false);
+            await EndStartupsAsync(baseline, end).ConfigureAwait(false);
         }
 
-        await (_baseline?.Startup?.PrepareResetAsync() ?? Task.CompletedTask).ConfigureAwait(false);
-        if (_baseline is { } baseline && !lease.TestBed.NeedsReplacement)
+        await baseline.Startup.PrepareResetAsync().ConfigureAwait(false);
+        if (!lease.TestBed.NeedsReplacement)
         {
             await lease.CleanUpAsync(end, "the reset", token => ResetAsync(baseline, end, token)).ConfigureAwait(false);
         }
@@ -76,20 +70,42 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
 
     public override async Task EndAsync(TestEnd end)
     {
+        if (_baseline is not { } baseline)
+        {
+            return;
+        }
+
         try
         {
-            if (_baseline is { HasApplication: true } baseline && lease.HostSearch is { } search)
-            {
-                baseline.AddSharedHosts(search);
-            }
-
-            await EndStartupsAsync(end).ConfigureAwait(false);
+            await EndStartupsAsync(baseline, end).ConfigureAwait(false);
             await RestoreAsync(end).ConfigureAwait(false);
         }
         finally
         {
-            await (_baseline?.Startup?.SetOwnerAsync(null) ?? Task.CompletedTask).ConfigureAwait(false);
+            await baseline.Startup.SetOwnerAsync(null).ConfigureAwait(false);
         }
+    }
+
+    private static async Task EndStartupsAsync(TopologyBaseline baseline, TestEnd end)
+    {
+        var hasFailed = end is { Outcome: TestOutcome.Failed, Failure: not null };
+        if (await baseline.Startup.EndTestAsync(hasFailed).ConfigureAwait(false) is { } refusal)
+        {
+            end.Problems.Add(refusal);
+        }
+    }
+
+    private async Task CaptureAsync(TopologyBaseline baseline, CancellationToken cancellationToken)
+    {
+        var begin = Stopwatch.GetTimestamp();
+        var wasNeverIdle = lease.Topology.Activity.IsNeverIdle;
+        var lines = await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
+        if (!wasNeverIdle && lease.Topology.Activity.IsNeverIdle)
+        {
+            Summary?.AddSlowStart(lease.TestBed.FixtureName, TimeLosses.NeverIdle, Stopwatch.GetElapsedTime(begin));
+        }
+
+        lines.ForEach(lease.Report);
     }
 
     private StartupOwner CreateStartupOwner() => new()
@@ -100,20 +116,11 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         CancellationToken = lease.HasTest ? lease.Run.CancellationToken : CancellationToken.None,
     };
 
-    private async Task EndStartupsAsync(TestEnd end)
-    {
-        var hasFailed = end is { Outcome: TestOutcome.Failed, Failure: not null };
-        if (_baseline?.Startup is { } startup && await startup.EndTestAsync(hasFailed).ConfigureAwait(false) is { } refusal)
-        {
-            end.Problems.Add(refusal);
-        }
-    }
-
     private async Task ResetAsync(TopologyBaseline baseline, TestEnd end, CancellationToken cancellationToken)
     {
         var begin = Stopwatch.GetTimestamp();
         var report = await lease.Topology
-            .CancelOnCrashAsync(token => baseline.ResetAsync(_runningInstances, lease.CleanupTimeout / 2, token), cancellationToken)
+            .CancelOnCrashAsync(token => baseline.Reset.RunAsync(_runningInstances, lease.CleanupTimeout / 2, token), cancellationToken)
             .ConfigureAwait(false);
         Summary?.CountReset(lease.TestBed.FixtureName);
         if (report.WasSlow)

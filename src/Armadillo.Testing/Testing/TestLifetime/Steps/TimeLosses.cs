@@ -12,9 +12,8 @@ internal static class TimeLosses
     /// <summary>Explains a slow reset.</summary>
     public static TimeLoss Explain(ResetReport report, TopologyBaseline baseline)
     {
-        if (report.HasTestStartedApplication && !baseline.HasApplication)
+        if (report.HasTestStartedApplication && baseline.Startup.Remedy is { } remedy)
         {
-            var remedy = baseline.Startup is null ? StartupAdvice.Hint : StartupAdvice.Replacement;
             return new TimeLoss("the schema changed in tests that started an application", remedy);
         }
 

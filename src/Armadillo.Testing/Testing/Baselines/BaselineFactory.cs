@@ -1,0 +1,56 @@
+using Armadillo.Testing.Kits;
+
+namespace Armadillo.Testing.Baselines;
+
+/// <summary>Creates the baselines of the servers of one topology. A server can have several, which must know of each other.</summary>
+internal sealed class BaselineFactory(Topology topology, IEnumerable<KitBaselines> kits, TestOptions options)
+{
+    /// <summary>How often each server has taken the slow path, and how often it had when each baseline last matched it.</summary>
+    private readonly Dictionary<Instance, int> _restoreCounts = [];
+    private readonly Dictionary<ServerBaseline, int> _knownRestoreCounts = [];
+    private int _generation;
+
+    public Topology Topology => topology;
+
+    public TestOptions Options => options;
+
+    /// <summary>Returns a number that tells the files of a new baseline from those of all others.</summary>
+    public int TakeGeneration() => Interlocked.Increment(ref _generation);
+
+    public List<ServerBaseline> CreateForKitServers() => [.. kits.SelectMany(kit => kit.Create())];
+
+    public List<ServerBaseline> CreateForAllServers()
+    {
+        var servers = CreateForKitServers();
+        foreach (var instance in topology.Instances.Except(servers.ConvertAll(server => server.Instance)))
+        {
+            if (CallbackBaseline.AppliesTo(instance))
+            {
+                servers.Add(new CallbackBaseline(topology, instance));
+            }
+            else if (instance.Plan.Spec.ResetDataDirectory)
+            {
+                servers.Add(new DataDirectoryBaseline(topology, instance));
+            }
+        }
+
+        return servers;
+    }
+
+    public void NoteCaptured(ServerBaseline server) => _knownRestoreCounts[server] = _restoreCounts.GetValueOrDefault(server.Instance);
+
+    public void NoteRestored(ServerBaseline server)
+    {
+        _restoreCounts[server.Instance] = _restoreCounts.GetValueOrDefault(server.Instance) + 1;
+        NoteCaptured(server);
+    }
+
+    /// <summary>
+    /// Returns whether another baseline has replaced the server's files. The fast path may follow the server's log, and its position would
+    /// then lie in a history that no longer exists.
+    /// </summary>
+    public bool WasRestoredByAnother(ServerBaseline server) =>
+        _knownRestoreCounts.TryGetValue(server, out var count) && count != _restoreCounts.GetValueOrDefault(server.Instance);
+
+    public void Forget(ServerBaseline server) => _knownRestoreCounts.Remove(server);
+}

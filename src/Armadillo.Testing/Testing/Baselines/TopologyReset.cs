@@ -1,0 +1,224 @@
+using System.Diagnostics;
+using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Kits;
+
+namespace Armadillo.Testing.Baselines;
+
+/// <summary>
+/// Returns a topology to one baseline: by the fast path of each kit where it suffices, else by its slow path with a restart of the
+/// dependent applications, else by a fresh topology.
+/// </summary>
+/// <remarks>The fast path is repeated after each restart, because applications write at startup.</remarks>
+internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory factory)
+{
+    /// <summary>The launch of each server that its applications are connected to.</summary>
+    private readonly Dictionary<Instance, object?> _runs = [];
+
+    /// <summary>The servers whose next reset must be slow, and why.</summary>
+    private readonly Dictionary<Instance, string> _slowReasons = [];
+    private long _lastResetTimestamp;
+
+    /// <summary>The report of the reset after the last test; null before it.</summary>
+    public ResetReport? LastReport { get; private set; }
+
+    /// <summary>What a slow reset may have taken from an application that kept running; null before such a reset.</summary>
+    public string? ApplicationWarning { get; private set; }
+
+    private Topology Topology => baseline.Topology;
+
+    private IEnumerable<ServerBaseline> Captured => baseline.Captured;
+
+    private RestartableServices HostedServices => Topology.Activity.HostedServices;
+
+    /// <summary>Notes that a test begins, after the baselines of some servers have been captured.</summary>
+    public void OnCaptured(IEnumerable<ServerBaseline> captured)
+    {
+        LastReport = null;
+        foreach (var server in captured)
+        {
+            _slowReasons.Remove(server.Instance);
+        }
+
+        NoteRuns();
+    }
+
+    public void RequireSlowPath(Instance server, string reason) => _slowReasons[server] = reason;
+
+    /// <summary>Returns to the baseline when no test has left the servers to be reset.</summary>
+    public Task<ResetReport> RunAsync(TimeSpan fastPathTimeout, CancellationToken cancellationToken) =>
+        RunAsync([.. Topology.Instances.Where(instance => instance.State == InstanceState.Running)], fastPathTimeout, cancellationToken);
+
+    /// <summary>Returns to the baseline.</summary>
+    /// <param name="running">The instances that ran when the test began.</param>
+    /// <param name="fastPathTimeout">Limit for the fast path.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public async Task<ResetReport> RunAsync(
+        IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
+    {
+        var report = LastReport = new ResetReport();
+        var newHost = Topology.Activity.FindHostBuiltSince(_lastResetTimestamp);
+        report.HasTestStartedApplication = newHost is not null;
+        if (baseline.Servers.Except(Captured).FirstOrDefault(WasRestarted) is { } started)
+        {
+            report.RequestFreshTopology($"{started.Instance.Name} was not running when the baseline was captured");
+            return report;
+        }
+
+        try
+        {
+            await ResetAsync(report, running, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+            NoteRuns();
+            if (report.WasSlow && newHost is { IsAlive: true } && baseline.Startup is NoStartupPolicy)
+            {
+                ApplicationWarning ??= $"{newHost.Name} was started during a test, and has lost whatever it created then. "
+                    + StartupAdvice.Hint;
+            }
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested && Topology.CrashReports.FirstUnaccepted is null)
+        {
+            report.Crash = e as InstanceCrashedException;
+            report.RequestFreshTopology(GetFirstLine(e));
+        }
+
+        return report;
+    }
+
+    private static string GetFirstLine(Exception exception) => exception.Message.ReplaceLineEndings("\n").Split('\n')[0];
+
+    private async Task ResetAsync(
+        ResetReport report, IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
+    {
+        await HostedServices.PauseAsync(cancellationToken).ConfigureAwait(false);
+        var restarts = new InstanceRestarts(Topology);
+        var left = running.Where(instance => instance.State != InstanceState.Running && !instance.Parts.HasCompleted).ToList();
+        var requested = running.Where(instance => instance.Plan.Spec.RestartAfterEachTest).ToList();
+
+        // The pools of their applications hold dead connections, on which the first requests of the next test would fail.
+        var restartedServers = Captured.Where(WasRestarted).Select(server => server.Instance).ToList();
+        var disconnected = FindRunningDependents(restartedServers);
+        await restarts.StopAsync([.. left, .. requested, .. FindRunningDependents(requested), .. disconnected], cancellationToken)
+            .ConfigureAwait(false);
+
+        var reasons = await TryResetAsync(Captured, report, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+        if (reasons.Count == 0 && restarts.Stopped.Count == 0 && Captured.Count() > 1)
+        {
+            // While one reset waited for a worker to finish a message, the worker may have written to a server that was reset already.
+            reasons = await TryResetAsync(Captured, report, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+        }
+
+        report.SlowReason = reasons.Values.FirstOrDefault();
+        report.Lines.AddRange(reasons.Select(reason => $"slow reset of {reason.Key.Instance.Name}: {reason.Value}"));
+        var dependents = FindRunningDependents([.. reasons.Keys.Select(server => server.Instance)]);
+        var directories = reasons.Keys.OfType<DataDirectoryBaseline>().Select(server => server.Instance);
+        await restarts.StopAsync([.. dependents, .. directories], cancellationToken).ConfigureAwait(false);
+        if (reasons.Count == 0 && restarts.Stopped.Count == 0 && HostedServices.IsEmpty)
+        {
+            return;
+        }
+
+        WarnOfRunningApplications(reasons, report);
+        foreach (var restored in reasons.Keys)
+        {
+            factory.NoteRestored(restored);
+        }
+
+        await restarts.StartAsync(reasons.Keys, cancellationToken).ConfigureAwait(false);
+        _slowReasons.Clear();
+        await HostedServices.ResumeAsync(cancellationToken).ConfigureAwait(false);
+        if (restarts.HasApplication || !HostedServices.IsEmpty)
+        {
+            report.Lines.AddRange(await Topology.Activity.WaitForStartupAsync(cancellationToken).ConfigureAwait(false));
+        }
+
+        Describe("started", left, "");
+        Describe("restarted", dependents.Except(left), " after the slow reset");
+        Describe("restarted", disconnected.Except(left).Except(dependents), $", because the test restarted {List(restartedServers)}");
+
+        // Applications write when they stop and when they start: rows that they seed would add up.
+        var kits = Captured.Where(server => server is not DataDirectoryBaseline);
+        var remaining = await TryResetAsync(kits, report, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+        if (remaining.FirstOrDefault() is ({ } server, var why))
+        {
+            report.RequestFreshTopology($"{server.Instance.Name} differs from its baseline after the restart: {why}");
+        }
+
+        List<Instance> FindRunningDependents(List<Instance> instances) => [.. Dependents.Find(Topology, instances).Intersect(running)];
+
+        void Describe(string action, IEnumerable<Instance> instances, string reason)
+        {
+            if (List(instances) is { Length: > 0 } names)
+            {
+                report.Lines.Add($"{names} {action}{reason}");
+            }
+        }
+
+        static string List(IEnumerable<Instance> instances) => string.Join(", ", instances.Select(instance => instance.Name));
+    }
+
+    /// <summary>An application in the test process cannot be restarted, so it believes that what it has created is still there.</summary>
+    private void WarnOfRunningApplications(Dictionary<ServerBaseline, string> reasons, ResetReport report)
+    {
+        foreach (var (server, reason) in reasons)
+        {
+            if (server.FindApplicationInTestProcess() is { } application)
+            {
+                ApplicationWarning = $"{application} runs in the test process, and has lost whatever it created on {server.Instance.Name} "
+                    + $"after the baseline was captured ({reason}). {server.AdviceOnLostObjects}";
+                report.Lines.Add(ApplicationWarning);
+            }
+        }
+    }
+
+    /// <summary>Takes the fast path on all servers at once.</summary>
+    /// <returns>The servers that need the slow path, and why.</returns>
+    private async Task<Dictionary<ServerBaseline, string>> TryResetAsync(
+        IEnumerable<ServerBaseline> candidates, ResetReport report, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var limit = Deadline.After(timeout, Topology.Parts.Services.Time).CreateTokenSource(cancellationToken);
+
+        // A server that is stopped because it depends on another one has its turn after the restart.
+        var results = await Task.WhenAll(candidates.Where(server => server is DataDirectoryBaseline || server.Instance.Parts.HasProcess)
+            .Select(async server => (Server: server, Reason: await TryAsync(server).ConfigureAwait(false)))).ConfigureAwait(false);
+        report.Lines.AddRange([.. results.SelectMany(result => result.Server.TakeNotes()).Except(report.Lines)]);
+        return results.Where(result => result.Reason is not null).ToDictionary(result => result.Server, result => result.Reason!);
+
+        async Task<string?> TryAsync(ServerBaseline server)
+        {
+            if (server is not CallbackBaseline)
+            {
+                LibraryWork.EnterPolling();
+            }
+
+            try
+            {
+                return FindSlowReason(server) ?? await server.TryResetAsync(limit.Token).ConfigureAwait(false);
+            }
+            catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
+            {
+                return limit.IsCancellationRequested ? "the fast reset took too long" : $"the fast reset failed: {GetFirstLine(e)}";
+            }
+        }
+    }
+
+    private string? FindSlowReason(ServerBaseline server)
+    {
+        if (_slowReasons.TryGetValue(server.Instance, out var reason))
+        {
+            return reason;
+        }
+
+        return factory.WasRestoredByAnother(server) ? "it was restored for the tests of another class" : null;
+    }
+
+    private void NoteRuns()
+    {
+        _lastResetTimestamp = Stopwatch.GetTimestamp();
+        foreach (var server in baseline.Servers)
+        {
+            _runs[server.Instance] = server.Instance.GetLastRun();
+        }
+    }
+
+    private bool WasRestarted(ServerBaseline server) => _runs[server.Instance] != server.Instance.GetLastRun();
+}

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.MSTest.Running;
 
 namespace Armadillo.Testing;
@@ -19,6 +20,10 @@ namespace Armadillo.Testing;
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class TopologyTestsAttribute : TestClassAttribute
 {
+    /// <summary>Runs when MSTest reads the first of these attributes, and so before any set-up method.</summary>
+    static TopologyTestsAttribute() => SetUpScope.DefaultFinder = static () =>
+        ClassSetUpMethods.FindScope(ArmadilloTestsAttribute.Runs, static method => method.IsDefined(typeof(ClassInitializeAttribute), false));
+
     /// <inheritdoc/>
     public override TestMethodAttribute? GetTestMethodAttribute(TestMethodAttribute testMethodAttribute)
     {

@@ -24,6 +24,7 @@ public sealed class ArmadilloTestsAttribute : NUnitAttribute, IApplyToContext, I
         var run = new AssemblyRun(NUnitProgress.Capture(), Services);
         TestTree.SetRun(context.CurrentTest, run);
         Prepare(context.CurrentTest, run.IsDebugging);
+        SuiteScopes.Create(context, run);
     }
 
     void ITestAction.BeforeTest(ITest test)

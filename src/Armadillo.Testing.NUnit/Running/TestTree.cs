@@ -20,6 +20,14 @@ internal static class TestTree
 
     public static void SetRun(ITest assembly, AssemblyRun? run) => _nodes.GetOrCreateValue(assembly).Run = run;
 
+    /// <summary>The scope of a suite itself; null when it has none.</summary>
+    public static SetUpScope? GetScope(ITest suite) => _nodes.TryGetValue(suite, out var node) ? node.Scope : null;
+
+    /// <summary>The scope of a suite, or else of the nearest suite around it.</summary>
+    public static SetUpScope? FindScope(ITest? test) => EnumerateNodes(test).Select(node => node.Scope).FirstOrDefault(s => s is not null);
+
+    public static void SetScope(ITest suite, SetUpScope scope) => _nodes.GetOrCreateValue(suite).Scope = scope;
+
     /// <summary>The running fixtures around a test: those that its enclosing suites started in their set-up.</summary>
     public static IEnumerable<ITopologyFixture> GetEnclosingFixtures(ITest? test) => EnumerateNodes(test).SelectMany(n => n.Fixtures).Where(f => f.IsRunning);
 
@@ -55,6 +63,8 @@ internal static class TestTree
         private ImmutableList<ITopologyFixture> _fixtures = [];
 
         public AssemblyRun? Run { get; set; }
+
+        public SetUpScope? Scope { get; set; }
 
         public IReadOnlyList<ITopologyFixture> Fixtures => _fixtures;
 

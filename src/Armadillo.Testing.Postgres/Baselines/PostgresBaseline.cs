@@ -45,7 +45,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     private WalReader _walOfSnapshot = null!;
 
     public override bool IsOutdated =>
-        !server.Instances.All.SequenceEqual(_instances) || server.GetCreatedDatabases(test: null).Except(server.KeptDatabases).Any();
+        !server.Instances.All.SequenceEqual(_instances) || server.GetCreatedDatabases(test: null).Except(server.KeptDatabases).Any()
+        || server.KeptDatabases.Any(database => database.IsAbandoned);
 
     public override string AdviceOnLostObjects =>
         $"If it creates its tables late or at first use, set {nameof(PostgresSpec.KeepNewObjects)} = true in the {nameof(PostgresSpec)}.";

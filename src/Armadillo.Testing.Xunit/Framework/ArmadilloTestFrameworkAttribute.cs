@@ -69,7 +69,8 @@ internal sealed class ScopingExecutor(
         using (run.Enter())
         {
             run.Prewarm(scopedTestCases.OfType<ScopedTestCase>().Where(c => c.SkipReason is null).Select(c => c.TestMethod.TestClass.Class.ToRuntimeType()).OfType<Type>());
-            inner.RunTests(scopedTestCases, new AssemblyFinishedSink(executionMessageSink, run), executionOptions);
+            var sink = SetUpSink.Wrap(new AssemblyFinishedSink(executionMessageSink, run), run, scopedTestCases, executionOptions);
+            inner.RunTests(scopedTestCases, sink, executionOptions);
         }
     }
 

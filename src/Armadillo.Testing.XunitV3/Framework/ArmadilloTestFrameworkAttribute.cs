@@ -108,7 +108,8 @@ internal sealed class ScopingExecutor(ITestFrameworkExecutor inner, Assembly ass
             {
                 var explicitOption = executionOptions.ExplicitOptionOrDefault();
                 run.Prewarm(scopedTestCases.OfType<IXunitTestCase>().Where(c => explicitOption.Selects(c)).Select(c => c.TestClass.Class).Distinct());
-                await inner.RunTestCases(scopedTestCases, assemblyFinishedSink, executionOptions, cancellationToken).ConfigureAwait(false);
+                using var sink = new SetUpSink(assemblyFinishedSink, run, [.. testCases.OfType<IXunitTestCase>()], executionOptions);
+                await inner.RunTestCases(scopedTestCases, sink, executionOptions, cancellationToken).ConfigureAwait(false);
             }
             finally
             {

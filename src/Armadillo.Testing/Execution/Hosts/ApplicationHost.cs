@@ -44,6 +44,9 @@ internal sealed partial class ApplicationHost
 
     public bool IsAlive => !_stopping.IsCancellationRequested && _host.TryGetTarget(out _);
 
+    /// <summary>Whether its stop has begun. The timers of a host that nobody refers to anymore may still be running.</summary>
+    public bool IsStopping => _stopping.IsCancellationRequested;
+
     /// <summary>Whether it runs in ASP.NET Core's in-memory server, which a stub for other code to call does not.</summary>
     public bool IsUnderTestServer { get; }
 

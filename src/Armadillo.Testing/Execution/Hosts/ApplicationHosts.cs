@@ -26,6 +26,9 @@ internal static class ApplicationHosts
     private static ImmutableList<ApplicationHost> _hosts = [];
     private static ImmutableList<ApplicationHost> _recentHosts = [];
 
+    /// <summary>Raised in the execution context of the code that builds a host.</summary>
+    public static event Action<ApplicationHost>? Built;
+
     /// <summary>The hosts that were built last, whether or not they have stopped.</summary>
     public static IEnumerable<ApplicationHost> Recent => _recentHosts;
 
@@ -71,6 +74,7 @@ internal static class ApplicationHosts
         }
 
         var host = new ApplicationHost(built, _topologiesInUse.Value ?? []);
+        Built?.Invoke(host);
         HostStartup.OnBuilt(host);
         ImmutableInterlocked.Update(ref _hosts, all => all.RemoveAll(other => !other.IsAlive).Add(host));
         ImmutableInterlocked.Update(ref _recentHosts, all => all.Count < RecentHostCount ? all.Add(host) : all.RemoveAt(0).Add(host));

@@ -21,6 +21,24 @@ internal static class ConnectionPools
         ["Oracle.ManagedDataAccess"] = "Oracle.ManagedDataAccess.Client.OracleConnection",
     };
 
+    private static readonly Dictionary<string, string> _checkedConnectionTypes = new()
+    {
+        ["MySqlConnector"] = "MySqlConnector.MySqlConnection",
+        ["MySql.Data"] = "MySql.Data.MySqlClient.MySqlConnection",
+    };
+
+    /// <summary>Closes the idle connections of the drivers that need no help after a restart, so that they count as no clients.</summary>
+    public static void ClearCheckedPools()
+    {
+        foreach (var assembly in AppDomain.CurrentDomain.GetAssemblies())
+        {
+            if (_checkedConnectionTypes.TryGetValue(assembly.GetName().Name ?? "", out var type))
+            {
+                assembly.GetType(type)?.GetMethod("ClearAllPools", Type.EmptyTypes)?.Invoke(null, null);
+            }
+        }
+    }
+
     /// <summary>Closes the idle connections to a server, and where a driver cannot tell them apart, those to others as well.</summary>
     /// <param name="ports">The ports at which clients reach the server.</param>
     public static void Clear(IReadOnlyCollection<int> ports)

@@ -29,6 +29,14 @@ internal sealed class HostSearch(Type testClass, IReadOnlyList<object?> argument
     public bool FindsInAssembly(ApplicationHost host) =>
         FindsFromClass(host) || Finds(host, ListAssemblyTypes().Where(HasPromisingField).SelectMany(ReadStaticFields));
 
+    /// <summary>Returns whether other classes can reach a host. The arguments must be those that other classes get, too.</summary>
+    public bool FindsOutsideOfClass(ApplicationHost host)
+    {
+        var ofArguments = arguments.OfType<object>().SelectMany(argument => ListOwnTypes(argument.GetType()));
+        var types = ofArguments.Concat(ListOwnTypes(testClass)).Concat(ListAssemblyTypes().Where(HasPromisingField));
+        return Finds(host, arguments) || Finds(host, types.Where(type => type != testClass).SelectMany(ReadStaticFields));
+    }
+
     private static bool Finds(ApplicationHost host, IEnumerable<object?> roots)
     {
         var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);

@@ -15,6 +15,9 @@ public sealed class ActivitySample
     /// </summary>
     public bool HasClients { get; set; }
 
+    /// <summary>Whether the probe has failed.</summary>
+    internal bool IsUnreadable { get; init; }
+
     internal IReadOnlyList<string> Pending => _pending;
 
     internal IReadOnlyList<ActivityMark> Marks => _marks;

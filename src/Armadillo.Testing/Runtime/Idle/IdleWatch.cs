@@ -69,6 +69,36 @@ internal static class IdleWatch
         }
     }
 
+    /// <summary>Returns whether a source keeps a client or cannot be read, and disposes the probes.</summary>
+    public static async Task<bool> MayHaveClientsAsync(IReadOnlyList<WatchedProbe> sources, CancellationToken cancellationToken)
+    {
+        // A server needs a moment to notice that a connection has been closed.
+        const int MaxRounds = 10;
+        LibraryWork.EnterPolling();
+        try
+        {
+            for (var round = 0; round < MaxRounds; round++)
+            {
+                var samples = await Task.WhenAll(sources.Select(source => ReadAsync(source, cancellationToken))).ConfigureAwait(false);
+                if (!Array.Exists(samples, sample => sample.HasClients || sample.IsUnreadable))
+                {
+                    return false;
+                }
+
+                await Task.Delay(_pollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            }
+
+            return true;
+        }
+        finally
+        {
+            foreach (var source in sources)
+            {
+                await source.Probe.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
     private static async Task<ActivitySample> ReadAsync(WatchedProbe source, CancellationToken cancellationToken)
     {
         var sample = new ActivitySample();
@@ -92,7 +122,7 @@ internal static class IdleWatch
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            var failed = new ActivitySample();
+            var failed = new ActivitySample { IsUnreadable = true };
             failed.AddPending($"its activity cannot be read ({e.Message.ReplaceLineEndings(" ")})");
             return failed;
         }

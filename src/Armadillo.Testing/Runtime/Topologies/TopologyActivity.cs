@@ -19,6 +19,9 @@ internal sealed class TopologyActivity(Topology topology)
     /// <summary>Only the wait before the baseline adds to them, so that no test changes the waits of a later one.</summary>
     private ImmutableHashSet<string> _heartbeats = [];
 
+    /// <summary>The applications that code has built while it could know an address of the topology.</summary>
+    private ImmutableList<ApplicationHost> _possibleHosts = [];
+
     /// <summary>The probes of the kits. Null unless a fixture runs the topology, because the kits' servers belong to it.</summary>
     public IEnumerable<KitProbes>? Kits { get; set; }
 
@@ -27,6 +30,9 @@ internal sealed class TopologyActivity(Topology topology)
 
     /// <summary>The applications in the test process that have got an address of the topology.</summary>
     public IEnumerable<ApplicationHost> Hosts => ApplicationHosts.Alive.Where(Uses);
+
+    /// <summary>Whether an application in the test process is running that has, or could have, an address of the topology.</summary>
+    public bool MayHaveHosts => Hosts.Any() || _possibleHosts.Exists(host => !host.IsStopping);
 
     public RestartableServices HostedServices { get; } = new();
 
@@ -43,6 +49,14 @@ internal sealed class TopologyActivity(Topology topology)
 
     /// <summary>Returns whether a host may be a client. One of which nothing is known may have got its address in any way.</summary>
     public bool MayUse(ApplicationHost host) => !host.HasKnownTopology || Uses(host);
+
+    /// <summary>Notes a host that may have got a stored address, which nothing else shows.</summary>
+    public void AddPossibleHost(ApplicationHost host) =>
+        ImmutableInterlocked.Update(ref _possibleHosts, all => all.RemoveAll(other => other.IsStopping).Add(host));
+
+    /// <summary>Returns whether anything but the kits is connected to a server, or whether that cannot be found out.</summary>
+    public Task<bool> MayHaveClientsAsync(CancellationToken cancellationToken) =>
+        IdleWatch.MayHaveClientsAsync(CreateServerSources(), cancellationToken);
 
     /// <summary>Returns whether the configuration of a host has an address of the topology.</summary>
     public bool IsConfiguredIn(ApplicationHost host) => host.HasConfigured(ClientPorts);

@@ -14,21 +14,15 @@ internal sealed class ApplicationFactories(FixtureSearch search)
     private readonly ConditionalWeakTable<object, Lazy<Task>> _starts = [];
 
     /// <summary>Starts the factories among the objects, each of them once.</summary>
-    public async Task StartAsync(IEnumerable<object> objects)
-    {
-        var starts = new List<Task>();
-        foreach (var factory in objects)
-        {
-            var type = factory.GetType();
-            if (WebApplicationFactories.IsFactory(factory) && !type.IsDefined(typeof(StartOnFirstUseAttribute), inherit: true)
-                && FindFixtures(factory).Any())
-            {
-                starts.Add(_starts.GetValue(factory, key => new(() => Task.Run(() => Start(key)))).Value);
-            }
-        }
+    public Task StartAsync(IEnumerable<object> objects) => Task.WhenAll(objects.Where(IsStartedByAdapter)
+        .Select(factory => _starts.GetValue(factory, key => new(() => Task.Run(() => Start(key)))).Value));
 
-        await Task.WhenAll(starts).ConfigureAwait(false);
-    }
+    /// <summary>Returns the fixtures of the factories that <see cref="StartAsync"/> would start.</summary>
+    public List<ITopologyFixture> FindFixturesOfUnstarted(IEnumerable<object> objects) =>
+        [.. objects.Where(factory => IsStartedByAdapter(factory) && !_starts.TryGetValue(factory, out _)).SelectMany(FindFixtures)];
+
+    private bool IsStartedByAdapter(object value) => WebApplicationFactories.IsFactory(value)
+        && !value.GetType().IsDefined(typeof(StartOnFirstUseAttribute), inherit: true) && FindFixtures(value).Any();
 
     private void Start(object factory)
     {

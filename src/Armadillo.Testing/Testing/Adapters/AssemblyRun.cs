@@ -26,7 +26,6 @@ public sealed class AssemblyRun : IAsyncDisposable
     private static readonly AsyncLocal<AssemblyRun?> _current = new();
 
     private readonly ServiceProvider _services;
-    private readonly FixtureSearch _search = new();
     private readonly ApplicationFactories _applications;
     private readonly ConcurrentDictionary<Assembly, IReadOnlyCollection<Type>> _assemblyFixtureTypes = [];
 
@@ -44,7 +43,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(writeProgress);
         ThreadPoolMinimum.Raise();
         WriteProgress = writeProgress;
-        _applications = new ApplicationFactories(_search);
+        _applications = new ApplicationFactories(Search);
         var collection = new ServiceCollection().AddArmadillo();
         // These belong to a topology, and the assembly has none of its own.
         collection.RemoveAll<ITopologyAccessor>().RemoveAll<IFaults>().RemoveAll<ICrashReports>();
@@ -64,8 +63,10 @@ public sealed class AssemblyRun : IAsyncDisposable
             Environment.GetEnvironmentVariable,
             static line => ConsoleLine.WriteAlways(Environment.NewLine + line),
             _services.GetRequiredService<TimeProvider>());
-        SharedFixtures = new FixtureCache(_services);
+        SharedFixtures = new FixtureCache(_services) { IsForAssembly = true };
         SuiteSweep = CreateSuiteSweep();
+        SetUps = new RunSetUps(this);
+        ApplicationHosts.Built += NotePossibleClient;
     }
 
     /// <summary>The run that the calling code belongs to; <see langword="null"/> outside of a run.</summary>
@@ -98,6 +99,10 @@ public sealed class AssemblyRun : IAsyncDisposable
     internal SharedTestBeds SharedTestBeds { get; } = new();
 
     internal LeaseQueue LeaseQueue { get; } = new();
+
+    internal FixtureSearch Search { get; } = new();
+
+    internal RunSetUps SetUps { get; }
 
     internal FirstUses FirstUses { get; } = new();
 
@@ -163,11 +168,13 @@ public sealed class AssemblyRun : IAsyncDisposable
                 + "and call SweepRacesAsync or SweepLostResponsesAsync in a test.");
         }
 
+        var setUp = SetUps.Find(testClass);
+        SetUpScope.Leave();
         TestFixtures fixtures;
         try
         {
             // A cancelled run goes on to dispose its fixtures, which ends their starts.
-            fixtures = await FindFixturesAsync(testClass, arguments).WaitAsync(run.CancellationToken).ConfigureAwait(false);
+            fixtures = await FindFixturesAsync(testClass, arguments, setUp).WaitAsync(run.CancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (!run.CancellationToken.IsCancellationRequested)
         {
@@ -187,6 +194,8 @@ public sealed class AssemblyRun : IAsyncDisposable
         // Fixtures return their shared topologies first. The services go last, because everything uses them.
         var problems = new Problems();
         HasEnded = true;
+        ApplicationHosts.Built -= NotePossibleClient;
+        SetUps.Dispose();
         if (SuiteSweep is { } sweep && CanSweepSuite)
         {
             await problems.TryAsync(() => Task.Run(() => sweep.EndRun(problems))).ConfigureAwait(false);
@@ -209,6 +218,19 @@ public sealed class AssemblyRun : IAsyncDisposable
     internal void Add(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Add(fixture));
 
     internal void Remove(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Remove(fixture));
+
+    /// <summary>The code that builds an application can give it the address of any servers that it knows, without a trace.</summary>
+    private void NotePossibleClient(ApplicationHost host)
+    {
+        var test = TestScope.Find(this);
+        var setUp = test is null ? SetUpScope.Current : test.SetUp;
+        var fixtures = setUp?.Run == this ? setUp.KnownFixtures : [];
+        var testBeds = fixtures.Select(fixture => fixture.TestBed).Concat(test?.Leases.All.Select(lease => lease.TestBed) ?? []);
+        foreach (var testBed in testBeds.OfType<TestBed>().Distinct())
+        {
+            testBed.Topology.Activity.AddPossibleHost(host);
+        }
+    }
 
     private ISuiteSweep? CreateSuiteSweep()
     {
@@ -243,19 +265,29 @@ public sealed class AssemblyRun : IAsyncDisposable
         }
     }
 
-    private async Task<TestFixtures> FindFixturesAsync(Type testClass, IReadOnlyList<object?> arguments)
+    private async Task<TestFixtures> FindFixturesAsync(Type testClass, IReadOnlyList<object?> arguments, SetUpScope? setUp)
     {
         await StartAssemblyFixturesAsync(testClass).ConfigureAwait(false);
         var declared = await StartFixturesAsync(testClass, arguments).ConfigureAwait(false);
-        await _applications.StartAsync(_search.FindReachable(arguments, testClass)).ConfigureAwait(false);
+        var reachable = Search.FindReachable(arguments, testClass);
+        if (setUp is not null)
+        {
+            var search = new HostSearch(testClass, setUp.FindSharedArguments(arguments));
+            await setUp.PrepareTestAsync(search, _applications.FindFixturesOfUnstarted(reachable), () => _applications.StartAsync(reachable))
+                .ConfigureAwait(false);
+        }
+
+        await _applications.StartAsync(reachable).ConfigureAwait(false);
 
         // Searched again, because an application may have created or used a fixture.
-        var holders = _search.FindHolders(arguments);
-        var found = _search.FindReachable(arguments, testClass).OfType<ITopologyFixture>().Where(fixture => fixture.NeedsLease).ToList();
+        var holders = Search.FindHolders(arguments);
+        var found = Search.FindReachable(arguments, testClass).OfType<ITopologyFixture>().Where(fixture => fixture.NeedsLease).ToList();
+        found.AddRange(setUp?.TiedFixtures ?? []);
         var usedBefore = FirstUses.Find(testClass, holders).Except(found).Except(declared).ToList();
         return new TestFixtures(testClass, holders, declared, [.. found.Except(declared), .. usedBefore])
         {
             ExpectsFirstUse = usedBefore.Count > 0,
+            SetUp = setUp,
             HostSearch = new HostSearch(testClass, [.. arguments, .. declared]),
         };
     }

@@ -10,6 +10,9 @@ internal sealed class FixtureCache(IServiceProvider services)
 {
     private readonly ConcurrentDictionary<Type, Lazy<Task<ITopologyFixture>>> _fixtures = new();
 
+    /// <summary>Whether its fixtures serve several classes.</summary>
+    public bool IsForAssembly { get; init; }
+
     /// <summary>Creates and starts a fixture. A failed start fails every test that needs the fixture.</summary>
     public Task<ITopologyFixture> StartAsync(Type type) => StartAsync(type, model: null);
 
@@ -40,6 +43,12 @@ internal sealed class FixtureCache(IServiceProvider services)
 
     private ITopologyFixture Create(Type type, ITopologyFixture? model)
     {
+        if (IsForAssembly)
+        {
+            // It does not belong to the class that happens to ask first.
+            SetUpScope.Leave();
+        }
+
         if (model is not null && !Array.Exists(type.GetConstructors(), constructor => CanSupply(constructor.GetParameters())))
         {
             return model.CopyUnstarted();

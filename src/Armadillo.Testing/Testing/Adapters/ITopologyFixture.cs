@@ -15,6 +15,12 @@ public interface ITopologyFixture
     /// <summary>Whether a test that uses the running fixture without having asked for it must have the topology to itself.</summary>
     internal bool NeedsLease { get; }
 
+    /// <summary>Whether code has had its servers, and so may have stored an address.</summary>
+    internal bool HasGivenAddress { get; }
+
+    /// <summary>Returns whether the code of a scope has created it, and no equal fixture shares its servers.</summary>
+    internal bool IsPrivateTo(SetUpScope scope);
+
     /// <summary>Starts the topology. A second call returns the task of the first.</summary>
     Task StartAsync();
 

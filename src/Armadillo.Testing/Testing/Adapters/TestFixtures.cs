@@ -15,6 +15,9 @@ internal sealed record TestFixtures(
     /// <summary>Whether an earlier test has used a fixture that no search finds, so that this test may use further ones.</summary>
     public bool ExpectsFirstUse { get; init; }
 
+    /// <summary>The set-up of the class; null when the adapter knows none.</summary>
+    public SetUpScope? SetUp { get; init; }
+
     /// <summary>Finds the applications that the test shares with others.</summary>
     public required HostSearch HostSearch { get; init; }
 }

@@ -34,7 +34,8 @@ public sealed class TestScope
         _run = run;
         _fixtures = fixtures;
         _services = new TestServices(assemblyRun, run, fixtures.TestClass, fixtures.Declared) { Held = fixtures.Held };
-        Leases = new TestLeases(assemblyRun.LeaseQueue, run, fixtures.HostSearch);
+        Leases = new TestLeases(assemblyRun.LeaseQueue, run, fixtures.HostSearch) { SetUp = fixtures.SetUp?.SetUp };
+        SetUp = fixtures.SetUp;
         _failurePoints = new LocalFailurePoints(
             assemblyRun.Services.GetRequiredService<TimeProvider>(), NoteOnTimelines, assemblyRun.GetDeadline);
         _owner = ResourceOwner.ForTest(run.Test.DisplayName);
@@ -47,6 +48,9 @@ public sealed class TestScope
     public string? ReasonToIgnoreFailures => _assemblyRun.ReasonToIgnoreFailures;
 
     internal TestLeases Leases { get; }
+
+    /// <summary>The set-up of its class; null when the adapter knows none.</summary>
+    internal SetUpScope? SetUp { get; private set; }
 
     internal CancellationToken CancellationToken => _run.CancellationToken;
 
@@ -72,6 +76,19 @@ public sealed class TestScope
         previous._successor = this;
         previous._owner.Successor = _owner;
         previous._failurePoints.Successor = _failurePoints;
+    }
+
+    /// <summary>Ends the set-up of the class, for a framework that runs it after the first test has begun.</summary>
+    public Task EndClassSetUpAsync()
+    {
+        if (SetUp is not null || _assemblyRun.SetUps.Find(_fixtures.TestClass) is not { } setUp)
+        {
+            return Task.CompletedTask;
+        }
+
+        SetUp = setUp;
+        Leases.SetUp = setUp.SetUp;
+        return setUp.PrepareTestAsync(_fixtures.HostSearch, [], static () => Task.CompletedTask);
     }
 
     /// <summary>Adds to the framework's constructor arguments what the framework cannot supply: services and fixtures.</summary>

@@ -6,6 +6,7 @@ using Armadillo.Testing.Network;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Topologies;
+using Armadillo.Testing.TestLifetime.SetUps;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
@@ -65,6 +66,7 @@ public static class ArmadilloServiceCollectionExtensions
         services.AddArmadilloSection<TestOptions>("Tests");
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<TestOptions>, TestOptionsValidator>());
         services.TryAddSingleton<BaselineStore>();
+        services.TryAddSingleton<SetUpData>();
         services.TryAddSingleton<TopologyAccessor>();
         services.TryAddSingleton<ITopologyAccessor>(static provider => provider.GetRequiredService<TopologyAccessor>());
         services.TryAddTransient(static provider => provider.GetRequiredService<ITopologyAccessor>().Topology.Faults);

@@ -14,17 +14,19 @@ internal static class BaselineApplicationRun
     private const string Option = "BaselineApplication";
 
     /// <exception cref="InvalidOperationException">The application failed; the cause is the inner exception.</exception>
-    public static async Task RunAsync(Func<BaselineServers, IDisposable> create, TestBed testBed, CancellationToken cancellationToken)
+    public static async Task RunAsync(ApplicationSource source, TestBed testBed, CancellationToken cancellationToken)
     {
         var topology = testBed.Topology;
         var baseline = testBed.Services.GetRequiredService<BaselineStore>().Get(topology);
         var startup = baseline.UseFixtureStartup();
+        testBed.HasBaselineApplication = true;
         ApplicationHosts.NoteUse(topology.Activity.Key);
+        var servers = new BaselineServers(topology, isSystem: testBed.Spec is SystemSpec);
         try
         {
             // On the thread pool, so that a startup that blocks does not hold up a crash report or the disposal of the fixture.
-            await topology
-                .CancelOnCrashAsync(token => Task.Run(() => StartAndDisposeAsync(Create, topology, startup, token), token), cancellationToken)
+            await topology.CancelOnCrashAsync(
+                token => Task.Run(() => StartAndDisposeAsync(source, servers, startup, token), token), cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
@@ -38,23 +40,15 @@ internal static class BaselineApplicationRun
         {
             server.ClosePooledConnections();
         }
-
-        IDisposable Create() => create(new BaselineServers(topology, isSystem: testBed.Spec is SystemSpec));
     }
 
     private static async Task StartAndDisposeAsync(
-        Func<IDisposable> create, Topology topology, FixtureStartup startup, CancellationToken cancellationToken)
+        ApplicationSource source, BaselineServers servers, FixtureStartup startup, CancellationToken cancellationToken)
     {
-        object? application = create();
-        if (application is Task task)
+        var topology = servers.Topology;
+        if (await source.CreateAsync(servers, cancellationToken).ConfigureAwait(false) is not { } application)
         {
-            await task.ConfigureAwait(false);
-            application = task.GetType().GetProperty(nameof(Task<>.Result))?.GetValue(task) as IDisposable;
-            if (application is null)
-            {
-                // The code has started and disposed the application itself.
-                return;
-            }
+            return;
         }
 
         try
@@ -84,7 +78,7 @@ internal static class BaselineApplicationRun
         }
     }
 
-    private static async Task<IServiceProvider> StartAsync(object? application, CancellationToken cancellationToken)
+    private static async Task<IServiceProvider> StartAsync(object application, CancellationToken cancellationToken)
     {
         if (application is IHost host)
         {
@@ -96,10 +90,9 @@ internal static class BaselineApplicationRun
             return host.Services;
         }
 
-        if (application is null || !WebApplicationFactories.IsFactory(application))
+        if (!WebApplicationFactories.IsFactory(application))
         {
-            throw new InvalidOperationException(
-                $"It returned {application?.GetType().Name ?? "null"} instead of a WebApplicationFactory, an IHost or a task.");
+            throw new InvalidOperationException($"It returned {application.GetType().Name} instead of a WebApplicationFactory or an IHost.");
         }
 
         return WebApplicationFactories.Start(application);

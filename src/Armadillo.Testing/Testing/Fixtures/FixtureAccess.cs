@@ -4,6 +4,7 @@ using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
+using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Fixtures;
 
@@ -14,10 +15,15 @@ internal sealed class FixtureAccess
 
     /// <summary>The test that has created the fixture for itself; null when other tests may reach the fixture.</summary>
     private readonly TestScope? _owningTest;
+
+    /// <summary>The class or collection whose set-up has created the fixture; null when it is not known to belong to one.</summary>
+    private readonly SetUpScope? _owningScope;
     private ResourceOwner _setUp = ResourceOwner.ForSetUp();
 
     /// <summary>Whether code has asked for the servers themselves, and not only for isolated resources on them.</summary>
     private volatile bool _areServersUsed;
+
+    private volatile bool _hasGivenAddress;
 
     /// <summary>Whether a test has had a lease, or code has asked for a reset.</summary>
     private volatile bool _isLookedAfter;
@@ -29,9 +35,12 @@ internal sealed class FixtureAccess
     {
         _definition = definition;
         Host = new FixtureHost(definition);
-        if (TestScope.Find(AssemblyRun.Current) is { } test && !IsFillingSharedField())
+        var test = TestScope.Find(AssemblyRun.Current);
+        var scope = test is null ? SetUpScope.Current : null;
+        if ((test is not null || scope is not null) && !SharedInitialization.IsRunning)
         {
             _owningTest = test;
+            _owningScope = scope;
         }
     }
 
@@ -39,11 +48,43 @@ internal sealed class FixtureAccess
 
     public bool AreServersUsed => _areServersUsed;
 
+    /// <summary>Set only when the first caller has got the servers, so that no other set-up takes them away before that.</summary>
+    public bool HasGivenAddress => _hasGivenAddress;
+
     /// <summary>Whether a test that uses the fixture without having asked for it must have the topology to itself.</summary>
     public bool NeedsLease => Host.State == FixtureState.Running && (_areServersUsed || !_definition.SharesEqualServers);
 
     /// <summary>The test that the calling code belongs to; null outside of tests, and without an adapter.</summary>
     public TestScope? CurrentTest => TestScope.Find(Host.AssemblyRun);
+
+    public bool IsCreatedBy(SetUpScope scope) => scope == _owningScope;
+
+    public bool IsPrivateTo(SetUpScope scope) => IsCreatedBy(scope) && !Host.SharesServers;
+
+    /// <summary>Returns the scope whose set-up or teardown the calling code is; null for tests, and for code that serves all.</summary>
+    public SetUpScope? FindCallingScope()
+    {
+        if (Host.IsCallerStarting || CurrentTest is not null || SetUpScope.Current is not { SetUp.IsRunningCode: true } scope)
+        {
+            return null;
+        }
+
+        return Host.AssemblyRun is null || Host.AssemblyRun == scope.Run ? scope : null;
+    }
+
+    /// <summary>Waits until a set-up or teardown has the servers to itself, if others could see what it writes.</summary>
+    /// <param name="scope">The scope of the calling code; null for none.</param>
+    /// <param name="testBed">The topology.</param>
+    public async Task GiveAddressAsync(SetUpScope? scope, TestBed testBed)
+    {
+        scope?.NoteUse(_definition.Fixture, testBed);
+        if (scope is not null && scope.MustIsolate(_definition.Fixture, testBed))
+        {
+            await scope.OpenAsync(_definition.Fixture, testBed).ConfigureAwait(false);
+        }
+
+        _hasGivenAddress = true;
+    }
 
     /// <summary>Returns the topology. Blocks until it runs, and until the calling test has it.</summary>
     /// <param name="usesServers">Whether the caller gets the servers themselves, and not only isolated resources on them.</param>
@@ -76,6 +117,7 @@ internal sealed class FixtureAccess
         if (!Host.IsCallerStarting)
         {
             AcquireLease(testBed);
+            AcquireForSetUp(testBed, usesServers);
         }
 
         if (usesServers)
@@ -159,9 +201,24 @@ internal sealed class FixtureAccess
             + "the class or of one of its fixtures, or call its ResetAsync before each test.");
     }
 
-    /// <summary>Returns whether the fixture is created for a static field or a cache, where later tests find it too.</summary>
-    private static bool IsFillingSharedField() => Array.Exists(new StackTrace().GetFrames(), frame => frame.GetMethod() is { } method
-        && (method.Name is ".cctor" or "GetOrAdd" || method.DeclaringType?.Name is "Lazy`1" or nameof(LazyInitializer)));
+    private void AcquireForSetUp(TestBed testBed, bool usesServers)
+    {
+        var scope = FindCallingScope();
+        if (scope is not null && scope.SetUp.Find(testBed) is not { IsOpen: true } && SharedInitialization.IsRunning)
+        {
+            scope = null;
+        }
+
+        if (usesServers)
+        {
+            GiveAddressAsync(scope, testBed).GetAwaiter().GetResult();
+        }
+        else if (scope is not null && scope.MustIsolate(_definition.Fixture, testBed) && SetUpData.Of(testBed).IsInUse)
+        {
+            // The reset between two classes could remove an isolated resource that is in no baseline.
+            scope.OpenAsync(_definition.Fixture, testBed).GetAwaiter().GetResult();
+        }
+    }
 
     private bool IsLeaseMissing() =>
         NeedsLease && CurrentTest is { } test && Host.TestBed is { } testBed && test.Leases.Find(testBed) is null;

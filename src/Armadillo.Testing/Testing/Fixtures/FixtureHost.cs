@@ -48,6 +48,9 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     /// <summary>Null until the servers run, and again when they have been released.</summary>
     public TestBed? TestBed => Volatile.Read(ref _testBed);
 
+    /// <summary>Whether equal fixtures may use the same servers.</summary>
+    public bool SharesServers => _sharedTestBeds is not null;
+
     /// <summary>Whether the calling code belongs to the start, as <c>Configure</c> and <c>OnStartedAsync</c> do.</summary>
     public bool IsCallerStarting => _isCallerStarting.Value;
 
@@ -117,6 +120,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
     private async Task RunStartAsync(bool needsOwnServers)
     {
         _isCallerStarting.Value = true;
+        SetUpScope.Leave();
         var outcome = FixtureState.Failed;
         try
         {

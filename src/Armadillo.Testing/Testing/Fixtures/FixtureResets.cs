@@ -1,28 +1,19 @@
+using Armadillo.Testing.Adapters;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
 
 namespace Armadillo.Testing.Fixtures;
 
 /// <summary>Starts, captures and resets a fixture when the code that holds it asks for that, with or without an adapter.</summary>
-/// <param name="access">The fixture.</param>
-/// <param name="name">Its name, for messages.</param>
-internal sealed class FixtureResets(FixtureAccess access, string name)
+/// <param name="access">The topology of the fixture.</param>
+/// <param name="fixture">The fixture itself.</param>
+internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixture)
 {
     private RequestedResets? _resets;
 
-    public async Task StartAsync(CancellationToken cancellationToken)
-    {
-        var isFirstUse = access.Host.State == FixtureState.Created;
-        var (testBed, resets) = await StartOwnServersAsync(cancellationToken).ConfigureAwait(false);
-        if (FindLease(testBed) is null)
-        {
-            await resets.CaptureProvisionallyAsync(isFirstUse, cancellationToken).ConfigureAwait(false);
-            if (access.Host.AssemblyRun is not null)
-            {
-                await resets.BeginSetUpAsync().ConfigureAwait(false);
-            }
-        }
-    }
+    private string Name => fixture.GetType().Name;
+
+    public Task StartAsync(CancellationToken cancellationToken) => StartAsync(FindCallingScope(), cancellationToken);
 
     /// <summary>Starts a fixture that serves the whole assembly.</summary>
     public async Task StartForAssemblyAsync()
@@ -37,8 +28,15 @@ internal sealed class FixtureResets(FixtureAccess access, string name)
 
     public async Task CaptureBaselineAsync(CancellationToken cancellationToken)
     {
+        var scope = access.FindCallingScope();
         var (testBed, resets) = await StartOwnServersAsync(cancellationToken).ConfigureAwait(false);
         access.NoteServersUsed();
+        if (scope is not null && await TryCaptureInSetUpAsync(scope, testBed).ConfigureAwait(false))
+        {
+            resets.ForbidReplacement();
+            return;
+        }
+
         if (FindLease(testBed) is { } lease)
         {
             await resets.CaptureAsync(lease, cancellationToken).ConfigureAwait(false);
@@ -51,16 +49,25 @@ internal sealed class FixtureResets(FixtureAccess access, string name)
 
     public async Task ResetAsync(CancellationToken cancellationToken)
     {
+        var scope = access.FindCallingScope();
         var (testBed, resets) = await StartOwnServersAsync(cancellationToken).ConfigureAwait(false);
         if (FindLease(testBed) is null && !resets.HasBaseline)
         {
-            throw new InvalidOperationException($"{name} has no baseline, because it was started by its first use. "
+            throw new InvalidOperationException($"{Name} has no baseline, because it was started by its first use. "
                 + "Call StartAsync or CaptureBaselineAsync before the first test.");
         }
 
         resets.KeepBaseline();
         access.NoteServersUsed();
         access.NoteRequestedReset();
+        if (scope is not null && scope.MustIsolate(fixture, testBed))
+        {
+            await access.GiveAddressAsync(scope, testBed).ConfigureAwait(false);
+            await SetUpScope.RunOutsideAsync(() => scope.SetUp.RunWithoutServersAsync(testBed, () => resets.ResetAsync(cancellationToken)))
+                .ConfigureAwait(false);
+            return;
+        }
+
         if (access.AcquireLease(testBed) is not { } lease)
         {
             await resets.ResetAsync(cancellationToken).ConfigureAwait(false);
@@ -74,6 +81,62 @@ internal sealed class FixtureResets(FixtureAccess access, string name)
         }
     }
 
+    /// <summary>An asynchronous method that runs once for all classes belongs to none of them, also after its first await.</summary>
+    private SetUpScope? FindCallingScope()
+    {
+        var scope = access.FindCallingScope();
+        if (scope is null || !SharedInitialization.IsRunning)
+        {
+            return scope;
+        }
+
+        if (SharedInitialization.IsAsynchronous)
+        {
+            SetUpScope.Leave();
+        }
+
+        return null;
+    }
+
+    private async Task StartAsync(SetUpScope? scope, CancellationToken cancellationToken)
+    {
+        var isFirstUse = access.Host.State == FixtureState.Created;
+        var (testBed, resets) = await StartOwnServersAsync(cancellationToken).ConfigureAwait(false);
+        if (FindLease(testBed) is not null)
+        {
+            return;
+        }
+
+        scope?.SetUp.NoteStart(testBed);
+        if (scope is null || !scope.MustIsolate(fixture, testBed))
+        {
+            await resets.CaptureProvisionallyAsync(isFirstUse, cancellationToken).ConfigureAwait(false);
+            if (access.Host.AssemblyRun is not null)
+            {
+                await resets.BeginSetUpAsync().ConfigureAwait(false);
+            }
+        }
+
+        await access.GiveAddressAsync(scope, testBed).WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>What a set-up captures is for all tests of the fixture. If the set-up has created that, they are its own.</summary>
+    private async Task<bool> TryCaptureInSetUpAsync(SetUpScope scope, TestBed testBed)
+    {
+        if (!scope.MustIsolate(fixture, testBed))
+        {
+            return false;
+        }
+
+        await access.GiveAddressAsync(scope, testBed).ConfigureAwait(false);
+        testBed.RememberedTopology = null;
+        var isCaptured = false;
+        await SetUpScope.RunOutsideAsync(async () =>
+            isCaptured = await scope.SetUp.TryCaptureAsync(testBed, isForAllTests: !access.IsCreatedBy(scope)).ConfigureAwait(false))
+            .ConfigureAwait(false);
+        return isCaptured;
+    }
+
     private TopologyLease? FindLease(TestBed testBed) => access.CurrentTest?.Leases.Find(testBed);
 
     private async Task<(TestBed TestBed, RequestedResets Resets)> StartOwnServersAsync(CancellationToken cancellationToken)
@@ -81,11 +144,11 @@ internal sealed class FixtureResets(FixtureAccess access, string name)
         if (access.Host is { IsCallerStarting: true, State: FixtureState.Starting })
         {
             throw new InvalidOperationException(
-                $"{name} is starting. What OnStartedAsync creates is part of the baseline without a further call.");
+                $"{Name} is starting. What OnStartedAsync creates is part of the baseline without a further call.");
         }
 
         await access.Host.StartAsync(needsOwnServers: true).WaitAsync(cancellationToken).ConfigureAwait(false);
         var testBed = access.GetTestBed();
-        return (testBed, LazyInitializer.EnsureInitialized(ref _resets, () => new RequestedResets(testBed, name)));
+        return (testBed, LazyInitializer.EnsureInitialized(ref _resets, () => new RequestedResets(testBed, Name)));
     }
 }

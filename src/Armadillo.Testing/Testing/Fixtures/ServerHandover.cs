@@ -1,14 +1,16 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime.SetUps;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Fixtures;
 
 /// <summary>
-/// Passes the servers of a disposed fixture on to the next equal one. Both must name the same code as their baseline application, and
-/// the servers must hold nothing but what that code has written.
+/// Passes the servers of a disposed fixture on to the next equal one. Both must name the same code as their baseline application,
+/// the servers must hold nothing but what that code has written, and no client of the earlier fixture may be left.
 /// </summary>
 internal static class ServerHandover
 {
@@ -28,7 +30,7 @@ internal static class ServerHandover
     /// <summary>Returns whether the next fixture may get the servers.</summary>
     public static bool CanBeKept(TestBed testBed) =>
         testBed is { UnusableReason: null, NeedsReplacement: false, CanBeReplaced: true }
-        && GetBaseline(testBed) is { HasOnlyFixtureData: true, HasOnlyOwnKitServers: true } baseline
+        && !SetUpData.Of(testBed).HasSaved && GetBaseline(testBed) is { HasOnlyFixtureData: true, HasOnlyOwnKitServers: true } baseline
         && !baseline.Servers.Any(server => server.HasKeptObjects);
 
     /// <summary>Returns servers that are exactly at their baseline; null when there are none.</summary>
@@ -43,7 +45,8 @@ internal static class ServerHandover
         try
         {
             var baseline = GetBaseline(testBed);
-            isAtBaseline = await baseline.IsUntouchedAsync(cancellationToken).ConfigureAwait(false);
+            isAtBaseline = !await MayHaveClientsAsync(baseline, cancellationToken).ConfigureAwait(false)
+                && await baseline.IsUntouchedAsync(cancellationToken).ConfigureAwait(false);
             baseline.MakeProvisional(hasOnlyFixtureData: true);
         }
         finally
@@ -55,6 +58,18 @@ internal static class ServerHandover
         }
 
         return isAtBaseline ? testBed : null;
+    }
+
+    private static Task<bool> MayHaveClientsAsync(TopologyBaseline baseline, CancellationToken cancellationToken)
+    {
+        // A connection that waits in a pool belongs to nobody.
+        ConnectionPools.ClearCheckedPools();
+        foreach (var server in baseline.Servers)
+        {
+            server.ClosePooledConnections();
+        }
+
+        return baseline.Topology.Activity.MayHaveClientsAsync(cancellationToken);
     }
 
     private static TopologyBaseline GetBaseline(TestBed testBed) =>

@@ -14,7 +14,7 @@ internal sealed record FixtureDefinition
     public required ITopologyFixture Fixture { get; init; }
 
     /// <summary>Returns the fixture's <c>BaselineApplication</c>, which is set after its constructor has run.</summary>
-    public required Func<Func<BaselineServers, IDisposable>?> GetBaselineApplication { get; init; }
+    public required Func<ApplicationSource?> GetBaselineApplication { get; init; }
 
     /// <summary>Whether fixtures with equal specs share their servers by default.</summary>
     public required bool SharesEqualServers { get; init; }
@@ -80,7 +80,7 @@ internal static class TestBedFactory
             {
                 Summary = assemblyRun?.TimeSummary,
             };
-            var application = definition.GetBaselineApplication();
+            var application = definition.GetBaselineApplication()?.Code;
             var isSelfContained = application is not null && ServerHandover.CapturesNothing(application);
             var isHandedOver = needsOwnServers && isSelfContained && options.Sharing == TopologySharing.Fixture
                 && definition is { SharesEqualServers: true, CreatesData: false };

@@ -70,9 +70,9 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     }
 
     /// <summary>
-    /// Creates an application that migrates or seeds at startup: a <c>WebApplicationFactory</c> or an <c>IHost</c>, or a task that returns
-    /// one. Before the first test, and before <see cref="OnStartedAsync"/>, the fixture starts it, waits until it is idle, and disposes it.
-    /// What it has written is in the baseline of every test. Default: none.
+    /// Creates an application that migrates or seeds at startup: a <c>WebApplicationFactory</c> or an <c>IHost</c>. Before the first test,
+    /// and before <see cref="OnStartedAsync"/>, the fixture starts it, waits until it is idle, and disposes it. What it has written
+    /// is in the baseline of every test. Default: none.
     /// </summary>
     /// <remarks>
     /// <list type="bullet">
@@ -81,8 +81,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     /// migrations and seeds on a fixture without this property.</description></item>
     /// <item><description>A shared application must write nothing new when a test starts it, because the reset after that test undoes
     /// it.</description></item>
-    /// <item><description>Other applications: return an <c>IHost</c>, or a task. If a background service seeds after a pause, return the
-    /// task of a method that waits for it and then returns the factory.</description></item>
+    /// <item><description>If a background service seeds after a pause, wait for it in <see cref="BaselineApplicationAsync"/>. A task
+    /// that this property returns is awaited in the same way.</description></item>
     /// <item><description>In a system, set the property in the constructor, and read
     /// <c>servers["db"].Access["connectionString"]</c>.</description></item>
     /// <item><description>The application runs before <c>OnStartedAsync</c>. It does not prepare a <c>TestDatabase</c>, which needs
@@ -91,6 +91,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     /// <para>
     /// When a kit's fixture with this property is disposed, the next equal one takes over its server and baseline. This requires the same
     /// lambda or method, which captures no variable, and no <c>ExcludeFromReset</c>, <c>OnStartedAsync</c> or other set-up that writes.
+    /// No application that its tests have built may be running, and no connection open.
     /// Static fields and environment variables that the code reads are not compared.
     /// </para>
     /// </remarks>
@@ -100,6 +101,23 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     /// </code>
     /// </example>
     public Func<BaselineServers, IDisposable>? BaselineApplication { get; init; }
+
+    /// <summary>
+    /// The asynchronous form of <see cref="BaselineApplication"/>, for an application whose startup you must wait for. Return a
+    /// <c>WebApplicationFactory</c> or a <c>WebApplication</c>; the fixture starts it if necessary, waits until it is idle, and disposes it.
+    /// Return <see langword="null"/> if your code has disposed the application itself. Set only one of the two properties. Default: none.
+    /// </summary>
+    /// <example>
+    /// <code>
+    /// BaselineApplicationAsync = async (db, cancellationToken) =>
+    /// {
+    ///     var factory = new ShopFactory(db.ConnectionString);
+    ///     await factory.Services.GetRequiredService&lt;Seeder&gt;().Done.WaitAsync(cancellationToken);
+    ///     return factory;
+    /// }
+    /// </code>
+    /// </example>
+    public Func<BaselineServers, CancellationToken, Task<IAsyncDisposable?>>? BaselineApplicationAsync { get; init; }
 
     /// <summary>
     /// Whether the baseline includes the startup of an application that one test starts and later tests share. Prefer
@@ -122,6 +140,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     TestBed? ITopologyFixture.TestBed => _access.Host.TestBed;
 
     bool ITopologyFixture.NeedsLease => _access.NeedsLease;
+
+    bool ITopologyFixture.HasGivenAddress => _access.HasGivenAddress;
 
     /// <summary>
     /// Starts the servers and waits until they are ready. Call this for a fixture in a static field or in a field of your own fixture. The
@@ -246,6 +266,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     Task ITopologyFixture.CancelStartAsync() => _access.Host.State == FixtureState.Starting ? StopAsync() : Task.CompletedTask;
 
+    bool ITopologyFixture.IsPrivateTo(SetUpScope scope) => _access.IsPrivateTo(scope);
+
     void ITopologyFixture.OnLeased(bool isShared) => _access.OnLeased(isShared);
 
     void ITopologyFixture.ReportIfUntied() => _access.ReportIfUntied();
@@ -303,7 +325,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         _access = new FixtureAccess(new FixtureDefinition
         {
             Fixture = this,
-            GetBaselineApplication = () => BaselineApplication,
+            GetBaselineApplication = () => ApplicationSource.Choose(BaselineApplication, BaselineApplicationAsync),
             SharesEqualServers = TSpec.SharesEqualServers,
             CreatesData = onStartedAsync.Method.DeclaringType != typeof(TopologyFixture<TSpec>),
             AddDefaultServices = static services =>
@@ -324,7 +346,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
             CreateSpec = CreateConfiguredSpec,
             OnStartedAsync = onStartedAsync,
         });
-        _resets = new FixtureResets(_access, GetType().Name);
+        _resets = new FixtureResets(_access, this);
 
         // Last, because other threads can find the fixture from now on.
         _access.Host.Register();

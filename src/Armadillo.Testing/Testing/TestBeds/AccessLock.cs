@@ -9,12 +9,41 @@ internal sealed class AccessLock
     private readonly LinkedList<Waiter> _waiters = [];
     private volatile int _holderCount;
     private bool _isShared;
+    private long _entryCount;
 
     /// <summary>Whether a test is inside.</summary>
     public bool IsHeld => _holderCount > 0;
 
     /// <summary>Whether at most one test is inside.</summary>
     public bool HasOneHolder => _holderCount <= 1;
+
+    /// <summary>How often it has been entered.</summary>
+    public long EntryCount => Interlocked.Read(ref _entryCount);
+
+    /// <summary>Enters alone, unless that would take a wait.</summary>
+    public bool TryEnter()
+    {
+        lock (_lock)
+        {
+            if (IsHeld)
+            {
+                return false;
+            }
+
+            Enter(isShared: false);
+            return true;
+        }
+    }
+
+    /// <summary>Lets others that share join the caller, who is inside alone.</summary>
+    public void Share()
+    {
+        lock (_lock)
+        {
+            _isShared = true;
+            AdmitWaiters();
+        }
+    }
 
     /// <summary>Waits until the caller is inside. The caller then calls <see cref="Leave"/>.</summary>
     /// <param name="isShared">Whether others that share may be inside at the same time.</param>
@@ -53,6 +82,7 @@ internal sealed class AccessLock
     private void Enter(bool isShared)
     {
         _holderCount++;
+        _entryCount++;
         _isShared = isShared;
     }
 

@@ -26,7 +26,8 @@ internal sealed class SharedTestBeds
         bool isNew;
         lock (_lock)
         {
-            var existing = _entries.FirstOrDefault(e => !e.IsUnusable && e.Fixtures.TrueForAll(identity.CanShareWith));
+            var existing = _entries.FirstOrDefault(
+                e => !e.IsUnusable && !e.TestBed.HasClassData && e.Fixtures.TrueForAll(identity.CanShareWith));
             isNew = existing is null;
             entry = existing ?? new Entry(candidate);
             entry.Fixtures.Add(identity);
@@ -97,7 +98,7 @@ internal sealed class SharedTestBeds
         lock (_lock)
         {
             var kept = _entries.Find(entry =>
-                entry.Fixtures.TrueForAll(identity.CanShareWith) && !entry.IsUnusable && !entry.TestBed.Topology.Activity.Hosts.Any());
+                entry.Fixtures.TrueForAll(identity.CanShareWith) && !entry.IsUnusable && !entry.TestBed.Topology.Activity.MayHaveHosts);
             return kept is not null && _entries.Remove(kept) ? kept.TestBed : null;
         }
     }

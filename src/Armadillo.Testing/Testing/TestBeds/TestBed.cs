@@ -67,8 +67,20 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Whether a fixture overrides <c>OnStartedAsync</c>, and so may have put something into the servers.</summary>
     public bool HasFixtureData { get; set; }
 
+    /// <summary>Whether a fixture has run an application for the baseline.</summary>
+    public bool HasBaselineApplication { get; set; }
+
     /// <summary>Whether its only fixture is being disposed. The stop then reports a crash, and no test comes after.</summary>
     public bool IsStopping { get; private set; }
+
+    /// <summary>Whether the stop of its topology has begun.</summary>
+    public bool IsDisposed { get; private set; }
+
+    /// <summary>Whether the only baseline of a server has the data of one class, so that no other fixture may get it.</summary>
+    public bool HasClassData { get; set; }
+
+    /// <summary>The time for all parts of a cleanup together, without the starts of servers.</summary>
+    public TimeSpan CleanupTimeout => Topology.Parts.Deadlines.Scale(Options.CleanupTimeout * Topology.Parts.SlowestInstanceMultiplier);
 
     /// <summary>The topology whose state the kits have remembered.</summary>
     public Topology? RememberedTopology { get; set; }
@@ -158,6 +170,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         _unusableReason = null;
         _replacementReason = null;
         CrashWasReported = false;
+        HasClassData = false;
         TestCount = 0;
         _preparations.Reset();
     }
@@ -177,13 +190,32 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         }
     }
 
+    /// <summary>Does what <see cref="EnterAsync"/> does after its wait, for a caller that has the topology to itself already.</summary>
+    /// <exception cref="TopologyUnusableException">It cannot be used, and the options do not ask for a fresh one.</exception>
+    public async Task ReplaceIfNeededAsync(CancellationToken cancellationToken)
+    {
+        Topology.Parts.Use.IsShared = false;
+        if (CheckReplacement())
+        {
+            await ReplaceAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Lets others that do not disturb the servers join a caller that has the topology to itself.</summary>
+    public void Share()
+    {
+        Topology.Parts.Use.IsShared = true;
+        Access.Share();
+    }
+
     /// <summary>Lets others use the topology.</summary>
     public void Leave()
     {
         Access.Leave();
 
         // Not earlier, because people wait for the first test.
-        if (TestCount > 0 && _standby.Value is { } standby && AvailableMemory.Read() >= Topology.Instances.Count * Options.ReservedMemoryPerInstance)
+        if (TestCount > 0 && !IsDisposed && _standby.Value is { } standby
+            && AvailableMemory.Read() >= Topology.Instances.Count * Options.ReservedMemoryPerInstance)
         {
             standby.StartForNextRun();
         }
@@ -240,6 +272,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <exception cref="TopologyStopException">An instance did not stop cleanly.</exception>
     public async ValueTask DisposeAsync()
     {
+        IsDisposed = true;
         TopologyStopResult stop;
         try
         {

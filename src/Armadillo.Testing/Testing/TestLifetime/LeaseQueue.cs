@@ -61,6 +61,15 @@ internal sealed class LeaseQueue
         }
     }
 
+    /// <summary>Notes that a lock has been entered without a wait, or passed on.</summary>
+    public void Remember(object test, AccessLock access)
+    {
+        lock (_lock)
+        {
+            _holds.Add((test, access));
+        }
+    }
+
     /// <summary>Notes that a test is about to leave a lock.</summary>
     public void Forget(object test, AccessLock access)
     {

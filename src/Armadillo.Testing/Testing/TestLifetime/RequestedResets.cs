@@ -1,6 +1,7 @@
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime.SetUps;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.TestLifetime;
@@ -15,6 +16,9 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
 {
     private TopologyLease? _lease;
 
+    /// <summary>The baseline to which the lease returns.</summary>
+    private TopologyBaseline? _baselineOfLease;
+
     /// <summary>The number of tests that had used the topology at the capture. Later ones may have changed what the baseline is.</summary>
     private int _testCount;
 
@@ -24,7 +28,9 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     /// <summary>Whether a reset has something to return to.</summary>
     public bool HasBaseline => _lease is not null || Baseline.State != BaselineState.Missing;
 
-    private TopologyBaseline Baseline => testBed.Services.GetRequiredService<BaselineStore>().Get(testBed.Topology);
+    private BaselineStore Store => testBed.Services.GetRequiredService<BaselineStore>();
+
+    private TopologyBaseline Baseline => Store.Get(testBed.Topology);
 
     /// <summary>Captures a baseline unless there is one. The first test of an adapter replaces it, unless a reset has used it.</summary>
     /// <param name="isFirstUse">Whether no code outside of the fixture has had the servers yet.</param>
@@ -56,6 +62,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
         async () =>
         {
             Baseline.Discard();
+            Store.Activate(Baseline);
             testBed.RememberedTopology = null;
             await BeginAsync(cancellationToken).ConfigureAwait(false);
             ForbidReplacement();
@@ -66,8 +73,9 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     public async Task CaptureAsync(TopologyLease lease, CancellationToken cancellationToken)
     {
         lease.Topology.Parts.Use.ThrowIfShared("Capturing the baseline");
-        Baseline.Discard();
-        var lines = await lease.Topology.CancelOnCrashAsync(Baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
+        var baseline = lease.Baseline!;
+        baseline.Discard();
+        var lines = await lease.Topology.CancelOnCrashAsync(baseline.CaptureAsync, cancellationToken).ConfigureAwait(false);
         lines.ForEach(lease.Report);
         ForbidReplacement();
     }
@@ -86,7 +94,9 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
     public async Task ResetAsync(CancellationToken cancellationToken)
     {
         var topology = testBed.Topology;
-        await RunAloneAsync(ResetEnteredAsync, cancellationToken).ConfigureAwait(false);
+        await SetUpData.Of(testBed).EnterAsync(testBed, setUp: null, isShared: false, cancellationToken, cancellationToken)
+            .ConfigureAwait(false);
+        await RunAndLeaveAsync(ResetEnteredAsync).ConfigureAwait(false);
         if (testBed.NeedsReplacement)
         {
             // Entering replaces the topology.
@@ -100,7 +110,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
 
         async Task ResetEnteredAsync()
         {
-            if (_lease?.Topology != testBed.Topology || _testCount != testBed.TestCount)
+            if (_lease is null || _baselineOfLease != Store.GetActive(testBed.Topology) || _testCount != testBed.TestCount)
             {
                 await BeginAsync(cancellationToken).ConfigureAwait(false);
             }
@@ -118,7 +128,7 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
         }
     }
 
-    private void ForbidReplacement() =>
+    public void ForbidReplacement() =>
         testBed.ForbidReplacement($"Fresh servers would lack what {fixture}.CaptureBaselineAsync has captured.");
 
     private TopologyLease CreateLease(CancellationToken cancellationToken) =>
@@ -129,12 +139,19 @@ internal sealed class RequestedResets(TestBed testBed, string fixture)
         _lease = null;
         var lease = CreateLease(cancellationToken);
         await TestSteps.BeginAsync([lease]).ConfigureAwait(false);
-        (_lease, _testCount) = (lease, testBed.TestCount);
+        _lease = lease;
+        _baselineOfLease = lease.Baseline;
+        _testCount = testBed.TestCount;
     }
 
     private async Task RunAloneAsync(Func<Task> workAsync, CancellationToken cancellationToken)
     {
         await testBed.EnterAsync(isShared: false, cancellationToken).ConfigureAwait(false);
+        await RunAndLeaveAsync(workAsync).ConfigureAwait(false);
+    }
+
+    private async Task RunAndLeaveAsync(Func<Task> workAsync)
+    {
         try
         {
             await workAsync().ConfigureAwait(false);

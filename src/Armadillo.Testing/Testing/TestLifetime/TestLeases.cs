@@ -1,6 +1,7 @@
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.TestLifetime;
 
@@ -23,6 +24,20 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
     private volatile bool _hasEnded;
 
     public bool HasEnded => _hasEnded;
+
+    /// <summary>The set-up of the test's class; null when the adapter knows none.</summary>
+    public SetUp? SetUp
+    {
+        get;
+        set
+        {
+            field = value;
+            foreach (var lease in All)
+            {
+                lease.SetUp = value;
+            }
+        }
+    }
 
     public IReadOnlyList<TopologyLease> All
     {
@@ -47,12 +62,14 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
     /// <param name="expectsFirstUse">Whether an earlier test of the class has found a fixture by using it.</param>
     public async Task AcquireAsync(IEnumerable<LeaseRequest> requests, ITestArguments arguments, bool expectsFirstUse)
     {
+        var ordered = requests.OrderBy(request => request.TestBed.Order).ToList();
+        var mayWait = expectsFirstUse || ordered.Exists(request => request.IsShared);
+        SetUp?.PrepareTest(mayWait ? [] : ordered.ConvertAll(request => request.TestBed));
         if (expectsFirstUse)
         {
             await EnterFirstUseLockAsync().ConfigureAwait(false);
         }
 
-        var ordered = requests.OrderBy(request => request.TestBed.Order).ToList();
         while (All.Count < ordered.Count)
         {
             if (await TryAcquireAsync(ordered[All.Count], arguments).ConfigureAwait(false) is null)
@@ -178,15 +195,15 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
     private async Task<TopologyLease?> TryAcquireAsync(LeaseRequest request, ITestArguments? arguments)
     {
         var (testBed, isShared) = request;
-        var hasEntered = await queue.TryEnterAsync(
-            this, testBed.Access, canYield: arguments is not null, token => testBed.EnterAsync(isShared, token), run.CancellationToken)
+        var hasEntered = await queue
+            .TryEnterAsync(this, testBed.Access, canYield: arguments is not null, token => EnterAsync(request, token), run.CancellationToken)
             .ConfigureAwait(false);
         if (!hasEntered)
         {
             return null;
         }
 
-        var lease = new TopologyLease(testBed, run, isShared) { Arguments = arguments, HostSearch = hostSearch };
+        var lease = new TopologyLease(testBed, run, isShared) { Arguments = arguments, HostSearch = hostSearch, SetUp = SetUp };
         testBed.Reports.AddTest(run);
         lock (_lock)
         {
@@ -195,6 +212,18 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
 
         Interlocked.Exchange(ref _added, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         return lease;
+    }
+
+    private Task EnterAsync(LeaseRequest request, CancellationToken waitToken)
+    {
+        var (testBed, isShared) = request;
+        var data = SetUpData.Of(testBed);
+        if (SetUp is { } setUp && !isShared && setUp.TryLend(testBed))
+        {
+            return data.TakeOverAsync(testBed, setUp, run.CancellationToken);
+        }
+
+        return data.EnterAsync(testBed, SetUp, isShared, waitToken, run.CancellationToken);
     }
 
     private void Release(IReadOnlyList<TopologyLease> leases, TestOutcome outcome)
@@ -214,7 +243,11 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
 
             lease.TestBed.Reports.RemoveTest(run);
             queue.Forget(this, lease.TestBed.Access);
-            lease.TestBed.Leave();
+            var isKeptByClass = _hasEnded && !lease.IsShared && SetUp?.TryKeep(lease.TestBed) is true;
+            if (!isKeptByClass)
+            {
+                lease.TestBed.Leave();
+            }
         }
     }
 }

@@ -1,6 +1,7 @@
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime.SetUps;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.TestLifetime;
@@ -41,19 +42,21 @@ internal sealed class TopologyLease
     /// <summary>Finds the applications that the test shares with others; null without a test.</summary>
     public HostSearch? HostSearch { get; init; }
 
+    /// <summary>The set-up of the test's class; null when the adapter knows none.</summary>
+    public SetUp? SetUp { get; set; }
+
     public IReadOnlyList<TestStep> Steps { get; }
 
     public int BegunStepCount { get; set; }
 
     /// <summary>What the servers return to after the test; null when other tests use them at the same time.</summary>
-    public TopologyBaseline? Baseline => IsShared ? null : TestBed.Services.GetRequiredService<BaselineStore>().Get(Topology);
+    public TopologyBaseline? Baseline => IsShared ? null : TestBed.Services.GetRequiredService<BaselineStore>().GetActive(Topology);
 
     /// <summary>The crash that fails the test; null when there is none.</summary>
     public CrashReport? Crash => Topology.CrashReports.FirstUnaccepted ?? _crashDuringCleanup;
 
-    /// <summary>The time for all parts of the cleanup together, without the starts of servers.</summary>
-    public TimeSpan CleanupTimeout =>
-        Topology.Parts.Deadlines.Scale(TestBed.Options.CleanupTimeout * Topology.Parts.SlowestInstanceMultiplier);
+    /// <inheritdoc cref="TestBed.CleanupTimeout"/>
+    public TimeSpan CleanupTimeout => TestBed.CleanupTimeout;
 
     /// <summary>Writes a line to the output of the test and to the timeline.</summary>
     public void Report(string line)

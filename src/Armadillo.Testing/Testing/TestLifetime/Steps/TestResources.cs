@@ -1,3 +1,5 @@
+using Armadillo.Testing.Baselines;
+
 namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>Creates the isolated resources that the test class asks for, for example a database, and removes them afterwards.</summary>
@@ -19,6 +21,16 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
             _resources.Add((factory, resource));
             arguments.AddResource(factory.Type, resource);
         }
+    }
+
+    public override Task ExamineAsync(TestEnd end)
+    {
+        if (end.Outcome == TestOutcome.Failed && _resources.Count > 0 && lease.TestBed.HasBaselineApplication)
+        {
+            lease.Run.WriteOutput($"[{lease.Topology.Name}] possible cause: {StartupAdvice.IsolatedResource}");
+        }
+
+        return Task.CompletedTask;
     }
 
     public override async Task EndAsync(TestEnd end)

@@ -1,0 +1,116 @@
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.TestLifetime.SetUps;
+using NUnit.Framework.Interfaces;
+using NUnit.Framework.Internal;
+using NUnit.Framework.Internal.Execution;
+
+namespace Armadillo.Testing.NUnit.Running;
+
+/// <summary>Gives each test class and each <c>SetUpFixture</c> a scope, and reports its phases.</summary>
+internal static class SuiteScopes
+{
+    /// <param name="context">The context of the assembly, from which NUnit copies all others.</param>
+    /// <param name="run">Its run.</param>
+    public static void Create(TestExecutionContext context, AssemblyRun run)
+    {
+        Create(context.CurrentTest, parent: null, run, context.CurrentTest.TestCaseCount);
+        context.Dispatcher = new Dispatcher(context.Dispatcher);
+        SetUpScope.DefaultFinder = static () => TestTree.FindScope(TestExecutionContext.CurrentContext.CurrentTest);
+    }
+
+    private static void Create(ITest test, SetUpScope? parent, AssemblyRun run, int testCount)
+    {
+        var scope = parent;
+        if (test is TestSuite { TypeInfo: { } type } suite and (TestFixture or SetUpFixture))
+        {
+            scope = new SetUpScope(run, parent, new SetUpDescription(type.Name, type.Type)
+            {
+                IsClass = suite is TestFixture,
+                IsWholeRun = suite is SetUpFixture && suite.TestCaseCount == testCount,
+                Methods = [.. suite.OneTimeSetUpMethods.Select(method => $"{method.MethodInfo.DeclaringType}.{method.Name}")],
+            });
+            TestTree.SetScope(suite, scope);
+            Announce(suite.OneTimeSetUpMethods, isTearDown: false);
+            Announce(suite.OneTimeTearDownMethods, isTearDown: true);
+        }
+
+        foreach (var child in test.Tests)
+        {
+            Create(child, scope, run, testCount);
+        }
+    }
+
+    /// <summary>NUnit has no hook before these methods that applies to every class, so they are replaced in its array.</summary>
+    private static void Announce(IMethodInfo[] methods, bool isTearDown)
+    {
+        for (var index = 0; index < methods.Length; index++)
+        {
+            if (methods[index] is not AnnouncedMethod)
+            {
+                methods[index] = new AnnouncedMethod(methods[index], isTearDown);
+            }
+        }
+    }
+
+    /// <summary>A one-time method. Suites of one class may share it, so it looks up the scope at each call.</summary>
+    private sealed class AnnouncedMethod(IMethodInfo inner, bool isTearDown)
+        : MethodWrapper(inner.TypeInfo.Type, inner.MethodInfo), IMethodInfo
+    {
+        object? IMethodInfo.Invoke(object? fixture, params object?[]? args)
+        {
+            var scope = TestTree.GetScope(TestExecutionContext.CurrentContext.CurrentTest);
+            if (isTearDown)
+            {
+                scope?.BeginTearDown();
+            }
+
+            scope?.BeginCode();
+            return inner.Invoke(fixture, args);
+        }
+    }
+
+    /// <summary>
+    /// NUnit dispatches the children of a suite right after its set-up, and its teardown after the last of them. A scope must not hold
+    /// servers while its next work item is in a queue, because all workers may be waiting for those servers.
+    /// </summary>
+    private sealed class Dispatcher(IWorkItemDispatcher inner) : IWorkItemDispatcher
+    {
+        public int LevelOfParallelism => inner.LevelOfParallelism;
+
+        public void Start(WorkItem topLevelWorkItem) => inner.Start(topLevelWorkItem);
+
+        public void CancelRun(bool force) => inner.CancelRun(force);
+
+        public void Dispatch(WorkItem work)
+        {
+            var isTearDown = work is CompositeWorkItem.OneTimeTearDownWorkItem;
+            var around = TestTree.FindScope(isTearDown ? work.Test : work.Test.Parent);
+            var own = TestTree.GetScope(work.Test);
+            if (around is not null && (IsQueued(work) || (own is not null && !isTearDown)))
+            {
+                around.Access = SetUpAccess.SetUpOnly;
+                around.EndSetUp();
+            }
+
+            if (isTearDown)
+            {
+                // NUnit gets here from the event with which the last child reports its end, before the handler below is called.
+                foreach (var child in work.Test.Tests)
+                {
+                    TestTree.GetScope(child)?.End();
+                }
+
+                own?.BeginTearDown();
+            }
+            else if (own is not null)
+            {
+                work.Completed += (_, _) => own.End();
+            }
+
+            inner.Dispatch(work);
+        }
+
+        private bool IsQueued(WorkItem work) =>
+            inner.LevelOfParallelism > 0 && work.ExecutionStrategy != ParallelExecutionStrategy.Direct;
+    }
+}

@@ -1,0 +1,234 @@
+using System.Collections.Concurrent;
+using System.ComponentModel;
+using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime.SetUps;
+
+namespace Armadillo.Testing.Adapters;
+
+/// <summary>
+/// A test class or a group of classes, with the code that runs once before and after its tests. Only those tests see what that code
+/// writes. An adapter creates all scopes before the run, and reports their phases. The methods block, and never throw.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class SetUpScope
+{
+    private static readonly AsyncLocal<Func<SetUpScope?>?> _finder = new();
+
+    private readonly SetUpScope? _parent;
+    private readonly SetUpDescription _description;
+
+    /// <summary>The fixtures whose servers its code has asked for. It may have stored their addresses.</summary>
+    private readonly ConcurrentDictionary<ITopologyFixture, bool> _used = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The fixtures whose servers it has had to itself.</summary>
+    private readonly ConcurrentDictionary<ITopologyFixture, bool> _taken = new(ReferenceEqualityComparer.Instance);
+    private readonly Lock _lock = new();
+    private volatile Task? _firstTest;
+    private int _endedChildCount;
+
+    /// <summary>Creates the scope, in the phase of its set-up.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="parent">The scope around it; <see langword="null"/> for none.</param>
+    /// <param name="description">Its code.</param>
+    public SetUpScope(AssemblyRun run, SetUpScope? parent, SetUpDescription description)
+    {
+        ArgumentNullException.ThrowIfNull(run);
+        ArgumentNullException.ThrowIfNull(description);
+        Run = run;
+        _parent = parent;
+        _description = description;
+        SetUp = new SetUp(description.Name, parent?.SetUp, run.LeaseQueue) { Code = run.SetUps.AddCode(description) };
+        Access = SetUpAccess.WholeClass;
+    }
+
+    /// <summary>
+    /// Finds the scope of the calling code where <see cref="Follow"/> cannot be called. Static, because a set-up method has no way to a
+    /// service container. Default: none.
+    /// </summary>
+    public static Func<SetUpScope?>? DefaultFinder { get; set; }
+
+    /// <summary>How long its code can have servers to itself. It can only be lowered. Default: as long as possible.</summary>
+    public SetUpAccess Access
+    {
+        get => SetUp.Access;
+        set
+        {
+            var longest = _description.IsClass ? SetUp.Access : Shorter(SetUp.Access, SetUpAccess.SetUpOnly);
+            SetUp.Access = Shorter(longest, value);
+        }
+    }
+
+    /// <summary>The innermost scope around the calling code, in any phase; null when there is none.</summary>
+    internal static SetUpScope? Current => (_finder.Value ?? DefaultFinder)?.Invoke();
+
+    internal AssemblyRun Run { get; }
+
+    internal SetUp SetUp { get; }
+
+    internal Type Type => _description.Type;
+
+    /// <summary>The fixtures whose addresses its code, or that of a scope around it, may have stored.</summary>
+    internal IEnumerable<ITopologyFixture> KnownFixtures => _used.Keys.Concat(_parent?.KnownFixtures ?? []);
+
+    /// <summary>The fixtures that its tests use, even if they only know an address.</summary>
+    internal IEnumerable<ITopologyFixture> TiedFixtures => _taken.Keys.Where(fixture =>
+        fixture is { NeedsLease: true, TestBed: { } testBed } && (_used.ContainsKey(fixture) || SetUp.Find(testBed)?.Baseline is not null));
+
+    /// <summary>Names the function that finds the scope of everything that the calling method runs from here on.</summary>
+    public static void Follow(Func<SetUpScope?> find) => _finder.Value = find;
+
+    /// <summary>
+    /// Announces that code of its set-up or teardown is about to run. That code gets the servers whose addresses it may know, because
+    /// nothing shows when it uses an address.
+    /// </summary>
+    public void BeginCode()
+    {
+        _parent?.EndSetUp();
+        if (!_description.IsWholeRun && SetUp.IsRunningCode)
+        {
+            Block(() => TakeAsync([.. _parent?.KnownFixtures ?? [], .. _taken.Keys, .. FindInStaticFields()]));
+        }
+    }
+
+    /// <summary>Ends the set-up. Without this call, it ends when the first test begins.</summary>
+    public void EndSetUp()
+    {
+        _parent?.EndSetUp();
+        var isEndedByFirstTest = _firstTest is { IsCompleted: false };
+        var mustLeaveServers = _description.IsClass && Access != SetUpAccess.WholeClass && !SetUp.Holds.IsEmpty;
+        if (!isEndedByFirstTest && (SetUp.Phase == SetUpPhase.SettingUp || mustLeaveServers))
+        {
+            Block(() => SetUp.EndSetUpAsync(new HostSearch(Type, [])));
+        }
+    }
+
+    /// <summary>Notes that its last test has ended.</summary>
+    public void BeginTearDown()
+    {
+        if (SetUp.Phase < SetUpPhase.TearingDown)
+        {
+            EndSetUp();
+            SetUp.Phase = SetUpPhase.TearingDown;
+        }
+    }
+
+    /// <summary>Ends the scope after its teardown, and lets others have the servers. A second call does nothing.</summary>
+    public void End() => Block(SetUp.EndAsync);
+
+    /// <summary>Notes that one of the test methods or classes in it has ended. After the last one, the teardown begins.</summary>
+    internal void EndChild()
+    {
+        if (Interlocked.Increment(ref _endedChildCount) == _description.ChildCount)
+        {
+            BeginTearDown();
+            if (_description.HasCode)
+            {
+                BeginCode();
+            }
+        }
+    }
+
+    /// <summary>Makes everything that the calling method runs from here on belong to no scope.</summary>
+    internal static void Leave() => _finder.Value = static () => null;
+
+    /// <summary>Runs work of the library, whose calls into the user's code belong to no scope.</summary>
+    internal static Task RunOutsideAsync(Func<Task> workAsync) => Task.Run(() =>
+    {
+        Leave();
+        ApplicationThreads.Leave();
+        LibraryWork.Enter();
+        return workAsync();
+    });
+
+    /// <summary>Notes that its code has asked for the servers of a fixture, and may store their addresses.</summary>
+    internal void NoteUse(ITopologyFixture fixture, TestBed testBed)
+    {
+        _used[fixture] = true;
+        SetUp.NoteUse(testBed);
+    }
+
+    /// <summary>Returns whether tests outside of the scope could see what its code writes to the servers of a fixture.</summary>
+    internal bool MustIsolate(ITopologyFixture fixture, TestBed testBed) =>
+        !_description.IsWholeRun && !fixture.IsPrivateTo(this) && !testBed.IsDisposed && SetUpData.Of(testBed).IsReset(testBed);
+
+    /// <summary>Waits until its code has the servers of a fixture to itself.</summary>
+    internal Task OpenAsync(ITopologyFixture fixture, TestBed testBed)
+    {
+        _taken[fixture] = true;
+        return SetUp.Find(testBed) is { IsOpen: true } ? Task.CompletedTask : RunOutsideAsync(() => SetUp.OpenAsync([testBed]));
+    }
+
+    /// <summary>Ends the set-up for a test. The applications that the adapter starts for the first one are a part of the set-up.</summary>
+    /// <param name="search">Finds the applications that the class shares with others.</param>
+    /// <param name="fixturesOfApplications">The fixtures of the applications that have yet to start.</param>
+    /// <param name="startApplicationsAsync">Starts them.</param>
+    internal Task PrepareTestAsync(HostSearch search, List<ITopologyFixture> fixturesOfApplications, Func<Task> startApplicationsAsync)
+    {
+        lock (_lock)
+        {
+            return _firstTest ??= Task.Run(async () =>
+            {
+                _parent?.EndSetUp();
+                await StartInSetUpAsync(fixturesOfApplications, startApplicationsAsync).ConfigureAwait(false);
+                await RunOutsideAsync(() => SetUp.EndSetUpAsync(search)).ConfigureAwait(false);
+            });
+        }
+    }
+
+    /// <summary>Returns the constructor arguments that other classes may get, too.</summary>
+    internal List<object?> FindSharedArguments(IEnumerable<object?> arguments) =>
+        [.. arguments.Where(argument => !_description.FixtureTypes.Contains(argument?.GetType()))];
+
+    private static SetUpAccess Shorter(SetUpAccess first, SetUpAccess second) => first > second ? first : second;
+
+    private static void Block(Func<Task> workAsync) => RunOutsideAsync(workAsync).GetAwaiter().GetResult();
+
+    private async Task StartInSetUpAsync(List<ITopologyFixture> fixtures, Func<Task> startApplicationsAsync)
+    {
+        // Where no set-up has had the servers, the first test captures the baseline with the startup in it.
+        fixtures.RemoveAll(fixture => fixture.TestBed is not { } testBed || !SetUpData.Of(testBed).IsInUse);
+        if (fixtures.Count == 0 || !_description.IsClass)
+        {
+            return;
+        }
+
+        SetUp.Phase = SetUpPhase.SettingUp;
+        await RunOutsideAsync(() => TakeAsync(fixtures)).ConfigureAwait(false);
+        Follow(() => this);
+
+        // Each test awaits the starts again, and fails with their exception.
+        await startApplicationsAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task TakeAsync(List<ITopologyFixture> fixtures)
+    {
+        var testBeds = new List<TestBed>();
+        foreach (var fixture in fixtures)
+        {
+            if (fixture.TestBed is { } testBed && MustIsolate(fixture, testBed))
+            {
+                _taken[fixture] = true;
+                testBeds.Add(testBed);
+            }
+        }
+
+        // Code that asks for servers which cannot be used gets the exception then, and so does each test.
+        await SetUp.OpenAsync(testBeds).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private List<ITopologyFixture> FindInStaticFields()
+    {
+        try
+        {
+            var reachable = _description.HolderTypes.Append(Type).SelectMany(type => Run.Search.FindReachable([], type));
+            return [.. reachable.OfType<ITopologyFixture>().Where(fixture => fixture.HasGivenAddress)];
+        }
+        catch (Exception e) when (e is TypeInitializationException or System.Reflection.TargetInvocationException)
+        {
+            // The framework reports why the class cannot be initialized.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,20 @@
+using System.ComponentModel;
+
+namespace Armadillo.Testing.TestLifetime.SetUps;
+
+/// <summary>How long a set-up can have servers to itself without a deadlock in the test framework.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public enum SetUpAccess
+{
+    /// <summary>
+    /// Until the class ends, if the set-up has written to them. The tests of the class run one after another, and need no worker that a
+    /// waiting class could occupy.
+    /// </summary>
+    WholeClass,
+
+    /// <summary>Until the set-up ends.</summary>
+    SetUpOnly,
+
+    /// <summary>Not at all. Its data is kept only if no other code has used the servers meanwhile.</summary>
+    None,
+}

@@ -1,0 +1,232 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Diagnostics;
+using Armadillo.Testing.Baselines;
+using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.TestLifetime.SetUps;
+
+/// <summary>
+/// Knows what set-ups have written to the servers of one test bed. It picks the baseline for each test, and brings the servers to it.
+/// </summary>
+internal sealed class SetUpData(BaselineStore store)
+{
+    private readonly ConcurrentQueue<string> _notes = [];
+    private ImmutableList<SetUpLease> _leases = [];
+    private bool? _isReset;
+
+    public BaselineStore Store => store;
+
+    /// <summary>Whether a set-up has had the servers. Until then, all tests have the baseline of the fixture.</summary>
+    public bool IsInUse => !_leases.IsEmpty;
+
+    /// <summary>Whether a set-up has changed the servers.</summary>
+    public bool HasSaved => _leases.Exists(lease => lease.Baselines.Any());
+
+    /// <summary>The set-ups that have written something, in the order in which they began.</summary>
+    public IEnumerable<SetUpLease> Writers => _leases.Where(lease => lease.Baseline is not null);
+
+    public IEnumerable<SetUpLease.Save> SharedStartups => _leases.SelectMany(lease => lease.SharedStartups);
+
+    public static SetUpData Of(TestBed testBed) => testBed.Services.GetRequiredService<SetUpData>();
+
+    /// <summary>Returns whether the servers have a baseline at all. Without one, all tests share what any code writes.</summary>
+    public bool IsReset(TestBed testBed) => _isReset ??= store.Resets(testBed.Spec.ToTopologySpec());
+
+    public void Add(SetUpLease lease) => ImmutableInterlocked.Update(ref _leases, all => all.Add(lease));
+
+    /// <summary>Keeps lines for the output of the next test.</summary>
+    public void AddNotes(List<string> lines) => lines.ForEach(_notes.Enqueue);
+
+    public IEnumerable<string> TakeNotes()
+    {
+        while (_notes.TryDequeue(out var line))
+        {
+            yield return line;
+        }
+    }
+
+    /// <summary>Returns the set-ups whose data the tests of one must find, outermost first.</summary>
+    public IReadOnlyList<DataSource> FindSources(Topology topology, SetUp? setUp) => FindStartingPoint(topology, setUp).Sources;
+
+    /// <summary>Enters a test bed, and brings its servers to the baseline of a set-up's tests.</summary>
+    /// <param name="testBed">The test bed.</param>
+    /// <param name="setUp">Null for the baseline of the fixture.</param>
+    /// <param name="isShared">Whether others may be inside at the same time. They are waited for if the servers must change.</param>
+    /// <param name="waitToken">Cancels the wait.</param>
+    /// <param name="cancellationToken">Cancels the reset.</param>
+    public async Task EnterAsync(
+        TestBed testBed, SetUp? setUp, bool isShared, CancellationToken waitToken, CancellationToken cancellationToken)
+    {
+        await testBed.EnterAsync(isShared, waitToken).ConfigureAwait(false);
+        if (!NeedsSwitch(testBed, setUp))
+        {
+            return;
+        }
+
+        if (isShared)
+        {
+            testBed.Leave();
+            await testBed.EnterAsync(isShared: false, waitToken).ConfigureAwait(false);
+        }
+
+        await SwitchOrLeaveAsync(testBed, () => SwitchAsync(testBed, setUp, cancellationToken)).ConfigureAwait(false);
+        if (isShared)
+        {
+            testBed.Share();
+        }
+    }
+
+    /// <summary>Does the same for a test to which its class has passed the test bed.</summary>
+    public Task TakeOverAsync(TestBed testBed, SetUp setUp, CancellationToken cancellationToken) =>
+        SwitchOrLeaveAsync(testBed, () => SwitchAloneAsync(testBed, setUp, cancellationToken));
+
+    /// <summary>Replaces the topology if necessary, and brings it to the baseline of a set-up. The caller has it to itself.</summary>
+    public async Task SwitchAloneAsync(TestBed testBed, SetUp setUp, CancellationToken cancellationToken)
+    {
+        await testBed.ReplaceIfNeededAsync(cancellationToken).ConfigureAwait(false);
+        await SwitchAsync(testBed, setUp, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task SwitchOrLeaveAsync(TestBed testBed, Func<Task> switchAsync)
+    {
+        try
+        {
+            await switchAsync().ConfigureAwait(false);
+        }
+        catch
+        {
+            testBed.Leave();
+            throw;
+        }
+    }
+
+    private static void CountTime(TestBed testBed, ResetReport report, TimeSpan time)
+    {
+        testBed.Summary?.CountReset(testBed.FixtureName);
+        if (report.WasSlow)
+        {
+            var loss = new TimeLoss(
+                "the set-up of classes changed more than rows",
+                "Create the schema in the spec's Migrations, or in the fixture's BaselineApplication or OnStartedAsync.");
+            testBed.Summary?.AddSlowReset(testBed.FixtureName, loss, time);
+        }
+    }
+
+    private StartingPoint FindStartingPoint(Topology topology, SetUp? setUp)
+    {
+        // A fresh topology has no baseline yet, and must not get one from a test that shares it with others.
+        var hasBaselines = _leases.Exists(lease => lease.Origin?.Topology == topology);
+        var baseline = hasBaselines ? AddSharedStartups(store.Get(topology)) : null;
+        var sources = new List<DataSource>();
+        foreach (var level in setUp?.Chain ?? [])
+        {
+            if (FindWriter(level, baseline) is not { Baseline: { } written } writer)
+            {
+                continue;
+            }
+
+            sources.Add(new DataSource(level, writer));
+            if (written.Topology == topology)
+            {
+                baseline = AddSharedStartups(written);
+            }
+        }
+
+        return new StartingPoint(baseline, sources);
+    }
+
+    private bool NeedsSwitch(TestBed testBed, SetUp? setUp) =>
+        IsInUse && FindStartingPoint(testBed.Topology, setUp).Baseline is { } baseline && !store.IsAt(baseline);
+
+    private async Task SwitchAsync(TestBed testBed, SetUp? setUp, CancellationToken cancellationToken)
+    {
+        if (FindStartingPoint(testBed.Topology, setUp).Baseline is not { } baseline || store.IsAt(baseline))
+        {
+            return;
+        }
+
+        var topology = testBed.Topology;
+        var begin = Stopwatch.GetTimestamp();
+        store.NoteChange();
+        var report = await topology
+            .CancelOnCrashAsync(token => baseline.Reset.RunAsync(testBed.CleanupTimeout / 2, token), cancellationToken)
+            .ConfigureAwait(false);
+        CountTime(testBed, report, Stopwatch.GetElapsedTime(begin));
+        AddNotes(report.Lines.ConvertAll(line => $"cleaned up after the set-up of another class: {line}"));
+        if (report.FreshTopologyReason is { } reason)
+        {
+            testBed.RequestReplacement(reason);
+            await testBed.ReplaceIfNeededAsync(cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        if (testBed.Options.VerifyReset && await baseline.FindDifferencesAsync(cancellationToken).ConfigureAwait(false) is [_, ..] lines)
+        {
+            testBed.RequestReplacement("it differs from its baseline after the reset");
+            throw new ResetVerificationException(topology.Name, lines);
+        }
+
+        store.Activate(baseline);
+        store.DeleteExcept(_leases.Where(IsNeeded).SelectMany(lease => lease.Baselines));
+    }
+
+    private bool IsNeeded(SetUpLease lease)
+    {
+        if (lease.Owner.Phase != SetUpPhase.Ended || lease.SharedStartups.Any())
+        {
+            return true;
+        }
+
+        return lease.Owner.Code is { HasUsers: true } code && FindOnlyWriter(code) == lease;
+    }
+
+    private TopologyBaseline AddSharedStartups(TopologyBaseline baseline)
+    {
+        foreach (var startup in SharedStartups)
+        {
+            if (startup.Before == baseline && !startup.FollowsOwnData)
+            {
+                baseline = startup.After;
+            }
+        }
+
+        return baseline;
+    }
+
+    /// <summary>
+    /// Returns the lease with the data of a set-up. Code that wrote for one class and not for the next does its work once, and would have
+    /// done it for the second class if that had run alone.
+    /// </summary>
+    private SetUpLease? FindWriter(SetUp setUp, TopologyBaseline? origin)
+    {
+        if (_leases.Find(lease => lease.Owner == setUp) is { Baseline: not null } own)
+        {
+            return own;
+        }
+
+        if (setUp is not { Code: { } code, Phase: not SetUpPhase.SettingUp } || FindOnlyWriter(code) is not { } writer)
+        {
+            return null;
+        }
+
+        // A method of a base class may write for some classes only. It has been skipped as a whole if it did not start the fixture either.
+        var wasSkipped = writer.Owner.HasStarted(writer.TestBed) && !setUp.HasStarted(writer.TestBed);
+        var hasSameOrigin = writer.Origin!.Topology != origin?.Topology || AddSharedStartups(writer.Origin) == origin;
+        return hasSameOrigin && (code.IsSameForEachClass || wasSkipped) ? writer : null;
+    }
+
+    private SetUpLease? FindOnlyWriter(SetUpCode code) =>
+        Writers.Where(lease => lease.Owner.Code == code).ToList() is [var only] ? only : null;
+}
+
+/// <summary>What a test starts with.</summary>
+/// <param name="Baseline">The baseline; null when no set-up has had the current topology.</param>
+/// <param name="Sources">The set-ups whose data it must have.</param>
+internal sealed record StartingPoint(TopologyBaseline? Baseline, IReadOnlyList<DataSource> Sources);
+
+/// <summary>Where the data of a set-up is.</summary>
+/// <param name="SetUp">The set-up.</param>
+/// <param name="Writer">Its lease, or that of another class for which the same code has done the work.</param>
+internal sealed record DataSource(SetUp SetUp, SetUpLease Writer);

@@ -1,0 +1,32 @@
+namespace Armadillo.Testing.Scenarios.SetUps.Group;
+
+/// <summary>The namespace has a set-up too, on a fixture that other classes use. Its classes know only a stored address.</summary>
+[SetUpFixture]
+[FixtureLifeCycle(LifeCycle.SingleInstance)]
+public sealed class GroupSetUp
+{
+    public static Shelf Shelf { get; private set; } = null!;
+
+    [OneTimeSetUp]
+    public static async Task StartAsync()
+    {
+        await Everywhere.Fixture.StartAsync();
+        Shelf = Everywhere.Fixture.Shelf;
+        Shelf.Add("of-the-group");
+    }
+}
+
+[Parallelizable]
+public abstract class SetUpOfGroup : OneTimeMethods
+{
+    protected override Shelf Shelf => GroupSetUp.Shelf;
+
+    protected override IEnumerable<string> OfGroup => ["of-the-group"];
+}
+
+public sealed class SetUpOfGroup1 : SetUpOfGroup;
+public sealed class SetUpOfGroup2 : SetUpOfGroup;
+public sealed class SetUpOfGroup3 : SetUpOfGroup;
+public sealed class SetUpOfGroup4 : SetUpOfGroup;
+public sealed class SetUpOfGroup5 : SetUpOfGroup;
+public sealed class SetUpOfGroup6 : SetUpOfGroup;

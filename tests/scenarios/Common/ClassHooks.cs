@@ -1,0 +1,51 @@
+#if TUNIT || (TOPOLOGY_TESTS && !NUNIT)
+namespace Armadillo.Testing.Scenarios.SetUps;
+
+// These frameworks cannot hold other tests back during the set-up of a class, so the classes run one after another.
+public static class Hooked
+{
+    public static ShelfFixture Fixture { get; } = new();
+}
+
+#if TUNIT
+[NotInParallel]
+#else
+[TopologyTests]
+[DoNotParallelize]
+#endif
+public sealed partial class HookWrites
+{
+#if TUNIT
+    [Before(HookType.Class)]
+    public static async Task SetUpAsync()
+#else
+    [ClassInitialize]
+    public static async Task SetUpAsync(TestContext context)
+#endif
+    {
+        await Task.Yield();
+        Hooked.Fixture.Shelf.Add("poems");
+    }
+
+    [Test]
+    public void A_first() => Hooked.Fixture.Shelf.CheckAndChange("atlas", "poems");
+
+    [Test]
+    public void B_second() => Hooked.Fixture.Shelf.CheckAndChange("atlas", "poems");
+}
+
+#if TUNIT
+[NotInParallel]
+#else
+[TopologyTests]
+[DoNotParallelize]
+#endif
+public sealed partial class HookOfAnotherClass
+{
+    [Test]
+    public void A_first() => Hooked.Fixture.Shelf.CheckAndChange("atlas");
+
+    [Test]
+    public void B_second() => Hooked.Fixture.Shelf.CheckAndChange("atlas");
+}
+#endif

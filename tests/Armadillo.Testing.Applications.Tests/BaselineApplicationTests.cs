@@ -1,3 +1,6 @@
+using System.Data.Common;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Fixtures;
 using Armadillo.Testing.MariaDb;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.RabbitMq;
@@ -6,6 +9,8 @@ using Armadillo.Testing.Tests.Baselines;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using MySqlConnector;
+using Npgsql;
 using RabbitMQ.Client;
 using StackExchange.Redis;
 using static Armadillo.Testing.Applications.Tests.ShopDatabase;
@@ -171,6 +176,66 @@ public sealed class BaselineApplicationTests
     }
 
     [Fact]
+    public async Task The_asynchronous_form_decides_when_the_startup_is_over_and_its_application_is_stopped()
+    {
+        var isStopped = false;
+        await using var tests = new TestSeries<PostgresFixture>(() => new()
+        {
+            BaselineApplicationAsync = async (db, cancellationToken) =>
+            {
+                var factory = new WebApplicationFactory<Program>()
+                    .WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:dbup", db.ConnectionString));
+                factory.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(() => isStopped = true);
+                await RunAsync(db.ConnectionString, "CREATE TABLE late AS SELECT 'seed' AS name").WaitAsync(cancellationToken);
+                return factory;
+            },
+        });
+
+        await tests.RunAsync(async () => Assert.Equal("seed", await RunAsync(tests.Fixture.ConnectionString, "SELECT name FROM late")));
+
+        Assert.True(isStopped);
+    }
+
+    [Fact]
+    public async Task Both_forms_at_once_are_refused()
+    {
+        await using var fixture = new RedisFixture
+        {
+            BaselineApplication = _ => Task.CompletedTask,
+            BaselineApplicationAsync = (_, _) => Task.FromResult<IAsyncDisposable?>(null),
+        };
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => fixture.StartAsync());
+
+        Assert.Contains("sets both BaselineApplication and BaselineApplicationAsync", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_seed_that_fails_on_its_own_rows_gets_a_hint_and_other_failures_do_not()
+    {
+        const string KeyedSeed = "CREATE TABLE IF NOT EXISTS roles (name text PRIMARY KEY); INSERT INTO roles VALUES ('admin')";
+        await using var tests = new TestSeries<ShopDatabase>(
+            () => new(new PostgresSpec()) { BaselineApplication = db => CreateHost(db.ConnectionString, KeyedSeed) });
+
+        var ofSeed = await tests.RunFailingAsync(() => tests.Fixture.RunApplicationAsync(KeyedSeed));
+        var ofTest = await tests.RunFailingAsync(() => tests.Fixture.RunAsync(KeyedSeed));
+
+        Assert.Contains("possible cause: the baseline has the rows that the BaselineApplication seeded", ofSeed, StringComparison.Ordinal);
+        Assert.DoesNotContain("possible cause", ofTest, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_failed_test_with_an_isolated_database_is_told_that_the_application_has_not_prepared_it()
+    {
+        await using var tests = new TestSeries<PostgresFixture>(
+            () => new() { BaselineApplication = db => CreateHost(db.ConnectionString, Orders) });
+
+        var (output, _) = await tests.TryRunFailingAsync(() => throw new InvalidOperationException("no table"), typeof(Isolated));
+
+        Assert.Contains("the BaselineApplication prepares only the fixture's own database", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_failed_startup_fails_the_fixture_with_the_cause_and_the_remedy()
     {
         await using var fixture = new PostgresFixture
@@ -244,6 +309,55 @@ public sealed class BaselineApplicationTests
             },
         };
     }
+
+    [Theory]
+    [InlineData("a pooled connection", false, true)]
+    [InlineData("a pooled connection", true, true)]
+    [InlineData("an open connection", false, false)]
+    [InlineData("a running application", false, false)]
+    public async Task A_server_is_not_handed_over_while_a_client_with_its_stored_address_is_left(
+        string client, bool isMariaDb, bool isTakenOver)
+    {
+        await using var tests = new TestSeries<PostgresFixture>(() => new() { BaselineApplication = PrepareAsync });
+        using var entered = tests.Run.Enter();
+        await using var first = CreateFixture();
+        await using var second = CreateFixture();
+        var address = await Task.Run(() => StartAsync(first));
+        await using DbConnection connection = isMariaDb ? new MySqlConnection(address) : new NpgsqlConnection(address);
+        IHost? application = null;
+        await tests.TryRunAsync(UseAsync, [first]);
+        await first.DisposeAsync();
+
+        Assert.Equal(isTakenOver, address == await StartAsync(second));
+        application?.Dispose();
+
+        IAsyncDisposable CreateFixture() => isMariaDb
+            ? new MariaDbFixture { BaselineApplication = PrepareAsync }
+            : new PostgresFixture { BaselineApplication = PrepareAsync };
+
+        async Task UseAsync()
+        {
+            await connection.OpenAsync();
+            await (client == "an open connection" ? Task.CompletedTask : connection.CloseAsync());
+            if (client == "a running application")
+            {
+                var builder = Host.CreateEmptyApplicationBuilder(settings: null);
+                builder.Services.AddSingleton(address);
+                application = builder.Build();
+                await application.StartAsync();
+            }
+        }
+
+        static Task PrepareAsync(BaselineServers servers) => Task.CompletedTask;
+
+        static async Task<string> StartAsync(IAsyncDisposable fixture)
+        {
+            await ((ITopologyFixture)fixture).StartForCallerAsync(CancellationToken.None);
+            return fixture is MariaDbFixture mariaDb ? mariaDb.ConnectionString : ((PostgresFixture)fixture).ConnectionString;
+        }
+    }
+
+    private sealed record Isolated(TestDatabase Database);
 
     private sealed class Servers(params IReadOnlyList<ITopologySpec> specs) : SystemFixture(specs);
 }

@@ -196,6 +196,22 @@ public sealed class StartupBaselineTests
         Assert.Contains("set BaselineApplication = db =>", second, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_test_that_fails_on_a_shared_application_which_writes_after_its_startup_names_the_option()
+    {
+        await using var tests = CreateSeries();
+        var database = tests.Fixture;
+
+        var (_, problems) = await tests.TryRunFailingAsync(async () =>
+        {
+            database.Shared = await database.StartApplicationAsync("SELECT 1");
+            await database.RunAsync(Products);
+        });
+
+        AssertRefusal(Assert.Single(problems), "as in ApplicationStarted");
+        await database.Shared!.StopAsync();
+    }
+
     private static ShopDatabase CreateDatabase() => new(new PostgresSpec()) { BaselineAfterStartup = true };
 
     private static TestSeries<ShopDatabase> CreateSeries() => new(CreateDatabase);

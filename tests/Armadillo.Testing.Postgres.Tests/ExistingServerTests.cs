@@ -28,6 +28,28 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
     public async Task DisposeAsync() => Assert.Equal(_dump, await foreign.DumpAsync());
 
     [Fact]
+    public async Task The_rows_of_a_set_up_stay_for_its_class_and_other_classes_are_refused_or_get_other_databases()
+    {
+        await using var tests = new TestSeries<PostgresFixture>(() => new PostgresFixture { InitialSpec = _spec });
+        await using var equal = tests.Create(() => new PostgresFixture { InitialSpec = _spec });
+        var reader = new ClassSeries<PostgresFixture>(tests, "Reader");
+        var writer = new ClassSeries<PostgresFixture>(tests, "Writer");
+        await tests.RunAsync(() => ExpectAsync(tests.Fixture, "1"));
+        await reader.SetUpAsync(() => ExpectAsync(tests.Fixture, "1"));
+        await reader.RunAsync(() => ExpectAsync(tests.Fixture, "1"));
+
+        await writer.SetUpAsync(() => QueryAsync(tests.Fixture.ConnectionString, "INSERT INTO notes (text) VALUES ('of the class')"));
+
+        await writer.RunAsync(() => QueryAsync(tests.Fixture.ConnectionString, "DELETE FROM notes"));
+        await writer.RunAsync(() => ExpectAsync(tests.Fixture, "2"));
+        Assert.Contains("holds what the set-up of Writer wrote", await reader.RunRefusedAsync(), StringComparison.Ordinal);
+        await reader.RunAsync(() => ExpectAsync(equal, "1"), equal);
+
+        static async Task ExpectAsync(PostgresFixture fixture, string count) =>
+            Assert.Equal(count, $"{await QueryAsync(fixture.ConnectionString, Count)}");
+    }
+
+    [Fact]
     public async Task Tests_get_databases_and_a_reset()
     {
         var spec = _spec with { ExistingServer = foreign.Access["superuserUrl"], Database = "sh'op", Password = "chosen one" };

@@ -13,6 +13,8 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
 
     public TFixture Fixture { get; }
 
+    public AssemblyRun Run => _run;
+
     /// <summary>Creates a fixture that belongs to the same run.</summary>
     public TFixture Create(Func<TFixture> create)
     {
@@ -41,10 +43,10 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
     public async Task<string> RunFailingAsync(Func<Task> bodyAsync) => (await TryRunFailingAsync(bodyAsync)).Output;
 
     /// <summary>Runs a test whose body must fail, and whose cleanup may.</summary>
-    public async Task<(string Output, IReadOnlyList<Exception> Problems)> TryRunFailingAsync(Func<Task> bodyAsync)
+    public async Task<(string Output, IReadOnlyList<Exception> Problems)> TryRunFailingAsync(Func<Task> bodyAsync, Type? testClass = null)
     {
         var test = new Test($"test {Interlocked.Increment(ref _count)}");
-        var scope = await _run.BeginAsync(test, typeof(object), [Fixture], []);
+        var scope = await _run.BeginAsync(test, testClass ?? typeof(object), [Fixture], []);
         scope.Enter();
         var problems = await scope.EndAsync(TestOutcome.Failed, await Assert.ThrowsAnyAsync<Exception>(bodyAsync));
         return (test.Output, problems);

@@ -66,6 +66,8 @@
       href: recipes.md
     - name: Sharing
       href: sharing.md
+    - name: Set-up of a class
+      href: class-set-up.md
     - name: Details of the reset
       href: reset-details.md
     - name: How a sweep judges

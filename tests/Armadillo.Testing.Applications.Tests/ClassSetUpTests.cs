@@ -32,7 +32,7 @@ public sealed class ClassSetUpTests
             ("UPDATE orders SET product = 'rice'", "rice"),
             ("ALTER TABLE orders ADD note text; INSERT INTO orders (product) VALUES ('salt')", "salt,tea"),
         ];
-        await using var tests = new TestSeries<ShopDatabase>(() => CreateShop(isMariaDb));
+        await using var tests = new TestSeries<ShopDatabase>(() => CreateShop(isMariaDb, verifyReset: Matrix.IsRequested));
         var shop = tests.Fixture;
         var classes = new Dictionary<int, ClassSeries<ShopDatabase>>();
         int[] order = [0, 0, 1, 1, 1, 2, 2, 2, 3, 3];
@@ -70,6 +70,22 @@ public sealed class ClassSetUpTests
         output += await tests.RunAsync(() => Expect(tests, "tea"));
 
         Assert.DoesNotContain(Slow, output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Another_class_on_a_fixture_that_a_set_up_has_created_gets_its_rows_and_is_told_so()
+    {
+        await using var tests = new TestSeries<ShopDatabase>(() => CreateShop());
+        var first = new ClassSeries<ShopDatabase>(tests, "First");
+        ShopDatabase shop = null!;
+        await first.SetUpAsync(() => (shop = tests.Create(() => CreateShop())).RunAsync("INSERT INTO orders VALUES ('milk')"));
+
+        var own = await first.RunAsync(() => Task.CompletedTask, shop);
+        var (other, _) = await tests.TryRunAsync(async () => Assert.Equal("milk,tea", await shop.RunAsync(Products)), [shop]);
+
+        Assert.Empty(own);
+        Assert.Contains("because that set-up created the fixture", other, StringComparison.Ordinal);
+        await shop.DisposeAsync();
     }
 
     [Fact]
@@ -272,9 +288,14 @@ public sealed class ClassSetUpTests
         }
     }
 
-    private static ShopDatabase CreateShop(bool isMariaDb = false) => new(isMariaDb
-        ? new MariaDbSpec { Migrations = [SqlMigration.FromSql(Seed("tea"))] }
-        : new PostgresSpec { Migrations = [SqlMigration.FromSql(Seed("tea"))] });
+    private static ShopDatabase CreateShop(bool isMariaDb = false, bool verifyReset = false)
+    {
+        var seed = SqlMigration.FromSql(Seed("tea"));
+        return new(isMariaDb ? new MariaDbSpec { Migrations = [seed] } : new PostgresSpec { Migrations = [seed] })
+        {
+            VerifyReset = verifyReset,
+        };
+    }
 
     private static Task<string> Insert(TestSeries<ShopDatabase> tests, string product) =>
         tests.Fixture.RunAsync($"INSERT INTO orders VALUES ('{product}')");

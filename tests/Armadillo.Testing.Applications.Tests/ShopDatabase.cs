@@ -7,7 +7,7 @@ using Npgsql;
 
 namespace Armadillo.Testing.Applications.Tests;
 
-/// <summary>An SQL server for hosts that run a script at startup. Each reset is compared with a dump.</summary>
+/// <summary>An SQL server for hosts that run a script at startup. By default, each reset is compared with a dump.</summary>
 internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
 {
     public const string Orders = "CREATE TABLE IF NOT EXISTS orders (product text)";
@@ -17,6 +17,8 @@ internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
     private readonly bool _isMariaDb = spec is MariaDbSpec;
 
     public string ConnectionString => Topology.Instances[0].Access["connectionString"];
+
+    public bool VerifyReset { get; init; } = true;
 
     /// <summary>An application that the tests share.</summary>
     public IHost? Shared { get; set; }
@@ -61,7 +63,7 @@ internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
     }
 
     protected override void ConfigureServices(IServiceCollection services) =>
-        services.Configure<TestOptions>(options => options.VerifyReset = true);
+        services.Configure<TestOptions>(options => options.VerifyReset = VerifyReset);
 
     private sealed class Migrator(Func<Task> migrateAsync) : IHostedService
     {

@@ -73,7 +73,7 @@ internal static class IdleWatch
     public static async Task<bool> MayHaveClientsAsync(IReadOnlyList<WatchedProbe> sources, CancellationToken cancellationToken)
     {
         // A server needs a moment to notice that a connection has been closed.
-        const int MaxRounds = 10;
+        const int MaxRounds = 40;
         LibraryWork.EnterPolling();
         try
         {

@@ -115,7 +115,16 @@ public sealed class SetUpScope
     }
 
     /// <summary>Ends the scope after its teardown, and lets others have the servers. A second call does nothing.</summary>
-    public void End() => Block(SetUp.EndAsync);
+    public void End()
+    {
+        if (SetUp.Phase == SetUpPhase.Ended)
+        {
+            return;
+        }
+
+        WarnIfSetUpLackedData();
+        Block(SetUp.EndAsync);
+    }
 
     /// <summary>Notes that one of the test methods or classes in it has ended. After the last one, the teardown begins.</summary>
     internal void EndChild()
@@ -147,6 +156,10 @@ public sealed class SetUpScope
     {
         _used[fixture] = true;
         SetUp.NoteUse(testBed);
+        if (fixture.IsPrivateTo(this))
+        {
+            SetUpData.Of(testBed).CreatingClass = _description.IsClass ? SetUp : null;
+        }
     }
 
     /// <summary>Returns whether tests outside of the scope could see what its code writes to the servers of a fixture.</summary>
@@ -184,6 +197,24 @@ public sealed class SetUpScope
     private static SetUpAccess Shorter(SetUpAccess first, SetUpAccess second) => first > second ? first : second;
 
     private static void Block(Func<Task> workAsync) => RunOutsideAsync(workAsync).GetAwaiter().GetResult();
+
+    /// <summary>A class whose set-up has failed runs no test whose output could name the cause.</summary>
+    private void WarnIfSetUpLackedData()
+    {
+        if (!_description.IsClass || _firstTest is not null)
+        {
+            return;
+        }
+
+        foreach (var testBed in _used.Keys.Select(fixture => fixture.TestBed).OfType<TestBed>().Distinct())
+        {
+            if (SetUp.Find(testBed)?.Data.Writers.FirstOrDefault() is { } first && !SetUp.Chain.Contains(first.Owner))
+            {
+                Run.Warn($"[{testBed.Topology.Name}] no test of {SetUp.Name} ran. If its set-up failed, a possible cause is that "
+                    + SetUpAdvice.OnlyForItsTests(first.Owner));
+            }
+        }
+    }
 
     private async Task StartInSetUpAsync(List<ITopologyFixture> fixtures, Func<Task> startApplicationsAsync)
     {

@@ -13,6 +13,9 @@ internal static class SetUpAdvice
     public static string Inherited(SetUp reader, SetUp writer) =>
         $"the test starts with what the set-up of {writer.Name} wrote, because the same code wrote nothing for {reader.Name}";
 
+    public static string CreatedBy(SetUp creator) =>
+        $"the test starts with whatever the set-up of {creator.Name} wrote, because that set-up created the fixture";
+
     public static string Overlapped(SetUp setUp) =>
         $"other tests used the servers while {setUp.Name} was set up, and this test runner cannot hold them back. "
         + $"What that set-up wrote may have been reset. {ForEachTest}";

@@ -21,6 +21,9 @@ internal sealed class SetUpData(BaselineStore store)
     /// <summary>Whether a set-up has had the servers. Until then, all tests have the baseline of the fixture.</summary>
     public bool IsInUse => !_leases.IsEmpty;
 
+    /// <summary>The class whose set-up has created the fixture, and so has written to its baseline; null for any other fixture.</summary>
+    public SetUp? CreatingClass { get; set; }
+
     /// <summary>Whether a set-up has changed the servers.</summary>
     public bool HasSaved => _leases.Exists(lease => lease.Baselines.Any());
 

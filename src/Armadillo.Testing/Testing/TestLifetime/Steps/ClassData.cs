@@ -19,6 +19,11 @@ internal sealed class ClassData(TopologyLease lease) : TestStep
 
     public override Task BeginAsync()
     {
+        if (Data.CreatingClass is { } creator && !SetUps.Contains(creator))
+        {
+            lease.Report(SetUpAdvice.CreatedBy(creator));
+        }
+
         if (!Data.IsInUse)
         {
             return Task.CompletedTask;

@@ -273,8 +273,8 @@ public sealed class AssemblyRun : IAsyncDisposable
         if (setUp is not null)
         {
             var search = new HostSearch(testClass, setUp.FindSharedArguments(arguments));
-            await setUp.PrepareTestAsync(search, _applications.FindFixturesOfUnstarted(reachable), () => _applications.StartAsync(reachable))
-                .ConfigureAwait(false);
+            var ofApplications = _applications.FindFixturesOfUnstarted(reachable);
+            await setUp.PrepareTestAsync(search, ofApplications, () => _applications.StartAsync(reachable)).ConfigureAwait(false);
         }
 
         await _applications.StartAsync(reachable).ConfigureAwait(false);

@@ -92,7 +92,8 @@ internal static class BaselineApplicationRun
 
         if (!WebApplicationFactories.IsFactory(application))
         {
-            throw new InvalidOperationException($"It returned {application.GetType().Name} instead of a WebApplicationFactory or an IHost.");
+            throw new InvalidOperationException(
+                $"It returned {application.GetType().Name} instead of a WebApplicationFactory or an IHost.");
         }
 
         return WebApplicationFactories.Start(application);

@@ -9,7 +9,7 @@ internal static class SharedInitialization
 {
     public static bool IsRunning => ListCallers().Any(IsInitializer);
 
-    /// <summary>Whether an asynchronous method lies between the initializer and the calling code, as in a <c>Lazy&lt;Task&gt;</c>.</summary>
+    /// <summary>Whether an asynchronous method lies between the initializer and the caller, as in a <c>Lazy&lt;Task&gt;</c>.</summary>
     public static bool IsAsynchronous => IsRunning && ListCallers().TakeWhile(method => !IsInitializer(method)).Any(IsAsynchronousMethod);
 
     private static IEnumerable<MethodBase> ListCallers() =>

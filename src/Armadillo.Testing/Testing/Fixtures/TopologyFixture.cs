@@ -104,8 +104,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     /// <summary>
     /// The asynchronous form of <see cref="BaselineApplication"/>, for an application whose startup you must wait for. Return a
-    /// <c>WebApplicationFactory</c> or a <c>WebApplication</c>; the fixture starts it if necessary, waits until it is idle, and disposes it.
-    /// Return <see langword="null"/> if your code has disposed the application itself. Set only one of the two properties. Default: none.
+    /// <c>WebApplicationFactory</c> or a <c>WebApplication</c>; the fixture starts it if necessary, waits until it is idle, and disposes
+    /// it. Return <see langword="null"/> if your code has disposed it. Set only one of the two properties. Default: none.
     /// </summary>
     /// <example>
     /// <code>

@@ -195,8 +195,8 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
     private async Task<TopologyLease?> TryAcquireAsync(LeaseRequest request, ITestArguments? arguments)
     {
         var (testBed, isShared) = request;
-        var hasEntered = await queue
-            .TryEnterAsync(this, testBed.Access, canYield: arguments is not null, token => EnterAsync(request, token), run.CancellationToken)
+        var hasEntered = await queue.TryEnterAsync(
+            this, testBed.Access, canYield: arguments is not null, token => EnterAsync(request, token), run.CancellationToken)
             .ConfigureAwait(false);
         if (!hasEntered)
         {

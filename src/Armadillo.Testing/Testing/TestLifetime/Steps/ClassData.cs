@@ -2,7 +2,7 @@ using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
-/// <summary>Refuses a test that would lack the data of its own set-up, or find that of another class. Explains the doubtful cases.</summary>
+/// <summary>Refuses a test that would lack the data of its set-up, or find that of another class. Explains doubtful cases.</summary>
 internal sealed class ClassData(TopologyLease lease) : TestStep
 {
     private IReadOnlyList<DataSource> _sources = [];

@@ -46,7 +46,8 @@ public sealed partial class CommandTests : IAsyncLifetime
         Assert.Equal(0, (await RunAsync("kill", "first")).ExitCode);
         Assert.False(Directory.Exists($"/proc/{pid}"));
         Assert.Matches("first +Stopped", (await RunAsync("ps")).Output);
-        Assert.Equal(0, (await RunAsync("start", "first")).ExitCode);
+        var start = await RunAsync("start", "first");
+        Assert.Equal((0, "Started first."), (start.ExitCode, start.Output.Trim()));
         pid = GetPid("first", (await RunAsync("ps")).Output);
         Assert.True(Directory.Exists($"/proc/{pid}"));
 
@@ -62,7 +63,9 @@ public sealed partial class CommandTests : IAsyncLifetime
         Assert.Matches("second +healthy", health.Output);
         Assert.Equal(0, (await RunAsync("health", "second")).ExitCode);
 
-        Assert.Equal(0, (await RunAsync("stop")).ExitCode);
+        var end = await RunAsync("stop");
+        Assert.Equal(0, end.ExitCode);
+        Assert.StartsWith("Stopped the topology ", end.Output, StringComparison.Ordinal);
         Assert.False(Directory.Exists($"/proc/{pid}"));
         Assert.StartsWith("Nothing is running.", (await RunAsync("ps")).Output, StringComparison.Ordinal);
     }

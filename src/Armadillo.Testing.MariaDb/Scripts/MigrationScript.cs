@@ -4,6 +4,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Clients;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MigrationFolders;
 
 namespace Armadillo.Testing.MariaDb.Scripts;
 
@@ -24,8 +25,20 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
     {
         // Latin-1 maps each byte to one character and back, whatever the real encoding is.
         var text = Encoding.Latin1.GetString(ScriptEncoding.ReadFile(path));
-        return new(path, Encoding.Latin1.GetBytes(MigrationFiles.RemoveDownPart(text)), Path.GetDirectoryName(path)!);
+        return new(path, Encoding.Latin1.GetBytes(NameFile(path, () => MigrationFiles.RemoveDownPart(text))), Path.GetDirectoryName(path)!);
     }
+
+    public static MigrationScript FromFolder(FolderMigration migration)
+    {
+        var path = migration.FilePath;
+        var parts = NameFile(path, migration.Read);
+        return new(path, Encoding.Latin1.GetBytes(ScriptEnding.Join(parts)), Path.GetDirectoryName(path)!)
+        {
+            IsCommittedByTool = parts[^1].Transaction == ScriptTransaction.ByTool,
+        };
+    }
+
+    private bool IsCommittedByTool { get; init; }
 
     public IReadOnlyList<IncludedFile> FindIncludes() => ScriptIncludes.Find(Encoding.UTF8.GetString(content), directory);
 
@@ -53,6 +66,7 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
             texts.ForEach(script => reach.ThrowIfOutside(script.Text, script.Name));
         }
 
+        var ending = new ScriptEnding(content, IsCommittedByTool);
         var isOneBatch = NeedsServerToSplit();
         string[] delimiter = isOneBatch ? [$"--delimiter=$${Guid.NewGuid().ToString("N")[..10]}"] : [];
         string[] sources = server.Product.IsMySql ? ["--loose-commands"] : ["--abort-source-on-error"];
@@ -61,7 +75,7 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
             ["--batch", "--show-warnings", .. sources, "--local-infile", .. delimiter, $"--database={server.Database}"])
         {
             OptionsPath = server.MigrationOptionsPath,
-            Input = content,
+            Input = ending.Input,
             WorkingDirectory = directory,
             Files = [.. includes.Select(file => file.Path)],
         };
@@ -70,6 +84,11 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
         var invalidText = scripts.Concat(data).Select(script => ScriptEncoding.FindInvalidLine(script.Content) is { } line
             ? $"{script.Name}, line {line} is the first that is not valid UTF-8. {ScriptEncoding.Remedy}"
             : null);
+        if (ending.ShowsOpenTransaction(result.Error))
+        {
+            throw new InvalidDataException($"{name} leaves a transaction open, so its changes would be rolled back. End it with COMMIT.");
+        }
+
         if (result.ExitCode != 0)
         {
             var hint = InvalidText().IsMatch(result.Error) ? invalidText.Max()
@@ -83,6 +102,19 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
         if (ScriptEncoding.FindReplacement(result.Output) is { } warning)
         {
             throw new InvalidDataException($"{name}: the server replaced text. {warning}. {invalidText.Max()}".TrimEnd());
+        }
+    }
+
+    /// <summary>Puts the name of the file before a message that begins with a line number.</summary>
+    private static TResult NameFile<TResult>(string path, Func<TResult> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (InvalidDataException e)
+        {
+            throw new InvalidDataException($"{path}, {e.Message}", e);
         }
     }
 

@@ -5,6 +5,7 @@ using Armadillo.Testing.MariaDb.Copies;
 using Armadillo.Testing.MariaDb.Idle;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.MariaDb.Wire;
+using Armadillo.Testing.MigrationFolders;
 
 namespace Armadillo.Testing.MariaDb;
 
@@ -34,6 +35,8 @@ public sealed class MariaDbServer
     public string ConnectionString => Instance.Access["connectionString"];
 
     internal SqlBaselines Baselines { get; }
+
+    internal MigrationReport Migrations { get; init; } = new([]);
 
     /// <summary>
     /// Creates a fresh, migrated database. Dispose the database when it is no longer needed. Otherwise it is dropped at the next reset of

@@ -1,8 +1,8 @@
 using System.ComponentModel;
-using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Ownership;
 using Armadillo.Testing.MariaDb.Scripts;
+using Armadillo.Testing.MigrationFolders;
 
 namespace Armadillo.Testing.MariaDb;
 
@@ -19,6 +19,9 @@ public sealed record MariaDbMigration
     /// <summary>The name that messages use.</summary>
     public string Name { get; }
 
+    /// <summary>What runs of the file, if it comes from a folder.</summary>
+    internal FolderMigration? FolderMigration { get; private init; }
+
     /// <summary>Runs SQL statements with the <c>mariadb</c> client, so <c>DELIMITER</c> works.</summary>
     public static MariaDbMigration FromSql(string sql) => new("SQL", sql: sql);
 
@@ -26,9 +29,8 @@ public sealed record MariaDbMigration
     /// <param name="path">The file. A relative path starts at the directory of the test assembly.</param>
     public static MariaDbMigration FromFile(string path) => new(path, path: Path.GetFullPath(path, AppContext.BaseDirectory));
 
-    /// <summary>Runs all SQL files of a directory, in the order of the tool that they were written for: Flyway, Prisma, dbmate, goose, golang-migrate, Diesel, or by number.</summary>
-    /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
-    public static IReadOnlyList<MariaDbMigration> FromDirectory(string path) => [.. MigrationFiles.Find(path).Select(FromFile)];
+    /// <inheritdoc cref="SqlMigration.FromDirectory"/>
+    public static IReadOnlyList<MariaDbMigration> FromDirectory(string path) => [.. SqlMigration.FromDirectory(path)];
 
     /// <summary>Runs code, for example the migrations of Entity Framework Core.</summary>
     /// <param name="name">The name that messages use.</param>
@@ -40,7 +42,7 @@ public sealed record MariaDbMigration
     {
         ArgumentNullException.ThrowIfNull(migration);
         return migration.Code is { } code ? FromCode(migration.Name, code)
-            : migration.FilePath is { } path ? FromFile(path)
+            : migration.FilePath is { } path ? FromFile(path) with { FolderMigration = migration.FolderMigration }
             : FromSql(migration.Sql!);
     }
 
@@ -77,5 +79,13 @@ public sealed record MariaDbMigration
     /// <summary>Returns the databases that it switches to.</summary>
     internal IEnumerable<string> FindUsedDatabases() => _code is null ? ReadScript().FindUsedDatabases() : [];
 
-    private MigrationScript ReadScript() => _sql is null ? MigrationScript.FromFile(_path!) : MigrationScript.FromText(_sql);
+    private MigrationScript ReadScript()
+    {
+        if (FolderMigration is not null)
+        {
+            return MigrationScript.FromFolder(FolderMigration);
+        }
+
+        return _sql is null ? MigrationScript.FromFile(_path!) : MigrationScript.FromText(_sql);
+    }
 }

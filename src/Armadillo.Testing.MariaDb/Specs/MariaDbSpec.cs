@@ -7,6 +7,7 @@ using Armadillo.Testing.MariaDb.Existing;
 using Armadillo.Testing.MariaDb.Launch;
 using Armadillo.Testing.MariaDb.Ownership;
 using Armadillo.Testing.MariaDb.Scripts;
+using Armadillo.Testing.MigrationFolders;
 using Microsoft.Extensions.DependencyInjection;
 
 [assembly: UpCommand<Armadillo.Testing.MariaDb.MariaDbSpec>("mariadb")]
@@ -210,7 +211,7 @@ public sealed record MariaDbSpec : ITopologySpec
             [
                 .. timeZones,
                 .. database,
-                .. Migrations.Select(migration => CreateStep($"migration '{migration.Name}'", migration.RunAsync)),
+                .. CreateMigrationSteps(),
                 .. result, .. checksum, .. privileges,
                 CreateStep("template", static (server, token) => new DatabaseTemplate(server).SaveAsync(token)),
             ],
@@ -242,6 +243,8 @@ public sealed record MariaDbSpec : ITopologySpec
         .WithBaseline(static server => server.Baselines.Create())
         .WithActivityProbe(static server => server.Instance, static server => server.CreateProbe())
         .WithBundleSection(
+            "MariaDB migrations", static server => server.Instance, static (server, _) => Task.FromResult(server.Migrations.Describe()))
+        .WithBundleSection(
             "MariaDB queries", static server => server.Instance, static (server, token) => server.DescribeQueriesAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<MariaDbSpec>("MariaDb");
@@ -253,7 +256,42 @@ public sealed record MariaDbSpec : ITopologySpec
             Exclusions = new ResetExclusions(spec.ExcludeFromReset),
             KeepsNewObjects = spec.KeepNewObjects,
         };
-        return new MariaDbServer(context, new SqlBaselines(topology, context, services.GetRequiredService<TimeProvider>()));
+        return new MariaDbServer(context, new SqlBaselines(topology, context, services.GetRequiredService<TimeProvider>()))
+        {
+            Migrations = spec.CreateMigrationReport(),
+        };
+    }
+
+    private MigrationReport CreateMigrationReport() =>
+        new(Migrations.Select(migration => migration.FolderMigration).OfType<FolderMigration>());
+
+    private IEnumerable<SeedStep> CreateMigrationSteps()
+    {
+        if (Migrations.Any(migration => migration.FolderMigration is not null))
+        {
+            yield return CreateStep("report of the migrations", (server, _) =>
+            {
+                CreateMigrationReport().Publish(server.Instance);
+                return Task.CompletedTask;
+            });
+        }
+
+        foreach (var migration in Migrations)
+        {
+            yield return CreateStep($"migration '{migration.Name}'", (server, token) => MigrateAsync(migration, server, token));
+        }
+    }
+
+    private async Task MigrateAsync(MariaDbMigration migration, ServerContext server, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await migration.RunAsync(server, cancellationToken).ConfigureAwait(false);
+        }
+        catch (InvalidDataException e) when (CreateMigrationReport().DescribeFailure(migration.FolderMigration) is { Length: > 0 } folders)
+        {
+            throw new InvalidDataException(e.Message + folders, e);
+        }
     }
 
     private Task CheckMigrationsAsync(ServerContext server, CancellationToken cancellationToken) =>

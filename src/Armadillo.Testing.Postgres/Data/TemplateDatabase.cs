@@ -1,14 +1,11 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using Armadillo.Testing.Postgres.Databases;
-using Armadillo.Testing.Postgres.Migrations;
 using Armadillo.Testing.Postgres.Programs;
 using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Data;
 
 /// <summary>The database that holds the result of the migrations and is copied for each test.</summary>
-internal static partial class TemplateDatabase
+internal static class TemplateDatabase
 {
     /// <summary>Creates it in a new data directory, and caches the directory for later runs.</summary>
     public static async Task CreateAsync(MigrationPlan plan, DataDirectory data, Instance server, CancellationToken cancellationToken)
@@ -73,9 +70,18 @@ internal static partial class TemplateDatabase
                 Address = access.Address,
                 CommandTimeout = 0,
             };
-            await (migration.Code is null
-                ? RunAsync(migration, CreatePrograms(), database, server, cancellationToken)
-                : RunCodeAsync(migration, database, cancellationToken)).ConfigureAwait(false);
+            try
+            {
+                await (migration.Code is null
+                    ? ScriptRun.RunAsync(migration, CreatePrograms(), database, server, cancellationToken)
+                    : RunCodeAsync(migration, database, cancellationToken)).ConfigureAwait(false);
+            }
+            catch (MigrationException e)
+            {
+                var folders = Migration.CreateReport(plan.Migrations).DescribeFailure(migration.FolderMigration);
+                throw new MigrationException(e.Message + folders, e.InnerException);
+            }
+
             await database.CloseConnectionsAsync().ConfigureAwait(false);
         }
 
@@ -148,39 +154,6 @@ internal static partial class TemplateDatabase
             throw new MigrationException($"Migration '{migration}' failed: {e.Message}{NamedDatabases.FindHint(e.Message)}", e);
         }
     }
-
-    /// <summary>Uses psql, because SQL files such as dumps may contain its own commands.</summary>
-    private static async Task RunAsync(Migration migration, ClientPrograms programs, PostgresDatabase database, Instance server, CancellationToken cancellationToken)
-    {
-        var original = migration.FilePath is null
-            ? Encoding.UTF8.GetBytes(migration.Content + "\n")
-            : await File.ReadAllBytesAsync(migration.FilePath, cancellationToken).ConfigureAwait(false);
-        var upPart = SqlScript.FindUpPart(original);
-        var isTemporary = migration.FilePath is null || upPart is not null;
-        var file = isTemporary ? Path.Combine(server.Directories.Temporary, "migration.sql") : migration.FilePath!;
-        if (isTemporary)
-        {
-            await File.WriteAllBytesAsync(file, upPart ?? original, cancellationToken).ConfigureAwait(false);
-        }
-
-        var (exitCode, output) = await programs.RunAsync(
-            "psql", static (path, target) => ["-X", "-q", "-v", "ON_ERROR_STOP=1", "-f", path, "-d", target], database, file, writesFile: false, cancellationToken,
-
-            // Scripts name files beside them, as in a container.
-            workingDirectory: Path.GetDirectoryName(migration.FilePath) ?? AppContext.BaseDirectory).ConfigureAwait(false);
-        if (exitCode != 0)
-        {
-            // Skips the notices before the error.
-            var lines = output.Split('\n');
-            var errorLineIndex = Array.FindIndex(lines, line => line.Contains("ERROR: ", StringComparison.Ordinal) || line.Contains("FATAL: ", StringComparison.Ordinal));
-            var cause = string.Join('\n', lines.Skip(Math.Max(0, errorLineIndex))).Replace(isTemporary ? $"psql:{file}:" : "\0", "line ", StringComparison.Ordinal).Replace("psql:", "", StringComparison.Ordinal);
-            var hint = OwnerError().IsMatch(cause) ? " If this file is a dump, write it with: pg_dump --no-owner --no-privileges --no-comments" : "";
-            throw new MigrationException($"Migration '{migration}' failed: {cause}{hint}{NamedDatabases.FindHint(cause)}");
-        }
-    }
-
-    [GeneratedRegex("role \"[^\"]+\" does not exist|must be (member of|able to SET ROLE|owner of extension)")]
-    private static partial Regex OwnerError();
 }
 
 /// <summary>What the template is filled with.</summary>

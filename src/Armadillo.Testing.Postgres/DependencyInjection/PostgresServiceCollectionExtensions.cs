@@ -37,6 +37,10 @@ public static class PostgresServiceCollectionExtensions
             .WithRecordReader(static server => server.Instance, static server => new Records.PostgresRecords(server))
             .WithLockProbe(
                 static server => [server.Instance], static (server, _, id, token) => PostgresLocks.IsWaitingAsync(server, id, token))
+            .WithBundleSection(
+                "PostgreSQL migrations",
+                static server => server.Instance,
+                static (server, _) => Task.FromResult(Migration.CreateReport(server.Spec.Migrations).Describe()))
             .WithTestResource(static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database));
         return services;
     }

@@ -20,6 +20,15 @@ internal static partial class CacheRules
     /// <summary>Rows with default values such as <c>now()</c>, and code, may contain the date. They are made anew each day.</summary>
     public static string Today => TimeProvider.System.GetLocalNow().ToString("yyyy-MM-dd zzz", CultureInfo.InvariantCulture);
 
+    /// <summary>
+    /// Returns a further part of the key for scripts that earlier releases may have read differently: they rolled back open transactions
+    /// in silence, and knew other down markers. The results of all other scripts stay valid.
+    /// </summary>
+    public static IEnumerable<string> DescribeReading(List<string> scripts) => scripts.Exists(ChangedReading().IsMatch) ? ["reading 2"] : [];
+
+    [GeneratedRegex(@"\b(?:begin|start|autocommit|down|undo|drop below)\b", RegexOptions.IgnoreCase)]
+    private static partial Regex ChangedReading();
+
     [GeneratedRegex(@"(?m)^\s*--.*$")]
     private static partial Regex Comment();
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.MigrationFolders;
 using Armadillo.Testing.Postgres.Migrations;
 using Armadillo.Testing.Postgres.Programs;
 
@@ -49,6 +50,9 @@ public sealed partial class Migration : IEquatable<Migration>
     /// <summary>The SQL text; the name of a file; for code, the build and the day.</summary>
     internal string Content { get; }
 
+    /// <summary>What runs of the file, if it comes from a folder.</summary>
+    internal FolderMigration? FolderMigration { get; private init; }
+
     /// <summary>Runs an SQL file with <c>psql</c>; its own commands such as <c>\i</c> and <c>\copy</c> work, with paths that start at the directory of the file.</summary>
     /// <param name="path">The file. A relative path starts at the directory of the test assembly.</param>
     public static Migration FromFile(string path)
@@ -58,18 +62,8 @@ public sealed partial class Migration : IEquatable<Migration>
         return new Migration(path, fullPath, content: null, code: null);
     }
 
-    /// <summary>
-    /// Runs all SQL files of a directory, or of its subdirectories if it has no files, in numeric order. The naming conventions of Flyway,
-    /// Prisma, dbmate, goose, golang-migrate and Diesel are recognized, and down migrations are skipped.
-    /// </summary>
-    /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
-    /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
-    /// <exception cref="SpecException">The directory has no migration.</exception>
-    public static IReadOnlyList<Migration> FromDirectory(string path)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(path);
-        return [.. MigrationFiles.Find(path).Select(FromFile)];
-    }
+    /// <inheritdoc cref="SqlMigration.FromDirectory"/>
+    public static IReadOnlyList<Migration> FromDirectory(string path) => [.. SqlMigration.FromDirectory(path).Select(FromSqlMigration)];
 
     /// <summary>Runs SQL statements.</summary>
     public static Migration FromSql(string sql)
@@ -100,6 +94,11 @@ public sealed partial class Migration : IEquatable<Migration>
     public static Migration FromSqlMigration(SqlMigration migration)
     {
         ArgumentNullException.ThrowIfNull(migration);
+        if (migration.FolderMigration is { } file)
+        {
+            return new Migration(migration.Name, file.FilePath, content: null, code: null) { FolderMigration = file };
+        }
+
         return migration.Code is { } code ? FromCode(migration.Name, (database, token) => code(database.ConnectionString, token))
             : migration.FilePath is { } path ? FromFile(path)
             : FromSql(migration.Sql!);
@@ -125,9 +124,11 @@ public sealed partial class Migration : IEquatable<Migration>
         var files = SqlFiles.FindWithDependencies(paths).Select(path => new InputFile(path, isMigration: paths.Contains(path))).ToList();
         var statements = migrations.Where(migration => migration._path is null && migration.Code is null)
             .Select(migration => migration.Content).ToList();
-        var texts = files.Select(file => file.Text).Concat(statements).ToList();
+        var scripts = migrations.Where(migration => migration.FolderMigration is not null).Select(migration => migration.ReadScript()).ToList();
+        var originals = files.Select(file => file.Text).Concat(statements).ToList();
+        var texts = originals.Concat(scripts.Select(script => script.Text)).ToList();
         var steps = migrations.Select(migration => migration.FindStepKey()).ToList();
-        if (steps.Contains(null) || texts.Exists(CacheRules.IsUnpredictable))
+        if (steps.Contains(null) || texts.Exists(CacheRules.IsUnpredictable) || scripts.Exists(script => script.HasHiddenIncludes))
         {
             return null;
         }
@@ -136,7 +137,21 @@ public sealed partial class Migration : IEquatable<Migration>
         [
             .. steps.OfType<string>(), .. files.Select(file => file.Key), .. statements,
             texts.Exists(CacheRules.HasTimeAsDefault) ? CacheRules.Today : "", .. DescribeRepetitions(paths),
+            .. scripts.Select(script => script.Key), .. CacheRules.DescribeReading(originals),
         ];
+    }
+
+    /// <summary>Returns how the folders among the migrations were read.</summary>
+    internal static MigrationReport CreateReport(IEnumerable<Migration> migrations) =>
+        new(migrations.Select(migration => migration.FolderMigration).OfType<FolderMigration>());
+
+    /// <summary>Returns what psql runs.</summary>
+    /// <exception cref="InvalidDataException">The script cannot run. The message begins with the line.</exception>
+    internal PsqlScript ReadScript()
+    {
+        var original = _path is null ? Encoding.UTF8.GetBytes(Content + "\n") : File.ReadAllBytes(_path);
+        var text = Encoding.Latin1.GetString(original);
+        return new PsqlScript(text, FolderMigration?.Read() ?? [new ScriptPart(MigrationFiles.RemoveDownPart(text), ScriptTransaction.None)]);
     }
 
     /// <summary>Runs the code.</summary>
@@ -167,7 +182,18 @@ public sealed partial class Migration : IEquatable<Migration>
         return isAmbiguous ? [string.Join(',', paths.Select(path => paths.IndexOf(path)))] : [];
     }
 
-    private string? FindScriptProblem() => _path is null ? SqlScript.FindProblem(Content) : SqlScript.FindProblem(File.ReadAllBytes(_path));
+    private string? FindScriptProblem()
+    {
+        try
+        {
+            var problem = _path is null ? SqlScript.FindProblem(Content) : null;
+            return problem ?? SqlScript.FindProblem(Encoding.Latin1.GetBytes(ReadScript().Text));
+        }
+        catch (InvalidDataException e)
+        {
+            return e.Message;
+        }
+    }
 
     /// <summary>Returns what stands for this step in a cache key; null when its result must not be cached.</summary>
     private string? FindStepKey()

@@ -32,6 +32,10 @@ internal static partial class PostgresTopologyBuilder
             StartTimeout = spec.StartTimeout,
         };
 
-        Task SeedAsync(Instance server, CancellationToken token) => ((PostgresLease)server.Plan.Lease!).MigrateAsync(plan, server, token);
+        Task SeedAsync(Instance server, CancellationToken token)
+        {
+            Migration.CreateReport(spec.Migrations).Publish(server);
+            return ((PostgresLease)server.Plan.Lease!).MigrateAsync(plan, server, token);
+        }
     }
 }

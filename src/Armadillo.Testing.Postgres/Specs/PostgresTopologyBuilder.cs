@@ -108,6 +108,7 @@ internal static partial class PostgresTopologyBuilder
                 await CheckImageVersionAsync(spec.Image, instance, token).ConfigureAwait(false);
             }
 
+            Migration.CreateReport(spec.Migrations).Publish(instance);
             var plan = new MigrationPlan(spec.Extensions, spec.Migrations, spec.CreateDataSource, () => installation);
             await TemplateDatabase.CreateAsync(plan, data, instance, token).ConfigureAwait(false);
             await ApplyChoicesAsync(spec, PostgresAccess.FromInstance(instance), token).ConfigureAwait(false);

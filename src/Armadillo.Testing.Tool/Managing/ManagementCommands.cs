@@ -108,12 +108,17 @@ internal static class ManagementCommands
         return command;
     }
 
-    public static Command CreateAction(string action, string description)
+    public static Command CreateAction(string action, string result, string description)
     {
         var (server, topology) = (CreateServerArgument(), CreateTopologyOption());
         var command = new Command(action, description) { server, topology };
-        command.SetAction((parseResult, cancellationToken) =>
-            RunningTopologies.SendAsync(RunningTopologies.Choose(parseResult.GetValue(topology)), HttpMethod.Post, $"instances/{Uri.EscapeDataString(parseResult.GetValue(server)!)}/{action}", cancellationToken));
+        command.SetAction(async (parseResult, cancellationToken) =>
+        {
+            var name = parseResult.GetValue(server)!;
+            var page = RunningTopologies.Choose(parseResult.GetValue(topology));
+            await RunningTopologies.SendAsync(page, HttpMethod.Post, $"instances/{Uri.EscapeDataString(name)}/{action}", cancellationToken);
+            Console.WriteLine($"{result} {name}.");
+        });
         return command;
     }
 
@@ -126,6 +131,7 @@ internal static class ManagementCommands
         {
             if (parseResult.GetValue(server) is null && !RunningTopologies.Exists(parseResult.GetValue(topology)) && await StandbyTopologies.StopAsync(parseResult.GetValue(topology), cancellationToken))
             {
+                Console.WriteLine("Stopped the servers that were kept for reuse.");
                 return;
             }
 
@@ -133,10 +139,12 @@ internal static class ManagementCommands
             if (parseResult.GetValue(server) is { } name)
             {
                 await RunningTopologies.SendAsync(page, HttpMethod.Post, $"instances/{Uri.EscapeDataString(name)}/stop", cancellationToken);
+                Console.WriteLine($"Stopped {name}.");
                 return;
             }
 
             await StopAsync(page, cancellationToken);
+            Console.WriteLine($"Stopped the topology {page.Name}.");
         });
         return command;
     }

@@ -1,4 +1,5 @@
-using Armadillo.Testing.Kits;
+using System.ComponentModel;
+using Armadillo.Testing.MigrationFolders;
 
 namespace Armadillo.Testing;
 
@@ -28,6 +29,10 @@ public sealed class SqlMigration
     /// <summary>The code, which receives the database's connection string. It is <see langword="null"/> for statements or a file.</summary>
     public Func<string, CancellationToken, Task>? Code { get; private init; }
 
+    /// <summary>For kits: what runs of the file, if it comes from a folder. Otherwise it is <see langword="null"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public FolderMigration? FolderMigration { get; private init; }
+
     /// <summary>Runs SQL statements.</summary>
     public static SqlMigration FromSql(string sql)
     {
@@ -44,17 +49,28 @@ public sealed class SqlMigration
     }
 
     /// <summary>
-    /// Runs all SQL files of a directory, in the order of the tool that they were written for: Flyway, Prisma, dbmate, goose,
-    /// golang-migrate, Diesel, or by number.
+    /// Runs the migrations of a directory as the tool that they were written for does: the same files and sections, in the same order and
+    /// transactions. The tool is recognized from the files; <see cref="MigrationTool"/> lists the known ones.
     /// </summary>
     /// <remarks>
-    /// Down migrations are skipped: <c>U1__name.sql</c>, <c>1_name.down.sql</c>, <c>down.sql</c>, and the part of a file after a marker
-    /// such as <c>-- migrate:down</c>. So is <c>1_name_down.sql</c>, if <c>1_name_up.sql</c> or <c>1_name.sql</c> is in the same directory.
+    /// An SQL file beside the migrations that the tool ignores, such as <c>seed.sql</c>, runs with a warning. Use <see cref="FromTool"/>
+    /// to skip such files, or to give values for placeholders.
     /// </remarks>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
     /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
-    /// <exception cref="SpecException">The directory has no migration.</exception>
-    public static IReadOnlyList<SqlMigration> FromDirectory(string path) => [.. MigrationFiles.Find(path).Select(FromFile)];
+    /// <exception cref="SpecException">The directory has no migration, has one that cannot run, or has two possible readings.</exception>
+    public static IReadOnlyList<SqlMigration> FromDirectory(string path) =>
+        FolderReader.Read(path, tool: null, placeholders: null).ConvertAll(FromFolder);
+
+    /// <summary>Runs the migrations of a directory by the rules of the given tool, and skips the files that the tool ignores.</summary>
+    /// <param name="tool">The tool. It need not be installed.</param>
+    /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
+    /// <param name="placeholders">Values for the tool's placeholders, by name. As in the tool, they are inserted without quoting.</param>
+    /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
+    /// <exception cref="SpecException">The directory has no migration, has one that cannot run, or breaks a rule of the tool.</exception>
+    public static IReadOnlyList<SqlMigration> FromTool(
+        MigrationTool tool, string path, IReadOnlyDictionary<string, string>? placeholders = null) =>
+        FolderReader.Read(path, tool, placeholders).ConvertAll(FromFolder);
 
     /// <summary>Runs code, for example the migrations of Entity Framework Core.</summary>
     /// <param name="name">The name that messages use.</param>
@@ -68,4 +84,7 @@ public sealed class SqlMigration
 
     /// <inheritdoc/>
     public override string ToString() => Name;
+
+    private static SqlMigration FromFolder(FolderMigration migration) =>
+        new(migration.FilePath) { FilePath = migration.FilePath, FolderMigration = migration };
 }

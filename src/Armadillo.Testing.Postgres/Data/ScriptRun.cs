@@ -1,0 +1,88 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Postgres.Migrations;
+using Armadillo.Testing.Postgres.Programs;
+
+namespace Armadillo.Testing.Postgres.Data;
+
+/// <summary>Runs an SQL migration. It uses psql, because SQL files such as dumps may contain its own commands.</summary>
+internal static partial class ScriptRun
+{
+    private const string DumpHint = " If this file is a dump, write it with: pg_dump --no-owner --no-privileges --no-comments";
+
+    private const string SupabaseHint = " Supabase provides this, and a plain PostgreSQL does not. Create what the migrations need of it "
+        + "in an earlier migration, such as SqlMigration.FromSql(\"CREATE ROLE anon; CREATE ROLE authenticated; CREATE ROLE service_role\").";
+
+    /// <exception cref="MigrationException">The script has failed, or has left a transaction open.</exception>
+    public static async Task RunAsync(
+        Migration migration, ClientPrograms programs, PostgresDatabase database, Instance server, CancellationToken cancellationToken)
+    {
+        var script = migration.ReadScript();
+        var isCopy = migration.FilePath is null || !script.IsOriginal;
+        var file = isCopy ? Path.Combine(server.Directories.Temporary, "migration.sql") : migration.FilePath!;
+        try
+        {
+            if (isCopy)
+            {
+                await File.WriteAllBytesAsync(file, script.CreateCopy(), cancellationToken).ConfigureAwait(false);
+            }
+
+            // Scripts name files beside them, as in a container.
+            var (exitCode, output) = await programs.RunAsync(
+                "psql",
+                (path, target) => ["-X", "-q", "-v", "ON_ERROR_STOP=1", .. script.GetArguments(path), "-d", target],
+                database,
+                file,
+                writesFile: false,
+                cancellationToken,
+                workingDirectory: Path.GetDirectoryName(migration.FilePath) ?? AppContext.BaseDirectory).ConfigureAwait(false);
+            if (output.Contains(PsqlScript.OpenTransactionMark, StringComparison.Ordinal))
+            {
+                throw new MigrationException(
+                    $"Migration '{migration}' leaves a transaction open, so its changes would be rolled back. End it with COMMIT.");
+            }
+
+            if (exitCode != 0)
+            {
+                var cause = FindCause(isCopy ? output.Replace($"psql:{file}:", "line ", StringComparison.Ordinal) : output);
+                throw new MigrationException($"Migration '{migration}' failed: {cause}{FindHint(cause)}{NamedDatabases.FindHint(cause)}");
+            }
+        }
+        finally
+        {
+            // The values of placeholders may be secrets, and the directory of a failed start is kept.
+            if (isCopy)
+            {
+                File.Delete(file);
+            }
+        }
+    }
+
+    /// <summary>Skips the notices before the error.</summary>
+    private static string FindCause(string output)
+    {
+        var lines = output.Split('\n');
+        var errorIndex = Array.FindIndex(lines, ErrorLine().IsMatch);
+        return string.Join('\n', lines.Skip(Math.Max(0, errorIndex))).Replace("psql:", "", StringComparison.Ordinal);
+    }
+
+    private static string FindHint(string cause)
+    {
+        if (SupabaseError().IsMatch(cause))
+        {
+            return SupabaseHint;
+        }
+
+        return OwnerError().IsMatch(cause) ? DumpHint : "";
+    }
+
+    [GeneratedRegex("(ERROR|FATAL): ", RegexOptions.ExplicitCapture)]
+    private static partial Regex ErrorLine();
+
+    [GeneratedRegex("role \"[^\"]+\" does not exist|must be (member of|able to SET ROLE|owner of extension)")]
+    private static partial Regex OwnerError();
+
+    [GeneratedRegex(
+        """(role "(anon|authenticated|service_role|authenticator|supabase_\w+)"|schema "auth"|relation "auth\.users") does not exist""",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex SupabaseError();
+}

@@ -1,0 +1,76 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Armadillo.Testing.MigrationFolders;
+
+namespace Armadillo.Testing.Postgres.Migrations;
+
+/// <summary>What psql runs for a migration: a script with the lines of the original, and the commands around it.</summary>
+/// <remarks>Each character stands for one byte, as in Latin-1, because a script may set its own <c>client_encoding</c>.</remarks>
+internal sealed partial class PsqlScript
+{
+    /// <summary>Occurs in the output of psql when the script has left changes uncommitted.</summary>
+    public const string OpenTransactionMark = "\"armadillo: open transaction";
+
+    /// <summary>Fails if the session's transaction has written something. Unlike a result, an error cannot be redirected with \o.</summary>
+    private const string OpenTransactionCheck =
+        "SELECT CAST('armadillo: open transaction ' || pg_catalog.txid_current_if_assigned() AS integer)";
+
+    private readonly string _original;
+    private readonly bool _beginsTransaction;
+    private readonly bool _commits;
+
+    /// <param name="original">The file as it is stored.</param>
+    /// <param name="parts">What runs of it.</param>
+    public PsqlScript(string original, IReadOnlyList<ScriptPart> parts)
+    {
+        _original = original;
+        var text = new StringBuilder();
+        foreach (var (index, part) in parts.Index())
+        {
+            var hasTransaction = TransactionNeeds.GetsTransaction(part);
+            if (index == 0)
+            {
+                _beginsTransaction = hasTransaction;
+            }
+            else
+            {
+                // A part begins with a comment, so these fit on its first line.
+                text.Append(_commits ? ";COMMIT;" : ";").Append(hasTransaction ? "BEGIN;" : "");
+            }
+
+            text.Append(part.Text);
+            _commits = hasTransaction || part.Transaction == ScriptTransaction.ByTool;
+        }
+
+        Text = text.ToString();
+    }
+
+    public string Text { get; }
+
+    /// <summary>Whether psql can run the file itself.</summary>
+    public bool IsOriginal => Text == _original;
+
+    /// <summary>Whether it reads files that the stored file does not name, because that is compressed or has placeholders.</summary>
+    public bool HasHiddenIncludes => !IsOriginal && FindIncludes(Text).Except(FindIncludes(_original), StringComparer.Ordinal).Any();
+
+    /// <summary>What stands for it in a cache key.</summary>
+    public string Key => Migration.Hash([Text, .. GetArguments("")]);
+
+    /// <summary>Returns the content of a copy that runs in the directory of the original, where \ir would not look.</summary>
+    public byte[] CreateCopy() => Encoding.Latin1.GetBytes(RelativeInclude().Replace(Text, @"\i"));
+
+    /// <summary>Returns the arguments with which psql runs the script from a file. They share one session.</summary>
+    public string[] GetArguments(string path)
+    {
+        string[] begin = _beginsTransaction ? ["-c", "BEGIN"] : [];
+        return [.. begin, "-f", path, "-c", _commits ? "COMMIT" : OpenTransactionCheck];
+    }
+
+    private static IEnumerable<string> FindIncludes(string text) => Include().Matches(text).Select(match => match.Value);
+
+    [GeneratedRegex(@"\\(?<=^[ \t]*\\)(?:ir|include_relative)(?=[ \t])", RegexOptions.Multiline)]
+    private static partial Regex RelativeInclude();
+
+    [GeneratedRegex(@"\\(?:ir?|include|include_relative|copy)[ \t][^\r\n]*", RegexOptions.IgnoreCase)]
+    private static partial Regex Include();
+}

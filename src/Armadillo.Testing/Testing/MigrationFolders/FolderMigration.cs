@@ -1,0 +1,48 @@
+using System.ComponentModel;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MigrationFolders.Reading;
+using Armadillo.Testing.MigrationFolders.Tools;
+
+namespace Armadillo.Testing.MigrationFolders;
+
+/// <summary>A file of a migration folder, with the rules of its tool. A kit runs what <see cref="Read"/> returns.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class FolderMigration
+{
+    private readonly string _path;
+    private readonly ScriptSettings _settings;
+
+    internal FolderMigration(string path, string relativePath, ScriptSettings settings, FolderSummary folder)
+    {
+        _path = path;
+        _settings = settings;
+        RelativePath = relativePath;
+        Folder = folder;
+    }
+
+    /// <summary>The full path of the file.</summary>
+    public string FilePath => _path;
+
+    [field: FingerprintIgnore]
+    internal string RelativePath { get; }
+
+    [field: FingerprintIgnore]
+    internal FolderSummary Folder { get; }
+
+    /// <summary>Reads the file, and returns what its tool runs of it: without down sections, and with the values of placeholders.</summary>
+    /// <exception cref="InvalidDataException">The file cannot run. The message begins with the line, as in "line 3: ".</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public IReadOnlyList<ScriptPart> Read()
+    {
+        var rules = KnownTools.Get(_settings.Tool);
+        var text = ScriptText.Read(_path);
+
+        // A folder may borrow the names of one tool and the markers of another.
+        if (!rules.HasSections && !_settings.IsToolNamed)
+        {
+            text = DownSections.RemoveAny(text);
+        }
+
+        return rules.Read(new ScriptSource(text, _settings, Folder.Call));
+    }
+}

@@ -1,0 +1,80 @@
+using Armadillo.Testing.MigrationFolders.Reading;
+using Armadillo.Testing.MigrationFolders.Tools;
+
+namespace Armadillo.Testing.MigrationFolders;
+
+/// <summary>Turns a folder into migrations: lists its files, finds the tool, and lets the tool's rules settle each file.</summary>
+internal static class FolderReader
+{
+    /// <param name="path">The folder. A relative path starts at the directory of the test assembly.</param>
+    /// <param name="tool">The tool that the user has named, if any.</param>
+    /// <param name="placeholders">The user's values, if any.</param>
+    public static List<FolderMigration> Read(string path, MigrationTool? tool, IReadOnlyDictionary<string, string>? placeholders)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        var directory = Path.GetFullPath(path, AppContext.BaseDirectory);
+        var copyItem = $"<Content Include=\"{path}/**\" CopyToOutputDirectory=\"PreserveNewest\" />";
+        if (!Directory.Exists(directory))
+        {
+            throw new DirectoryNotFoundException($"There is no directory '{directory}' with migrations. Let the build copy it: {copyItem}.");
+        }
+
+        var folder = new FolderListing(directory, new FolderCall(path), isToolNamed: tool is not null);
+        var rules = tool is { } named ? KnownTools.Get(named) : KnownTools.Recognize(folder);
+        if (placeholders is { Count: > 0 } && !rules.HasPlaceholders)
+        {
+            folder.Problems.Add($"There are values for placeholders, but MigrationTool.{rules.Tool} has no placeholders.");
+        }
+
+        rules.Select(folder);
+        new StrayScripts(folder, rules).Settle();
+        if (folder.Problems.Count > 0)
+        {
+            throw new SpecException($"The migration folder '{directory}'", [.. folder.Problems.Distinct()]);
+        }
+
+        var steps = folder.Steps.ConvertAll(step => Complete(folder, step, placeholders ?? new Dictionary<string, string>()));
+        var summary = new FolderSummary(
+            directory, folder.Call, rules.Name, [.. steps.Select(step => step.File.RelativePath).Distinct()], folder.Skipped,
+            [.. folder.Warnings.Distinct()]);
+        if (steps.Count == 0)
+        {
+            var skipped = string.Concat(MigrationReport.DescribeSkipped(summary.Skipped, MigrationReport.MaxNames).Select(line => $" {line}"));
+            throw new SpecException(
+                "Migrations",
+                [$"The directory '{directory}' has no migration for {rules.Name}.{skipped} If files are missing, let the build copy them: {copyItem}."]);
+        }
+
+        return steps.ConvertAll(step => new FolderMigration(step.File.FullPath, step.File.RelativePath, step.Settings, summary));
+    }
+
+    /// <summary>Adds what depends on the content of a file: whose markers it has, and the values of its placeholders.</summary>
+    private static FolderStep Complete(FolderListing folder, FolderStep step, IReadOnlyDictionary<string, string> placeholders)
+    {
+        var tool = step.Settings.Tool;
+        var rules = tool == MigrationTool.Numbered ? KnownTools.RecognizeScript(step.File.Text) : KnownTools.Get(tool);
+        var values = new Dictionary<string, string>(rules.IgnoresPlaceholderCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
+        foreach (var (name, value) in placeholders.Concat(rules.FindOwnValues(step.File)))
+        {
+            values.TryAdd(name, value ?? throw new ArgumentException($"The value of '{name}' is null.", nameof(placeholders)));
+        }
+
+        folder.Warnings.AddRange(rules.FindWarnings(step.File, values));
+        return step with { Settings = step.Settings with { Tool = rules.Tool, IsToolNamed = folder.IsToolNamed, Values = values } };
+    }
+}
+
+/// <summary>What was decided about a folder, for messages.</summary>
+/// <param name="Directory">Its full path.</param>
+/// <param name="Call">The path that the user gave.</param>
+/// <param name="ToolName">Whose rules were followed.</param>
+/// <param name="Selected">The relative paths of the files that are to run.</param>
+/// <param name="Skipped">All other files.</param>
+/// <param name="Warnings">What the user may not expect.</param>
+internal sealed record FolderSummary(
+    string Directory,
+    FolderCall Call,
+    string ToolName,
+    IReadOnlyList<string> Selected,
+    IReadOnlyList<SkippedFile> Skipped,
+    IReadOnlyList<string> Warnings);

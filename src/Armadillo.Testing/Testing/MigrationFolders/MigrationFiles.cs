@@ -1,0 +1,27 @@
+using Armadillo.Testing.MigrationFolders;
+using Armadillo.Testing.MigrationFolders.Reading;
+
+namespace Armadillo.Testing.Kits;
+
+/// <summary>
+/// Finds the migrations of a directory as plain files. To also get the transactions and placeholders of their tool, a kit runs
+/// <see cref="SqlMigration.FolderMigration"/> instead.
+/// </summary>
+public static class MigrationFiles
+{
+    /// <summary>Returns the full paths of the files that <see cref="SqlMigration.FromDirectory"/> runs, in its order.</summary>
+    /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
+    /// <exception cref="DirectoryNotFoundException">It does not exist.</exception>
+    /// <exception cref="SpecException">It has no migration, has one that cannot run, or has two possible readings.</exception>
+    public static IReadOnlyList<string> Find(string path) =>
+        FolderReader.Read(path, tool: null, placeholders: null).ConvertAll(migration => migration.FilePath);
+
+    /// <summary>Returns the SQL without the part that undoes the migration; its lines stay, as empty ones, so that errors name the right line.</summary>
+    /// <param name="sql">The text. To keep the bytes of a file in an unknown encoding, decode and encode them as Latin-1.</param>
+    /// <exception cref="InvalidDataException">A line may be a marker or a comment. The message begins with the line number.</exception>
+    public static string RemoveDownPart(string sql)
+    {
+        ArgumentNullException.ThrowIfNull(sql);
+        return DownSections.RemoveAny(sql);
+    }
+}

@@ -1,0 +1,144 @@
+namespace Armadillo.Testing.MigrationFolders.Reading;
+
+/// <summary>The one list of a folder's files. Each is open until it runs, is skipped with a reason, or is refused.</summary>
+internal sealed class FolderListing
+{
+    private readonly List<FolderFile> _files = [];
+    private readonly Dictionary<string, FolderFile> _filesByPath = new(StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<FolderFile> _settled = [];
+
+    /// <param name="directory">The full path.</param>
+    /// <param name="call">The path that the user gave.</param>
+    /// <param name="isToolNamed">Whether the user has named the tool.</param>
+    public FolderListing(string directory, FolderCall call, bool isToolNamed)
+    {
+        Directory = new DirectoryInfo(Path.TrimEndingDirectorySeparator(directory));
+        Call = call;
+        IsToolNamed = isToolNamed;
+        Add(Directory, "", [Directory.FullName]);
+    }
+
+    public DirectoryInfo Directory { get; }
+
+    public FolderCall Call { get; }
+
+    public bool IsToolNamed { get; }
+
+    /// <summary>The files that are not hidden, in text order within each directory.</summary>
+    public IReadOnlyList<FolderFile> Files => _files;
+
+    /// <summary>The files outside of subfolders.</summary>
+    public IEnumerable<FolderFile> TopFiles => _files.Where(file => file.Depth == 0);
+
+    /// <summary>The SQL files outside of subfolders.</summary>
+    public IEnumerable<FolderFile> TopScripts => TopFiles.Where(file => file.IsSql);
+
+    /// <summary>What runs, in order. A callback may occur several times.</summary>
+    public List<FolderStep> Steps { get; } = [];
+
+    /// <summary>Open scripts in subfolders that lie beside migrations, and so count as stray scripts like those at the top.</summary>
+    public List<FolderFile> StrayCandidates { get; } = [];
+
+    public List<SkippedFile> Skipped { get; } = [];
+
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>The reasons to refuse the folder.</summary>
+    public List<string> Problems { get; } = [];
+
+    public FolderFile? Find(string relativePath) => _filesByPath.GetValueOrDefault(relativePath);
+
+    public bool IsOpen(FolderFile file) => !_settled.Contains(file);
+
+    public void Run(FolderFile file, ScriptSettings settings)
+    {
+        _settled.Add(file);
+        Steps.Add(new FolderStep(file, settings));
+    }
+
+    public void Skip(FolderFile file, string reason)
+    {
+        if (_settled.Add(file))
+        {
+            Skipped.Add(new SkippedFile(file.RelativePath, reason));
+        }
+    }
+
+    /// <summary>Skips a file of which the user may expect that it runs. Whoever names the tool expects its rules.</summary>
+    public void SkipWithWarning(FolderFile file, string reason)
+    {
+        Skip(file, reason);
+        if (!IsToolNamed)
+        {
+            Warnings.Add($"{file} is skipped ({reason}).");
+        }
+    }
+
+    public void Refuse(FolderFile file, string problem)
+    {
+        _settled.Add(file);
+        Problems.Add(problem);
+    }
+
+    /// <summary>Refuses a migration that is no SQL.</summary>
+    public void RefuseUnsupported(FolderFile file) => Refuse(
+        file,
+        $"{file} is a migration that cannot run here: only .sql files can, and .sql.gz files where the tool reads them. "
+        + "Keep it out of the folder's copy, and do its work with SqlMigration.FromFile or SqlMigration.FromCode.");
+
+    /// <summary>Reports what the tool would reject. Unless the user has named it, the folder may just borrow its conventions.</summary>
+    public void ReportViolation(string violation) => (IsToolNamed ? Problems : Warnings).Add(violation);
+
+    private void Add(DirectoryInfo directory, string prefix, HashSet<string> ancestors)
+    {
+        FileSystemInfo[] entries;
+        try
+        {
+            entries = directory.GetFileSystemInfos();
+        }
+        catch (UnauthorizedAccessException) when (prefix.Length > 0)
+        {
+            Skipped.Add(new SkippedFile(prefix, "not readable"));
+            Warnings.Add($"{prefix} is skipped (not readable).");
+            return;
+        }
+
+        foreach (var entry in entries.OrderBy(entry => entry.Name, StringComparer.Ordinal))
+        {
+            var path = prefix + entry.Name;
+            if (entry.Name.StartsWith('.') || entry.Attributes.HasFlag(FileAttributes.Hidden))
+            {
+                Skipped.Add(new SkippedFile(entry is DirectoryInfo ? $"{path}/" : path, "hidden"));
+            }
+            else if (entry is DirectoryInfo subfolder)
+            {
+                AddSubfolder(subfolder, $"{path}/", ancestors);
+            }
+            else
+            {
+                _files.Add(new FolderFile(entry.FullName, path));
+                _filesByPath.TryAdd(path, _files[^1]);
+            }
+        }
+    }
+
+    private void AddSubfolder(DirectoryInfo subfolder, string prefix, HashSet<string> ancestors)
+    {
+        var target = Path.TrimEndingDirectorySeparator((subfolder.ResolveLinkTarget(returnFinalTarget: true) ?? subfolder).FullName);
+        if (!ancestors.Add(target))
+        {
+            Skipped.Add(new SkippedFile(prefix, "a link to a folder above it"));
+            return;
+        }
+
+        Add(subfolder, prefix, ancestors);
+        ancestors.Remove(target);
+    }
+}
+
+/// <summary>One run of a file.</summary>
+internal sealed record FolderStep(FolderFile File, ScriptSettings Settings);
+
+/// <param name="RelativePath">The file, or a folder with a slash at its end.</param>
+/// <param name="Reason">Why it does not run.</param>
+internal sealed record SkippedFile(string RelativePath, string Reason);

@@ -1,0 +1,46 @@
+using System.Text.RegularExpressions;
+
+namespace Armadillo.Testing.MigrationFolders.Reading;
+
+/// <summary>Recognizes the files that undo a migration, where no tool says how they are named.</summary>
+internal static partial class UndoScripts
+{
+    public const string Reason = "undoes a migration";
+
+    private const string Word = "(down|undo|rollback|revert)";
+
+    /// <summary>Whether a name leaves no doubt, or is that of another file with a word such as "rollback" added.</summary>
+    public static bool IsUndo(FolderListing folder, FolderFile file)
+    {
+        if (UndoName().IsMatch(file.Name))
+        {
+            return true;
+        }
+
+        // A name may just contain the word, as add_drill_down.sql does, unless the file that it undoes is there too.
+        var prefix = file.Depth == 0 ? "" : $"{file.Parent}/";
+        string[] endings = [".sql", "_up.sql", "-up.sql", ".up.sql", "_do.sql", "-do.sql", ".do.sql"];
+        return AddedWord().Matches(file.Name).Any(word =>
+        {
+            var stem = file.Name.Remove(word.Index, word.Length)[..^".sql".Length];
+            return endings.Any(ending => folder.Find(prefix + stem + ending) is not null);
+        });
+    }
+
+    /// <summary>Whether a name contains "rollback", "revert" or "undo" as a word.</summary>
+    public static bool MentionsUndo(string name) => UndoWord().IsMatch(name);
+
+    public static bool IsUndoFolder(string name) => UndoFolder().IsMatch(name);
+
+    [GeneratedRegex(@"^U[0-9]+([._][0-9]+)*__|(^|\.)" + Word + @"\.sql$|^[0-9]+[_-](down|undo)\.sql$|^[0-9]+\.undo\.", MigrationNames.Options)]
+    private static partial Regex UndoName();
+
+    [GeneratedRegex("^" + Word + "[._-]+|[._-]+" + Word + @"(?=[._-])(?=.*\.sql$)", MigrationNames.Options)]
+    private static partial Regex AddedWord();
+
+    [GeneratedRegex("(^|[^a-z])(undo|rollback|revert)[^a-z]", MigrationNames.Options)]
+    private static partial Regex UndoWord();
+
+    [GeneratedRegex("^_?" + Word + "s?$", MigrationNames.Options)]
+    private static partial Regex UndoFolder();
+}

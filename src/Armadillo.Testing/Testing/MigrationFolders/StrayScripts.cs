@@ -1,0 +1,143 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.MigrationFolders.Reading;
+using Armadillo.Testing.MigrationFolders.Tools;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.MigrationFolders;
+
+/// <summary>
+/// Settles the files that mean nothing to the tool. An SQL file beside the migrations still runs, with a warning, unless the user has
+/// named the tool. Its place in the order is that of its name.
+/// </summary>
+internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules)
+{
+    private readonly bool _hasTopScripts = folder.TopScripts.Any(file => !UndoScripts.IsUndo(folder, file));
+    private readonly HashSet<FolderFile> _candidates = [.. folder.StrayCandidates];
+    private readonly string _reason =
+        rules.Tool == MigrationTool.Numbered ? "not among the numbered files" : $"not a migration to {rules.Name}";
+
+    public void Settle()
+    {
+        var strays = new List<FolderFile>();
+        foreach (var file in folder.Files.Where(folder.IsOpen))
+        {
+            if (!TrySettle(file))
+            {
+                strays.Add(file);
+            }
+        }
+
+        var migrations = folder.Steps.ToList();
+        folder.Steps.Clear();
+        RunAmong(migrations, strays);
+    }
+
+    /// <returns>False for a script that must run.</returns>
+    private bool TrySettle(FolderFile file)
+    {
+        if (!file.IsSql)
+        {
+            SkipOtherFile(file);
+        }
+        else if (UndoScripts.IsUndo(folder, file))
+        {
+            folder.Skip(file, UndoScripts.Reason);
+        }
+        else if (folder.IsToolNamed || (!IsBesideMigrations(file) && MigrationNames.IsSideFolder(file.Parent)))
+        {
+            folder.Skip(file, _reason);
+        }
+        else if (!IsBesideMigrations(file) || UndoScripts.MentionsUndo(file.Name) || UndoScripts.IsUndoFolder(file.Parent))
+        {
+            folder.SkipWithWarning(file, _reason);
+        }
+        else if (OnlyRemoves(file.Text))
+        {
+            folder.Refuse(
+                file,
+                $"{file} is {_reason}, and only removes tables or rows, so it may be a script for cleaning up. To skip it, write "
+                + $"{folder.Call.With(rules.Tool)}. To run it too, add SqlMigration.FromFile for it.");
+        }
+
+        return !folder.IsOpen(file);
+    }
+
+    private void SkipOtherFile(FolderFile file)
+    {
+        if (MigrationNames.MayHoldSql(file.Name) && !MigrationNames.IsSideFolder(file.Parent))
+        {
+            folder.SkipWithWarning(file, _reason);
+        }
+        else
+        {
+            folder.Skip(file, "not SQL");
+        }
+    }
+
+    private bool IsBesideMigrations(FolderFile file)
+    {
+        if (rules.Tool is MigrationTool.Numbered or MigrationTool.Liquibase)
+        {
+            return _candidates.Contains(file);
+        }
+
+        if (rules.Tool is MigrationTool.Prisma or MigrationTool.Diesel)
+        {
+            return file.Depth == 1 && !_hasTopScripts;
+        }
+
+        return file.Depth == (_hasTopScripts ? 0 : 1);
+    }
+
+    /// <summary>Runs each stray script as late as possible, but before the migrations whose names all come after its own.</summary>
+    private void RunAmong(List<FolderStep> migrations, List<FolderFile> strays)
+    {
+        var smallestLaterKeys = migrations.ConvertAll(step => GetKey(step.File));
+        for (var index = migrations.Count - 2; index >= 0; index--)
+        {
+            if (string.CompareOrdinal(smallestLaterKeys[index + 1], smallestLaterKeys[index]) < 0)
+            {
+                smallestLaterKeys[index] = smallestLaterKeys[index + 1];
+            }
+        }
+
+        var next = 0;
+        foreach (var stray in strays.OrderBy(GetKey, StringComparer.Ordinal))
+        {
+            var key = GetKey(stray);
+            while (next < migrations.Count && string.CompareOrdinal(smallestLaterKeys[next], key) <= 0)
+            {
+                folder.Steps.Add(migrations[next++]);
+            }
+
+            folder.Run(stray, new ScriptSettings(MigrationTool.Numbered));
+            folder.Warnings.Add($"{stray} is {_reason}, but it runs. To skip it, write {folder.Call.With(rules.Tool)}.");
+        }
+
+        folder.Steps.AddRange(migrations.Skip(next));
+    }
+
+    private string GetKey(FolderFile file)
+    {
+        // Among other names, Flyway's baselines count as versions, and its repeatable migrations follow them.
+        var name = FlywayFile.Parse(file)?.Prefix switch
+        {
+            "B" => $"V{file.Name[1..]}",
+            "R" => "W",
+            _ => file.Name,
+        };
+        return MigrationNames.GetNaturalKey(_hasTopScripts ? name : $"{file.Parent}\0{name}");
+    }
+
+    private static bool OnlyRemoves(string text)
+    {
+        var words = ScriptText.FindTokens(text, SqlTokenKind.Word).Select(range => text[range]);
+        return !words.Any(Addition().IsMatch) && words.Any(Removal().IsMatch);
+    }
+
+    [GeneratedRegex("^(CREATE|INSERT|REPLACE|UPDATE|MERGE|COPY|LOAD|ADD|GRANT|CALL|DO|SOURCE|ir?)$", MigrationNames.Options)]
+    private static partial Regex Addition();
+
+    [GeneratedRegex("^(DROP|TRUNCATE|DELETE)$", MigrationNames.Options)]
+    private static partial Regex Removal();
+}

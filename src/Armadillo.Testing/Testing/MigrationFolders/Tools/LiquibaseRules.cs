@@ -1,0 +1,80 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.MigrationFolders.Reading;
+
+namespace Armadillo.Testing.MigrationFolders.Tools;
+
+/// <summary>Liquibase runs each changeset of a formatted SQL file in a transaction. Here, the names of the files give the order.</summary>
+/// <remarks>See https://docs.liquibase.com/concepts/changelogs/sql-format.html.</remarks>
+internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquibase, "Liquibase")
+{
+    public override bool HasSections => true;
+
+    public override bool HasPlaceholders => true;
+
+    public override bool HasMarkers(string text) => Header().IsMatch(text);
+
+    public override void Select(FolderListing folder)
+    {
+        foreach (var file in folder.Files.Where(file => ChangelogName().IsMatch(file.Name)))
+        {
+            if (file.Text.Contains("databaseChangeLog", StringComparison.Ordinal))
+            {
+                folder.Skip(file, "a changelog that is not SQL");
+                folder.Warnings.Add($"{file} is not read. Only the SQL files run, in the order of their names.");
+            }
+        }
+
+        new NumberedSelection(folder, Defaults).Select();
+    }
+
+    public override IEnumerable<KeyValuePair<string, string>> FindOwnValues(FolderFile file) => Property().Matches(file.Text)
+        .Select(match => KeyValuePair.Create(match.Groups["name"].Value, match.Groups["value"].Value));
+
+    public override IEnumerable<string> FindWarnings(FolderFile file, IReadOnlyDictionary<string, string> values)
+    {
+        if (Condition().IsMatch(file.Text))
+        {
+            yield return $"{file} has preconditions or 'dbms', which are not evaluated. Its changesets run in any case.";
+        }
+
+        foreach (var match in Parameter().Matches(file.Text).Where(match => !values.ContainsKey(match.Groups["name"].Value)))
+        {
+            yield return $"{file} uses {match.Value}, which has no value. As in {Name}, it stays as it is.";
+        }
+    }
+
+    public override IReadOnlyList<ScriptPart> Read(ScriptSource source)
+    {
+        var text = source.ReplaceKnown(IgnoredLines().Replace(source.Text, lines => ScriptText.Blank(lines.Value)), Parameter());
+        return [.. ScriptText.SplitBefore(text, Changeset()).Select(ReadChangeset)];
+    }
+
+    private static ScriptPart ReadChangeset(string text)
+    {
+        var attributes = Changeset().Match(text).Value;
+        var isIgnored = attributes.Contains(" ignore:true", StringComparison.OrdinalIgnoreCase);
+        var disablesTransaction = attributes.Contains(" runInTransaction:false", StringComparison.OrdinalIgnoreCase);
+        return CreatePart(isIgnored ? ScriptText.Blank(text) : text, disablesTransaction);
+    }
+
+    [GeneratedRegex(@"\.(xml|ya?ml|json)$", MigrationNames.Options)]
+    private static partial Regex ChangelogName();
+
+    [GeneratedRegex(@"\A\s*--[ \t]*liquibase formatted", ScriptText.MarkerOptions)]
+    private static partial Regex Header();
+
+    [GeneratedRegex(@"^[ \t]*--[ \t]*changeset[ \t].*", ScriptText.MarkerOptions)]
+    private static partial Regex Changeset();
+
+    [GeneratedRegex(@"^[ \t]*--[ \t]*(precondition|changeset[ \t].*[ \t]dbms:)", ScriptText.MarkerOptions)]
+    private static partial Regex Condition();
+
+    [GeneratedRegex(@"^[ \t]*--[ \t]*ignoreLines:start(?s:.*?)(^[ \t]*--[ \t]*ignoreLines:end|\z)", ScriptText.MarkerOptions)]
+    private static partial Regex IgnoredLines();
+
+    [GeneratedRegex(@"^--[ \t]*property[ \t]+name:(?<name>\S+)[ \t]+value:(""(?<value>[ !#-~]*)""|(?<value>[!-~]+))\s", ScriptText.MarkerOptions)]
+    private static partial Regex Property();
+
+    [GeneratedRegex(@"\$\{(?<name>[\w.-]+)\}")]
+    private static partial Regex Parameter();
+}

@@ -1,0 +1,51 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.MigrationFolders.Reading;
+
+namespace Armadillo.Testing.MigrationFolders.Tools;
+
+/// <summary>MyBatis Migrations runs numbered files in text order, up to <c>-- //@UNDO</c>. An unknown <c>${name}</c> stays.</summary>
+/// <remarks>See FileMigrationLoader, MigrationReader and VariableReplacer in https://github.com/mybatis/migrations.</remarks>
+internal sealed partial class MyBatisRules() : ToolRules(MigrationTool.MyBatis, "MyBatis Migrations")
+{
+    public override bool HasSections => true;
+
+    public override bool HasPlaceholders => true;
+
+    public override bool HasMarkers(string text) => Undo().IsMatch(text);
+
+    public override void Select(FolderListing folder)
+    {
+        if (folder.Find("bootstrap.sql") is { } bootstrap && ScriptText.FindCode(bootstrap.Text) < bootstrap.Text.Length)
+        {
+            folder.SkipWithWarning(bootstrap, "only 'migrate bootstrap' runs it; put SqlMigration.FromFile first if it is needed");
+        }
+
+        foreach (var file in FindTopFiles(folder, SpecialName()))
+        {
+            folder.Skip(file, "not run by 'migrate up'");
+        }
+
+        RunInOrder(folder, FindTopFiles(folder, FileName()));
+    }
+
+    public override IEnumerable<KeyValuePair<string, string>> FindOwnValues(FolderFile file) => [new("changelog", "CHANGELOG")];
+
+    public override IEnumerable<string> FindWarnings(FolderFile file, IReadOnlyDictionary<string, string> values) =>
+        Variable().Matches(DownSections.Remove(file.Text, Undo())).Where(match => !values.ContainsKey(match.Groups["name"].Value))
+            .Select(match => $"{file} uses {match.Value}, which has no value. As in {Name}, it stays as it is.");
+
+    public override IReadOnlyList<ScriptPart> Read(ScriptSource source) =>
+        [CreatePart(source.ReplaceKnown(DownSections.Remove(source.Text, Undo()), Variable()), disablesTransaction: false)];
+
+    [GeneratedRegex(@"^[0-9]+(_.*)?\.sql$", MigrationNames.Options)]
+    private static partial Regex FileName();
+
+    [GeneratedRegex(@"^(bootstrap|onabort)\.sql$", MigrationNames.Options)]
+    private static partial Regex SpecialName();
+
+    [GeneratedRegex(@"^[ \t]*--[ \t]*//[ \t]*@UNDO\b", ScriptText.MarkerOptions)]
+    private static partial Regex Undo();
+
+    [GeneratedRegex(@"\$\{(?<name>[\w.-]+)\}")]
+    private static partial Regex Variable();
+}

@@ -44,6 +44,8 @@
       href: postgres.md
     - name: MariaDB and MySQL
       href: mariadb.md
+    - name: Migration folders
+      href: migration-folders.md
     - name: MongoDB
       href: mongodb.md
     - name: Redis

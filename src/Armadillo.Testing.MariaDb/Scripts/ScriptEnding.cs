@@ -58,7 +58,8 @@ internal sealed partial class ScriptEnding
     [GeneratedRegex(@"\bCOMMIT\b", RegexOptions.IgnoreCase | RegexOptions.RightToLeft)]
     private static partial Regex LastCommit();
 
-    [GeneratedRegex(@"\b(INSERT|UPDATE|DELETE|REPLACE|LOAD|CALL|DO|EXECUTE|SOURCE)\b|\\\.", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"\b(INSERT|UPDATE|DELETE|REPLACE|LOAD|CALL|DO|EXECUTE|SOURCE)\b|\\\.", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex Change();
 
     [GeneratedRegex(@"^ERROR 1568 \(\w+\) at line (?<line>\d+):", RegexOptions.Multiline)]

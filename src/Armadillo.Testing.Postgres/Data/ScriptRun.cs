@@ -9,14 +9,23 @@ internal static partial class ScriptRun
 {
     private const string DumpHint = " If this file is a dump, write it with: pg_dump --no-owner --no-privileges --no-comments";
 
-    private const string SupabaseHint = " Supabase provides this, and a plain PostgreSQL does not. Create what the migrations need of it "
-        + "in an earlier migration, such as SqlMigration.FromSql(\"CREATE ROLE anon; CREATE ROLE authenticated; CREATE ROLE service_role\").";
+    private const string SupabaseHint = " Supabase provides this, and a plain PostgreSQL does not. For migrations from a Supabase project, "
+        + "create its roles and schemas in an earlier migration, such as SqlMigration.FromSql(\"CREATE ROLE anon; CREATE SCHEMA auth\").";
+
+    private const string HistoryHint =
+        " The migration tool creates this table for its history, but the tool itself does not run here. Create it in an earlier migration.";
 
     /// <exception cref="MigrationException">The script has failed, or has left a transaction open.</exception>
     public static async Task RunAsync(
         Migration migration, ClientPrograms programs, PostgresDatabase database, Instance server, CancellationToken cancellationToken)
     {
         var script = migration.ReadScript();
+        if (TransactionNeeds.ReconnectsInTransaction(script.Text))
+        {
+            throw new MigrationException(
+                $"Migration '{migration}' leaves a transaction open at \\connect, so its changes would be rolled back. COMMIT before it.");
+        }
+
         var isCopy = migration.FilePath is null || !script.IsOriginal;
         var file = isCopy ? Path.Combine(server.Directories.Temporary, "migration.sql") : migration.FilePath!;
         try
@@ -72,6 +81,11 @@ internal static partial class ScriptRun
             return SupabaseHint;
         }
 
+        if (HistoryError().IsMatch(cause))
+        {
+            return HistoryHint;
+        }
+
         return OwnerError().IsMatch(cause) ? DumpHint : "";
     }
 
@@ -82,7 +96,12 @@ internal static partial class ScriptRun
     private static partial Regex OwnerError();
 
     [GeneratedRegex(
-        """(role "(anon|authenticated|service_role|authenticator|supabase_\w+)"|schema "auth"|relation "auth\.users") does not exist""",
+        """(role "(anon|authenticated|service_role|authenticator|supabase_\w+)"|schema "(auth|extensions|storage)") does not exist""",
         RegexOptions.ExplicitCapture)]
     private static partial Regex SupabaseError();
+
+    [GeneratedRegex(
+        """(_prisma_migrations|flyway_schema_history|schema_migrations|goose_db_version|_sqlx_migrations)" does not exist""",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex HistoryError();
 }

@@ -124,7 +124,8 @@ public sealed partial class Migration : IEquatable<Migration>
         var files = SqlFiles.FindWithDependencies(paths).Select(path => new InputFile(path, isMigration: paths.Contains(path))).ToList();
         var statements = migrations.Where(migration => migration._path is null && migration.Code is null)
             .Select(migration => migration.Content).ToList();
-        var scripts = migrations.Where(migration => migration.FolderMigration is not null).Select(migration => migration.ReadScript()).ToList();
+        var scripts = migrations.Where(migration => migration.FolderMigration is not null)
+            .Select(migration => migration.ReadScript()).ToList();
         var originals = files.Select(file => file.Text).Concat(statements).ToList();
         var texts = originals.Concat(scripts.Select(script => script.Text)).ToList();
         var steps = migrations.Select(migration => migration.FindStepKey()).ToList();
@@ -151,7 +152,8 @@ public sealed partial class Migration : IEquatable<Migration>
     {
         var original = _path is null ? Encoding.UTF8.GetBytes(Content + "\n") : File.ReadAllBytes(_path);
         var text = Encoding.Latin1.GetString(original);
-        return new PsqlScript(text, FolderMigration?.Read() ?? [new ScriptPart(MigrationFiles.RemoveDownPart(text), ScriptTransaction.None)]);
+        var parts = FolderMigration?.Read() ?? [new ScriptPart(MigrationFiles.RemoveDownPart(text), ScriptTransaction.None)];
+        return new PsqlScript(text, parts);
     }
 
     /// <summary>Runs the code.</summary>

@@ -20,6 +20,11 @@ internal static class SqlScript
                 0, "the file is an archive of pg_dump -Fc, not SQL. Convert it: pg_restore --no-owner --no-privileges -f dump.sql FILE");
         }
 
+        if (script is [0x1F, 0x8B, ..])
+        {
+            return Describe(0, "the file is compressed. Unpack it, or let SqlMigration.FromDirectory read its folder.");
+        }
+
         // psql drops the rest of such a line without a message.
         var zero = script is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] ? 0 : script.IndexOf((byte)0);
         return zero < 0 ? null : Describe(

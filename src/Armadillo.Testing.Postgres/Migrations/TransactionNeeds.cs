@@ -45,6 +45,30 @@ internal static partial class TransactionNeeds
         return isNeeded || (part.Transaction == ScriptTransaction.ByTool && !isImpossible);
     }
 
+    /// <summary>Whether a script opens another connection inside a transaction of its own, which psql rolls back in silence.</summary>
+    public static bool ReconnectsInTransaction(string sql)
+    {
+        if (!sql.Contains(@"\c", StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        var isInTransaction = false;
+        foreach (var statement in ReadStatements(sql))
+        {
+            if (Boundary().Match(statement) is { Success: true } boundary)
+            {
+                isInTransaction = boundary.Groups["begin"].Success;
+            }
+            else if (isInTransaction && Connect().IsMatch(statement))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Returns the statements and the commands of psql, without comments and strings. The body of a DO block stays.</summary>
     private static IEnumerable<string> ReadStatements(string sql)
     {
@@ -57,6 +81,13 @@ internal static partial class TransactionNeeds
             {
                 end = FindEnd(sql, position, "\n");
                 yield return sql[position..end];
+
+                // Commands such as \gset send the statement before them.
+                if (sql.AsSpan(position).StartsWith(@"\g", StringComparison.Ordinal))
+                {
+                    yield return code.ToString().Trim();
+                    code.Clear();
+                }
             }
             else if (sql[position] == ';')
             {

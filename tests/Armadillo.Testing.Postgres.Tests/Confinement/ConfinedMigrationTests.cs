@@ -306,6 +306,19 @@ public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixtur
             foreign.RunAsync($"COPY (SELECT string_to_table('{text}', chr(10))) TO PROGRAM 'umask 077; cat > {name}'");
     }
 
+    [Fact]
+    public async Task The_transaction_of_a_migration_tool_spans_the_checked_statements()
+    {
+        await File.WriteAllTextAsync(
+            Path.Combine(_directory, "V1__a.sql"),
+            "CREATE TEMP TABLE names ON COMMIT DROP AS SELECT 'kept' AS v; CREATE ROLE reader; CREATE TABLE result AS TABLE names;");
+
+        await using var fixture = CreateFixture([.. SqlMigration.FromDirectory(_directory)]);
+        await fixture.StartAsync();
+
+        Assert.Equal("kept", await QueryAsync(fixture.ConnectionString, "SELECT v FROM result"));
+    }
+
     private PostgresFixture CreateFixture(params Migration[] migrations) =>
         new() { InitialSpec = new() { ExistingServer = foreign.ConnectionString, Migrations = migrations } };
 

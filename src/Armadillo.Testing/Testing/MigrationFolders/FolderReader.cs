@@ -16,7 +16,8 @@ internal static class FolderReader
         var copyItem = $"<Content Include=\"{path}/**\" CopyToOutputDirectory=\"PreserveNewest\" />";
         if (!Directory.Exists(directory))
         {
-            throw new DirectoryNotFoundException($"There is no directory '{directory}' with migrations. Let the build copy it: {copyItem}.");
+            throw new DirectoryNotFoundException(
+                $"There is no directory '{directory}' with migrations. Let the build copy it: {copyItem}.");
         }
 
         var folder = new FolderListing(directory, new FolderCall(path), isToolNamed: tool is not null);
@@ -39,10 +40,13 @@ internal static class FolderReader
             [.. folder.Warnings.Distinct()]);
         if (steps.Count == 0)
         {
-            var skipped = string.Concat(MigrationReport.DescribeSkipped(summary.Skipped, MigrationReport.MaxNames).Select(line => $" {line}"));
-            throw new SpecException(
-                "Migrations",
-                [$"The directory '{directory}' has no migration for {rules.Name}.{skipped} If files are missing, let the build copy them: {copyItem}."]);
+            string[] sentences =
+            [
+                $"The directory '{directory}' has no migration by the rules of {rules.Name}.",
+                .. MigrationReport.DescribeSkipped(summary.Skipped, MigrationReport.MaxNames),
+                $"If files are missing, let the build copy them: {copyItem}.",
+            ];
+            throw new SpecException("Migrations", [string.Join(' ', sentences)]);
         }
 
         return steps.ConvertAll(step => new FolderMigration(step.File.FullPath, step.File.RelativePath, step.Settings, summary));
@@ -53,7 +57,8 @@ internal static class FolderReader
     {
         var tool = step.Settings.Tool;
         var rules = tool == MigrationTool.Numbered ? KnownTools.RecognizeScript(step.File.Text) : KnownTools.Get(tool);
-        var values = new Dictionary<string, string>(rules.IgnoresPlaceholderCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
+        var comparer = rules.IgnoresPlaceholderCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+        var values = new Dictionary<string, string>(comparer);
         foreach (var (name, value) in placeholders.Concat(rules.FindOwnValues(step.File)))
         {
             values.TryAdd(name, value ?? throw new ArgumentException($"The value of '{name}' is null.", nameof(placeholders)));

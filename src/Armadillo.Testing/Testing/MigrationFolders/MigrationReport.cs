@@ -16,7 +16,7 @@ public sealed class MigrationReport(IEnumerable<FolderMigration> migrations)
 
     private readonly List<FolderMigration> _migrations = [.. migrations];
 
-    /// <summary>Writes the report to the event log, and its warnings also to the console. Call it at each start, even from a cache.</summary>
+    /// <summary>Writes the report to the event log, and its warnings to the console. Call it at each start, even from a cache.</summary>
     /// <param name="server">The server that gets the migrations.</param>
     public void Publish(Instance server)
     {
@@ -35,14 +35,14 @@ public sealed class MigrationReport(IEnumerable<FolderMigration> migrations)
 
         if (warnings.Count > MaxWarnings)
         {
-            ConsoleLine.WriteAlways($"[{server.Name}] warning: the event log has {warnings.Count - MaxWarnings} more about the migrations.");
+            ConsoleLine.WriteAlways($"[{server.Name}] warning: the event log has {warnings.Count - MaxWarnings} more warnings.");
         }
     }
 
     /// <summary>Returns the lines of the complete report, for a failure bundle. There are none without a folder.</summary>
     public IReadOnlyList<string> Describe() => [.. GroupByFolder().SelectMany(steps => DescribeFolder([.. steps], failed: null))];
 
-    /// <summary>Returns the lines to append to the message of a failed migration, each after a line break. Long lists are shortened.</summary>
+    /// <summary>Returns a shortened report to append to the message of a failure. Each line follows a line break.</summary>
     /// <param name="failed">The migration; <see langword="null"/> if it comes from no folder.</param>
     public string DescribeFailure(FolderMigration? failed) => string.Concat(
         GroupByFolder().SelectMany(steps => DescribeFolder([.. steps], failed ?? steps.Last())).Select(line => Environment.NewLine + line));
@@ -59,8 +59,8 @@ public sealed class MigrationReport(IEnumerable<FolderMigration> migrations)
 
     private static IEnumerable<string> FindWarnings(List<FolderMigration> steps)
     {
-        var removed = FindRemoved(steps).ToHashSet(StringComparer.Ordinal);
-        return steps[0].Folder.Warnings.Where(warning => !removed.Contains(warning[..warning.IndexOf(' ', StringComparison.Ordinal)]));
+        var removed = FindRemoved(steps).Select(path => $"{path} ").ToList();
+        return steps[0].Folder.Warnings.Where(warning => !removed.Exists(path => warning.StartsWith(path, StringComparison.Ordinal)));
     }
 
     private static IEnumerable<string> FindRemoved(List<FolderMigration> steps) =>

@@ -35,6 +35,8 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
     /// <returns>False for a script that must run.</returns>
     private bool TrySettle(FolderFile file)
     {
+        var isNumbered = MigrationNames.IsNumbered(file.Name);
+        var mentionsUndo = UndoScripts.MentionsUndo(file.Name);
         if (!file.IsSql)
         {
             SkipOtherFile(file);
@@ -47,16 +49,17 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
         {
             folder.Skip(file, _reason);
         }
-        else if (!IsBesideMigrations(file) || UndoScripts.MentionsUndo(file.Name) || UndoScripts.IsUndoFolder(file.Parent))
+        else if (!IsBesideMigrations(file) || UndoScripts.IsUndoFolder(file.Parent) || (mentionsUndo && !isNumbered))
         {
             folder.SkipWithWarning(file, _reason);
         }
-        else if (OnlyRemoves(file.Text))
+        else if (mentionsUndo || (!isNumbered && OnlyRemoves(file.Text)))
         {
+            var suspicion = mentionsUndo ? "may undo a migration" : "only drops or deletes, as a script for cleaning up does";
             folder.Refuse(
                 file,
-                $"{file} is {_reason}, and only removes tables or rows, so it may be a script for cleaning up. To skip it, write "
-                + $"{folder.Call.With(rules.Tool)}. To run it too, add SqlMigration.FromFile for it.");
+                $"{file} is {_reason}, and {suspicion}. To skip it, write {folder.Call.With(rules.Tool)}. "
+                + "To run it after all, add SqlMigration.FromFile to that.");
         }
 
         return !folder.IsOpen(file);

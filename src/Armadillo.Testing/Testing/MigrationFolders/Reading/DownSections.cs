@@ -54,35 +54,35 @@ internal static partial class DownSections
         foreach (var line in lines.AsEnumerable())
         {
             var end = line.Index + line.Length;
-            var followsCode = firstCode < line.Index;
-            if (upMarkers.Count > 0 && (followsCode || upMarkers[^1].Index > line.Index))
-            {
-                yield return line;
-                continue;
-            }
-
             nextCode = ScriptText.FindCode(text, Math.Max(nextCode, end));
-            var isHeader = !followsCode && (upMarkers.Count == 0 || line.Groups["remark"].Success);
-            if (nextCode == text.Length || isHeader || line.Groups["sentence"].Success)
+            var context = new DownLine
             {
-                continue;
-            }
-
-            var isHeading = followsCode && !line.Groups["remark"].Success;
-            var precedesRemoval = Removal().IsMatch(text, nextCode);
-            if (isHeading && precedesRemoval)
-            {
-                yield return line;
-                yield break;
-            }
-
-            if (precedesRemoval || (isHeading && text.AsSpan(end..nextCode).IsWhiteSpace()))
+                HasUpMarker = upMarkers.Count > 0,
+                PrecedesUpMarker = upMarkers.Count > 0 && upMarkers[^1].Index > line.Index,
+                FollowsCode = firstCode < line.Index,
+                PrecedesCode = nextCode < text.Length,
+                TouchesCode = text.AsSpan(end..nextCode).IsWhiteSpace(),
+                PrecedesRemoval = Removal().IsMatch(text, nextCode),
+                HasRemark = line.Groups["remark"].Success,
+                IsSentence = line.Groups["sentence"].Success,
+            };
+            var meaning = context.Interpret();
+            if (meaning == DownLineMeaning.Unclear)
             {
                 throw ScriptText.CreateProblem(
                     text,
                     line.Index,
-                    "'-- Down migration' may be a comment, or begin a section that must not run. For a section, write "
-                    + "'-- Up Migration' above the statements that must run. For a comment, begin it with other words.");
+                    "'-- Down migration' may be a comment, or begin a section that must not run. For sections, write the lines "
+                    + "'-- Up Migration' and '-- Down Migration' without further words. For a comment, begin it with other words.");
+            }
+
+            if (meaning == DownLineMeaning.Marker)
+            {
+                yield return line;
+                if (!context.PrecedesUpMarker)
+                {
+                    yield break;
+                }
             }
         }
     }

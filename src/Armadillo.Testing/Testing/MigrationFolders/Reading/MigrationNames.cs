@@ -52,7 +52,8 @@ internal static partial class MigrationNames
         Options)]
     private static partial Regex SideFolder();
 
-    [GeneratedRegex(@"(?<!_test|\.d|\.test|\.spec)\.(sh|bash|ps1|cmd|bat|py|rb|php|go|[cm]?[jt]s|java|kt|class|sql\.(xz|zst|bz2))$", Options)]
+    [GeneratedRegex(
+        @"(?<!_test|\.d|\.test|\.spec)\.(sh|bash|ps1|cmd|bat|py|rb|php|go|[cm]?[jt]s|java|kt|class|sql\.(xz|zst|bz2))$", Options)]
     private static partial Regex UnsupportedScript();
 
     [GeneratedRegex(@"\.(sql\.(gz|xz|zst|bz2|zip)|psql|pgsql|mysql|ddl|dump|backup|sh)$", Options)]

@@ -95,7 +95,8 @@ internal sealed record FolderCall(string Path)
     public string With(MigrationTool tool) => $"SqlMigration.FromTool(MigrationTool.{tool}, {Quote(Path)})";
 
     public string With(MigrationTool tool, string placeholder) =>
-        $"SqlMigration.FromTool(MigrationTool.{tool}, {Quote(Path)}, new Dictionary<string, string> {{ [{Quote(placeholder)}] = \"...\" }})";
+        $"SqlMigration.FromTool(MigrationTool.{tool}, {Quote(Path)}, "
+        + $"new Dictionary<string, string> {{ [{Quote(placeholder)}] = \"...\" }})";
 
     private static string Quote(string text) =>
         $"\"{text.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";

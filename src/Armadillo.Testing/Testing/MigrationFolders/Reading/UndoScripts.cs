@@ -23,7 +23,8 @@ internal static partial class UndoScripts
         return AddedWord().Matches(file.Name).Any(word =>
         {
             var stem = file.Name.Remove(word.Index, word.Length)[..^".sql".Length];
-            return endings.Any(ending => folder.Find(prefix + stem + ending) is not null);
+            var isSuffix = word.Index == stem.Length;
+            return (isSuffix || MigrationNames.IsNumbered(stem)) && endings.Any(end => folder.Find(prefix + stem + end) is not null);
         });
     }
 
@@ -32,7 +33,8 @@ internal static partial class UndoScripts
 
     public static bool IsUndoFolder(string name) => UndoFolder().IsMatch(name);
 
-    [GeneratedRegex(@"^U[0-9]+([._][0-9]+)*__|(^|\.)" + Word + @"\.sql$|^[0-9]+[_-](down|undo)\.sql$|^[0-9]+\.undo\.", MigrationNames.Options)]
+    [GeneratedRegex(
+        @"^U[0-9]+([._][0-9]+)*__|(^|\.)" + Word + @"\.sql$|^[0-9]+[_-](down|undo)\.sql$|^[0-9]+\.undo\.", MigrationNames.Options)]
     private static partial Regex UndoName();
 
     [GeneratedRegex("^" + Word + "[._-]+|[._-]+" + Word + @"(?=[._-])(?=.*\.sql$)", MigrationNames.Options)]

@@ -3,7 +3,7 @@ using Armadillo.Testing.MigrationFolders.Reading;
 
 namespace Armadillo.Testing.MigrationFolders.Tools;
 
-/// <summary>dbmate runs numbered files in text order, and each up section in a transaction unless it has <c>transaction:false</c>.</summary>
+/// <summary>dbmate runs numbered files in text order, each up section in a transaction unless it turns that off.</summary>
 /// <remarks>See db.go and migration.go in https://github.com/amacneil/dbmate/tree/main/pkg/dbmate.</remarks>
 internal sealed partial class DbmateRules() : ToolRules(MigrationTool.Dbmate, "dbmate")
 {

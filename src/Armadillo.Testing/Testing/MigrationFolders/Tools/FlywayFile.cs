@@ -46,7 +46,7 @@ internal sealed partial record FlywayFile(FolderFile File, string Prefix, string
                 folder.Skip(file, "shouldExecute is false");
                 return null;
             case not "TRUE":
-                folder.Refuse(file, $"{file}.conf has an expression in shouldExecute, which cannot be evaluated here. Write true or false.");
+                folder.Refuse(file, $"{file}.conf has an expression in shouldExecute, which only Flyway can evaluate.");
                 return null;
         }
 

@@ -40,6 +40,10 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
             {
                 folder.Skip(file.File, UndoScripts.Reason);
             }
+            else if (!folder.IsToolNamed && file.Prefix == "V" && file.File.IsSql && UndoScripts.IsUndo(folder, file.File))
+            {
+                folder.SkipWithWarning(file.File, $"{UndoScripts.Reason}, but has the name of a version");
+            }
             else
             {
                 migrations.Add(file);
@@ -89,7 +93,8 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
         return
         [
             .. migrations.GroupBy(file => file.File.Parent).OrderBy(location => location.Key.Length == 0)
-                .ThenBy(location => MigrationNames.GetNaturalKey(location.Key), StringComparer.Ordinal).Select(location => location.ToList()),
+                .ThenBy(location => MigrationNames.GetNaturalKey(location.Key), StringComparer.Ordinal)
+                .Select(location => location.ToList()),
         ];
     }
 

@@ -3,7 +3,7 @@ using Armadillo.Testing.MigrationFolders.Reading;
 
 namespace Armadillo.Testing.MigrationFolders.Tools;
 
-/// <summary>golang-migrate runs <c>NUMBER_title.up.EXTENSION</c> by number. It sends a file as one query, which is one transaction.</summary>
+/// <summary>golang-migrate runs <c>NUMBER_title.up.EXTENSION</c> by number. A file is one query, and so one transaction.</summary>
 /// <remarks>See https://github.com/golang-migrate/migrate/blob/master/source/parse.go.</remarks>
 internal sealed partial class GolangMigrateRules() : ToolRules(MigrationTool.GolangMigrate, "golang-migrate")
 {

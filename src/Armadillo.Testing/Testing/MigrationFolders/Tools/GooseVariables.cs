@@ -44,8 +44,8 @@ internal static partial class GooseVariables
             case ":-":
                 return string.IsNullOrEmpty(value) ? operand : value;
             case "?" or ":?" when value is null:
-                throw ScriptText.CreateProblem(
-                    text, position, $"{match.Value} has no value. Set the variable, or give one: {source.Call.With(MigrationTool.Goose, name)}.");
+                var call = source.Call.With(MigrationTool.Goose, name);
+                throw ScriptText.CreateProblem(text, position, $"{match.Value} has no value. Set the variable, or give one: {call}.");
             default:
                 return value ?? operand;
         }

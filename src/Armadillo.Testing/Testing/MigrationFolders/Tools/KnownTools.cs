@@ -19,7 +19,8 @@ internal static class KnownTools
     ];
 
     public static ToolRules Get(MigrationTool tool) =>
-        Array.Find(_all, rules => rules.Tool == tool) ?? throw new ArgumentOutOfRangeException(nameof(tool), tool, "There is no such tool.");
+        Array.Find(_all, rules => rules.Tool == tool)
+        ?? throw new ArgumentOutOfRangeException(nameof(tool), tool, "There is no such tool.");
 
     /// <summary>Returns the tool whose markers a file has, or else the convention of numbered files.</summary>
     public static ToolRules RecognizeScript(string text) =>

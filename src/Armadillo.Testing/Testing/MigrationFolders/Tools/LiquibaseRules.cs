@@ -72,7 +72,8 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
     [GeneratedRegex(@"^[ \t]*--[ \t]*ignoreLines:start(?s:.*?)(^[ \t]*--[ \t]*ignoreLines:end|\z)", ScriptText.MarkerOptions)]
     private static partial Regex IgnoredLines();
 
-    [GeneratedRegex(@"^--[ \t]*property[ \t]+name:(?<name>\S+)[ \t]+value:(""(?<value>[ !#-~]*)""|(?<value>[!-~]+))\s", ScriptText.MarkerOptions)]
+    [GeneratedRegex(
+        @"^--[ \t]*property[ \t]+name:(?<name>\S+)[ \t]+value:(""(?<value>[ !#-~]*)""|(?<value>[!-~]+))\s", ScriptText.MarkerOptions)]
     private static partial Regex Property();
 
     [GeneratedRegex(@"\$\{(?<name>[\w.-]+)\}")]

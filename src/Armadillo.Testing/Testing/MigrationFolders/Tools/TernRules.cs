@@ -26,7 +26,7 @@ internal sealed partial class TernRules() : ToolRules(MigrationTool.Tern, "tern"
                 text, action.Index, "of tern's templates, only {{.name}} can be expanded. Run tern itself with SqlMigration.FromCode.");
         }
 
-        return [CreatePart(source.ReplaceAll(text, Field()), NoTransaction().IsMatch(text))];
+        return [CreatePart(source.ReplaceAll(text, TemplateField()), NoTransaction().IsMatch(text))];
     }
 
     [GeneratedRegex(@"^[0-9]+_.+\.sql$", MigrationNames.Options)]
@@ -39,7 +39,7 @@ internal sealed partial class TernRules() : ToolRules(MigrationTool.Tern, "tern"
     private static partial Regex NoTransaction();
 
     [GeneratedRegex(@"\{\{ *\.(?<name>\w+) *\}\}")]
-    private static partial Regex Field();
+    private static partial Regex TemplateField();
 
     [GeneratedRegex(@"\{\{(?! *\.\w+ *\}\})(- )? *[.$/a-z]", RegexOptions.ExplicitCapture)]
     private static partial Regex TemplateAction();

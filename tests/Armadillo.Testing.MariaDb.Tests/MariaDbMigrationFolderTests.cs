@@ -1,0 +1,51 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Armadillo.Testing.MariaDb.Tests;
+
+public sealed class MariaDbMigrationFolderTests : IAsyncLifetime
+{
+    private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-mariadb-").FullName;
+    private readonly ServiceProvider _services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await _services.DisposeAsync();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    [Fact]
+    public Task A_transaction_is_committed_where_the_tool_does_so_and_otherwise_fails_the_start() => CheckTransactionsAsync(null);
+
+    [Fact]
+    [Needs("mysql")]
+    [MatrixOnly(nameof(A_transaction_is_committed_where_the_tool_does_so_and_otherwise_fails_the_start))]
+    public Task MySQL_ends_transactions_in_the_same_way() => CheckTransactionsAsync(Prerequisites.MySqlServer);
+
+    private async Task CheckTransactionsAsync(string? executable)
+    {
+        await File.WriteAllTextAsync(
+            Path.Combine(_directory, "1_a.sql"),
+            "-- migrate:up\nCREATE TABLE t (id int PRIMARY KEY)\n-- migrate:down\nDROP TABLE t;\n"
+            + "-- migrate:up\nSTART TRANSACTION; INSERT INTO t VALUES (1) -- no COMMIT\n-- migrate:down\n");
+        await File.WriteAllTextAsync(Path.Combine(_directory, "notes.md"), "");
+        var open = Path.Combine(_directory, ".open.sql");
+        await File.WriteAllTextAsync(open, "DELIMITER //\nSTART TRANSACTION//\nINSERT INTO t VALUES (3)//\nexit\n");
+        MariaDbMigration[] migrations =
+        [
+            .. SqlMigration.FromDirectory(_directory),
+
+            // This one fails unless the row of the first is there, and leaves only a query uncommitted.
+            SqlMigration.FromSql(
+                "SET autocommit = 0; INSERT INTO t VALUES (2), ((SELECT 9 FROM t AS u WHERE id = 1)); COMMIT; SELECT * FROM t;"),
+            SqlMigration.FromFile(open),
+        ];
+        var spec = new MariaDbSpec { Executable = executable, Migrations = migrations };
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(
+            () => _services.GetRequiredService<ITopologyStarter>().StartAsync(spec));
+
+        Assert.Matches(@"(?s)\.open.sql leaves a transaction open.*rules of dbmate.*Order: 1_a.sql\..*notes.md", failure.Message);
+    }
+}

@@ -1,0 +1,123 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MigrationFolders;
+using Armadillo.Testing.Postgres.Migrations;
+
+namespace Armadillo.Testing.Postgres.Tests.Migrations;
+
+public sealed class MigrationFolderTests : ServerTestBase
+{
+    private string Folder => Path.Combine(Root, "db");
+
+    [Fact]
+    public async Task Each_file_gets_the_transaction_of_its_tool_and_a_new_value_is_not_served_from_the_cache()
+    {
+        await WriteFileAsync("db/V1__a.sql", "CREATE SCHEMA shop; SET LOCAL search_path = shop; CREATE TABLE t (name text)");
+        await WriteFileAsync("db/V2__b.sql", "CREATE INDEX CONCURRENTLY ON shop.t (name);");
+        await WriteFileAsync("db/V3__c.sql", "BEGIN; INSERT INTO shop.t VALUES ('${owner}');");
+        await WriteFileAsync(
+            "more/1_a.sql",
+            "-- migrate:up\nCREATE TEMP TABLE u ON COMMIT DROP AS TABLE shop.t;\nINSERT INTO shop.t TABLE u\n-- migrate:down\nSELECT 1/0;\n"
+            + "-- migrate:up transaction:false\nVACUUM shop.t;\n-- migrate:down\n");
+
+        foreach (var owner in new[] { "Zoë", "Ann" })
+        {
+            var flyway = SqlMigration.FromTool(MigrationTool.Flyway, Folder, new Dictionary<string, string> { ["owner"] = owner });
+            await using var server = await StartAsync([.. flyway, .. Migration.FromDirectory(Path.Combine(Root, "more"))]);
+            await using var database = await server.CreateDatabaseAsync();
+
+            Assert.Equal(owner + owner, await database.ExecuteScalarAsync<string>("SELECT string_agg(name, '') FROM shop.t"));
+            Assert.Contains(server.Topology.Events.Events, item => item is Note { Text: "Order: V1__a.sql, V2__b.sql, V3__c.sql." });
+        }
+    }
+
+    [Fact]
+    public async Task A_script_that_leaves_changes_uncommitted_fails_the_start()
+    {
+        var reader = Migration.FromFile(await WriteFileAsync("read.sql", "\\set AUTOCOMMIT off\nCREATE TABLE a (); COMMIT; TABLE a;"));
+        var writer = Migration.FromSql("\\o /dev/null\nBEGIN; CREATE TABLE t ();");
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync(reader, writer));
+
+        Assert.Contains("Migration 'SQL' leaves a transaction open", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_failed_start_shows_the_tool_the_order_and_what_was_skipped()
+    {
+        await WriteFileAsync("db/V1__a.sql", "CREATE TABLE t ();\nGRANT SELECT ON t TO authenticated;");
+        await WriteFileAsync("db/V2__b.sql", "");
+        await WriteFileAsync("db/beforeClean.sql", "");
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync([.. Migration.FromDirectory(Folder)]));
+
+        Assert.Matches(
+            @"(?s)V1__a.sql:2: ERROR.*Supabase provides.*rules of Flyway.*Order: V1__a.sql, V2__b.sql\..*Skipped .*: beforeClean.sql",
+            failure.Message);
+    }
+
+    [Fact]
+    public async Task The_failure_bundle_shows_how_the_folder_was_read_also_after_a_start_from_the_cache()
+    {
+        await WriteFileAsync("db/1_a.up.sql", "CREATE TABLE t ();");
+        await WriteFileAsync("db/1_a.down.sql", "DROP TABLE t;");
+        var spec = new PostgresSpec { Migrations = Migration.FromDirectory(Folder), CacheDirectory = Cache };
+
+        for (var start = 0; start < 2; start++)
+        {
+            await using var server = await KitTopology.StartAsync(spec);
+
+            Assert.Matches(
+                @"(?s)rules of golang-migrate.*Order: 1_a.up.sql\..*Skipped .*: 1_a.down.sql",
+                await server.DescribeAsync("PostgreSQL migrations"));
+        }
+    }
+
+    [Theory]
+    [InlineData("BEGIN; CREATE TABLE t ();\n\\connect other\n", true)]
+    [InlineData("BEGIN; SELECT 1 AS n \\gset\nCOMMIT;\n\\c other\nBEGIN;\n\\copy t from 'a.csv'\nCOMMIT;", false)]
+    public void A_new_connection_inside_a_transaction_is_noticed(string sql, bool expected) =>
+        Assert.Equal(expected, TransactionNeeds.ReconnectsInTransaction(sql));
+
+    [Fact]
+    public async Task An_archive_of_pg_dump_is_named_as_such()
+    {
+        var dump = Migration.FromFile(await WriteFileAsync("shop.dump", "PGDMP\u0001\u000e\0\u0004"));
+
+        var failure = await Assert.ThrowsAsync<SpecException>(() => StartAsync(dump));
+
+        Assert.Contains("pg_restore", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("BEGIN; CREATE TABLE t ();")]
+    [InlineData("-- Down migration: by hand\nCREATE TABLE t ();")]
+    [InlineData("CREATE TABLE t ();\n-- //@UNDO\nDROP TABLE t;")]
+    public async Task A_file_that_release_28be4379_misread_has_other_inputs(string sql)
+    {
+        var file = await WriteFileAsync("a.sql", sql);
+
+        Assert.NotEqual(["a.sql", sql, ""], Migration.FindInputs([Migration.FromFile(file)]));
+    }
+
+    [Fact]
+    public async Task A_file_has_other_inputs_with_the_rules_of_a_tool_than_alone()
+    {
+        var file = await WriteFileAsync("db/V1__a.sql", "SET LOCAL search_path = shop;");
+
+        Assert.NotEqual(Migration.FindInputs([Migration.FromFile(file)]), Migration.FindInputs(Migration.FromDirectory(Folder)));
+    }
+
+    [Theory]
+    [InlineData(ScriptTransaction.ByTool, "INSERT INTO t VALUES ('; VACUUM'); -- ; VACUUM", true)]
+    [InlineData(ScriptTransaction.ByTool, "COPY t FROM stdin;\nit's\n\\.\n/* a */ vacuum t", false)]
+    [InlineData(ScriptTransaction.ByTool, "ALTER TYPE mood ADD VALUE 'glad';", false)]
+    [InlineData(ScriptTransaction.ByTool, "SET LOCAL search_path = shop; ALTER TYPE mood ADD VALUE 'glad';", true)]
+    [InlineData(ScriptTransaction.ByTool, "DO $$ BEGIN DELETE FROM t; COMMIT; END $$;", false)]
+    [InlineData(ScriptTransaction.ByTool, "SET LOCAL search_path = shop;\n\\connect other\n", false)]
+    [InlineData(ScriptTransaction.IfNeeded, "CREATE TABLE t ();", false)]
+    [InlineData(ScriptTransaction.IfNeeded, "LOCK TABLE t;", true)]
+    [InlineData(ScriptTransaction.IfNeeded, "VACUUM; BEGIN; LOCK TABLE t; COMMIT;", false)]
+    [InlineData(ScriptTransaction.None, "LOCK TABLE t;", false)]
+    public void The_statements_decide_where_the_tool_leaves_a_choice(ScriptTransaction transaction, string sql, bool expected) =>
+        Assert.Equal(expected, TransactionNeeds.GetsTransaction(new ScriptPart(sql, transaction)));
+}

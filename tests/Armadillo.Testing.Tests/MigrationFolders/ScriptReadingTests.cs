@@ -1,0 +1,132 @@
+using System.IO.Compression;
+using System.Text;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MigrationFolders;
+
+namespace Armadillo.Testing.Tests.MigrationFolders;
+
+public sealed class ScriptReadingTests : IDisposable
+{
+    private readonly TestFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("-- migrate:up\nUP;\n-- migrate:down transaction:false\nDOWN;\n", "ByTool")]
+    [InlineData("-- migrate:up\nUP;\n-- migrate:down\nDOWN;\n-- migrate:up transaction:false\nUP;\n", "ByTool None")]
+    [InlineData("-- +goose Up\nUP;\n-- +goose Down\nDOWN;\n", "ByTool")]
+    [InlineData("-- +goose NO TRANSACTION\n-- +goose Up\nUP;\n-- +goose Down\nDOWN;\n", "None")]
+    [InlineData("-- +migrate Up notransaction\nUP;\n-- +migrate Down\nDOWN;\n", "None")]
+    [InlineData("UP;\n---- create above / drop below ----\nDOWN;\n", "ByTool")]
+    [InlineData("---- tern: disable-tx ----\nUP;\n", "None")]
+    [InlineData("UP;\n--//@UNDO\nDOWN;\n", "ByTool")]
+    [InlineData("-- Up Migration\nUP;\n-- Down Migration\nDOWN;\n", "IfNeeded")]
+    [InlineData("--liquibase formatted sql\n--changeset a:1\nUP\n--changeset a:2 ignore:true runInTransaction:false\nDOWN;", "ByTool None")]
+    public void The_up_section_runs_on_its_own_lines_however_the_file_is_saved(string text, string transactions)
+    {
+        var path = _folder.Write("1_a.sql");
+        foreach (var encoding in new[] { Encoding.ASCII, Encoding.UTF8, Encoding.Unicode })
+        {
+            foreach (var lineEnd in new[] { "\n", "\r\n", "\r" })
+            {
+                File.WriteAllText(path, text.ReplaceLineEndings(lineEnd), encoding);
+
+                var parts = _folder.Read()[0].FolderMigration!.Read();
+
+                var lines = string.Concat(parts.Select(part => part.Text)).ReplaceLineEndings("\n").Split('\n');
+                Assert.Equal(text.Split('\n').Select(line => line == "DOWN;" ? "" : KeepCode(line)), lines.Select(KeepCode));
+                Assert.Equal(transactions, string.Join(' ', parts.Select(part => part.Transaction)));
+            }
+        }
+
+        static string KeepCode(string line) => line.StartsWith("--", StringComparison.Ordinal) ? "" : line;
+    }
+
+    [Theory]
+    [InlineData("-- Down migration: by hand\nDROP INDEX old;")]
+    [InlineData("-- DOWN MIGRATION (manual)\n-- DROP TABLE a;\nCREATE TABLE a ();")]
+    [InlineData("-- Up migration: creates a\n-- Down migration: drop a\nCREATE TABLE a ();")]
+    [InlineData("BEGIN;\n-- Down migration: by hand\nCREATE TABLE a ();\nCOMMIT;")]
+    [InlineData("BEGIN;\nCREATE TABLE a ();\n-- Down migration\n-- DROP TABLE a;\nCOMMIT;")]
+    public void A_comment_about_the_down_migration_removes_nothing(string sql) => Assert.Equal(sql, MigrationFiles.RemoveDownPart(sql));
+
+    [Fact]
+    public void A_heading_between_a_creation_and_its_removal_begins_the_down_section() =>
+        Assert.Equal("CREATE TABLE a ();\n\n", MigrationFiles.RemoveDownPart("CREATE TABLE a ();\n-- Down Migration\nDROP TABLE a;"));
+
+    [Theory]
+    [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nDROP TABLE b;")]
+    [InlineData("UPDATE a SET n = 2;\n-- Down migration\nUPDATE a SET n = 1;")]
+    [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nDROP TABLE b;\n-- Down migration\n")]
+    public void A_line_that_may_be_a_marker_or_a_comment_is_refused(string sql) => Assert.StartsWith(
+        "line 2: ", Assert.Throws<InvalidDataException>(() => MigrationFiles.RemoveDownPart(sql)).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(MigrationTool.Flyway, "V1__a.sql", "'${Owner} ${flyway:filename}' -- ${no}", "'$1 é V1__a.sql' -- ${no}")]
+    [InlineData(MigrationTool.DbUp, "1_a.sql", "'$owner$' $$ $1", "'$1 é' $$ $1")]
+    [InlineData(MigrationTool.Tern, "1_a.sql", "'{{ .owner }}' '{{1},{2}}'", "'$1 é' '{{1},{2}}'")]
+    [InlineData(MigrationTool.MyBatis, "1_a.sql", "${changelog} ${owner} ${no}", "CHANGELOG $1 é ${no}")]
+    [InlineData(
+        MigrationTool.Goose,
+        "1_a.sql",
+        "-- +goose Up\n$owner\n-- +goose ENVSUB ON\n$owner ${armadillo_unset:-b} $$\n-- +goose ENVSUB OFF\n$$",
+        "-- +goose Up\n$owner\n-- +goose ENVSUB ON\n$1 é b $\n-- +goose ENVSUB OFF\n$$")]
+    public void Placeholders_get_their_values_as_text(MigrationTool tool, string file, string text, string expected)
+    {
+        _folder.Write(file, text);
+
+        var steps = SqlMigration.FromTool(tool, _folder.FullPath, new Dictionary<string, string> { ["owner"] = "$1 é" });
+
+        Assert.Equal(expected, Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(steps[0].FolderMigration!.Read()[0].Text)));
+    }
+
+    [Theory]
+    [InlineData("V1__a.sql", "SELECT 1;\nSELECT '-- ${owner}';", "Flyway")]
+    [InlineData("1_a.sql", "SELECT 1;\nSELECT '$owner$';", "DbUp")]
+    [InlineData("1_a.sql", "-- +goose ENVSUB ON\nSELECT '${owner?}';\n-- +goose Up\n", "Goose")]
+    public void A_placeholder_without_a_value_is_refused_with_the_line_that_gives_one(string file, string text, string tool)
+    {
+        _folder.Write(file, text);
+
+        var message = Assert.Throws<InvalidDataException>(_folder.Read()[0].FolderMigration!.Read).Message;
+
+        Assert.Matches($"""^line 2: .*FromTool\(MigrationTool.{tool}, .*\["owner"\]""", message);
+    }
+
+    [Theory]
+    [InlineData("SELECT '$2a$10$N9qo8uLOickgx2ZMRZoMye', '$argon2id$v=19$m=65536$c2FsdA$aGFzaA', 'pbkdf2_sha256$260000$salt$hash';")]
+    [InlineData("DO $do$ BEGIN EXECUTE 'DO $x$ BEGIN END $x$'; END $do$; SELECT 'DO $x$ BEGIN END $x$', 'a', $y$ b $y$, 'c';")]
+    public void Hashes_and_dollar_quotes_are_no_variables(string text)
+    {
+        _folder.Write("1_a.sql", text);
+
+        Assert.Equal(text, _folder.Read()[0].FolderMigration!.Read()[0].Text);
+    }
+
+    [Theory]
+    [InlineData("V1__a.sql", "V1__a.sql.conf", "executeInTransaction = false\r\nplaceholderReplacement=false")]
+    [InlineData("1_a/up.sql", "1_a/metadata.toml", "run_in_transaction = false")]
+    public void A_file_of_settings_turns_the_transaction_off(string file, string settings, string text)
+    {
+        _folder.Write(file, "SELECT '${a}'");
+        _folder.Write(settings, text);
+
+        Assert.Equal([new ScriptPart("SELECT '${a}'", ScriptTransaction.None)], _folder.Read()[0].FolderMigration!.Read());
+    }
+
+    [Fact]
+    public void A_compressed_script_is_unpacked_unless_it_is_cut_off()
+    {
+        var path = _folder.Write("1_a.sql.gz");
+        using (var file = new GZipStream(File.Create(path), CompressionLevel.NoCompression))
+        {
+            file.Write("INSERT INTO towns VALUES ('Ely');"u8);
+        }
+
+        var step = _folder.Read()[0].FolderMigration!;
+        Assert.Equal("INSERT INTO towns VALUES ('Ely');", step.Read()[0].Text);
+
+        File.WriteAllBytes(path, File.ReadAllBytes(path)[..^20]);
+        Assert.Throws<InvalidDataException>(step.Read);
+    }
+}

@@ -167,6 +167,15 @@ public sealed class FileSelectionTests : IDisposable
     }
 
     [Fact]
+    public void The_steps_of_a_large_folder_can_be_compared_and_stored()
+    {
+        _folder.WriteAll(string.Join(' ', Enumerable.Range(1, 2000).Select(version => $"V{version}__a.sql")));
+
+        Assert.True(SpecEquality.AreEqual(_folder.Read(), _folder.Read()));
+        Assert.NotNull(SpecEquality.FindCacheKey(_folder.Read()));
+    }
+
+    [Fact]
     public void Steps_are_equal_only_with_the_same_rules_and_values()
     {
         var path = _folder.Write("V1__a.sql");

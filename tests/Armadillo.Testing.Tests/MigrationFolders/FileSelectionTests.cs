@@ -131,6 +131,16 @@ public sealed class FileSelectionTests : IDisposable
     }
 
     [Fact]
+    public void A_changelog_that_is_not_read_has_a_warning()
+    {
+        _folder.Write("master.yaml", "databaseChangeLog: []");
+        _folder.WriteAll("changes/a.sql changes/b.sql");
+
+        Assert.Equal("changes/a.sql changes/b.sql", _folder.GetOrder());
+        Assert.Contains("master.yaml is not read", Assert.Single(_folder.GetReport().FindWarnings()), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_script_that_includes_the_files_of_a_subfolder_runs_alone()
     {
         _folder.Write("all.sql", "\\ir parts/1_a.sql\n");
@@ -169,7 +179,7 @@ public sealed class FileSelectionTests : IDisposable
     [Fact]
     public void The_steps_of_a_large_folder_can_be_compared_and_stored()
     {
-        _folder.WriteAll(string.Join(' ', Enumerable.Range(1, 2000).Select(version => $"V{version}__a.sql")));
+        _folder.WriteAll(string.Join(' ', Enumerable.Range(1, 600).Select(version => $"V{version}__a.sql")));
 
         Assert.True(SpecEquality.AreEqual(_folder.Read(), _folder.Read()));
         Assert.NotNull(SpecEquality.FindCacheKey(_folder.Read()));

@@ -4,7 +4,7 @@ using Armadillo.Testing.MigrationFolders.Reading;
 namespace Armadillo.Testing.MigrationFolders.Tools;
 
 /// <summary>Liquibase runs each changeset of a formatted SQL file in a transaction. Here, the names of the files give the order.</summary>
-/// <remarks>See https://docs.liquibase.com/concepts/changelogs/sql-format.html.</remarks>
+/// <remarks>See AbstractFormattedChangeLogParser in https://github.com/liquibase/liquibase.</remarks>
 internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquibase, "Liquibase")
 {
     public override bool HasSections => true;
@@ -13,15 +13,14 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
 
     public override bool HasMarkers(string text) => Header().IsMatch(text);
 
+    public override FolderFile? FindEvidence(FolderListing folder) => base.FindEvidence(folder) ?? FindChangelogs(folder).FirstOrDefault();
+
     public override void Select(FolderListing folder)
     {
-        foreach (var file in folder.Files.Where(file => ChangelogName().IsMatch(file.Name)))
+        foreach (var file in FindChangelogs(folder))
         {
-            if (file.Text.Contains("databaseChangeLog", StringComparison.Ordinal))
-            {
-                folder.Skip(file, "a changelog that is not SQL");
-                folder.Warnings.Add($"{file} is not read. Only the SQL files run, in the order of their names.");
-            }
+            folder.Skip(file, "a changelog that is not SQL");
+            folder.Warnings.Add($"{file} is not read. Only the SQL files run, in the order of their names.");
         }
 
         new NumberedSelection(folder, Defaults).Select();
@@ -45,9 +44,17 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
 
     public override IReadOnlyList<ScriptPart> Read(ScriptSource source)
     {
+        if (IgnoredLineCount().Match(source.Text) is { Success: true } count)
+        {
+            throw ScriptText.CreateProblem(source.Text, count.Index, "write ignoreLines:start and ignoreLines:end in place of a number.");
+        }
+
         var text = source.ReplaceKnown(IgnoredLines().Replace(source.Text, lines => ScriptText.Blank(lines.Value)), Parameter());
         return [.. ScriptText.SplitBefore(text, Changeset()).Select(ReadChangeset)];
     }
+
+    private static IEnumerable<FolderFile> FindChangelogs(FolderListing folder) => folder.TopFiles
+        .Where(file => ChangelogName().IsMatch(file.Name) && file.Text.Contains("databaseChangeLog", StringComparison.Ordinal));
 
     private static ScriptPart ReadChangeset(string text)
     {
@@ -71,6 +78,9 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
 
     [GeneratedRegex(@"^[ \t]*--[ \t]*ignoreLines:start(?s:.*?)(^[ \t]*--[ \t]*ignoreLines:end|\z)", ScriptText.MarkerOptions)]
     private static partial Regex IgnoredLines();
+
+    [GeneratedRegex(@"^[ \t]*--[ \t]*ignoreLines:[0-9]", ScriptText.MarkerOptions)]
+    private static partial Regex IgnoredLineCount();
 
     [GeneratedRegex(
         @"^--[ \t]*property[ \t]+name:(?<name>\S+)[ \t]+value:(""(?<value>[ !#-~]*)""|(?<value>[!-~]+))\s", ScriptText.MarkerOptions)]

@@ -128,15 +128,15 @@ public sealed class ClassSetUpTests
     public async Task A_class_fixture_that_does_its_work_once_serves_the_later_classes_that_have_it()
     {
         await using var tests = new TestSeries<ShopDatabase>(() => CreateShop());
-        var first = new ClassSeries<ShopDatabase>(tests, "First", classFixture: typeof(string));
-        var second = new ClassSeries<ShopDatabase>(tests, "Second", classFixture: typeof(string));
+        var first = new ClassSeries<ShopDatabase>(tests, "First", classFixture: typeof(OneTimeSeed));
+        var second = new ClassSeries<ShopDatabase>(tests, "Second", classFixture: typeof(OneTimeSeed));
         var other = new ClassSeries<ShopDatabase>(tests, "Other", classFixture: typeof(Uri));
 
-        await first.SetUpAsync(() => Insert(tests, "milk"));
+        await first.SetUpAsync(() => OneTimeSeed.RunAsync(() => Insert(tests, "milk")));
         await first.EndAsync();
         await other.SetUpAsync(() => Expect(tests, "tea"));
         var failed = await other.RunFailingAsync(() => Expect(tests, "milk,tea"));
-        await second.SetUpAsync(() => Task.CompletedTask);
+        await second.SetUpAsync(() => OneTimeSeed.RunAsync(() => Insert(tests, "milk")));
         var output = await second.RunAsync(() => Expect(tests, "milk,tea"));
 
         Assert.Contains("possible cause: the set-up of First wrote to the servers, and only its own", failed, StringComparison.Ordinal);
@@ -163,24 +163,82 @@ public sealed class ClassSetUpTests
     }
 
     [Fact]
-    public async Task What_a_lazy_task_writes_is_for_all_classes_and_what_its_first_caller_adds_is_not()
+    public async Task A_class_fixture_that_seeds_for_one_class_only_is_not_taken_for_one_that_runs_once()
+    {
+        await using var tests = new TestSeries<ShopDatabase>(() => CreateShop());
+        var first = new ClassSeries<ShopDatabase>(tests, "First", classFixture: typeof(Uri));
+        var second = new ClassSeries<ShopDatabase>(tests, "Second", classFixture: typeof(Uri));
+
+        await first.SetUpAsync(() => Insert(tests, "milk"));
+        await second.SetUpAsync(() => Task.CompletedTask);
+
+        await second.RunAsync(() => Expect(tests, "tea"));
+    }
+
+    [Fact]
+    public async Task What_a_static_lazy_task_writes_is_for_all_classes_and_what_its_first_caller_adds_is_not()
     {
         await using var tests = new TestSeries<ShopDatabase>(() => CreateShop());
         var first = new ClassSeries<ShopDatabase>(tests, "First");
-        var once = new Lazy<Task>(async () =>
-        {
-            await tests.Fixture.StartAsync();
-            await Insert(tests, "milk");
-        });
+        LazySeed.Shop = tests.Fixture;
 
         await first.SetUpAsync(async () =>
         {
-            await once.Value;
+            await LazySeed.Done.Value;
             await Insert(tests, "rice");
         });
 
         await first.RunAsync(() => Expect(tests, "milk,rice,tea"));
         await tests.RunAsync(() => Expect(tests, "milk,tea"));
+    }
+
+    [Fact]
+    public async Task An_address_that_a_singleton_service_or_a_lazy_field_has_read_belongs_to_the_class()
+    {
+        await using var tests = new TestSeries<ShopDatabase>(() => CreateShop());
+        var first = new ClassSeries<ShopDatabase>(tests, "First");
+        var address = new Lazy<string>(() => tests.Fixture.ConnectionString);
+        await using var services = new ServiceCollection().AddSingleton(_ => address.Value).BuildServiceProvider();
+
+        await first.SetUpAsync(() => RunAsync(services.GetRequiredService<string>(), "INSERT INTO orders VALUES ('milk')"));
+
+        await first.RunAsync(() => Expect(tests, "milk,tea"));
+        await tests.RunAsync(() => Expect(tests, "tea"));
+    }
+
+    [Fact]
+    public async Task A_set_up_that_only_has_the_address_of_a_static_fixture_is_isolated_too()
+    {
+        await using var tests = new TestSeries<ShopDatabase>(() => StaticShop.Fixture);
+        var first = new ClassSeries<ShopDatabase>(tests, "First");
+        var address = "";
+        await tests.RunAsync(() => address = tests.Fixture.ConnectionString);
+
+        await first.SetUpAsync(() => RunAsync(address, "INSERT INTO orders VALUES ('milk')"));
+
+        await tests.RunAsync(() => Expect(tests, "tea"));
+        await first.RunAsync(() => Expect(tests, "milk,tea"));
+    }
+
+    [Fact]
+    public async Task A_set_up_that_waits_for_a_test_of_another_class_lets_it_have_the_servers()
+    {
+        await using var tests = new TestSeries<Impatient>(() => new());
+        var first = new ClassSeries<Impatient>(tests, "First");
+        var cache = tests.Fixture;
+        await first.BeginSetUpAsync(() => AddKeyAsync("before"));
+
+        await tests.RunAsync(async () => Assert.Equal(1, await AddKeyAsync("own")));
+        await first.SetUpAsync(() => AddKeyAsync("after"));
+
+        await first.RunAsync(async () => Assert.Equal(3, await AddKeyAsync("own")));
+
+        async Task<long> AddKeyAsync(string key)
+        {
+            await using var connection = await ConnectionMultiplexer.ConnectAsync(cache.ConnectionString);
+            await connection.GetDatabase().StringSetAsync(key, 1);
+            return (long)await connection.GetDatabase().ExecuteAsync("DBSIZE");
+        }
     }
 
     [Fact]
@@ -302,6 +360,37 @@ public sealed class ClassSetUpTests
 
     private static async Task Expect(TestSeries<ShopDatabase> tests, string products) =>
         Assert.Equal(products, await tests.Fixture.RunAsync(Products));
+
+    private static class OneTimeSeed
+    {
+        private static bool _isDone;
+
+        public static Task RunAsync(Func<Task> seedAsync) => Interlocked.Exchange(ref _isDone, true) ? Task.CompletedTask : seedAsync();
+    }
+
+    private static class LazySeed
+    {
+        public static ShopDatabase Shop { get; set; } = null!;
+
+        public static Lazy<Task> Done { get; } = new(async () =>
+        {
+            await Shop.StartAsync();
+            await Shop.RunAsync("INSERT INTO orders VALUES ('milk')");
+        });
+    }
+
+    private static class StaticShop
+    {
+        static StaticShop() => Fixture = CreateShop();
+
+        public static ShopDatabase Fixture { get; }
+    }
+
+    private sealed class Impatient : RedisFixture
+    {
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(options => options.IdleTimeout = TimeSpan.FromSeconds(1));
+    }
 
     private sealed class Servers(params IReadOnlyList<ITopologySpec> specs) : SystemFixture(specs)
     {

@@ -27,7 +27,7 @@ internal static class SuiteScopes
             {
                 IsClass = suite is TestFixture,
                 IsWholeRun = suite is SetUpFixture && suite.TestCaseCount == testCount,
-                Methods = [.. suite.OneTimeSetUpMethods.Select(method => $"{method.MethodInfo.DeclaringType}.{method.Name}")],
+                Methods = [.. suite.OneTimeSetUpMethods.Select(method => Identify(method, suite))],
             });
             TestTree.SetScope(suite, scope);
             Announce(suite.OneTimeSetUpMethods, isTearDown: false);
@@ -39,6 +39,10 @@ internal static class SuiteScopes
             Create(child, scope, run, testCount);
         }
     }
+
+    /// <summary>Suites whose classes get different arguments do not have the same set-up.</summary>
+    private static string Identify(IMethodInfo method, TestSuite suite) =>
+        $"{method.MethodInfo.DeclaringType}.{method.Name}({string.Join(", ", suite.Arguments)})";
 
     /// <summary>NUnit has no hook before these methods that applies to every class, so they are replaced in its array.</summary>
     private static void Announce(IMethodInfo[] methods, bool isTearDown)
@@ -101,6 +105,11 @@ internal static class SuiteScopes
                 }
 
                 own?.BeginTearDown();
+                if (work.Test.Fixture is IDisposable or IAsyncDisposable)
+                {
+                    // Nothing announces the disposal. NUnit runs a teardown before any other work that is waiting.
+                    own?.BeginCode();
+                }
             }
             else if (own is not null)
             {

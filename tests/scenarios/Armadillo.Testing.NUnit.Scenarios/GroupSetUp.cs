@@ -24,6 +24,18 @@ public abstract class SetUpOfGroup : OneTimeMethods
     protected override IEnumerable<string> OfGroup => ["of-the-group"];
 }
 
+/// <summary>Its teardown is its disposal, which NUnit does not announce.</summary>
+[FixtureLifeCycle(LifeCycle.SingleInstance)]
+public sealed class SetUpOfDisposable : IDisposable
+{
+    private readonly Shelf _shelf = GroupSetUp.Shelf;
+
+    [Test]
+    public void Test() => _shelf.CheckAndChange("atlas", "of-the-group");
+
+    public void Dispose() => _shelf.Remove("atlas");
+}
+
 public sealed class SetUpOfGroup1 : SetUpOfGroup;
 public sealed class SetUpOfGroup2 : SetUpOfGroup;
 public sealed class SetUpOfGroup3 : SetUpOfGroup;

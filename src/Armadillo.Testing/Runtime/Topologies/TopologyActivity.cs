@@ -98,6 +98,15 @@ internal sealed class TopologyActivity(Topology topology)
         }
     }
 
+    /// <summary>Waits until nothing has happened for some time, which is multiplied by the option TimeoutMultiplier.</summary>
+    /// <returns>False when something kept moving.</returns>
+    public async Task<bool> TryWaitUntilQuietAsync(TimeSpan period, CancellationToken cancellationToken)
+    {
+        var rules = CreateRules(period) with { QuietPeriod = topology.Parts.Deadlines.Scale(period) };
+        var result = await RunAsync(CreateServerSources(), rules, Deadline.Never, cancellationToken).ConfigureAwait(false);
+        return result.Verdict == IdleVerdict.Idle;
+    }
+
     /// <summary>Waits for applications to finish their start. Without any application or client, it returns at once.</summary>
     /// <returns>What the output of the test should say.</returns>
     public async Task<List<string>> WaitForStartupAsync(CancellationToken cancellationToken) =>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Reflection;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestLifetime.SetUps;
 
@@ -10,6 +11,11 @@ internal sealed class RunSetUps : IStartupWatcher, IDisposable
     private readonly AssemblyRun _run;
     private readonly IDisposable _startupWatch;
     private readonly ConcurrentDictionary<string, SetUpCode> _codes = [];
+
+    private readonly ConcurrentDictionary<Type, bool> _testClasses = [];
+
+    /// <summary>The fixtures in static fields that have given out an address, with the class that has created each.</summary>
+    private readonly ConcurrentDictionary<ITopologyFixture, Type> _staticFixtures = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>The scopes of frameworks that do not announce classes, by the class that declares the set-up method.</summary>
     private readonly ConcurrentDictionary<Type, SetUpScope> _unclaimed = [];
@@ -23,20 +29,38 @@ internal sealed class RunSetUps : IStartupWatcher, IDisposable
 
     public bool WatchesCaller => FindStarter() is not null;
 
-    /// <summary>Returns the code of a class; null for a group, and for a class without any.</summary>
-    public SetUpCode? AddCode(SetUpDescription description)
+    /// <summary>Notes a scope, and returns the code of its class; null for a group, and for a class without any.</summary>
+    public SetUpCode? Add(SetUpDescription description)
     {
+        if (description.IsClass)
+        {
+            _testClasses[description.Type] = true;
+        }
+
         if (description is not { IsClass: true, HasCode: true })
         {
             return null;
         }
 
-        var parts = description.HolderTypes.Select(type => type.ToString()).Concat(description.Methods);
-        var key = string.Join('\n', parts.Order(StringComparer.Ordinal));
-        var code = _codes.GetOrAdd(key, _ => new SetUpCode(isSameForEachClass: description.Methods.Count == 0));
+        List<Type> types = [.. description.HolderTypes];
+        var parts = types.Select(type => type.ToString()).Concat(description.Methods).ToList();
+        if (description.Methods.Count > 0)
+        {
+            // The methods of a base class do something else for a class that overrides what they call.
+            types.Add(description.Type);
+            parts.AddRange(ListOverrides(description.Type));
+        }
+
+        var code = _codes.GetOrAdd(string.Join('\n', parts.Order(StringComparer.Ordinal)), _ => new SetUpCode(types));
         code.AddUser();
         return code;
     }
+
+    public void AddStaticFixture(ITopologyFixture fixture, Type owner) => _staticFixtures.TryAdd(fixture, owner);
+
+    /// <summary>Returns the static fixtures that are there for several classes, unlike one that a test class has for itself.</summary>
+    public IEnumerable<ITopologyFixture> FindSharedStaticFixtures() =>
+        _staticFixtures.Where(entry => !_testClasses.ContainsKey(entry.Value)).Select(entry => entry.Key);
 
     /// <summary>Returns the scope of a set-up method that is running. The next test of a class with that method claims it.</summary>
     public SetUpScope GetUnclaimed(Type declaringType) => _unclaimed.GetOrAdd(declaringType, type =>
@@ -62,21 +86,25 @@ internal sealed class RunSetUps : IStartupWatcher, IDisposable
         }
     }
 
-    public Task OnStartingAsync() =>
-        FindStarter() is { } setUp ? SetUpScope.RunOutsideAsync(setUp.OnApplicationStartingAsync) : Task.CompletedTask;
+    public Task OnStartingAsync() => FindStarter()?.OnApplicationStartingAsync() ?? Task.CompletedTask;
 
     public Task OnBuiltAsync(ApplicationHost host) => Task.CompletedTask;
 
     public Task OnStartedAsync(ApplicationHost host) =>
-        FindStarter() is { } setUp ? SetUpScope.RunOutsideAsync(() => setUp.OnApplicationStartedAsync(host)) : Task.CompletedTask;
+        FindStarter() is { } scope ? SetUpScope.RunOutsideAsync(() => scope.SetUp.OnApplicationStartedAsync(host)) : Task.CompletedTask;
 
     public void Dispose() => _startupWatch.Dispose();
 
-    private SetUp? FindStarter()
+    private static IEnumerable<string> ListOverrides(Type testClass) => testClass
+        .GetMethods(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
+        .Where(method => method.GetBaseDefinition().DeclaringType != method.DeclaringType)
+        .Select(method => $"{method.DeclaringType}.{method.Name}");
+
+    private SetUpScope? FindStarter()
     {
-        if (TestScope.Find(_run) is null && SetUpScope.Current is { SetUp: { Phase: SetUpPhase.SettingUp, HasLeases: true } setUp } scope)
+        if (TestScope.Find(_run) is null && SetUpScope.Current is { SetUp.Phase: SetUpPhase.SettingUp } scope && scope.Run == _run)
         {
-            return scope.Run == _run ? setUp : null;
+            return scope.SetUp.HasLeases || scope.FindSharedFixtures().Count > 0 ? scope : null;
         }
 
         return null;

@@ -39,7 +39,7 @@ public sealed class SetUpScope
         Run = run;
         _parent = parent;
         _description = description;
-        SetUp = new SetUp(description.Name, parent?.SetUp, run.LeaseQueue) { Code = run.SetUps.AddCode(description) };
+        SetUp = new SetUp(description.Name, parent?.SetUp, run.LeaseQueue) { Code = run.SetUps.Add(description), Warn = run.Warn };
         Access = SetUpAccess.WholeClass;
     }
 
@@ -69,12 +69,13 @@ public sealed class SetUpScope
 
     internal Type Type => _description.Type;
 
+    internal bool IsClass => _description.IsClass;
+
     /// <summary>The fixtures whose addresses its code, or that of a scope around it, may have stored.</summary>
     internal IEnumerable<ITopologyFixture> KnownFixtures => _used.Keys.Concat(_parent?.KnownFixtures ?? []);
 
     /// <summary>The fixtures that its tests use, even if they only know an address.</summary>
-    internal IEnumerable<ITopologyFixture> TiedFixtures => _taken.Keys.Where(fixture =>
-        fixture is { NeedsLease: true, TestBed: { } testBed } && (_used.ContainsKey(fixture) || SetUp.Find(testBed)?.Baseline is not null));
+    internal IEnumerable<ITopologyFixture> TiedFixtures => _taken.Keys.Where(IsTied);
 
     /// <summary>Names the function that finds the scope of everything that the calling method runs from here on.</summary>
     public static void Follow(Func<SetUpScope?> find) => _finder.Value = find;
@@ -88,7 +89,11 @@ public sealed class SetUpScope
         _parent?.EndSetUp();
         if (!_description.IsWholeRun && SetUp.IsRunningCode)
         {
-            Block(() => TakeAsync([.. _parent?.KnownFixtures ?? [], .. _taken.Keys, .. FindInStaticFields()]));
+            Block(() =>
+            {
+                SetUp.NoteBeginning();
+                return TakeAsync([.. _taken.Keys, .. FindInStaticFields(), .. FindSharedFixtures()]);
+            });
         }
     }
 
@@ -149,6 +154,25 @@ public sealed class SetUpScope
         ApplicationThreads.Leave();
         LibraryWork.Enter();
         return workAsync();
+    });
+
+    /// <summary>Notes that a fixture which its code has created has given out an address, perhaps to an application in it.</summary>
+    internal void NoteOwnAddress(ITopologyFixture fixture) => _used.TryAdd(fixture, true);
+
+    /// <summary>Returns the fixtures outside of the scope whose addresses its code may have got from others.</summary>
+    internal List<ITopologyFixture> FindSharedFixtures()
+    {
+        // Nothing says that the code knows a static fixture, so those are left out for which only a copy could keep its changes.
+        var inStaticFields = Run.SetUps.FindSharedStaticFixtures()
+            .Where(fixture => fixture.TestBed is { IsDisposed: false } testBed && SetUpData.Of(testBed).HasKit(testBed));
+        return [.. (_parent?.KnownFixtures ?? []).Concat(inStaticFields).Where(MustIsolate)];
+    }
+
+    /// <summary>A static initializer may have started a fixture since the set-up began, and given the application its address.</summary>
+    internal Task OnApplicationStartingAsync() => RunOutsideAsync(async () =>
+    {
+        await TakeAsync(FindSharedFixtures()).ConfigureAwait(false);
+        await SetUp.OnApplicationStartingAsync().ConfigureAwait(false);
     });
 
     /// <summary>Notes that its code has asked for the servers of a fixture, and may store their addresses.</summary>
@@ -232,6 +256,12 @@ public sealed class SetUpScope
         // Each test awaits the starts again, and fails with their exception.
         await startApplicationsAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
+
+    private bool MustIsolate(ITopologyFixture fixture) => fixture.TestBed is { } testBed && MustIsolate(fixture, testBed);
+
+    /// <summary>Returns whether the tests must have a fixture, because the set-up has asked for it or has written to it.</summary>
+    private bool IsTied(ITopologyFixture fixture) => fixture is { NeedsLease: true, TestBed: { } testBed }
+        && (_used.ContainsKey(fixture) || SetUp.Find(testBed) is { HasProvenWrites: true });
 
     private async Task TakeAsync(List<ITopologyFixture> fixtures)
     {

@@ -14,9 +14,11 @@ internal sealed class BaselineStore(IEnumerable<KitBaselines> kits, IOptions<Tes
     private TopologyBaseline? _active;
     private volatile bool _mayHaveChanged;
 
+    public bool HasKit(TopologySpec spec) => kits.Any(kit => kit.AppliesTo(spec));
+
     /// <summary>Whether a kit or a spec asks for a reset.</summary>
     public bool Resets(TopologySpec spec) =>
-        kits.Any(kit => kit.AppliesTo(spec)) || spec.Instances.Any(instance =>
+        HasKit(spec) || spec.Instances.Any(instance =>
             instance.ResetDataDirectory || instance.RestartAfterEachTest || instance.Reset is not null || instance.IsStartedByCallback);
 
     /// <summary>Returns the baseline of the fixture, which may not be captured yet. The caller has the topology to itself.</summary>

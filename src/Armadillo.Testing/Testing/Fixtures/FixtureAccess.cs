@@ -18,6 +18,9 @@ internal sealed class FixtureAccess
 
     /// <summary>The class or collection whose set-up has created the fixture; null when it is not known to belong to one.</summary>
     private readonly SetUpScope? _owningScope;
+
+    /// <summary>The class whose static initializer has created the fixture; null for any other fixture.</summary>
+    private readonly Type? _staticOwner;
     private ResourceOwner _setUp = ResourceOwner.ForSetUp();
 
     /// <summary>Whether code has asked for the servers themselves, and not only for isolated resources on them.</summary>
@@ -37,7 +40,11 @@ internal sealed class FixtureAccess
         Host = new FixtureHost(definition);
         var test = TestScope.Find(AssemblyRun.Current);
         var scope = test is null ? SetUpScope.Current : null;
-        if ((test is not null || scope is not null) && !SharedInitialization.IsRunning)
+        if (SharedInitialization.MayBeRunning)
+        {
+            _staticOwner = SharedInitialization.Find()?.Owner;
+        }
+        else
         {
             _owningTest = test;
             _owningScope = scope;
@@ -83,7 +90,7 @@ internal sealed class FixtureAccess
             await scope.OpenAsync(_definition.Fixture, testBed).ConfigureAwait(false);
         }
 
-        _hasGivenAddress = true;
+        NoteAddressGiven(testBed, isInSetUp: scope is not null);
     }
 
     /// <summary>Returns the topology. Blocks until it runs, and until the calling test has it.</summary>
@@ -201,10 +208,29 @@ internal sealed class FixtureAccess
             + "the class or of one of its fixtures, or call its ResetAsync before each test.");
     }
 
+    private void NoteAddressGiven(TestBed testBed, bool isInSetUp)
+    {
+        var isFirst = !_hasGivenAddress;
+        _hasGivenAddress = true;
+        _owningScope?.NoteOwnAddress(_definition.Fixture);
+        if (_staticOwner is null)
+        {
+            return;
+        }
+
+        var caller = isFirst ? FindCallingScope() : null;
+        (Host.AssemblyRun ?? caller?.Run)?.SetUps.AddStaticFixture(_definition.Fixture, _staticOwner);
+        if (!isInSetUp && caller is { IsClass: true })
+        {
+            // A static initializer has started it, and the set-up goes on with an address that the library does not see.
+            SetUpData.Of(testBed).CreatingClass = caller.SetUp;
+        }
+    }
+
     private void AcquireForSetUp(TestBed testBed, bool usesServers)
     {
         var scope = FindCallingScope();
-        if (scope is not null && scope.SetUp.Find(testBed) is not { IsOpen: true } && SharedInitialization.IsRunning)
+        if (scope is not null && scope.SetUp.Find(testBed) is not { IsOpen: true } && SharedInitialization.Find() is not null)
         {
             scope = null;
         }

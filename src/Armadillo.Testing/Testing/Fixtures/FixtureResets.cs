@@ -85,12 +85,12 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
     private SetUpScope? FindCallingScope()
     {
         var scope = access.FindCallingScope();
-        if (scope is null || !SharedInitialization.IsRunning)
+        if (scope is null || SharedInitialization.Find() is not { } initialization)
         {
             return scope;
         }
 
-        if (SharedInitialization.IsAsynchronous)
+        if (initialization.IsAsynchronous)
         {
             SetUpScope.Leave();
         }

@@ -4,20 +4,53 @@ using System.Runtime.CompilerServices;
 
 namespace Armadillo.Testing.Fixtures;
 
-/// <summary>Recognizes code that fills a static field or a cache. It runs once, for whichever test or class comes first.</summary>
-internal static class SharedInitialization
+/// <summary>Code on the stack that fills a static field. It runs once, for whichever test or class comes first.</summary>
+/// <param name="Owner">The class that declares the code.</param>
+/// <param name="IsAsynchronous">Whether it goes on after it has returned, as in a <c>Lazy&lt;Task&gt;</c>.</param>
+internal sealed record SharedInitialization(Type Owner, bool IsAsynchronous)
 {
-    public static bool IsRunning => ListCallers().Any(IsInitializer);
+    private const string StaticConstructor = ".cctor";
 
-    /// <summary>Whether an asynchronous method lies between the initializer and the caller, as in a <c>Lazy&lt;Task&gt;</c>.</summary>
-    public static bool IsAsynchronous => IsRunning && ListCallers().TakeWhile(method => !IsInitializer(method)).Any(IsAsynchronousMethod);
+    /// <summary>Whether the calling code fills a static field, or a cache or lazy value that may be in one.</summary>
+    public static bool MayBeRunning => ListCallers().Exists(method => method.Name is StaticConstructor or "GetOrAdd" || IsLazy(method));
 
-    private static IEnumerable<MethodBase> ListCallers() =>
-        new StackTrace().GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>();
+    /// <summary>Returns the static constructor or the factory of a static lazy value that is calling; null when there is none.</summary>
+    public static SharedInitialization? Find()
+    {
+        var callers = ListCallers();
+        for (var index = 0; index < callers.Count; index++)
+        {
+            var method = callers[index];
+            var isFactory = index + 1 < callers.Count && IsLazy(callers[index + 1]) && IsStaticCode(method);
+            if ((isFactory || method.Name == StaticConstructor) && GetDeclaringClass(method) is { } owner)
+            {
+                return new SharedInitialization(owner, callers.Take(index).Any(IsStateMachineOfUser));
+            }
+        }
 
-    private static bool IsInitializer(MethodBase method) =>
-        method.Name is ".cctor" or "GetOrAdd" || method.DeclaringType?.Name is "Lazy`1" or nameof(LazyInitializer);
+        return null;
+    }
 
-    private static bool IsAsynchronousMethod(MethodBase method) => method.DeclaringType is { } type
+    private static List<MethodBase> ListCallers() =>
+        [.. new StackTrace().GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>()];
+
+    private static bool IsLazy(MethodBase method) => method.DeclaringType?.Name is "Lazy`1" or nameof(LazyInitializer);
+
+    /// <summary>The compiler names a lambda after the method that contains it.</summary>
+    private static bool IsStaticCode(MethodBase method) =>
+        !IsLazy(method) && (method.IsStatic || method.Name.StartsWith($"<{StaticConstructor}>", StringComparison.Ordinal));
+
+    private static Type? GetDeclaringClass(MethodBase method)
+    {
+        var type = method.DeclaringType;
+        while (type?.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) is true)
+        {
+            type = type.DeclaringType;
+        }
+
+        return type;
+    }
+
+    private static bool IsStateMachineOfUser(MethodBase method) => method.DeclaringType is { } type
         && type.IsAssignableTo(typeof(IAsyncStateMachine)) && type.Assembly != typeof(SharedInitialization).Assembly;
 }

@@ -17,6 +17,17 @@ internal sealed class AccessLock
     /// <summary>Whether at most one test is inside.</summary>
     public bool HasOneHolder => _holderCount <= 1;
 
+    public bool HasWaiters
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _waiters.Count > 0;
+            }
+        }
+    }
+
     /// <summary>How often it has been entered.</summary>
     public long EntryCount => Interlocked.Read(ref _entryCount);
 

@@ -34,6 +34,9 @@ internal sealed class SetUp(string name, SetUp? parent, LeaseQueue queue)
     private volatile SetUpPhase _phase;
     private volatile SetUpAccess _access;
 
+    /// <summary>How many static flags of its code were raised before it ran; null when that is not known.</summary>
+    private int? _flagCount;
+
     /// <summary>Whether an application has begun its startup and not finished it.</summary>
     private bool _isApplicationStarting;
 
@@ -41,6 +44,12 @@ internal sealed class SetUp(string name, SetUp? parent, LeaseQueue queue)
 
     /// <summary>Null when no other class can have the same code.</summary>
     public SetUpCode? Code { get; init; }
+
+    /// <summary>Shows a warning that belongs to no test.</summary>
+    public required Action<string> Warn { get; init; }
+
+    /// <summary>Whether the set-up has raised a static flag of its code.</summary>
+    public bool HasRaisedFlag { get; private set; }
 
     public SetUpHolds Holds { get; } = new(queue);
 
@@ -73,6 +82,8 @@ internal sealed class SetUp(string name, SetUp? parent, LeaseQueue queue)
     private List<SetUpLease> OpenLeases => [.. _leases.Values.Where(lease => lease.IsOpen)];
 
     public SetUpLease? Find(TestBed testBed) => _leases.GetValueOrDefault(testBed);
+
+    public void NoteBeginning() => _flagCount ??= Code?.CountRaisedFlags();
 
     public void NoteUse(TestBed testBed) => _used.TryAdd(testBed, testBed.Topology);
 
@@ -153,6 +164,7 @@ internal sealed class SetUp(string name, SetUp? parent, LeaseQueue queue)
         using var turn = await TakeTurnAsync().ConfigureAwait(false);
         if (_phase == SetUpPhase.SettingUp)
         {
+            HasRaisedFlag = HasLeases && Code?.CountRaisedFlags() > _flagCount;
             await SaveAllAsync().ConfigureAwait(false);
             _phase = SetUpPhase.Testing;
         }
@@ -183,6 +195,28 @@ internal sealed class SetUp(string name, SetUp? parent, LeaseQueue queue)
 
     private static bool CanBeUsed(TestBed testBed) => testBed is { IsDisposed: false, NeedsReplacement: false, UnusableReason: null };
 
+    private static async Task RecordFailureAsync(SetUpLease lease, Func<Task> saveAsync)
+    {
+        try
+        {
+            await saveAsync().ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            // A crash is reported as such.
+            lease.Failure ??= e is InstanceCrashedException ? null : e;
+        }
+    }
+
+    private static async Task EndStallWatchAsync(SetUpLease lease)
+    {
+        if (lease.StallWatch is { } watch)
+        {
+            lease.StallWatch = null;
+            await watch.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
     private async Task OpenInOrderAsync(List<TestBed> testBeds)
     {
         while (IsRunningCode && testBeds.Where(NeedsOpening).MinBy(testBed => testBed.Order) is { } next)
@@ -197,6 +231,35 @@ internal sealed class SetUp(string name, SetUp? parent, LeaseQueue queue)
             testBeds.AddRange(OpenLeases.Select(lease => lease.TestBed));
             await CloseAsync(keepsServers: false).ConfigureAwait(false);
         }
+
+        await RestartStallWatchesAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Time that the library has spent is no stall.</summary>
+    private async Task RestartStallWatchesAsync()
+    {
+        foreach (var lease in OpenLeases.Where(lease => Holds.Contains(lease.TestBed)))
+        {
+            await EndStallWatchAsync(lease).ConfigureAwait(false);
+            lease.StallWatch = new StallWatch(lease.TestBed, watch => OnStalledAsync(lease, watch));
+        }
+    }
+
+    /// <summary>Lets the others go on. The code gets the servers back when it asks its fixture for them.</summary>
+    private async Task OnStalledAsync(SetUpLease lease, StallWatch watch)
+    {
+        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        if (lease.StallWatch != watch)
+        {
+            return;
+        }
+
+        await EndStallWatchAsync(lease).ConfigureAwait(false);
+        await SaveAsync(lease).ConfigureAwait(false);
+        lease.IsOpen = false;
+        lease.Doubt = SetUpAdvice.Stalled(this);
+        Warn($"[{lease.TestBed.Topology.Name}] warning: {lease.Doubt}");
+        Holds.Leave(lease.TestBed);
     }
 
     private bool NeedsOpening(TestBed testBed)
@@ -254,6 +317,12 @@ internal sealed class SetUp(string name, SetUp? parent, LeaseQueue queue)
     {
         var lease = _leases[testBed] = new SetUpLease(this, testBed, SetUpData.Of(testBed));
         lease.Data.Add(lease);
+        if (lease.Data.CreatingClass == this)
+        {
+            // From now on, what it writes is kept apart.
+            lease.Data.CreatingClass = null;
+        }
+
         return lease;
     }
 
@@ -272,6 +341,7 @@ internal sealed class SetUp(string name, SetUp? parent, LeaseQueue queue)
         await SaveAllAsync().ConfigureAwait(false);
         foreach (var lease in _leases.Values)
         {
+            await EndStallWatchAsync(lease).ConfigureAwait(false);
             lease.IsOpen = false;
             if (!keepsServers || lease.Baseline is null)
             {
@@ -284,9 +354,11 @@ internal sealed class SetUp(string name, SetUp? parent, LeaseQueue queue)
     {
         foreach (var lease in OpenLeases.Where(lease => lease.IsWatching))
         {
-            await RecordFailureAsync(lease, () => TryRunAloneAsync(lease, () => lease.SaveAsync(null))).ConfigureAwait(false);
+            await SaveAsync(lease).ConfigureAwait(false);
         }
     }
+
+    private Task SaveAsync(SetUpLease lease) => RecordFailureAsync(lease, () => TryRunAloneAsync(lease, () => lease.SaveAsync(null)));
 
     private async Task SaveAndGoOnAsync(ApplicationHost? application)
     {
@@ -296,28 +368,28 @@ internal sealed class SetUp(string name, SetUp? parent, LeaseQueue queue)
         }
     }
 
-    private static async Task RecordFailureAsync(SetUpLease lease, Func<Task> saveAsync)
+    private async Task<bool> TryGoOnAsync(SetUpLease lease, Func<Task> saveAsync)
     {
         try
         {
-            await saveAsync().ConfigureAwait(false);
+            return await TryRunAloneAsync(lease, SaveAndWatchAsync).ConfigureAwait(false);
         }
-        catch (Exception e)
+        finally
         {
-            // A crash is reported as such.
-            lease.Failure ??= e is InstanceCrashedException ? null : e;
+            await RestartStallWatchesAsync().ConfigureAwait(false);
+        }
+
+        async Task SaveAndWatchAsync()
+        {
+            await saveAsync().ConfigureAwait(false);
+            await lease.WatchAsync(keepsChanges: _phase == SetUpPhase.SettingUp).ConfigureAwait(false);
         }
     }
-
-    private Task<bool> TryGoOnAsync(SetUpLease lease, Func<Task> saveAsync) => TryRunAloneAsync(lease, async () =>
-    {
-        await saveAsync().ConfigureAwait(false);
-        await lease.WatchAsync(keepsChanges: _phase == SetUpPhase.SettingUp).ConfigureAwait(false);
-    });
 
     /// <summary>Runs work on open servers, unless they have stopped or other code has used them since they were opened.</summary>
     private async Task<bool> TryRunAloneAsync(SetUpLease lease, Func<Task> workAsync)
     {
+        await EndStallWatchAsync(lease).ConfigureAwait(false);
         var testBed = lease.TestBed;
         if (!CanBeUsed(testBed))
         {

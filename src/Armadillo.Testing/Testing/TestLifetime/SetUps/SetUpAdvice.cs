@@ -20,6 +20,11 @@ internal static class SetUpAdvice
         $"other tests used the servers while {setUp.Name} was set up, and this test runner cannot hold them back. "
         + $"What that set-up wrote may have been reset. {ForEachTest}";
 
+    public static string Stalled(SetUp setUp) =>
+        $"the set-up or teardown of {setUp.Name} kept other tests waiting and left the servers idle for Tests:IdleTimeout, "
+        + "so they went on. What it wrote afterwards through a stored address may be lost. If it waits for another class, "
+        + "remove that lock: classes take turns without it. If it is slow, raise the timeout.";
+
     public static string ResetByCallback(SetUp setUp, Instance server) =>
         $"a callback resets {server.Name}, and does not keep what the set-up of {setUp.Name} wrote. {ForEachTest}";
 

@@ -15,13 +15,14 @@ internal sealed class SetUpData(BaselineStore store)
     private readonly ConcurrentQueue<string> _notes = [];
     private ImmutableList<SetUpLease> _leases = [];
     private bool? _isReset;
+    private bool? _hasKit;
 
     public BaselineStore Store => store;
 
     /// <summary>Whether a set-up has had the servers. Until then, all tests have the baseline of the fixture.</summary>
     public bool IsInUse => !_leases.IsEmpty;
 
-    /// <summary>The class whose set-up has created the fixture, and so has written to its baseline; null for any other fixture.</summary>
+    /// <summary>The class whose set-up has created the fixture, and so may have written to its baseline; null for none.</summary>
     public SetUp? CreatingClass { get; set; }
 
     /// <summary>Whether a set-up has changed the servers.</summary>
@@ -36,6 +37,9 @@ internal sealed class SetUpData(BaselineStore store)
 
     /// <summary>Returns whether the servers have a baseline at all. Without one, all tests share what any code writes.</summary>
     public bool IsReset(TestBed testBed) => _isReset ??= store.Resets(testBed.Spec.ToTopologySpec());
+
+    /// <summary>Returns whether a kit resets a server, and so can tell whether it has changed.</summary>
+    public bool HasKit(TestBed testBed) => _hasKit ??= store.HasKit(testBed.Spec.ToTopologySpec());
 
     public void Add(SetUpLease lease) => ImmutableInterlocked.Update(ref _leases, all => all.Add(lease));
 
@@ -199,8 +203,8 @@ internal sealed class SetUpData(BaselineStore store)
     }
 
     /// <summary>
-    /// Returns the lease with the data of a set-up. Code that wrote for one class and not for the next does its work once, and would have
-    /// done it for the second class if that had run alone.
+    /// Returns the lease with the data of a set-up. Code that does its work once would have done it for any of its classes
+    /// that had run alone.
     /// </summary>
     private SetUpLease? FindWriter(SetUp setUp, TopologyBaseline? origin)
     {
@@ -214,10 +218,10 @@ internal sealed class SetUpData(BaselineStore store)
             return null;
         }
 
-        // A method of a base class may write for some classes only. It has been skipped as a whole if it did not start the fixture either.
-        var wasSkipped = writer.Owner.HasStarted(writer.TestBed) && !setUp.HasStarted(writer.TestBed);
+        // Code may also write for some classes only, so something must show that it has been skipped.
+        var wasSkipped = writer.Owner.HasRaisedFlag || (writer.Owner.HasStarted(writer.TestBed) && !setUp.HasStarted(writer.TestBed));
         var hasSameOrigin = writer.Origin!.Topology != origin?.Topology || AddSharedStartups(writer.Origin) == origin;
-        return hasSameOrigin && (code.IsSameForEachClass || wasSkipped) ? writer : null;
+        return hasSameOrigin && wasSkipped ? writer : null;
     }
 
     private SetUpLease? FindOnlyWriter(SetUpCode code) =>

@@ -25,6 +25,9 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
 
     public bool IsWatching => _watch is not null;
 
+    /// <summary>Null unless the code of the set-up is running with the servers to itself.</summary>
+    public StallWatch? StallWatch { get; set; }
+
     /// <summary>For a set-up that cannot hold the servers: how often they had been entered when it last looked at them.</summary>
     public long EntryCount { get; set; }
 

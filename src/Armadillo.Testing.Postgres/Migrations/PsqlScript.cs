@@ -15,6 +15,9 @@ internal sealed partial class PsqlScript
     private const string OpenTransactionCheck =
         "SELECT CAST('armadillo: open transaction ' || pg_catalog.txid_current_if_assigned() AS integer)";
 
+    /// <summary>After an error that the script has ignored, a bare COMMIT would roll back and report success.</summary>
+    private const string Commit = "SELECT 1; COMMIT";
+
     private readonly string _original;
     private readonly bool _beginsTransaction;
     private readonly bool _commits;
@@ -63,7 +66,7 @@ internal sealed partial class PsqlScript
     public string[] GetArguments(string path)
     {
         string[] begin = _beginsTransaction ? ["-c", "BEGIN"] : [];
-        return [.. begin, "-f", path, "-c", _commits ? "COMMIT" : OpenTransactionCheck];
+        return [.. begin, "-f", path, "-c", _commits ? Commit : OpenTransactionCheck];
     }
 
     private static IEnumerable<string> FindIncludes(string text) => Include().Matches(text).Select(match => match.Value);

@@ -27,8 +27,8 @@ internal static partial class TransactionNeeds
         var isInOwnTransaction = false;
         foreach (var statement in ReadStatements(part.Text))
         {
-            // A new connection would roll the transaction back.
-            if (Connect().IsMatch(statement))
+            // A new connection would roll the transaction back, and so would an error that the script ignores.
+            if (Connect().IsMatch(statement) || IgnoresErrors().IsMatch(statement))
             {
                 return false;
             }
@@ -38,7 +38,7 @@ internal static partial class TransactionNeeds
                 isInOwnTransaction = boundary.Groups["begin"].Success;
             }
 
-            isNeeded |= !isInOwnTransaction && NeedsTransaction().IsMatch(statement);
+            isNeeded |= !isInOwnTransaction && NeedsTransaction().IsMatch(statement) && !Tuning().IsMatch(statement);
             isImpossible |= RefusesTransaction().IsMatch(statement);
         }
 
@@ -120,6 +120,13 @@ internal static partial class TransactionNeeds
     [GeneratedRegex(@"^\\(c|connect)\b", Options)]
     private static partial Regex Connect();
 
+    [GeneratedRegex(@"^\\(unset\s+ON_ERROR_STOP\b|set\s+ON_ERROR_STOP\s+'?(off|0|false|no)\b)", Options)]
+    private static partial Regex IgnoresErrors();
+
+    /// <summary>A setting that cannot change the result.</summary>
+    [GeneratedRegex(@"^SET\s+LOCAL\s+(\w+_timeout|\w*work_mem|client_min_messages|synchronous_commit)\b", Options)]
+    private static partial Regex Tuning();
+
     [GeneratedRegex(@"^COPY\b.*\bFROM\s+STDIN\b", Options)]
     private static partial Regex CopyFromInput();
 
@@ -130,7 +137,7 @@ internal static partial class TransactionNeeds
         """
         ^( (SET\s+(LOCAL|CONSTRAINTS)|LOCK|SAVEPOINT)\b
          | CREATE\s+((GLOBAL|LOCAL)\s+)?TEMP.*\bON\s+COMMIT\s+(DROP|DELETE)\b
-         | SELECT\s+(pg_catalog\.)?set_config\s*\([^()]*,\s*true\s*\) )
+         | SELECT\s+(pg_catalog\.)?set_config\s*\(([^()]|\([^()]*\))*,\s*true\s*\) )
         """,
         Options | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex NeedsTransaction();

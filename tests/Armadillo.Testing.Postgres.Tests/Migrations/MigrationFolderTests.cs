@@ -42,6 +42,16 @@ public sealed class MigrationFolderTests : ServerTestBase
     }
 
     [Fact]
+    public async Task An_ignored_error_that_aborts_the_transaction_of_the_tool_fails_the_start()
+    {
+        await WriteFileAsync("db/V1__a.sql", "\\set ON_ERROR_STOP off\nBEGIN;\nCREATE TABLE t ();\nDROP TABLE missing;\n");
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => StartAsync([.. Migration.FromDirectory(Folder)]));
+
+        Assert.Contains("transaction is aborted", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_failed_start_shows_the_tool_the_order_and_what_was_skipped()
     {
         await WriteFileAsync("db/V1__a.sql", "CREATE TABLE t ();\nGRANT SELECT ON t TO authenticated;");
@@ -114,6 +124,9 @@ public sealed class MigrationFolderTests : ServerTestBase
     [InlineData(ScriptTransaction.ByTool, "SET LOCAL search_path = shop; ALTER TYPE mood ADD VALUE 'glad';", true)]
     [InlineData(ScriptTransaction.ByTool, "DO $$ BEGIN DELETE FROM t; COMMIT; END $$;", false)]
     [InlineData(ScriptTransaction.ByTool, "SET LOCAL search_path = shop;\n\\connect other\n", false)]
+    [InlineData(ScriptTransaction.ByTool, "\\set ON_ERROR_STOP off\nDROP TABLE t;", false)]
+    [InlineData(ScriptTransaction.ByTool, "ALTER TYPE m ADD VALUE 'a'; SELECT set_config('role', current_setting('a.b'), true);", true)]
+    [InlineData(ScriptTransaction.IfNeeded, "SET LOCAL lock_timeout = '5s'; CREATE INDEX CONCURRENTLY ON t (n);", false)]
     [InlineData(ScriptTransaction.IfNeeded, "CREATE TABLE t ();", false)]
     [InlineData(ScriptTransaction.IfNeeded, "LOCK TABLE t;", true)]
     [InlineData(ScriptTransaction.IfNeeded, "VACUUM; BEGIN; LOCK TABLE t; COMMIT;", false)]

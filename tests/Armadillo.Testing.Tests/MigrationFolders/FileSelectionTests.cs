@@ -25,6 +25,10 @@ public sealed class FileSelectionTests : IDisposable
     [InlineData("numbered files", "2024/q1/1_a.sql 2024/q2/1_b.sql 2025/1_c.sql", "down/1_a.sql")]
     [InlineData("numbered files", "1_a.sql 2_b.sql.gz 3_c.sql", "3_c.sql.gz archive/9_a.sql")]
     [InlineData("numbered files", "sqls/1-a-up.sql", "1-a.js sqls/1-a-down.sql")]
+    [InlineData("numbered files", "1.2.0/up.sql 1.10.0/up.sql", "1.2.0/down.sql")]
+    [InlineData("numbered files", "2025-01-01-a.sql 2025-02-01-revert-prices.sql", "")]
+    [InlineData("numbered files", "1_up_a.sql 2_b_up_c.sql", "1_down_a.sql 2_b_down_c.sql")]
+    [InlineData("numbered files", "current/1_a.sql", "archive/2020/1_a.sql")]
     public void The_tool_is_recognized_by_its_names(string tool, string expected, string others)
     {
         _folder.WriteAll($"{others} {expected}");
@@ -62,6 +66,7 @@ public sealed class FileSelectionTests : IDisposable
     [InlineData("20250630_b.sql 20250105120000_a.sql", MigrationTool.Supabase, "20250105120000_a.sql 20250630_b.sql")]
     [InlineData("20250630_b.sql 20250105120000_a.sql", MigrationTool.Numbered, "20250630_b.sql 20250105120000_a.sql")]
     [InlineData("fix.sql 1_a/tables.sql", MigrationTool.Numbered, "1_a/tables.sql")]
+    [InlineData("schema.sql migrations/1_a.sql", MigrationTool.ImageEntryPoint, "schema.sql")]
     [InlineData("1_a.sql more/2_b.sql", MigrationTool.DbUpWithSubfolders, "1_a.sql more/2_b.sql")]
     [InlineData("2_add_mail.sql 2_mail_rollback.sql", MigrationTool.Numbered, "2_add_mail.sql")]
     [InlineData("1_a.sql data.sql.gz", MigrationTool.ImageEntryPoint, "1_a.sql data.sql.gz")]
@@ -119,6 +124,27 @@ public sealed class FileSelectionTests : IDisposable
         _folder.Write("wipe.sql", "-- Insert the seed again afterwards.\nTRUNCATE plans;");
 
         Assert.Contains("wipe.sql", Assert.Throws<SpecException>(() => _folder.Read()).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_stray_script_that_empties_the_schema_is_refused()
+    {
+        _folder.Write("V1__a.sql");
+        _folder.Write("reset.sql", "DROP SCHEMA public CASCADE; CREATE SCHEMA public; GRANT ALL ON SCHEMA public TO public;");
+
+        Assert.Contains("reset.sql", Assert.Throws<SpecException>(() => _folder.Read()).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("relax.sql", "ALTER TABLE a DROP CONSTRAINT owner, ALTER n DROP NOT NULL;")]
+    [InlineData("undo_log.sql", "DROP TABLE IF EXISTS undo_log; CREATE TABLE `undo_log` (id int);")]
+    [InlineData("Clean.sql", "DROP TABLE IF EXISTS a;")]
+    public void A_stray_script_that_loses_nothing_runs(string file, string text)
+    {
+        _folder.Write("V1__a.sql");
+        _folder.Write(file, text);
+
+        Assert.Contains(file, _folder.GetOrder().Split(' '));
     }
 
     [Fact]

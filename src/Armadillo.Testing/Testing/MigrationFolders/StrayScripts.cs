@@ -36,7 +36,9 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
     private bool TrySettle(FolderFile file)
     {
         var isNumbered = MigrationNames.IsNumbered(file.Name);
-        var mentionsUndo = UndoScripts.MentionsUndo(file.Name);
+
+        // A file such as undo_log.sql is named after its table.
+        var mentionsUndo = UndoScripts.MentionsUndo(file.Name) && !CreatesTableOfItsName(file);
         if (!file.IsSql)
         {
             SkipOtherFile(file);
@@ -53,7 +55,7 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
         {
             folder.SkipWithWarning(file, _reason);
         }
-        else if (mentionsUndo || (!isNumbered && OnlyRemoves(file.Text)))
+        else if (mentionsUndo || (!isNumbered && OnlyRemoves(file.Text) && FollowsMigration(file)))
         {
             var suspicion = mentionsUndo ? "may undo a migration" : "only drops or deletes, as a script for cleaning up does";
             folder.Refuse(
@@ -91,6 +93,10 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
 
         return file.Depth == (_hasTopScripts ? 0 : 1);
     }
+
+    /// <summary>Before the first migration, there is nothing that a script could remove.</summary>
+    private bool FollowsMigration(FolderFile file) =>
+        folder.Steps.Exists(step => string.CompareOrdinal(GetKey(step.File), GetKey(file)) <= 0);
 
     /// <summary>Runs each stray script as late as possible, but before the migrations whose names all come after its own.</summary>
     private void RunAmong(List<FolderStep> migrations, List<FolderFile> strays)
@@ -132,15 +138,31 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
         return MigrationNames.GetNaturalKey(_hasTopScripts ? name : $"{file.Parent}\0{name}");
     }
 
+    private static bool CreatesTableOfItsName(FolderFile file) => NewTable().Matches(file.Text)
+        .Select(match => match.Groups["name"].Value)
+        .Any(table => UndoScripts.MentionsUndo($"{table}.") && file.Name.Contains(table, StringComparison.OrdinalIgnoreCase));
+
     private static bool OnlyRemoves(string text)
     {
-        var words = ScriptText.FindTokens(text, SqlTokenKind.Word).Select(range => text[range]);
-        return !words.Any(Addition().IsMatch) && words.Any(Removal().IsMatch);
+        var words = string.Join(' ', ScriptText.FindTokens(text, SqlTokenKind.Word).Select(range => text[range]));
+        var emptiesSchema = SchemaRemoval().IsMatch(words) && !Addition().IsMatch(SchemaRenewal().Replace(words, ""));
+        return emptiesSchema || (!Addition().IsMatch(words) && Removal().IsMatch(words));
     }
 
-    [GeneratedRegex("^(CREATE|INSERT|REPLACE|UPDATE|MERGE|COPY|LOAD|ADD|GRANT|CALL|DO|SOURCE|ir?)$", MigrationNames.Options)]
+    [GeneratedRegex(@"\bCREATE\s+TABLE\s+(IF\s+NOT\s+EXISTS\s+)?([^\s.(]+\.)?[`""]?(?<name>\w+)", MigrationNames.Options)]
+    private static partial Regex NewTable();
+
+    [GeneratedRegex(@"\b(CREATE|INSERT|REPLACE|UPDATE|MERGE|COPY|LOAD|ADD|GRANT|CALL|DO|SOURCE|ir?)\b", MigrationNames.Options)]
     private static partial Regex Addition();
 
-    [GeneratedRegex("^(DROP|TRUNCATE|DELETE)$", MigrationNames.Options)]
+    /// <summary>A script that only lifts constraints or triggers prepares the database for tests, and loses no data.</summary>
+    [GeneratedRegex(
+        @"\b(DROP(?! (CONSTRAINT|FOREIGN KEY|CHECK|NOT NULL|DEFAULT|TRIGGER|POLICY)\b)|TRUNCATE|DELETE)\b", MigrationNames.Options)]
     private static partial Regex Removal();
+
+    [GeneratedRegex(@"\bDROP SCHEMA (IF EXISTS )?public\b", MigrationNames.Options)]
+    private static partial Regex SchemaRemoval();
+
+    [GeneratedRegex(@"\b(CREATE SCHEMA|GRANT)\b", MigrationNames.Options)]
+    private static partial Regex SchemaRenewal();
 }

@@ -22,13 +22,16 @@ internal static partial class MigrationNames
     /// <summary>Returns a key whose text order puts 2 before 10.</summary>
     public static string GetNaturalKey(string name) => Digits().Replace(name, number => number.Value.TrimStart('0').PadLeft(20, '0'));
 
-    /// <summary>Whether the names count 1, 2, 10. Nobody names files so for a tool that sorts them as text.</summary>
+    /// <summary>Returns a key for all the numbers with which a name begins, as in <c>1.2_name</c> and <c>2025-01-31-name</c>.</summary>
+    public static string GetVersion(string name) => GetNaturalKey(LeadingNumbers().Match(name).Value);
+
+    /// <summary>Whether the names count 1, 2, 10, or 1.2, 1.10. Nobody names files so for a tool that sorts them as text.</summary>
     public static bool CountWithoutPadding(IEnumerable<string> names)
     {
         const int DateLength = 8;
         var counters = names.Where(name => GetDigits(name).Length is > 0 and < DateLength).Order(StringComparer.Ordinal)
-            .Select(GetNumber).ToList();
-        return !counters.SequenceEqual(counters.Order());
+            .Select(name => GetVersion(name.Split('-', '_')[0])).ToList();
+        return !counters.SequenceEqual(counters.Order(StringComparer.Ordinal));
     }
 
     /// <summary>Whether a subfolder is named like one that holds something else than the migrations, such as <c>archive</c>.</summary>
@@ -42,6 +45,9 @@ internal static partial class MigrationNames
 
     [GeneratedRegex("^((v|m|script|migration)[_ -]?)?(?<digits>[0-9]+)", Options)]
     private static partial Regex LeadingNumber();
+
+    [GeneratedRegex(@"[0-9]+([._-][0-9]+(?![0-9a-z]))*", Options)]
+    private static partial Regex LeadingNumbers();
 
     [GeneratedRegex("[0-9]+")]
     private static partial Regex Digits();

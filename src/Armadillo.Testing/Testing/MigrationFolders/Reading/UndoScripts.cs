@@ -7,7 +7,7 @@ internal static partial class UndoScripts
 {
     public const string Reason = "undoes a migration";
 
-    private const string Word = "(down|undo|rollback|revert)";
+    private const string Word = "(?<word>down|undo|rollback|revert)";
 
     /// <summary>Whether a name leaves no doubt, or is that of another file with a word such as "rollback" added.</summary>
     public static bool IsUndo(FolderListing folder, FolderFile file)
@@ -24,8 +24,13 @@ internal static partial class UndoScripts
         {
             var stem = file.Name.Remove(word.Index, word.Length)[..^".sql".Length];
             var isSuffix = word.Index == stem.Length;
-            return (isSuffix || MigrationNames.IsNumbered(stem)) && endings.Any(end => folder.Find(prefix + stem + end) is not null);
+            var hasPlainPartner = (isSuffix || MigrationNames.IsNumbered(stem)) && endings.Any(end => Exists(stem + end));
+            return hasPlainPartner || (MigrationNames.IsNumbered(stem) && Exists(ReplaceWithUp(file.Name, word.Groups["word"])));
         });
+
+        bool Exists(string name) => folder.Find(prefix + name) is not null;
+
+        static string ReplaceWithUp(string name, Group word) => name.Remove(word.Index, word.Length).Insert(word.Index, "up");
     }
 
     /// <summary>Whether a name contains "rollback", "revert" or "undo" as a word.</summary>

@@ -34,11 +34,20 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
             {
                 subfolder.ToList().ForEach(file => folder.Skip(file, UndoScripts.Reason));
             }
-            else
+            else if (!IsAside(subfolder, subfolders, depth))
             {
                 Select([.. subfolder], depth + 1);
             }
         }
+    }
+
+    /// <summary>Whether a subfolder such as <c>archive</c> has its scripts at a deeper level than the migrations beside it.</summary>
+    private static bool IsAside(IGrouping<string, FolderFile> subfolder, List<IGrouping<string, FolderFile>> subfolders, int depth)
+    {
+        return MigrationNames.IsSideFolder(subfolder.Key) && !MigrationNames.IsNumbered(subfolder.Key)
+            && !HasOwnScripts(subfolder) && subfolders.Exists(HasOwnScripts);
+
+        bool HasOwnScripts(IEnumerable<FolderFile> files) => files.Any(file => file.IsSql && file.Depth == depth + 1);
     }
 
     private void RefuseUnsupported(List<FolderFile> own, List<FolderFile> files)
@@ -107,10 +116,13 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
         }
 
         var winner = numbers.Count == 0 ? "the subfolders" : "the files beside the subfolders";
+        var otherChoice = numbers.Count == 0
+            ? $"For only the files beside them, in text order, write {folder.Call.With(MigrationTool.ImageEntryPoint)}. "
+            : "";
         folder.Problems.Add(
             $"There are scripts both beside the subfolders ({string.Join(", ", scripts.Take(5))}) and in them, such as {rival}. "
             + $"Tools disagree on which of them run. For only {winner}, write {folder.Call.With(MigrationTool.Numbered)}. "
-            + $"For all, in the text order of their paths, write {folder.Call.With(MigrationTool.DbUpWithSubfolders)}.");
+            + $"{otherChoice}For all, in the text order of their paths, write {folder.Call.With(MigrationTool.DbUpWithSubfolders)}.");
         return false;
     }
 
@@ -132,11 +144,11 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
     {
         var numbered = scripts.FindAll(file => MigrationNames.IsNumbered(file.Name));
         RefuseMixedDates(numbered.ConvertAll(file => file.Name));
-        var migrationNumbers = numbered.Where(file => !UndoScripts.MentionsUndo(file.Name))
-            .Select(file => MigrationNames.GetNumber(file.Name)).ToHashSet();
+        var versions = numbered.Where(file => !UndoScripts.MentionsUndo(file.Name))
+            .Select(file => MigrationNames.GetVersion(file.Name)).ToHashSet(StringComparer.Ordinal);
         foreach (var file in numbered.Count > 0 ? numbered : scripts)
         {
-            if (!UndoScripts.MentionsUndo(file.Name) || !migrationNumbers.Contains(MigrationNames.GetNumber(file.Name)))
+            if (!UndoScripts.MentionsUndo(file.Name) || !versions.Contains(MigrationNames.GetVersion(file.Name)))
             {
                 folder.Run(file, settings);
             }

@@ -25,7 +25,8 @@ internal sealed partial class MigrationScript(string name, byte[] content, strin
     {
         // Latin-1 maps each byte to one character and back, whatever the real encoding is.
         var text = Encoding.Latin1.GetString(ScriptEncoding.ReadFile(path));
-        return new(path, Encoding.Latin1.GetBytes(NameFile(path, () => MigrationFiles.RemoveDownPart(text))), Path.GetDirectoryName(path)!);
+        var upPart = NameFile(path, () => MigrationFiles.RemoveDownPartOrThrow(text));
+        return new(path, Encoding.Latin1.GetBytes(upPart), Path.GetDirectoryName(path)!);
     }
 
     public static MigrationScript FromFolder(FolderMigration migration)

@@ -152,7 +152,7 @@ public sealed partial class Migration : IEquatable<Migration>
     {
         var original = _path is null ? Encoding.UTF8.GetBytes(Content + "\n") : File.ReadAllBytes(_path);
         var text = Encoding.Latin1.GetString(original);
-        var parts = FolderMigration?.Read() ?? [new ScriptPart(MigrationFiles.RemoveDownPart(text), ScriptTransaction.None)];
+        var parts = FolderMigration?.Read() ?? [new ScriptPart(MigrationFiles.RemoveDownPartOrThrow(text), ScriptTransaction.None)];
         return new PsqlScript(text, parts);
     }
 

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Armadillo.Testing.MigrationFolders;
 using Armadillo.Testing.MigrationFolders.Reading;
 
@@ -18,8 +19,17 @@ public static class MigrationFiles
 
     /// <summary>Returns the SQL without the part that undoes the migration; its lines stay, as empty ones, so that errors name the right line.</summary>
     /// <param name="sql">The text. To keep the bytes of a file in an unknown encoding, decode and encode them as Latin-1.</param>
-    /// <exception cref="InvalidDataException">A line may be a marker or a comment. The message begins with the line number.</exception>
     public static string RemoveDownPart(string sql)
+    {
+        ArgumentNullException.ThrowIfNull(sql);
+        return DownSections.RemoveAny(sql, refusesDoubt: false);
+    }
+
+    /// <summary>Does what <see cref="RemoveDownPart"/> does, but refuses a down marker that may also be a comment.</summary>
+    /// <param name="sql">The text, as for <see cref="RemoveDownPart"/>.</param>
+    /// <exception cref="InvalidDataException">A line may be a marker or a comment. The message begins with the line number.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static string RemoveDownPartOrThrow(string sql)
     {
         ArgumentNullException.ThrowIfNull(sql);
         return DownSections.RemoveAny(sql);

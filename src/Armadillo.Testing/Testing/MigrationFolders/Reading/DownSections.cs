@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.MigrationFolders.Reading;
 
@@ -9,15 +10,21 @@ internal static partial class DownSections
     /// <summary>The first line may have a byte order mark, also as the three bytes of UTF-8 read as Latin-1.</summary>
     private const string LineStart = @"(^|(?<=\r))(\uFEFF|\xEF\xBB\xBF)?";
 
+    private const string ObjectName =
+        @"(\s+(OR|REPLACE|UNIQUE|MATERIALIZED|TABLE|INDEX|VIEW|FUNCTION|PROCEDURE|TYPE|TRIGGER|POLICY|SEQUENCE|SCHEMA|EXTENSION|COLUMN"
+        + @"|CONSTRAINT|CONCURRENTLY|IF|NOT|EXISTS))*\s+(?<name>[^\s;(,]+)";
+
     /// <summary>Removes what is between each down marker and the next up marker, or the end.</summary>
     public static string Remove(string text, Regex downMarker, Regex? upMarker = null) => Remove(text, downMarker.Matches(text), upMarker);
 
     /// <summary>Removes the down sections of a file whose tool is unknown.</summary>
-    /// <exception cref="InvalidDataException">A line may be a marker or a comment.</exception>
-    public static string RemoveAny(string text)
+    /// <param name="text">The file.</param>
+    /// <param name="refusesDoubt">Whether a line that may be a marker or a comment is an error. Otherwise it is a marker.</param>
+    /// <exception cref="InvalidDataException">Such a line is refused.</exception>
+    public static string RemoveAny(string text, bool refusesDoubt = true)
     {
         var rest = Remove(text, ToolDownMarker(), ToolUpMarker());
-        return Remove(rest, FindMarkersInWords(rest), UpWords());
+        return Remove(rest, FindMarkersInWords(rest, refusesDoubt), UpWords());
     }
 
     private static string Remove(string text, IEnumerable<Match> downMarkers, Regex? upMarker)
@@ -40,7 +47,7 @@ internal static partial class DownSections
     }
 
     /// <summary>"-- Down migration" is a marker of node-pg-migrate, but also the beginning of an ordinary comment.</summary>
-    private static IEnumerable<Match> FindMarkersInWords(string text)
+    private static IEnumerable<Match> FindMarkersInWords(string text, bool refusesDoubt)
     {
         var lines = DownWords().Matches(text);
         if (lines.Count == 0)
@@ -48,26 +55,36 @@ internal static partial class DownSections
             yield break;
         }
 
-        var upMarkers = UpWords().Matches(text);
-        var firstCode = ScriptText.FindCode(text, ByteOrderMark().Match(text).Length);
+        var blockComments = ScriptText.FindTokens(text, SqlTokenKind.Comment).Where(range => text[range.Start] == '/').ToList();
+        var firstUpMarker = FindIndex(UpWords(), text, 0);
+        var firstCode = FindChange(text, ByteOrderMark().Match(text).Length);
+        var firstRemoval = ScriptText.FindTokens(text, SqlTokenKind.Word).Where(range => RemovalWord().IsMatch(text, range.Start.Value))
+            .Select(range => range.Start.Value).FirstOrDefault(text.Length);
+        var creations = Creation().Matches(text).ToLookup(GetName, match => match.Index, StringComparer.OrdinalIgnoreCase);
         var nextCode = 0;
-        foreach (var line in lines.AsEnumerable())
+        foreach (var line in lines.Where(line => !blockComments.Exists(range => Contains(range, line.Index))))
         {
             var end = line.Index + line.Length;
-            nextCode = ScriptText.FindCode(text, Math.Max(nextCode, end));
+            var nextUpMarker = FindIndex(UpWords(), text, end);
+            nextCode = FindChange(text, Math.Max(nextCode, end));
+            var comments = text.AsSpan(end..ScriptText.FindCode(text, end));
+            var removal = Removal().Match(text, nextCode);
             var context = new DownLine
             {
-                HasUpMarker = upMarkers.Count > 0,
-                PrecedesUpMarker = upMarkers.Count > 0 && upMarkers[^1].Index > line.Index,
+                FollowsUpMarker = firstUpMarker < line.Index,
+                PrecedesUpMarker = nextUpMarker < text.Length,
                 FollowsCode = firstCode < line.Index,
-                PrecedesCode = nextCode < text.Length,
-                TouchesCode = text.AsSpan(end..nextCode).IsWhiteSpace(),
-                PrecedesRemoval = Removal().IsMatch(text, nextCode),
+                PrecedesCode = nextCode < nextUpMarker,
+                TouchesCode = !Letter().IsMatch(comments),
+                QuotesStatements = QuotedStatement().IsMatch(comments),
+                PrecedesRemoval = removal.Success,
+                UndoesCreation = creations[GetName(removal)].Any(index => index < line.Index),
+                KeepsAdding = firstRemoval > line.Index && Addition().IsMatch(text, nextCode),
                 HasRemark = line.Groups["remark"].Success,
                 IsSentence = line.Groups["sentence"].Success,
             };
             var meaning = context.Interpret();
-            if (meaning == DownLineMeaning.Unclear)
+            if (meaning == DownLineMeaning.Unclear && refusesDoubt)
             {
                 throw ScriptText.CreateProblem(
                     text,
@@ -76,7 +93,7 @@ internal static partial class DownSections
                     + "'-- Up Migration' and '-- Down Migration' without further words. For a comment, begin it with other words.");
             }
 
-            if (meaning == DownLineMeaning.Marker)
+            if (meaning != DownLineMeaning.Comment)
             {
                 yield return line;
                 if (!context.PrecedesUpMarker)
@@ -86,6 +103,25 @@ internal static partial class DownSections
             }
         }
     }
+
+    /// <summary>Returns the position of the next statement that may change the database, or the length.</summary>
+    private static int FindChange(string text, int position)
+    {
+        position = ScriptText.FindCode(text, position);
+        while (Preamble().Match(text, position) is { Success: true } statement)
+        {
+            position = ScriptText.FindCode(text, position + statement.Length);
+        }
+
+        return position;
+    }
+
+    private static int FindIndex(Regex regex, string text, int start) =>
+        regex.Match(text, start) is { Success: true } match ? match.Index : text.Length;
+
+    private static bool Contains(Range range, int index) => range.Start.Value < index && index < range.End.Value;
+
+    private static string GetName(Match statement) => statement.Groups["name"].Value;
 
     [GeneratedRegex(@"\A(\uFEFF|\xEF\xBB\xBF)?", RegexOptions.ExplicitCapture)]
     private static partial Regex ByteOrderMark();
@@ -107,6 +143,24 @@ internal static partial class DownSections
     [GeneratedRegex(LineStart + @"--[ \t-]*up[ \t]+migration\b", ScriptText.MarkerOptions)]
     private static partial Regex UpWords();
 
-    [GeneratedRegex(@"\G(BEGIN\s*;\s*)?(DROP|DELETE|TRUNCATE|ALTER\s[^;]{1,200}\sDROP)\b", ScriptText.MarkerOptions)]
+    [GeneratedRegex(@"\G(BEGIN|START\s+TRANSACTION|COMMIT|SET\s[^;]{1,200})\s*;", ScriptText.MarkerOptions)]
+    private static partial Regex Preamble();
+
+    [GeneratedRegex(@"\G(DELETE\b|TRUNCATE\b|(ALTER\s[^;]{1,200}?\s)?DROP\b(" + ObjectName + ")?)", ScriptText.MarkerOptions)]
     private static partial Regex Removal();
+
+    [GeneratedRegex(@"\G(DROP|DELETE\s+FROM|TRUNCATE)\b", ScriptText.MarkerOptions)]
+    private static partial Regex RemovalWord();
+
+    [GeneratedRegex(@"\b(CREATE|ADD)" + ObjectName, ScriptText.MarkerOptions)]
+    private static partial Regex Creation();
+
+    [GeneratedRegex(@"\G(CREATE(?!\s+OR\b)|INSERT|ALTER\s((?!\sDROP\s)[^;]){1,200}\sADD)\b", ScriptText.MarkerOptions)]
+    private static partial Regex Addition();
+
+    [GeneratedRegex(@"\b(DROP|DELETE|TRUNCATE|ALTER|UPDATE|REVOKE|CREATE|INSERT)\s[^;]{1,500};", ScriptText.MarkerOptions)]
+    private static partial Regex QuotedStatement();
+
+    [GeneratedRegex("[A-Za-z]")]
+    private static partial Regex Letter();
 }

@@ -48,18 +48,38 @@ public sealed class ScriptReadingTests : IDisposable
     [InlineData("-- Up migration: creates a\n-- Down migration: drop a\nCREATE TABLE a ();")]
     [InlineData("BEGIN;\n-- Down migration: by hand\nCREATE TABLE a ();\nCOMMIT;")]
     [InlineData("BEGIN;\nCREATE TABLE a ();\n-- Down migration\n-- DROP TABLE a;\nCOMMIT;")]
-    public void A_comment_about_the_down_migration_removes_nothing(string sql) => Assert.Equal(sql, MigrationFiles.RemoveDownPart(sql));
+    [InlineData("CREATE TABLE a ();\n/*\n-- Down migration\nDROP TABLE a;\n*/")]
+    [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nCREATE INDEX ON a (n);")]
+    [InlineData("CREATE TABLE a ();\n-- DOWN MIGRATION (manual)\n-- DROP TABLE a;\nGRANT ALL ON a TO b;")]
+    public void A_comment_about_the_down_migration_removes_nothing(string sql)
+    {
+        Assert.Equal(sql, MigrationFiles.RemoveDownPart(sql));
+        Assert.Equal(sql, MigrationFiles.RemoveDownPartOrThrow(sql));
+    }
 
-    [Fact]
-    public void A_heading_between_a_creation_and_its_removal_begins_the_down_section() =>
-        Assert.Equal("CREATE TABLE a ();\n\n", MigrationFiles.RemoveDownPart("CREATE TABLE a ();\n-- Down Migration\nDROP TABLE a;"));
+    [Theory]
+    [InlineData("CREATE TABLE a ();\n", "-- Down Migration\nDROP TABLE a;")]
+    [InlineData("CREATE TABLE a ();\n", "-- Down migration (rollback)\nBEGIN;\nDROP TABLE IF EXISTS a;\nCOMMIT;")]
+    [InlineData("ALTER TABLE a ADD n int;\n", "-- Down migration: for the column\nALTER TABLE a DROP COLUMN n;")]
+    [InlineData("UPDATE a SET n = 2;\n", "-- DOWN MIGRATION\n-- =====\nUPDATE a SET n = 1;")]
+    [InlineData("-- Up Migration\nUPDATE a SET n = 2;\n", "-- Down Migration (restores n)\nUPDATE a SET n = 1;")]
+    [InlineData("-- Up Migration\n", "-- Down Migration\nDROP TABLE a;")]
+    [InlineData("", "-- Down migration\nDROP TABLE a;")]
+    public void A_heading_begins_the_down_section(string up, string down) =>
+        Assert.Equal(up + new string('\n', down.Count('\n')), MigrationFiles.RemoveDownPartOrThrow(up + down));
 
     [Theory]
     [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nDROP TABLE b;")]
-    [InlineData("UPDATE a SET n = 2;\n-- Down migration\nUPDATE a SET n = 1;")]
+    [InlineData("UPDATE a SET n = 2;\n-- Down migration\n-- Restores n.\nUPDATE a SET n = 1;")]
+    [InlineData("DROP TABLE a;\n-- Down migration (rollback)\nCREATE TABLE a ();")]
     [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nDROP TABLE b;\n-- Down migration\n")]
-    public void A_line_that_may_be_a_marker_or_a_comment_is_refused(string sql) => Assert.StartsWith(
-        "line 2: ", Assert.Throws<InvalidDataException>(() => MigrationFiles.RemoveDownPart(sql)).Message, StringComparison.Ordinal);
+    public void A_line_that_may_be_a_comment_is_refused_but_stays_a_marker_for_released_callers(string sql)
+    {
+        var failure = Assert.Throws<InvalidDataException>(() => MigrationFiles.RemoveDownPartOrThrow(sql));
+
+        Assert.StartsWith("line 2: ", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(sql.Split('\n')[0], MigrationFiles.RemoveDownPart(sql).TrimEnd());
+    }
 
     [Theory]
     [InlineData(MigrationTool.Flyway, "V1__a.sql", "'${Owner} ${flyway:filename}' -- ${no}", "'$1 é V1__a.sql' -- ${no}")]
@@ -91,6 +111,28 @@ public sealed class ScriptReadingTests : IDisposable
         var message = Assert.Throws<InvalidDataException>(_folder.Read()[0].FolderMigration!.Read).Message;
 
         Assert.Matches($"""^line 2: .*FromTool\(MigrationTool.{tool}, .*\["owner"\]""", message);
+    }
+
+    [Fact]
+    public void Liquibase_runs_only_changesets_and_knows_the_properties_of_earlier_files()
+    {
+        _folder.Write("1_a.sql", "--liquibase formatted sql\n--property name:owner value:ann\n--changeset a:1\nSELECT 1;\n");
+        _folder.Write("2_b.sql", "--liquibase formatted sql\nSELECT 2;\n--changeset a:2\nSELECT '${owner}';");
+
+        Assert.Equal("\n\n--changeset a:2\nSELECT 'ann';", _folder.Read()[1].FolderMigration!.Read()[0].Text);
+        Assert.Contains("2_b.sql has statements before", Assert.Single(_folder.GetReport().FindWarnings()), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("V1__a.sql", "V2__b.sql", "SELECT $${\"a\": 1}$$, $json${\"b\": {}}$json$, $${1,2}$$;")]
+    [InlineData("V1__a.sql", "seed.sql", "SELECT 'Dear $name$';")]
+    [InlineData("1_a.sql", "2_dump.sql", "-- MariaDB dump 10.19\nSELECT 'Dear $name$';")]
+    public void Text_that_cannot_be_a_placeholder_of_the_folder_stays(string first, string second, string text)
+    {
+        _folder.Write(first);
+        _folder.Write(second, text);
+
+        Assert.Equal(text, _folder.Read()[1].FolderMigration!.Read()[0].Text);
     }
 
     [Theory]

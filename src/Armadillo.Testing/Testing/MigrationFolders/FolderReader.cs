@@ -34,7 +34,9 @@ internal static class FolderReader
             throw new SpecException($"The migration folder '{directory}'", [.. folder.Problems.Distinct()]);
         }
 
-        var steps = folder.Steps.ConvertAll(step => Complete(folder, step, placeholders ?? new Dictionary<string, string>()));
+        var isToolUnknown = tool is null && rules.Tool == MigrationTool.Numbered;
+        var values = placeholders ?? new Dictionary<string, string>();
+        var steps = folder.Steps.ConvertAll(step => Complete(folder, step, isToolUnknown, values));
         var summary = new FolderSummary(
             directory, folder.Call, rules.Name, [.. steps.Select(step => step.File.RelativePath).Distinct()], folder.Skipped,
             [.. folder.Warnings.Distinct()]);
@@ -53,19 +55,27 @@ internal static class FolderReader
     }
 
     /// <summary>Adds what depends on the content of a file: whose markers it has, and the values of its placeholders.</summary>
-    private static FolderStep Complete(FolderListing folder, FolderStep step, IReadOnlyDictionary<string, string> placeholders)
+    private static FolderStep Complete(
+        FolderListing folder, FolderStep step, bool isToolUnknown, IReadOnlyDictionary<string, string> placeholders)
     {
         var tool = step.Settings.Tool;
         var rules = tool == MigrationTool.Numbered ? KnownTools.RecognizeScript(step.File.Text) : KnownTools.Get(tool);
         var comparer = rules.IgnoresPlaceholderCase ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
         var values = new Dictionary<string, string>(comparer);
-        foreach (var (name, value) in placeholders.Concat(rules.FindOwnValues(step.File)))
+        foreach (var (name, value) in placeholders.Concat(step.Settings.Values).Concat(rules.FindOwnValues(step.File)))
         {
             values.TryAdd(name, value ?? throw new ArgumentException($"The value of '{name}' is null.", nameof(placeholders)));
         }
 
         folder.Warnings.AddRange(rules.FindWarnings(step.File, values));
-        return step with { Settings = step.Settings with { Tool = rules.Tool, IsToolNamed = folder.IsToolNamed, Values = values } };
+        var settings = step.Settings with
+        {
+            Tool = rules.Tool,
+            IsToolNamed = folder.IsToolNamed,
+            IsToolUnknown = isToolUnknown,
+            Values = values,
+        };
+        return step with { Settings = settings };
     }
 }
 

@@ -78,6 +78,9 @@ internal sealed record ScriptSettings(MigrationTool Tool)
 {
     public bool IsToolNamed { get; init; }
 
+    /// <summary>Whether nothing in the folder shows its tool, which may then be DbUp.</summary>
+    public bool IsToolUnknown { get; init; }
+
     /// <summary>Whether a configuration file turns off the tool's transaction.</summary>
     public bool DisablesTransaction { get; init; }
 

@@ -13,7 +13,7 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
     public static void ThrowIfVariableIsInString(ScriptSource source)
     {
         var text = source.Text;
-        if (!LoneVariable().IsMatch(text))
+        if (!LoneVariable().IsMatch(text) || GeneratedScript().IsMatch(text))
         {
             return;
         }
@@ -51,4 +51,8 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
 
     [GeneratedRegex(@"(?<![A-Za-z0-9$])\$(?<name>[A-Za-z][A-Za-z0-9_-]*)\$(?![A-Za-z0-9$])")]
     private static partial Regex LoneVariable();
+
+    /// <summary>The strings in a dump, or in a script of Entity Framework Core, are data.</summary>
+    [GeneratedRegex("^-- (PostgreSQL database|MySQL|MariaDB) dump|__EFMigrationsHistory", ScriptText.MarkerOptions)]
+    private static partial Regex GeneratedScript();
 }

@@ -122,6 +122,7 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
     [GeneratedRegex("^([VB][0-9]+([._][0-9]+)*|R)__", RegexOptions.ExplicitCapture)]
     private static partial Regex TypicalName();
 
-    [GeneratedRegex(@"\$\{(?<name>[^}\n]{1,200})\}")]
+    /// <summary>A name has no quotes or commas, so JSON in a dollar quote, such as <c>$${"a": 1}$$</c>, is no placeholder.</summary>
+    [GeneratedRegex(@"\$\{(?<name>[^}\n""',]{1,200})\}")]
     private static partial Regex Placeholder();
 }

@@ -24,6 +24,15 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
         }
 
         new NumberedSelection(folder, Defaults).Select();
+
+        // A property also holds in the later files, and its first value wins.
+        var properties = new Dictionary<string, string>(StringComparer.Ordinal);
+        for (var index = 0; index < folder.Steps.Count; index++)
+        {
+            var step = folder.Steps[index];
+            folder.Steps[index] = step with { Settings = step.Settings with { Values = properties } };
+            properties = properties.Concat(FindOwnValues(step.File)).DistinctBy(property => property.Key).ToDictionary();
+        }
     }
 
     public override IEnumerable<KeyValuePair<string, string>> FindOwnValues(FolderFile file) => Property().Matches(file.Text)
@@ -34,6 +43,16 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
         if (Condition().IsMatch(file.Text))
         {
             yield return $"{file} has preconditions or 'dbms', which are not evaluated. Its changesets run in any case.";
+        }
+
+        if (Include().IsMatch(file.Text))
+        {
+            yield return $"{file} includes other changelogs, which is not followed. The SQL files run in the order of their names.";
+        }
+
+        if (ScriptText.FindCode(file.Text) < FindFirstChangeset(file.Text))
+        {
+            yield return $"{file} has statements before its first changeset. As in {Name}, they do not run.";
         }
 
         foreach (var match in Parameter().Matches(file.Text).Where(match => !values.ContainsKey(match.Groups["name"].Value)))
@@ -50,8 +69,12 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
         }
 
         var text = source.ReplaceKnown(IgnoredLines().Replace(source.Text, lines => ScriptText.Blank(lines.Value)), Parameter());
-        return [.. ScriptText.SplitBefore(text, Changeset()).Select(ReadChangeset)];
+        var start = FindFirstChangeset(text);
+        return [.. ScriptText.SplitBefore(ScriptText.Blank(text[..start]) + text[start..], Changeset()).Select(ReadChangeset)];
     }
+
+    /// <summary>A file without changesets is plain SQL, all of which runs.</summary>
+    private static int FindFirstChangeset(string text) => Header().IsMatch(text) ? Changeset().Match(text).Index : 0;
 
     private static IEnumerable<FolderFile> FindChangelogs(FolderListing folder) => folder.TopFiles
         .Where(file => ChangelogName().IsMatch(file.Name) && file.Text.Contains("databaseChangeLog", StringComparison.Ordinal));
@@ -75,6 +98,9 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
 
     [GeneratedRegex(@"^[ \t]*--[ \t]*(precondition|changeset[ \t].*[ \t]dbms:)", ScriptText.MarkerOptions)]
     private static partial Regex Condition();
+
+    [GeneratedRegex(@"^[ \t]*--[ \t]*include(All)?[ \t]+(file|path):", ScriptText.MarkerOptions)]
+    private static partial Regex Include();
 
     [GeneratedRegex(@"^[ \t]*--[ \t]*ignoreLines:start(?s:.*?)(^[ \t]*--[ \t]*ignoreLines:end|\z)", ScriptText.MarkerOptions)]
     private static partial Regex IgnoredLines();

@@ -12,7 +12,7 @@ internal sealed class NumberedRules() : ToolRules(MigrationTool.Numbered, "numbe
     public override IReadOnlyList<ScriptPart> Read(ScriptSource source)
     {
         var text = DownSections.RemoveAny(source.Text);
-        if (!source.Settings.IsToolNamed)
+        if (source.Settings.IsToolUnknown)
         {
             DbUpRules.ThrowIfVariableIsInString(source with { Text = text });
         }

@@ -27,7 +27,7 @@ internal static partial class CacheRules
     public static IEnumerable<string> DescribeReading(List<string> scripts) =>
         scripts.Exists(ChangedReading().IsMatch) ? ["reading 2"] : [];
 
-    [GeneratedRegex(@"\b(?:begin|start|autocommit|down|undo|drop below)\b", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"\b(?:begin|start|autocommit|downs?|undo|drop below)\b", RegexOptions.IgnoreCase)]
     private static partial Regex ChangedReading();
 
     [GeneratedRegex(@"(?m)^\s*--.*$")]

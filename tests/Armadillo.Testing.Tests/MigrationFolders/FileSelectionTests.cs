@@ -67,6 +67,7 @@ public sealed class FileSelectionTests : IDisposable
     [InlineData("20250630_b.sql 20250105120000_a.sql", MigrationTool.Numbered, "20250630_b.sql 20250105120000_a.sql")]
     [InlineData("fix.sql 1_a/tables.sql", MigrationTool.Numbered, "1_a/tables.sql")]
     [InlineData("schema.sql migrations/1_a.sql", MigrationTool.ImageEntryPoint, "schema.sql")]
+    [InlineData("1_a.sql 2020_b/up.sql 2_b.sql", MigrationTool.Numbered, "1_a.sql 2_b.sql")]
     [InlineData("1_a.sql more/2_b.sql", MigrationTool.DbUpWithSubfolders, "1_a.sql more/2_b.sql")]
     [InlineData("2_add_mail.sql 2_mail_rollback.sql", MigrationTool.Numbered, "2_add_mail.sql")]
     [InlineData("1_a.sql data.sql.gz", MigrationTool.ImageEntryPoint, "1_a.sql data.sql.gz")]
@@ -145,6 +146,17 @@ public sealed class FileSelectionTests : IDisposable
         _folder.Write(file, text);
 
         Assert.Contains(file, _folder.GetOrder().Split(' '));
+    }
+
+    [Fact]
+    public void A_down_file_with_the_number_of_another_is_refused_if_it_drops_something()
+    {
+        _folder.WriteAll("2_add_mail.sql 2_drill_down.sql");
+        Assert.Equal("2_add_mail.sql 2_drill_down.sql", _folder.GetOrder());
+
+        _folder.Write("2_mail_down.sql", "ALTER TABLE guests DROP mail;");
+
+        Assert.Contains("2_mail_down.sql", Assert.Throws<SpecException>(() => _folder.Read()).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -21,6 +21,8 @@ public sealed class ScriptReadingTests : IDisposable
     [InlineData("---- tern: disable-tx ----\nUP;\n", "None")]
     [InlineData("UP;\n--//@UNDO\nDOWN;\n", "ByTool")]
     [InlineData("-- Up Migration\nUP;\n-- Down Migration\nDOWN;\n", "IfNeeded")]
+    [InlineData("-- Up\nUP;\n-- Down\nDOWN;\n", "IfNeeded")]
+    [InlineData("-- !Ups\nUP;\n-- !Downs\nDOWN;\n", "IfNeeded")]
     [InlineData("--liquibase formatted sql\n--changeset a:1\nUP\n--changeset a:2 ignore:true runInTransaction:false\nDOWN;", "ByTool None")]
     public void The_up_section_runs_on_its_own_lines_however_the_file_is_saved(string text, string transactions)
     {
@@ -51,6 +53,7 @@ public sealed class ScriptReadingTests : IDisposable
     [InlineData("CREATE TABLE a ();\n/*\n-- Down migration\nDROP TABLE a;\n*/")]
     [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nCREATE INDEX ON a (n);")]
     [InlineData("CREATE TABLE a ();\n-- DOWN MIGRATION (manual)\n-- DROP TABLE a;\nGRANT ALL ON a TO b;")]
+    [InlineData("CREATE TABLE a ();\n-- down\nDROP TABLE b;")]
     public void A_comment_about_the_down_migration_removes_nothing(string sql)
     {
         Assert.Equal(sql, MigrationFiles.RemoveDownPart(sql));
@@ -103,6 +106,7 @@ public sealed class ScriptReadingTests : IDisposable
     [Theory]
     [InlineData("V1__a.sql", "SELECT 1;\nSELECT '-- ${owner}';", "Flyway")]
     [InlineData("1_a.sql", "SELECT 1;\nSELECT '$owner$';", "DbUp")]
+    [InlineData("1_a.sql", "SELECT 1;\nCREATE SCHEMA \"$owner$\";", "DbUp")]
     [InlineData("1_a.sql", "-- +goose ENVSUB ON\nSELECT '${owner?}';\n-- +goose Up\n", "Goose")]
     public void A_placeholder_without_a_value_is_refused_with_the_line_that_gives_one(string file, string text, string tool)
     {

@@ -24,6 +24,7 @@ internal static partial class DownSections
     public static string RemoveAny(string text, bool refusesDoubt = true)
     {
         var rest = Remove(text, ToolDownMarker(), ToolUpMarker());
+        rest = Remove(rest, ShortDownMarker().Matches(rest, FindIndex(ShortUpMarker(), rest, 0)), ShortUpMarker());
         return Remove(rest, FindMarkersInWords(rest, refusesDoubt), UpWords());
     }
 
@@ -134,6 +135,13 @@ internal static partial class DownSections
 
     [GeneratedRegex(LineStart + @"--[ \t]*(migrate:up|\+goose[ \t]+up|\+migrate[ \t]+up)\b", ScriptText.MarkerOptions)]
     private static partial Regex ToolUpMarker();
+
+    /// <summary>The lines "-- Up" and "-- Down", or "-- !Ups" and "-- !Downs". They are markers only as a pair.</summary>
+    [GeneratedRegex(LineStart + @"--[ \t]*(up|!ups)[ \t]*\r?$", ScriptText.MarkerOptions)]
+    private static partial Regex ShortUpMarker();
+
+    [GeneratedRegex(LineStart + @"--[ \t]*(down|!downs)[ \t]*\r?$", ScriptText.MarkerOptions)]
+    private static partial Regex ShortDownMarker();
 
     [GeneratedRegex(
         LineStart + @"--[ \t-]*down[ \t]+migration\b((?<sentence>(?<remark>[ \t]+\w))|[^\w\r\n]*(?<remark>\w))?[^\r\n]*",

@@ -36,6 +36,10 @@ internal static partial class UndoScripts
     /// <summary>Whether a name contains "rollback", "revert" or "undo" as a word.</summary>
     public static bool MentionsUndo(string name) => UndoWord().IsMatch(name);
 
+    /// <summary>Whether a name has such a word, or ends with "down" while the file drops something.</summary>
+    public static bool MayUndo(FolderFile file) =>
+        MentionsUndo(file.Name) || (DownEnding().IsMatch(file.Name) && Drop().IsMatch(file.Text));
+
     public static bool IsUndoFolder(string name) => UndoFolder().IsMatch(name);
 
     [GeneratedRegex(
@@ -47,6 +51,12 @@ internal static partial class UndoScripts
 
     [GeneratedRegex("(^|[^a-z])(undo|rollback|revert)[^a-z]", MigrationNames.Options)]
     private static partial Regex UndoWord();
+
+    [GeneratedRegex(@"[_-]down\.sql$", MigrationNames.Options)]
+    private static partial Regex DownEnding();
+
+    [GeneratedRegex(@"\b(DROP|DELETE\s+FROM|TRUNCATE)\b", MigrationNames.Options)]
+    private static partial Regex Drop();
 
     [GeneratedRegex("^_?" + Word + "s?$", MigrationNames.Options)]
     private static partial Regex UndoFolder();

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Armadillo.Testing.MigrationFolders.Reading;
+using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.MigrationFolders.Tools;
 
@@ -18,7 +19,8 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
             return;
         }
 
-        foreach (var range in ScriptText.FindTokens(text, Protocols.SqlTokenKind.String).Where(range => text[range.Start] != '$'))
+        var strings = ScriptText.FindTokens(text, SqlTokenKind.String).Where(range => text[range.Start] != '$');
+        foreach (var range in strings.Concat(ScriptText.FindTokens(text, SqlTokenKind.QuotedName)))
         {
             // Password hashes have further dollar signs, and a dollar quote inside a string has its tag twice.
             var literal = text[range];
@@ -53,6 +55,6 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
     private static partial Regex LoneVariable();
 
     /// <summary>The strings in a dump, or in a script of Entity Framework Core, are data.</summary>
-    [GeneratedRegex("^-- (PostgreSQL database|MySQL|MariaDB) dump|__EFMigrationsHistory", ScriptText.MarkerOptions)]
+    [GeneratedRegex(@"^-- \w+ (database dump|dump [0-9])|__EFMigrationsHistory", ScriptText.MarkerOptions)]
     private static partial Regex GeneratedScript();
 }

@@ -10,8 +10,7 @@ internal sealed partial class DieselRules() : ToolRules(MigrationTool.Diesel, "D
     public override FolderFile? FindEvidence(FolderListing folder)
     {
         var scripts = FindScripts(folder).ToList();
-        var isCounted = MigrationNames.CountWithoutPadding(scripts.Select(file => file.Parent));
-        return isCounted ? null : scripts.Find(file => char.IsAsciiDigit(file.Parent[0]));
+        return AreMigrationFolders(folder, scripts) ? scripts.Find(file => char.IsAsciiDigit(file.Parent[0])) : null;
     }
 
     public override void Select(FolderListing folder)

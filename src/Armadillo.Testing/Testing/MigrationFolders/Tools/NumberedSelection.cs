@@ -144,11 +144,11 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
     {
         var numbered = scripts.FindAll(file => MigrationNames.IsNumbered(file.Name));
         RefuseMixedDates(numbered.ConvertAll(file => file.Name));
-        var versions = numbered.Where(file => !UndoScripts.MentionsUndo(file.Name))
+        var versions = numbered.Where(file => !UndoScripts.MayUndo(file))
             .Select(file => MigrationNames.GetVersion(file.Name)).ToHashSet(StringComparer.Ordinal);
         foreach (var file in numbered.Count > 0 ? numbered : scripts)
         {
-            if (!UndoScripts.MentionsUndo(file.Name) || !versions.Contains(MigrationNames.GetVersion(file.Name)))
+            if (!UndoScripts.MayUndo(file) || !versions.Contains(MigrationNames.GetVersion(file.Name)))
             {
                 folder.Run(file, settings);
             }

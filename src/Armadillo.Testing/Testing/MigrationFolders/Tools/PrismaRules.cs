@@ -14,8 +14,7 @@ internal sealed class PrismaRules() : ToolRules(MigrationTool.Prisma, "Prisma")
             return scripts.FirstOrDefault();
         }
 
-        var isCounted = MigrationNames.CountWithoutPadding(scripts.Select(file => file.Parent));
-        return isCounted ? null : scripts.Find(file => char.IsAsciiDigit(file.Parent[0]));
+        return AreMigrationFolders(folder, scripts) ? scripts.Find(file => char.IsAsciiDigit(file.Parent[0])) : null;
     }
 
     public override void Select(FolderListing folder) =>

@@ -49,6 +49,11 @@ internal abstract class ToolRules(MigrationTool tool, string name)
     protected static IEnumerable<FolderFile> FindTopFiles(FolderListing folder, Regex name) =>
         folder.TopFiles.Where(file => folder.IsOpen(file) && name.IsMatch(file.Name));
 
+    /// <summary>Whether subfolders look like those of a tool that sorts them as text, and not like extras of numbered files.</summary>
+    protected static bool AreMigrationFolders(FolderListing folder, List<FolderFile> scripts) =>
+        !MigrationNames.CountWithoutPadding(scripts.Select(file => file.Parent))
+        && folder.TopScripts.Count(file => MigrationNames.IsNumbered(file.Name)) <= scripts.Count;
+
     protected static void SkipUndoFiles(FolderListing folder, Regex name)
     {
         foreach (var file in FindTopFiles(folder, name))

@@ -43,7 +43,7 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
         await writer.RunAsync(() => QueryAsync(tests.Fixture.ConnectionString, "DELETE FROM notes"));
         await writer.RunAsync(() => ExpectAsync(tests.Fixture, "2"));
         Assert.Contains("holds what the set-up of Writer wrote", await reader.RunRefusedAsync(), StringComparison.Ordinal);
-        await reader.RunAsync(() => ExpectAsync(equal, "1"), equal);
+        await new ClassSeries<PostgresFixture>(tests, "Later").RunAsync(() => ExpectAsync(equal, "1"), equal);
 
         static async Task ExpectAsync(PostgresFixture fixture, string count) =>
             Assert.Equal(count, $"{await QueryAsync(fixture.ConnectionString, Count)}");

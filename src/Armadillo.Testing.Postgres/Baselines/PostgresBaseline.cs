@@ -25,6 +25,9 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
     private IReadOnlyList<PostgresInstance> _instances = [];
 
+    /// <summary>The databases that set-ups had created at the capture. Another baseline of the server may have more.</summary>
+    private IReadOnlyList<TestDatabase> _keptDatabases = [];
+
     /// <summary>The replicas that were running at the capture.</summary>
     private IReadOnlyList<PostgresReplica> _replicas = [];
 
@@ -45,8 +48,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     private WalReader _walOfSnapshot = null!;
 
     public override bool IsOutdated =>
-        !server.Instances.All.SequenceEqual(_instances) || server.GetCreatedDatabases(test: null).Except(server.KeptDatabases).Any()
-        || server.KeptDatabases.Any(database => database.IsAbandoned);
+        !server.Instances.All.SequenceEqual(_instances) || server.GetCreatedDatabases(test: null).Except(_keptDatabases).Any();
 
     public override string AdviceOnLostObjects =>
         $"If it creates its tables late or at first use, set {nameof(PostgresSpec.KeepNewObjects)} = true in the {nameof(PostgresSpec)}.";
@@ -58,7 +60,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     /// <summary>The databases that have a fast path.</summary>
     protected IReadOnlyList<DatabaseBaseline> OpenDatabases => _databases;
 
-    protected string TestDatabaseIds => SelectTestDatabases(server, "oid");
+    protected string TestDatabaseIds => SelectTestDatabases(server, _keptDatabases, "oid");
 
     /// <summary>Identifies the launch of the server. An existing server has only one.</summary>
     private object CurrentRun => Instance.GetLastRun() ?? Instance;
@@ -67,29 +69,30 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         _instances.Concat<PostgresDatabase>(server.KeptDatabases).Append(server.Queue.MainDatabase);
 
     /// <summary>Returns a query for the databases that the queue makes for single tests, which are no part of the baseline.</summary>
-    public static string SelectTestDatabases(PostgresServer server, string column) => string.Create(
+    public static string SelectTestDatabases(PostgresServer server, IEnumerable<TestDatabase> kept, string column) => string.Create(
         CultureInfo.InvariantCulture,
         $$"""
         SELECT {{column}}
         FROM pg_database, CAST(substring(datname FROM '^{{server.Access.Names.Prefix}}_([1-9][0-9]{0,8})$') AS integer) number
         WHERE number BETWEEN 2 AND {{server.Queue.LastNumber}}
-            AND number <> ALL (ARRAY[{{string.Join(", ", server.KeptDatabases.Select(database => database.Number))}}]::integer[])
+            AND number <> ALL (ARRAY[{{string.Join(", ", kept.Select(database => database.Number))}}]::integer[])
         """);
 
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
-        var abandoned = server.KeptDatabases.Where(database => database.IsAbandoned).ToList();
-        server.KeptDatabases = [.. server.KeptDatabases.Except(abandoned)];
-        foreach (var database in abandoned)
+
+        // A later baseline must not drop what the first one has, because only the slow path could bring that back.
+        server.FirstBaseline ??= this;
+        if (server.FirstBaseline == this)
         {
-            database.IsInBaseline = false;
-            await server.Queue.ReturnAsync(database).ConfigureAwait(false);
+            await DropAbandonedDatabasesAsync().ConfigureAwait(false);
         }
 
         await server.Queue.DiscardAsync(cancellationToken).ConfigureAwait(false);
         _instances = server.Instances.All;
         server.KeptDatabases = [.. server.KeptDatabases.Union(server.GetCreatedDatabases(test: null))];
+        _keptDatabases = [.. server.KeptDatabases.Where(database => !database.IsAbandoned)];
         foreach (var database in _instances.Concat<PostgresDatabase>(server.KeptDatabases))
         {
             database.IsInBaseline = true;
@@ -193,8 +196,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     {
         using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
         var file = Path.Combine(StorageDirectory, "dump.sql");
-        return await PostgresDump.ReadAsync(server, replica: null, SelectTestDatabases(server, "datname::text"), file, cancellationToken)
-            .ConfigureAwait(false);
+        var testDatabases = SelectTestDatabases(server, _keptDatabases, "datname::text");
+        return await PostgresDump.ReadAsync(server, replica: null, testDatabases, file, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns a condition on <c>pg_database</c> that holds for those of the topology.</summary>
@@ -228,6 +231,17 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         catch (NpgsqlException)
         {
             // The test has dropped the database or the sequence. The position after the test before still holds.
+        }
+    }
+
+    private async Task DropAbandonedDatabasesAsync()
+    {
+        var abandoned = server.KeptDatabases.Where(database => database.IsAbandoned).ToList();
+        server.KeptDatabases = [.. server.KeptDatabases.Except(abandoned)];
+        foreach (var database in abandoned)
+        {
+            database.IsInBaseline = false;
+            await server.Queue.ReturnAsync(database).ConfigureAwait(false);
         }
     }
 

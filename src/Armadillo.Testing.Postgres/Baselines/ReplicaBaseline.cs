@@ -83,7 +83,7 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
         await primary.WaitForFollowersAsync(cancellationToken).ConfigureAwait(false);
         var status = await ReplicaStatus.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
         var file = Path.Combine(StorageDirectory, "dump.sql");
-        var testDatabases = PostgresBaseline.SelectTestDatabases(primary, "datname::text");
+        var testDatabases = PostgresBaseline.SelectTestDatabases(primary, primary.KeptDatabases, "datname::text");
         var lines = await PostgresDump.ReadAsync(primary, replica, testDatabases, file, cancellationToken).ConfigureAwait(false);
         return [.. lines, $"promoted: {status.IsPromoted}", $"paused: {status.IsPaused}"];
     }

@@ -98,6 +98,9 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>The databases from <see cref="CreateDatabaseAsync"/> that are part of the baseline.</summary>
     internal IReadOnlyList<TestDatabase> KeptDatabases { get; set; } = [];
 
+    /// <summary>The baseline that was captured first, which is that of the fixture; null before that.</summary>
+    internal ServerBaseline? FirstBaseline { get; set; }
+
     internal int? PooledPort => PgBouncer?.ClientEndpoint?.Port;
 
     /// <summary>

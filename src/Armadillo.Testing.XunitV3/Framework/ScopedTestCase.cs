@@ -86,8 +86,34 @@ internal sealed class ScopedTestCaseRunner : XunitTestCaseRunnerBase<ScopedTestC
             arguments.ConstructorArguments,
             arguments.Fixtures)
     {
-        public override ValueTask<RunSummary> RunTest(IXunitTest test) => new ScopedTestRunner(run).RunAsync(new ScopedTestContext(
-            run.IsDebugging ? TestWithoutTimeout.Wrap(test) : test, ExplicitOption, MessageBus, Aggregator.Clone(), CancellationTokenSource, arguments.ParallelMode, arguments.Scheduler, BeforeAfterTestAttributes, new ScopedArguments(test.TestCase.TestClass, ConstructorArguments), CaseFixtureMappings));
+        /// <summary>
+        /// A test takes its place among the parallel ones before its servers. Otherwise all places could be taken by tests that wait for
+        /// the servers of one that has none.
+        /// </summary>
+        public override ValueTask<RunSummary> RunTest(IXunitTest test)
+        {
+            if (arguments.ParallelMode != ParallelMode.All)
+            {
+                return RunInScope(test, arguments.ParallelMode);
+            }
+
+            return test.DisableParallelization
+                ? arguments.Scheduler.RunSequentialTask(() => RunInScope(test, ParallelMode.None), CancellationTokenSource.Token)
+                : arguments.Scheduler.RunParallelTask(() => RunInScope(test, ParallelMode.None), CancellationTokenSource.Token);
+        }
+
+        private ValueTask<RunSummary> RunInScope(IXunitTest test, ParallelMode parallelMode) => new ScopedTestRunner(run).RunAsync(
+            new ScopedTestContext(
+                run.IsDebugging ? TestWithoutTimeout.Wrap(test) : test,
+                ExplicitOption,
+                MessageBus,
+                Aggregator.Clone(),
+                CancellationTokenSource,
+                parallelMode,
+                arguments.Scheduler,
+                BeforeAfterTestAttributes,
+                new ScopedArguments(test.TestCase.TestClass, ConstructorArguments),
+                CaseFixtureMappings));
     }
 }
 #else

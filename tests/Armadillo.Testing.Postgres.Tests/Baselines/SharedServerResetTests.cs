@@ -65,6 +65,26 @@ public sealed class SharedServerResetTests
     }
 
     [Fact]
+    public async Task The_database_of_a_class_survives_and_is_reset_when_the_baseline_of_another_class_has_got_it_first()
+    {
+        await using var tests = new TestSeries<Notes>(() => new Notes());
+        var seeding = new ClassSeries<Notes>(tests, "Seeding");
+        var database = await tests.Fixture.CreateDatabaseAsync();
+        await seeding.BeginSetUpAsync(async () =>
+        {
+            await using var main = NpgsqlDataSource.Create(tests.Fixture.ConnectionString);
+            await using var command = main.CreateCommand(Insert);
+            await command.ExecuteNonQueryAsync();
+        });
+
+        var output = await seeding.RunAsync(() => Task.CompletedTask);
+        output += await tests.RunAsync(() => database.ExecuteAsync(Insert));
+        output += await tests.RunAsync(async () => Assert.Equal(0, await database.ExecuteScalarAsync<long>(Count)));
+
+        Assert.DoesNotContain("slow reset", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_databases_of_classes_that_have_ended_leave_the_baseline()
     {
         await using var tests = new TestSeries<Notes>(() => new Notes());

@@ -90,8 +90,9 @@ internal sealed class RunSetUps : IStartupWatcher, IDisposable
 
     public Task OnBuiltAsync(ApplicationHost host) => Task.CompletedTask;
 
-    public Task OnStartedAsync(ApplicationHost host) =>
-        FindStarter() is { } scope ? SetUpScope.RunOutsideAsync(() => scope.SetUp.OnApplicationStartedAsync(host)) : Task.CompletedTask;
+    public Task OnStartedAsync(ApplicationHost host) => FindStarter() is { } scope
+        ? SetUpScope.RunOutsideAsync(() => scope.SetUp.Servers.OnApplicationStartedAsync(host))
+        : Task.CompletedTask;
 
     public void Dispose() => _startupWatch.Dispose();
 
@@ -104,7 +105,7 @@ internal sealed class RunSetUps : IStartupWatcher, IDisposable
     {
         if (TestScope.Find(_run) is null && SetUpScope.Current is { SetUp.Phase: SetUpPhase.SettingUp } scope && scope.Run == _run)
         {
-            return scope.SetUp.HasLeases || scope.FindSharedFixtures().Count > 0 ? scope : null;
+            return scope.SetUp.Servers.HasLeases || scope.FindSharedFixtures().Count > 0 ? scope : null;
         }
 
         return null;

@@ -52,11 +52,11 @@ public sealed class SetUpScope
     /// <summary>How long its code can have servers to itself. It can only be lowered. Default: as long as possible.</summary>
     public SetUpAccess Access
     {
-        get => SetUp.Access;
+        get => SetUp.Servers.Access;
         set
         {
-            var longest = _description.IsClass ? SetUp.Access : Shorter(SetUp.Access, SetUpAccess.SetUpOnly);
-            SetUp.Access = Shorter(longest, value);
+            var longest = _description.IsClass ? SetUp.Servers.Access : Shorter(SetUp.Servers.Access, SetUpAccess.SetUpOnly);
+            SetUp.Servers.Access = Shorter(longest, value);
         }
     }
 
@@ -91,7 +91,7 @@ public sealed class SetUpScope
         {
             Block(() =>
             {
-                SetUp.NoteBeginning();
+                SetUp.NoteBeginningOfCode();
                 return TakeAsync([.. _taken.Keys, .. FindInStaticFields(), .. FindSharedFixtures()]);
             });
         }
@@ -102,10 +102,10 @@ public sealed class SetUpScope
     {
         _parent?.EndSetUp();
         var isEndedByFirstTest = _firstTest is { IsCompleted: false };
-        var mustLeaveServers = _description.IsClass && Access != SetUpAccess.WholeClass && !SetUp.Holds.IsEmpty;
+        var mustLeaveServers = _description.IsClass && Access != SetUpAccess.WholeClass && SetUp.Servers.IsHoldingAny;
         if (!isEndedByFirstTest && (SetUp.Phase == SetUpPhase.SettingUp || mustLeaveServers))
         {
-            Block(() => SetUp.EndSetUpAsync(new HostSearch(Type, [])));
+            Block(() => SetUp.Servers.EndSetUpAsync(new HostSearch(Type, [])));
         }
     }
 
@@ -128,7 +128,7 @@ public sealed class SetUpScope
         }
 
         WarnIfSetUpLackedData();
-        Block(SetUp.EndAsync);
+        Block(SetUp.Servers.EndAsync);
     }
 
     /// <summary>Notes that one of the test methods or classes in it has ended. After the last one, the teardown begins.</summary>
@@ -172,7 +172,7 @@ public sealed class SetUpScope
     internal Task OnApplicationStartingAsync() => RunOutsideAsync(async () =>
     {
         await TakeAsync(FindSharedFixtures()).ConfigureAwait(false);
-        await SetUp.OnApplicationStartingAsync().ConfigureAwait(false);
+        await SetUp.Servers.OnApplicationStartingAsync().ConfigureAwait(false);
     });
 
     /// <summary>Notes that its code has asked for the servers of a fixture, and may store their addresses.</summary>
@@ -194,7 +194,8 @@ public sealed class SetUpScope
     internal Task OpenAsync(ITopologyFixture fixture, TestBed testBed)
     {
         _taken[fixture] = true;
-        return SetUp.Find(testBed) is { IsOpen: true } ? Task.CompletedTask : RunOutsideAsync(() => SetUp.OpenAsync([testBed]));
+        var servers = SetUp.Servers;
+        return servers.Find(testBed) is { IsOpen: true } ? Task.CompletedTask : RunOutsideAsync(() => servers.OpenAsync([testBed]));
     }
 
     /// <summary>Ends the set-up for a test. The applications that the adapter starts for the first one are a part of the set-up.</summary>
@@ -209,7 +210,7 @@ public sealed class SetUpScope
             {
                 _parent?.EndSetUp();
                 await StartInSetUpAsync(fixturesOfApplications, startApplicationsAsync).ConfigureAwait(false);
-                await RunOutsideAsync(() => SetUp.EndSetUpAsync(search)).ConfigureAwait(false);
+                await RunOutsideAsync(() => SetUp.Servers.EndSetUpAsync(search)).ConfigureAwait(false);
             });
         }
     }
@@ -232,7 +233,7 @@ public sealed class SetUpScope
 
         foreach (var testBed in _used.Keys.Select(fixture => fixture.TestBed).OfType<TestBed>().Distinct())
         {
-            if (SetUp.Find(testBed)?.Data.Writers.FirstOrDefault() is { } first && !SetUp.Chain.Contains(first.Owner))
+            if (SetUp.Servers.Find(testBed)?.Data.Writers.FirstOrDefault() is { } first && !SetUp.Chain.Contains(first.Owner))
             {
                 Run.Warn($"[{testBed.Topology.Name}] no test of {SetUp.Name} ran. If its set-up failed, a possible cause is that "
                     + SetUpAdvice.OnlyForItsTests(first.Owner));
@@ -261,7 +262,7 @@ public sealed class SetUpScope
 
     /// <summary>Returns whether the tests must have a fixture, because the set-up has asked for it or has written to it.</summary>
     private bool IsTied(ITopologyFixture fixture) => fixture is { NeedsLease: true, TestBed: { } testBed }
-        && (_used.ContainsKey(fixture) || SetUp.Find(testBed) is { HasProvenWrites: true });
+        && (_used.ContainsKey(fixture) || SetUp.Servers.Find(testBed) is { HasProvenWrites: true });
 
     private async Task TakeAsync(List<ITopologyFixture> fixtures)
     {
@@ -276,7 +277,7 @@ public sealed class SetUpScope
         }
 
         // Code that asks for servers which cannot be used gets the exception then, and so does each test.
-        await SetUp.OpenAsync(testBeds).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await SetUp.Servers.OpenAsync(testBeds).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private List<ITopologyFixture> FindInStaticFields()

@@ -230,7 +230,7 @@ internal sealed class FixtureAccess
     private void AcquireForSetUp(TestBed testBed, bool usesServers)
     {
         var scope = FindCallingScope();
-        if (scope is not null && scope.SetUp.Find(testBed) is not { IsOpen: true } && SharedInitialization.Find() is not null)
+        if (scope is not null && scope.SetUp.Servers.Find(testBed) is not { IsOpen: true } && SharedInitialization.Find() is not null)
         {
             scope = null;
         }

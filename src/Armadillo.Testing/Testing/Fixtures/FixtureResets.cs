@@ -63,7 +63,8 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
         if (scope is not null && scope.MustIsolate(fixture, testBed))
         {
             await access.GiveAddressAsync(scope, testBed).ConfigureAwait(false);
-            await SetUpScope.RunOutsideAsync(() => scope.SetUp.RunWithoutServersAsync(testBed, () => resets.ResetAsync(cancellationToken)))
+            var servers = scope.SetUp.Servers;
+            await SetUpScope.RunOutsideAsync(() => servers.RunWithoutServersAsync(testBed, () => resets.ResetAsync(cancellationToken)))
                 .ConfigureAwait(false);
             return;
         }
@@ -130,9 +131,10 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
 
         await access.GiveAddressAsync(scope, testBed).ConfigureAwait(false);
         testBed.RememberedTopology = null;
+        var isForAllTests = !access.IsCreatedBy(scope);
         var isCaptured = false;
         await SetUpScope.RunOutsideAsync(async () =>
-            isCaptured = await scope.SetUp.TryCaptureAsync(testBed, isForAllTests: !access.IsCreatedBy(scope)).ConfigureAwait(false))
+            isCaptured = await scope.SetUp.Servers.TryCaptureAsync(testBed, isForAllTests).ConfigureAwait(false))
             .ConfigureAwait(false);
         return isCaptured;
     }

@@ -64,7 +64,7 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
     {
         var ordered = requests.OrderBy(request => request.TestBed.Order).ToList();
         var mayWait = expectsFirstUse || ordered.Exists(request => request.IsShared);
-        SetUp?.PrepareTest(mayWait ? [] : ordered.ConvertAll(request => request.TestBed));
+        SetUp?.Servers.PrepareTest(mayWait ? [] : ordered.ConvertAll(request => request.TestBed));
         if (expectsFirstUse)
         {
             await EnterFirstUseLockAsync().ConfigureAwait(false);
@@ -218,7 +218,7 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
     {
         var (testBed, isShared) = request;
         var data = SetUpData.Of(testBed);
-        if (SetUp is { } setUp && !isShared && setUp.TryLend(testBed))
+        if (SetUp is { } setUp && !isShared && setUp.Servers.TryLend(testBed))
         {
             return data.TakeOverAsync(testBed, setUp, run.CancellationToken);
         }
@@ -243,7 +243,7 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
 
             lease.TestBed.Reports.RemoveTest(run);
             queue.Forget(this, lease.TestBed.Access);
-            var isKeptByClass = _hasEnded && !lease.IsShared && SetUp?.TryKeep(lease.TestBed) is true;
+            var isKeptByClass = _hasEnded && !lease.IsShared && SetUp?.Servers.TryKeep(lease.TestBed) is true;
             if (!isKeptByClass)
             {
                 lease.TestBed.Leave();

@@ -11,7 +11,7 @@ internal sealed class ClassData(TopologyLease lease) : TestStep
 
     private IReadOnlyList<SetUp> SetUps => lease.SetUp?.Chain ?? [];
 
-    private IEnumerable<SetUpLease> OwnLeases => SetUps.Select(setUp => setUp.Find(lease.TestBed)).OfType<SetUpLease>();
+    private IEnumerable<SetUpLease> OwnLeases => SetUps.Select(setUp => setUp.Servers.Find(lease.TestBed)).OfType<SetUpLease>();
 
     /// <summary>The set-ups of other classes that have written to these very servers.</summary>
     private IEnumerable<SetUpLease> OtherWriters => Data.Writers

@@ -230,7 +230,8 @@ internal sealed class FixtureAccess
     private void AcquireForSetUp(TestBed testBed, bool usesServers)
     {
         var scope = FindCallingScope();
-        if (scope is not null && scope.SetUp.Servers.Find(testBed) is not { IsOpen: true } && SharedInitialization.Find() is not null)
+        var wouldTakeServers = scope is not null && !IsPrivateTo(scope) && scope.SetUp.Servers.Find(testBed) is not { IsOpen: true };
+        if (wouldTakeServers && SharedInitialization.Find() is not null)
         {
             scope = null;
         }

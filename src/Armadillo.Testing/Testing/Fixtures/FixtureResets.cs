@@ -86,7 +86,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
     private SetUpScope? FindCallingScope()
     {
         var scope = access.FindCallingScope();
-        if (scope is null || SharedInitialization.Find() is not { } initialization)
+        if (scope is null || access.IsCreatedBy(scope) || SharedInitialization.Find() is not { } initialization)
         {
             return scope;
         }

@@ -270,7 +270,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         await StartAssemblyFixturesAsync(testClass).ConfigureAwait(false);
         var declared = await StartFixturesAsync(testClass, arguments).ConfigureAwait(false);
         var reachable = Search.FindReachable(arguments, testClass);
-        if (setUp is not null)
+        if (setUp is { IsPreparedForTests: false })
         {
             var search = new HostSearch(testClass, setUp.FindSharedArguments(arguments));
             var ofApplications = _applications.FindFixturesOfUnstarted(reachable);

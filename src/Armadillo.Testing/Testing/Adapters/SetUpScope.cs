@@ -69,6 +69,8 @@ public sealed class SetUpScope
 
     internal Type Type => _description.Type;
 
+    internal bool IsPreparedForTests => _firstTest is { IsCompletedSuccessfully: true };
+
     internal bool IsClass => _description.IsClass;
 
     /// <summary>The fixtures whose addresses its code, or that of a scope around it, may have stored.</summary>

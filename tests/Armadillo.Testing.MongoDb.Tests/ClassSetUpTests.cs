@@ -8,6 +8,41 @@ public sealed class ClassSetUpTests
 {
     [Fact]
     [Needs("mongod")]
+    public async Task The_slow_path_restores_a_baseline_that_was_captured_between_writes()
+    {
+        await using var tests = new TestSeries<MongoDbFixture>(() => new() { InitialSpec = new() { ExcludeFromReset = ["beats"] } });
+        var first = new ClassSeries<MongoDbFixture>(tests, "First");
+        using var isCaptured = new CancellationTokenSource();
+        IMongoDatabase database = null!;
+        var writing = Task.CompletedTask;
+        await first.SetUpAsync(async () =>
+        {
+            database = new MongoClient(tests.Fixture.ConnectionString).GetDatabase("test");
+            await database.GetCollection<BsonDocument>("customers").InsertOneAsync(new BsonDocument("name", "Ada"));
+            await BeatAsync();
+            writing = Task.Run(async () =>
+            {
+                while (!isCaptured.IsCancellationRequested)
+                {
+                    await BeatAsync();
+                }
+            });
+        });
+        await isCaptured.CancelAsync();
+        await writing;
+
+        var output = await first.RunAsync(() => database.DropCollectionAsync("customers"));
+
+        Assert.Contains("slow reset", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("fresh topology", output, StringComparison.Ordinal);
+
+        // Without a wait for the journal, a write can be in the oplog and still be missing from a copy of the data directory.
+        Task BeatAsync() => database.GetCollection<BsonDocument>("beats").WithWriteConcern(new WriteConcern(w: 1, journal: false))
+            .InsertOneAsync([]);
+    }
+
+    [Fact]
+    [Needs("mongod")]
     public async Task The_documents_of_a_set_up_are_only_for_its_class()
     {
         await using var tests = new TestSeries<MongoDbFixture>(() => new());

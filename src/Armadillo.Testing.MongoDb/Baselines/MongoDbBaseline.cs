@@ -28,6 +28,7 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         using var primary = await ConnectAsync(cancellationToken).ConfigureAwait(false);
+        var durablePosition = await Oplog.ReadPositionAsync(primary, cancellationToken).ConfigureAwait(false);
         await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
         foreach (var member in server.Members)
         {
@@ -54,6 +55,7 @@ internal sealed class MongoDbBaseline(MongoDbServer server) : ServerBaseline(ser
 
         // After a failover, the new primary must have the position of the baseline in its oplog.
         await WaitForReplicationAsync(primary, cancellationToken).ConfigureAwait(false);
+        await _data.KeepUndurableChangesAsync(primary, durablePosition, cancellationToken).ConfigureAwait(false);
         Warn(server.Exclusions.DescribeUnmatched(_data.Names));
     }
 

@@ -17,6 +17,10 @@ internal sealed class StoredData
     /// <summary>Every change up to this position in the oplog has been undone.</summary>
     private BsonValue _position;
 
+    /// <summary>Null until <see cref="KeepUndurableChangesAsync"/> has been called.</summary>
+    private UndurableChanges? _undurable;
+    private bool _isRestored;
+
     private StoredData(MongoDbServer server, Catalog catalog, BsonValue position)
     {
         _server = server;
@@ -48,10 +52,21 @@ internal sealed class StoredData
         return data;
     }
 
+    /// <summary>Remembers the last changes before the capture. A server that starts on the copy drops those not in its journal.</summary>
+    /// <param name="primary">The primary.</param>
+    /// <param name="durablePosition">A position that was in the journal before the capture.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public async Task KeepUndurableChangesAsync(MongoConnection primary, BsonValue durablePosition, CancellationToken cancellationToken)
+    {
+        var (changes, _) = await Oplog.ReadAsync(primary, durablePosition, cancellationToken).ConfigureAwait(false);
+        _undurable = new UndurableChanges(durablePosition, changes);
+    }
+
     /// <summary>Notes that the data directory, and with it the oplog, is that of the baseline again.</summary>
     public void OnRestored()
     {
         _position = _capturedPosition;
+        _isRestored = true;
         Kept.Clear();
     }
 
@@ -61,9 +76,11 @@ internal sealed class StoredData
     /// <returns>Why the slow path is needed; null when it is not.</returns>
     public async Task<string?> RestoreAsync(MongoConnection primary, bool keepsNewObjects, CancellationToken cancellationToken)
     {
+        var lost = await TakeLostChangesAsync(primary, cancellationToken).ConfigureAwait(false);
         for (var pass = 1; pass <= MaxPasses; pass++)
         {
             var (changes, position) = await Oplog.ReadAsync(primary, _position, cancellationToken).ConfigureAwait(false);
+            changes.AddRange(pass == 1 ? lost : []);
             changes.RemoveAll(change => change.Collection.IsExcluded(_server.Exclusions));
             var hasCommands = changes.RemoveAll(change => change.Kind == "c" || change.Collection.IsStorage) > 0
                 || (Kept.Count > 0 && !keepsNewObjects);
@@ -104,6 +121,19 @@ internal sealed class StoredData
             name.Database,
             new() { { "delete", name.Name }, { "deletes", new BsonArray { BsonDocument.Parse("{ q: {}, limit: 0 }") } } },
             cancellationToken);
+
+    /// <summary>Returns the changes that a restored data directory may lack, and moves the position to one that it has.</summary>
+    private async Task<List<OplogChange>> TakeLostChangesAsync(MongoConnection primary, CancellationToken cancellationToken)
+    {
+        if (!Interlocked.Exchange(ref _isRestored, false) || _undurable is null
+            || await Oplog.ContainsAsync(primary, _position, cancellationToken).ConfigureAwait(false))
+        {
+            return [];
+        }
+
+        _position = _undurable.After;
+        return _undurable.Changes;
+    }
 
     private async Task<string?> RestoreCatalogAsync(
         MongoConnection primary, bool withIndexes, bool keepsNewObjects, CancellationToken cancellationToken)
@@ -180,4 +210,9 @@ internal sealed class StoredData
 
         await _server.DroppedFiles.AddAsync(primary, files, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>The changes of the baseline that may not have reached the journal.</summary>
+    /// <param name="After">The last position that has.</param>
+    /// <param name="Changes">The changes after it.</param>
+    private sealed record UndurableChanges(BsonValue After, List<OplogChange> Changes);
 }

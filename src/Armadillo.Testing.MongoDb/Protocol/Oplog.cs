@@ -25,6 +25,12 @@ internal static class Oplog
         return (await primary.ReadAsync(Database, command, cancellationToken).ConfigureAwait(false))[0]["ts"];
     }
 
+    public static async Task<bool> ContainsAsync(MongoConnection primary, BsonValue position, CancellationToken cancellationToken)
+    {
+        var command = new BsonDocument { { "find", Collection }, { "filter", new BsonDocument("ts", position) }, { "limit", 1 } };
+        return (await primary.ReadAsync(Database, command, cancellationToken).ConfigureAwait(false)).Count > 0;
+    }
+
     /// <summary>Returns the changes after a position, those of transactions included, and the position of the last one.</summary>
     /// <exception cref="InvalidOperationException">The log no longer reaches back that far.</exception>
     public static async Task<(List<OplogChange> Changes, BsonValue Position)> ReadAsync(

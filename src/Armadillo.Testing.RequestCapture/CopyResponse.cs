@@ -4,36 +4,75 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Armadillo.Testing.RequestCapture;
 
-/// <summary>Collects the response to a copy in memory, and runs the callbacks that a server would.</summary>
-internal sealed class CopyResponse : HttpResponseFeature, IDisposable
+/// <summary>
+/// Collects the response to a copy in memory, and treats it as Kestrel does. The callbacks of <c>OnStarting</c> run before the first
+/// byte. From then on, the status and the headers stay as they are, even if the application throws.
+/// </summary>
+internal sealed class CopyResponse : IHttpResponseFeature, IDisposable
 {
     private readonly Stack<(Func<object, Task> Callback, object State)> _starting = [];
     private readonly Stack<(Func<object, Task> Callback, object State)> _completed = [];
-    private readonly MemoryStream _content = new();
+    private readonly HeaderDictionary _headers = [];
+    private readonly StartingStream _content;
+    private bool _hasFailedToStart;
 
     public CopyResponse()
     {
-        Body = _content;
+        Body = _content = new StartingStream(StartAsync);
         BodyFeature = new StreamResponseBodyFeature(_content);
+        Headers = _headers;
     }
 
     public StreamResponseBodyFeature BodyFeature { get; }
 
-    /// <summary>Middleware that handles errors looks at this before it replaces a response.</summary>
-    public override bool HasStarted => _content.Length > 0;
+    public bool HasStarted { get; private set; }
 
-    public override void OnStarting(Func<object, Task> callback, object state) => _starting.Push((callback, state));
+    public int StatusCode
+    {
+        get;
+        set
+        {
+            ThrowIfStarted(nameof(StatusCode));
+            field = value;
+        }
+    } = StatusCodes.Status200OK;
 
-    public override void OnCompleted(Func<object, Task> callback, object state) => _completed.Push((callback, state));
+    public string? ReasonPhrase { get; set; }
 
+    public IHeaderDictionary Headers { get; set; }
+
+    public Stream Body { get; set; }
+
+    /// <summary>Returns the status with which a server responds to an unhandled exception.</summary>
+    public static int GetStatus(Exception? failure) =>
+        failure is BadHttpRequestException refusal ? refusal.StatusCode : StatusCodes.Status500InternalServerError;
+
+    public void OnStarting(Func<object, Task> callback, object state)
+    {
+        ThrowIfStarted(nameof(OnStarting));
+        _starting.Push((callback, state));
+    }
+
+    public void OnCompleted(Func<object, Task> callback, object state) => _completed.Push((callback, state));
+
+    /// <summary>Ends the response after the pipeline has returned.</summary>
     public async Task EndAsync()
     {
-        await RunAsync(_starting).ConfigureAwait(false);
+        await StartAsync().ConfigureAwait(false);
         await BodyFeature.CompleteAsync().ConfigureAwait(false);
     }
 
     /// <summary>Disposes the services of the request, among others.</summary>
-    public Task RunCompletionsAsync() => RunAsync(_completed);
+    public async Task RunCompletionsAsync()
+    {
+        while (_completed.TryPop(out var entry))
+        {
+            // A server only logs their failures, because the caller has its response.
+            await CallAsync(entry.Callback, entry.State).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        static async Task CallAsync(Func<object, Task> callback, object state) => await callback(state).ConfigureAwait(false);
+    }
 
     public HttpResponseMessage ToMessage()
     {
@@ -51,11 +90,34 @@ internal sealed class CopyResponse : HttpResponseFeature, IDisposable
 
     public void Dispose() => _content.Dispose();
 
-    private static async Task RunAsync(Stack<(Func<object, Task> Callback, object State)> callbacks)
+    private async Task StartAsync()
     {
-        while (callbacks.TryPop(out var entry))
+        if (_hasFailedToStart)
         {
-            await entry.Callback(entry.State).ConfigureAwait(false);
+            throw new InvalidOperationException("The response has been aborted, because a callback of OnStarting has failed.");
+        }
+
+        try
+        {
+            while (_starting.TryPop(out var entry))
+            {
+                await entry.Callback(entry.State).ConfigureAwait(false);
+            }
+        }
+        catch
+        {
+            _hasFailedToStart = true;
+            throw;
+        }
+
+        HasStarted = _headers.IsReadOnly = true;
+    }
+
+    private void ThrowIfStarted(string member)
+    {
+        if (HasStarted)
+        {
+            throw new InvalidOperationException($"{member} cannot be set because the response has already started.");
         }
     }
 }

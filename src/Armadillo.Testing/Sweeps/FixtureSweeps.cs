@@ -39,7 +39,8 @@ internal static class FixtureSweeps
         ArgumentNullException.ThrowIfNull(action);
         options ??= new SweepOptions();
         var rules = GetRules(invariant, ToRules(options), nameof(options));
-        var host = CreateHost(fixture, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
+        var host = CreateHost(
+            fixture, options.OtherFixtures, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
         var (spec, isObserved) = (application.Plan.Spec, host.Topology.Plan.Spec.ObservesConnections);
         if (!isObserved && !spec.HasFailurePoints)
         {
@@ -79,7 +80,8 @@ internal static class FixtureSweeps
         }
 
         var rules = GetRules(invariant, ToRules(options), nameof(options));
-        var host = CreateHost(fixture, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
+        var host = CreateHost(
+            fixture, options.OtherFixtures, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
         return EffectSweep.RunAsync(host, new SweepSubject([action], application, rules), options, isCrash: false);
     }
 
@@ -100,7 +102,8 @@ internal static class FixtureSweeps
         options ??= new RaceOptions();
         options.Validate(nameof(options), actions.Count);
         var rules = GetRules(invariant, ToRules(options), nameof(options));
-        var host = CreateHost(fixture, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
+        var host = CreateHost(
+            fixture, options.OtherFixtures, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
         return RaceSweep.RunAsync(host, new SweepSubject([.. actions], Application: null, rules), options);
     }
 
@@ -152,6 +155,7 @@ internal static class FixtureSweeps
 
     private static SweepHost CreateHost<TSpec>(
         TopologyFixture<TSpec> fixture,
+        IReadOnlyList<ITopologyFixture> others,
         Check? invariant,
         Func<CancellationToken, Task>? arrange,
         Action<string>? output,
@@ -159,16 +163,29 @@ internal static class FixtureSweeps
         where TSpec : ITopologySpec, new()
     {
         ArgumentNullException.ThrowIfNull(fixture);
-        var topology = fixture.Topology;
+        ArgumentNullException.ThrowIfNull(others);
+        var fixtures = others.Prepend(fixture).DistinctBy(member => member.Topology).ToList();
+        var servers = new SweptServers(fixtures.ConvertAll(member => new SweptFixture(member.Topology, member.GetType().Name)));
+        var unobserved = fixtures.Find(member => !member.Topology.Plan.Spec.ObservesConnections) ?? fixture;
         var write = output ?? ((ITopologyFixture)fixture).TestBed!.Reports.WriteToTests;
-        return new SweepHost(topology, fixture.ResetAsync, write, cancellationToken)
+        return new SweepHost(servers, token => ResetAsync(fixtures, token), write, cancellationToken)
         {
-            AdviceOnObserving = $"Put [ObserveConnections] on {fixture.GetType().Name}, or on a class derived from it. "
+            AdviceOnObserving = $"Put [ObserveConnections] on {unobserved.GetType().Name}, or on a class derived from it. "
                 + "It has no effect on a class that only holds a fixture, such as a WebApplicationFactory.",
             Invariant = invariant,
             Arrange = arrange,
             WriteProgress = output,
+            ListOtherFixtures = () => OutsideWrites.FindFixtures(servers, fixtures[0].AssemblyRun),
         };
+    }
+
+    /// <summary>While one fixture is reset, a worker may write to another that has been, so those are reset again.</summary>
+    private static async Task ResetAsync(List<ITopologyFixture> fixtures, CancellationToken cancellationToken)
+    {
+        foreach (var fixture in fixtures.Concat(fixtures.SkipLast(1)))
+        {
+            await fixture.ResetAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>The name of an activity's point is a phase, a source and a number, such as <c>after Npgsql #1</c>.</summary>

@@ -20,8 +20,9 @@ internal sealed class LinkLoop : IDisposable
     private readonly Lock _lock = new();
     private readonly Thread _thread;
     private readonly long _startTimestamp;
+    private Loan? _loan;
     private bool _isClosed;
-    private bool _hasEnded;
+    private bool _isLoanDue;
 
     public LinkLoop(TimeProvider time)
     {
@@ -41,6 +42,49 @@ internal sealed class LinkLoop : IDisposable
 
     /// <summary>Receives the data of every connection in turn.</summary>
     public byte[] Buffer { get; } = new byte[BufferSize];
+
+    /// <summary>Whether it has run its last command. Only the thread that serves it may ask.</summary>
+    public bool HasEnded { get; private set; }
+
+    /// <summary>Waits for sockets or commands of some loops, and handles them. No other thread may serve these loops.</summary>
+    public static void Serve(IReadOnlyList<LinkLoop> loops, ReadySockets ready)
+    {
+        ready.Clear();
+        foreach (var loop in loops)
+        {
+            // Counted before the sockets are examined, so that a fault begins and ends after all data that was sent before the call.
+            ready.CommandCounts.Add(loop._commands.Count);
+            loop.ListSockets(ready);
+        }
+
+        Socket.Select(ready.Readable, ready.Writable, ready.Failed, ready.CommandCounts.Exists(static count => count > 0) ? 0 : -1);
+        foreach (var loop in loops)
+        {
+            loop.Dispatch(ready);
+        }
+
+        for (var index = 0; index < loops.Count; index++)
+        {
+            loops[index].RunCommands(ready.CommandCounts[index]);
+        }
+    }
+
+    /// <summary>Stops its own thread until <see cref="EndLoan"/>, so that another can serve it.</summary>
+    /// <returns>False when another thread serves it already, or it has ended.</returns>
+    public bool TryLend()
+    {
+        var loan = new Loan();
+        if (Interlocked.CompareExchange(ref _loan, loan, null) is not null || !Post(() => _isLoanDue = true))
+        {
+            return false;
+        }
+
+        loan.Begun.Task.GetAwaiter().GetResult();
+        return true;
+    }
+
+    /// <summary>Lets its own thread serve it again.</summary>
+    public void EndLoan() => Interlocked.Exchange(ref _loan, null)!.Ended.SetResult();
 
     /// <summary>Runs a command on the loop, after the data that has arrived so far. Does nothing when the loop has ended.</summary>
     /// <returns>Whether it will run.</returns>
@@ -110,7 +154,7 @@ internal sealed class LinkLoop : IDisposable
     {
         lock (_lock)
         {
-            Post(() => _hasEnded = true);
+            Post(() => HasEnded = true);
             _isClosed = true;
         }
 
@@ -120,53 +164,62 @@ internal sealed class LinkLoop : IDisposable
 
     private void Run()
     {
-        List<Socket> readable = [], writable = [], failed = [];
-        while (!_hasEnded)
+        LinkLoop[] loops = [this];
+        var ready = new ReadySockets();
+        while (!HasEnded)
         {
-            // Counted before the sockets are examined, so that a fault begins and ends after all data that was sent before the call.
-            var commandCount = _commands.Count;
-            ListSockets(readable, writable, failed);
-            Socket.Select(readable, writable, failed, commandCount > 0 ? 0 : -1);
-            Dispatch(writable, static socket => socket.OnWritable());
-            Dispatch(failed, static socket => socket.OnWritable());
-            Dispatch(readable, static socket => socket.OnReadable());
-            if (readable.Contains(_signal))
+            Serve(loops, ready);
+            if (_isLoanDue)
             {
-                _signal.Receive(Buffer, SocketFlags.None, out _);
-            }
-
-            while (commandCount-- > 0 && _commands.TryDequeue(out var command))
-            {
-                command();
+                _isLoanDue = false;
+                var loan = Volatile.Read(ref _loan)!;
+                loan.Begun.SetResult();
+                loan.Ended.Task.GetAwaiter().GetResult();
             }
         }
 
         _sockets.Values.ToList().ForEach(socket => Close(socket, reset: true));
     }
 
-    private void ListSockets(List<Socket> readable, List<Socket> writable, List<Socket> failed)
+    private void ListSockets(ReadySockets ready)
     {
-        readable.Clear();
-        writable.Clear();
-        failed.Clear();
-        readable.Add(_signal);
+        ready.Readable.Add(_signal);
         foreach (var (socket, state) in _sockets)
         {
             if (state.WantsToRead)
             {
-                readable.Add(socket);
+                ready.Readable.Add(socket);
             }
 
             if (state.WantsToWrite || state.IsConnecting)
             {
-                writable.Add(socket);
+                ready.Writable.Add(socket);
             }
 
             if (state.IsConnecting)
             {
                 // Windows reports a refused connection only there.
-                failed.Add(socket);
+                ready.Failed.Add(socket);
             }
+        }
+    }
+
+    private void Dispatch(ReadySockets ready)
+    {
+        Dispatch(ready.Writable, static socket => socket.OnWritable());
+        Dispatch(ready.Failed, static socket => socket.OnWritable());
+        Dispatch(ready.Readable, static socket => socket.OnReadable());
+        if (ready.Readable.Contains(_signal))
+        {
+            _signal.Receive(Buffer, SocketFlags.None, out _);
+        }
+    }
+
+    private void RunCommands(int count)
+    {
+        while (count-- > 0 && _commands.TryDequeue(out var command))
+        {
+            command();
         }
     }
 
@@ -174,12 +227,40 @@ internal sealed class LinkLoop : IDisposable
     {
         foreach (var socket in sockets)
         {
-            // An earlier one may have closed it.
+            // An earlier one may have closed it, or it may belong to another loop.
             if (_sockets.TryGetValue(socket, out var state))
             {
                 notify(state);
             }
         }
+    }
+
+    private sealed class Loan
+    {
+        public TaskCompletionSource Begun { get; } = new();
+
+        public TaskCompletionSource Ended { get; } = new();
+    }
+}
+
+/// <summary>The lists for one round of a thread that serves loops. They are reused, because there is a round for each packet.</summary>
+internal sealed class ReadySockets
+{
+    public List<Socket> Readable { get; } = [];
+
+    public List<Socket> Writable { get; } = [];
+
+    public List<Socket> Failed { get; } = [];
+
+    /// <summary>How many commands each loop had at the start of the round.</summary>
+    public List<int> CommandCounts { get; } = [];
+
+    public void Clear()
+    {
+        Readable.Clear();
+        Writable.Clear();
+        Failed.Clear();
+        CommandCounts.Clear();
     }
 }
 

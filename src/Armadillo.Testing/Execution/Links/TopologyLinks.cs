@@ -40,6 +40,9 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     public CallerLookup Callers { get; } = new(endpoints);
 
+    /// <summary>Null until it listens.</summary>
+    public LinkLoop? Loop => _loop;
+
     /// <summary>The active faults, oldest first.</summary>
     public IReadOnlyList<LinkFault> Faults => _publishedFaults;
 
@@ -59,19 +62,12 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     /// <summary>Runs a command on the loop later, unless the links have closed. The loop itself may call this.</summary>
     public void Post(Action command) => _loop?.Post(command);
 
-    /// <summary>Shows the observed connections to a gate, or to none. The task ends when the gate knows the callers it needs.</summary>
-    /// <exception cref="InvalidOperationException">Another gate is in place.</exception>
-    public Task SetGateAsync(IWireGate? gate) => _loop?.Invoke(() =>
-    {
-        if (gate is not null && _gate is not null)
-        {
-            throw new InvalidOperationException("Another sweep is running on these servers. Await one sweep before you start the next.");
-        }
+    /// <summary>Releases what the gate holds, and forwards every byte at once again.</summary>
+    public Task RemoveGateAsync() => _loop?.Invoke(() => SetGate(null)) ?? Task.CompletedTask;
 
-        return SetGate(gate);
-    }) ?? Task.CompletedTask;
-
-    /// <summary>Shows the observed connections to a gate, unless another is in place.</summary>
+    /// <summary>
+    /// Shows the observed connections to a gate, unless another is in place. The task ends when the gate knows the callers it needs.
+    /// </summary>
     public async Task<bool> TrySetGateAsync(IWireGate gate)
     {
         var identified = _loop?.Invoke(() => _gate is null ? SetGate(gate) : null);

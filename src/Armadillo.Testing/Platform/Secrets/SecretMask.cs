@@ -45,6 +45,15 @@ internal sealed class SecretMask(string directory)
     /// <summary>Learns the content of the files that only one user may read. Call it again when there may be new ones.</summary>
     public void AddFiles() => Add(SecretSources.FindInFiles(directory));
 
+    /// <summary>Returns the secrets that it has learned.</summary>
+    public List<string> ListKnownValues()
+    {
+        lock (_lock)
+        {
+            return [.. _knownValues];
+        }
+    }
+
     /// <summary>Returns a text without secrets.</summary>
     public string Apply(string text) => SecretText.Redact(HideKnownValues(text));
 

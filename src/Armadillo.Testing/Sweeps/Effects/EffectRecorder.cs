@@ -89,7 +89,8 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
             // The holds may have run into a timeout of the application. The overlaps are unknown then, so each effect gets both points.
             await session.WaitUntilIdleAsync().ConfigureAwait(false);
             var effects = await RecordOnceAsync([]).ConfigureAwait(false);
-            session.Coverage.AddGap("the orders of effects that overlap, because the action fails when its requests are delayed");
+            session.Coverage.AddGap(
+                GapKind.Points, "the orders of effects that overlap, because the action fails when its requests are delayed");
             return effects.ConvertAll(effect => effect with { FollowsResponse = true });
         }
     }
@@ -156,12 +157,13 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
         var ids = Enumerable.Reverse(recordings).SelectMany(recording => recording).Select(effect => effect.Id).Distinct().ToList();
         if (ids.Where(id => byId[id].Count() == 1).Select(id => id.Name).Distinct().ToList() is [_, ..] irregular)
         {
-            session.Coverage.AddGap($"effects that only one of three recordings had: {string.Join("; ", irregular)}");
+            session.Coverage.AddGap(GapKind.IrregularWork, $"effects that only one of three recordings had: {string.Join("; ", irregular)}");
         }
 
         if (session.Housekeeping.Effects.Concat(_housekeepingMarks.Keys).ToList() is [_, ..] housekeeping)
         {
-            session.Coverage.AddGap($"housekeeping, which also happens without the action: {string.Join("; ", housekeeping)}");
+            session.Coverage.AddGap(
+                GapKind.IrregularWork, $"housekeeping, which also happens without the action: {string.Join("; ", housekeeping)}");
         }
 
         var effects = new List<RecordedEffect>();

@@ -43,7 +43,8 @@ internal sealed class EffectSweep
         {
             if (_effects.Exists(effect => effect.IsUnreadable && effect.Id.Server == server))
             {
-                _session.Coverage.AddGap($"what the requests to {server} mean, because {reason}; each of them is a point");
+                _session.Coverage.AddGap(
+                    GapKind.Traffic, $"what the requests to {server} mean, because {reason}; each of them is a point");
             }
         }
 
@@ -56,7 +57,8 @@ internal sealed class EffectSweep
 
         if (_options.Only is null && all.Count > points.Count)
         {
-            _session.Coverage.AddGap($"{SweepText.Count(all.Count - points.Count, "point")} in the middle of a series of equal requests");
+            _session.Coverage.AddGap(
+                GapKind.Points, $"{SweepText.Count(all.Count - points.Count, "point")} in the middle of a series of equal requests");
         }
 
         if (_session.Controls is { } controls)
@@ -228,7 +230,8 @@ internal sealed class EffectSweep
             return false;
         }
 
-        _session.Coverage.AddGap($"the invariant at '{point.Id}', which does not allow that the action fails without any effect");
+        _session.Coverage.AddGap(
+            GapKind.Points, $"the invariant at '{point.Id}', which does not allow that the action fails without any effect");
         return true;
     }
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Adapters;
 
 namespace Armadillo.Testing.FailurePoints;
 
@@ -14,6 +15,12 @@ public sealed partial record RaceOptions
 
     /// <summary>Creates what the actions need, after each reset. Default: nothing.</summary>
     public Func<CancellationToken, Task>? Arrange { get; init; }
+
+    /// <summary>
+    /// Further fixtures whose servers the actions use. They are reset, disturbed and compared together with those of the swept fixture,
+    /// and need <see cref="ObserveConnectionsAttribute"/> too. Default: none, and the summary names a fixture that was written to.
+    /// </summary>
+    public IReadOnlyList<ITopologyFixture> OtherFixtures { get; init; } = [];
 
     /// <summary>How often an order may interrupt an action that could go on, 1 or more. Default: 2.</summary>
     public int MaxPreemptions { get; init; } = 2;

@@ -14,6 +14,9 @@ public sealed class SweepException : Exception, IExplainedFailure
     /// <summary>What a sweep without an invariant has found. It is none when only an invariant is broken.</summary>
     public SweepFindings Findings { get; internal init; }
 
+    /// <summary>Why the sweep could prove nothing, in one line without advice. Default: the first line of the message.</summary>
+    internal string Observation { get => field ?? Message.Split('\n')[0].TrimEnd(':', '.'); init; }
+
     /// <summary>What is wrong with each failed run.</summary>
     internal IReadOnlyList<Exception> Failures { get; init; } = [];
 

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Adapters;
+
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>How a sweep runs.</summary>
@@ -19,6 +21,12 @@ public sealed record SweepOptions
     /// effects of the request itself unless the application polls a server.
     /// </remarks>
     public TimeSpan RecoveryTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Further fixtures whose servers the action uses. They are reset, disturbed and compared together with those of the swept fixture,
+    /// and need <see cref="ObserveConnectionsAttribute"/> too. Default: none, and the summary names a fixture that was written to.
+    /// </summary>
+    public IReadOnlyList<ITopologyFixture> OtherFixtures { get; init; } = [];
 
     /// <summary>The only point to try, as a failed sweep names it, for example <c>after INSERT orders</c>. Default: all.</summary>
     public string? Only { get; init; }

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Sweeps;
+
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>What a sweep that has passed has compared, masked, accepted and left out.</summary>
@@ -20,10 +22,15 @@ public sealed class SweepSummary
     public IReadOnlyList<string> Accepted { get; internal set; } = [];
 
     /// <summary>What the sweep could not see, try or compare.</summary>
-    public IReadOnlyList<string> NotCovered { get; internal set; } = [];
+    public IReadOnlyList<string> NotCovered => [.. Gaps.Select(gap => gap.Text)];
 
     /// <summary>What the action writes or sends again when it is repeated. It is empty for a race of different actions.</summary>
     public IReadOnlyList<string> WrittenAgain { get; internal set; } = [];
+
+    internal IReadOnlyList<SweepGap> Gaps { get; set; } = [];
+
+    /// <summary>The shapes of the effects that the actions have had in all undisturbed runs but the first.</summary>
+    internal IReadOnlySet<string> RegularEffects { get; set; } = new HashSet<string>();
 
     internal string Text { get; set; } = "";
 

@@ -41,15 +41,15 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         _heldPolls.UnionWith(heldPolls.Select(poll => poll.Pattern.Name));
         if (run.Traffic.HasReleasedJobs)
         {
-            session.Coverage.AddGap("the orders of background jobs, which ran whenever an action seemed to wait for them");
+            session.Coverage.AddGap(GapKind.Orders, "the orders of background jobs, which ran whenever an action seemed to wait for them");
         }
 
-        if (Host.Topology.Activity.Hosts.Any())
+        if (Host.Servers.Topologies.Any(topology => topology.Activity.Hosts.Any()))
         {
             foreach (var logged in session.ListRequests()
                 .Where(logged => logged is { Request.Route: RequestRoute.Entry, WasDuringCheck: false }))
             {
-                session.Coverage.AddGap($"the order of the calls from the test process to {logged.Request.Pattern.Server}");
+                session.Coverage.AddGap(GapKind.Orders, $"the order of the calls from the test process to {logged.Request.Pattern.Server}");
             }
         }
     }
@@ -171,7 +171,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
             text.Append(IsReplayFollowed ? $", among them {options.Only}." : ".");
             if (!IsReplayFollowed && options.Only != RaceOptions.FreeRunsName)
             {
-                session.Coverage.AddGap($"\"{options.Only}\", which could not be followed to its end");
+                session.Coverage.AddGap(GapKind.Orders, $"\"{options.Only}\", which could not be followed to its end");
             }
         }
         else if (isExhausted && _unfollowed.Count + _timedOut.Count == 0)
@@ -254,7 +254,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         var text = new StringBuilder($"The race sweep is inconclusive: {reason}.");
         AppendExceptions(text);
         AppendCoverage(text);
-        return new SweepException(Host.Mask(text.ToString()), []);
+        return new SweepException(Host.Mask(text.ToString()), []) { Observation = Host.Mask(reason.Split(". ")[0]) };
     }
 
     private void AppendExceptions(StringBuilder text)
@@ -265,26 +265,33 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         }
     }
 
-    private void AppendCoverage(StringBuilder text)
+    private void AppendCoverage(StringBuilder summary)
     {
         var coverage = session.Coverage;
         if (_unfollowed.Count > 0)
         {
-            coverage.AddGap($"{SweepText.Count(_unfollowed.Count, "order")} that could not be followed: {ListOrders(_unfollowed)}");
+            var text = $"{SweepText.Count(_unfollowed.Count, "order")} that could not be followed: {ListOrders(_unfollowed)}";
+            coverage.AddGap(new SweepGap(GapKind.Orders, text) { Observation = "orders that could not be followed" });
         }
 
         if (_timedOut.Count > 0)
         {
-            coverage.AddGap($"{SweepText.Count(_timedOut.Count, "order")} in which an action gave up only because the sweep held another "
-                + $"for long: {ListOrders(_timedOut)}");
+            const string Cause = "in which an action gave up only because the sweep held another for long";
+            var text = $"{SweepText.Count(_timedOut.Count, "order")} {Cause}: {ListOrders(_timedOut)}";
+            coverage.AddGap(new SweepGap(GapKind.Orders, text) { Observation = $"orders {Cause}" });
         }
 
         if (_heldPolls.Count > 0)
         {
-            coverage.AddGap($"races with these requests of background jobs, which were held: {string.Join("; ", _heldPolls)}");
+            coverage.AddGap(
+                GapKind.Orders, $"races with these requests of background jobs, which were held: {string.Join("; ", _heldPolls)}");
         }
 
-        ListUnreadable().ForEach(coverage.AddGap);
-        coverage.AppendTo(text);
+        foreach (var gap in ListUnreadable())
+        {
+            coverage.AddGap(new SweepGap(GapKind.Traffic, gap) { Observation = gap.Split(". ")[0] });
+        }
+
+        coverage.AppendTo(summary);
     }
 }

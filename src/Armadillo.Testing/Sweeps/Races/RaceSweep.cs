@@ -52,7 +52,8 @@ internal sealed class RaceSweep
     {
         await _undisturbed.RunAsync().ConfigureAwait(false);
         await _session.Data.ReadSchemasAsync().ConfigureAwait(false);
-        _session.FindBypasses(Host.Topology.Instances.Where(instance => WireClients.IsApplication(Host.Topology, instance)));
+        _session.FindBypasses(Host.Servers.Topologies
+            .SelectMany(topology => topology.Instances.Where(instance => WireClients.IsApplication(topology, instance))));
         _undisturbed.Requests.ForEach(known => _orders.AddKnown(known.Action.ToString(), known.Request));
         foreach (var poll in _session.Housekeeping.Requests.Where(IsSchedulable))
         {
@@ -97,7 +98,7 @@ internal sealed class RaceSweep
             throw minor.Report();
         }
 
-        _knowledge.ListGaps().ToList().ForEach(_session.Coverage.AddGap);
+        _knowledge.ListGaps().ToList().ForEach(gap => _session.Coverage.AddGap(GapKind.Orders, gap));
         return _report.Finish(isReplayed, isExhausted, _orders.SkippedCount);
 
         bool IsSchedulable(WireRequest poll) => poll is { IsOutgoing: false, MayWait: false } && _orders.IsContested("", poll);
@@ -156,7 +157,10 @@ internal sealed class RaceSweep
         var limit = _report.PlanCount < _options.MaxOrders
             ? $"{nameof(RaceOptions.TimeBudget)}, which is {SweepTiming.Format(budget)}"
             : $"{nameof(RaceOptions.MaxOrders)}, which is {_options.MaxOrders}";
-        _session.Coverage.AddGap($"the orders beyond {limit}; the next would be \"{next.Name}\"");
+        _session.Coverage.AddGap(new SweepGap(GapKind.Orders, $"the orders beyond {limit}; the next would be \"{next.Name}\"")
+        {
+            Observation = "the orders for which the budget of one sweep was too small",
+        });
         return false;
     }
 

@@ -5,8 +5,10 @@ namespace Armadillo.Testing.Sweeps;
 /// <summary>Runs the actions of a sweep, and keeps their outcomes until the next reset.</summary>
 /// <param name="host">The fixture.</param>
 /// <param name="actions">The actions.</param>
+/// <param name="coverage">Gets the actions that have not returned.</param>
 /// <param name="needsBodies">Whether a verdict compares their results.</param>
-internal sealed class SweepActions(SweepHost host, IReadOnlyList<Func<CancellationToken, Task>> actions, bool needsBodies)
+internal sealed class SweepActions(
+    SweepHost host, IReadOnlyList<Func<CancellationToken, Task>> actions, SweepCoverage coverage, bool needsBodies)
 {
     private readonly ActionOutcome?[] _outcomes = new ActionOutcome?[actions.Count];
 
@@ -35,10 +37,21 @@ internal sealed class SweepActions(SweepHost host, IReadOnlyList<Func<Cancellati
     public async Task<ActionOutcome> RunAsync(int index)
     {
         ActionOutcome? outcome = null;
-        var failure = await host.TryCallAsync(
-            actions.Count == 1 ? "The action" : $"Action {GetLetter(index)}",
-            async token => outcome = await ActionOutcome.OfAsync(actions[index](token), needsBodies, token).ConfigureAwait(false))
-            .ConfigureAwait(false);
+        var timeout = CancellationToken.None;
+        var failure = await host.TryCallAsync(actions.Count == 1 ? "The action" : $"Action {GetLetter(index)}", async token =>
+        {
+            timeout = token;
+            outcome = await ActionOutcome.OfAsync(actions[index](token), needsBodies, token).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        if (failure is not null && timeout.IsCancellationRequested)
+        {
+            // The timeout looks like an error that the caller got, but the action may only be waiting to do the wrong thing.
+            coverage.AddGap(new SweepGap(GapKind.UnfinishedRun, $"the rest of {host.Step}: {failure.Message}")
+            {
+                Observation = "a run in which a copy never responded",
+            });
+        }
+
         outcome = failure is null ? outcome! : new ActionOutcome(Value: null, failure);
         outcome = outcome with { EndTimestamp = Stopwatch.GetTimestamp() };
         if (IsRefusal is not null && outcome is { IsSuccess: true, Value: HttpResponseMessage response })

@@ -7,16 +7,18 @@ internal sealed class SweepCoverage
 {
     private const int MaxDecisions = 8;
 
-    private readonly List<string> _gaps = [];
+    private readonly List<SweepGap> _gaps = [];
     private readonly SortedSet<string> _timerDecisions = new(StringComparer.Ordinal);
 
-    public IReadOnlyList<string> Gaps => _gaps;
+    public IReadOnlyList<SweepGap> Gaps => _gaps;
 
-    public void AddGap(string text)
+    public void AddGap(GapKind kind, string text) => AddGap(new SweepGap(kind, text));
+
+    public void AddGap(SweepGap gap)
     {
-        if (!_gaps.Contains(text))
+        if (!_gaps.Contains(gap))
         {
-            _gaps.Add(text);
+            _gaps.Add(gap);
         }
     }
 
@@ -31,7 +33,7 @@ internal sealed class SweepCoverage
             text.AppendList("Decided by a timer:", _timerDecisions.Take(MaxDecisions).Concat(rest > 0 ? [$"and {rest} more"] : []));
         }
 
-        if (_gaps.Concat(furtherGaps).ToList() is [_, ..] gaps)
+        if (_gaps.Select(gap => gap.Text).Concat(furtherGaps).ToList() is [_, ..] gaps)
         {
             text.AppendList("Not covered:", gaps);
         }

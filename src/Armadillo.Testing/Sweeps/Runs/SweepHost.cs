@@ -8,13 +8,13 @@ using Microsoft.Extensions.Options;
 
 namespace Armadillo.Testing.Sweeps;
 
-/// <summary>What every kind of sweep needs from its fixture: resets, calls of the test's code, and output.</summary>
-/// <param name="topology">The topology.</param>
+/// <summary>What every kind of sweep needs from its fixtures: resets, calls of the test's code, and output.</summary>
+/// <param name="servers">Their servers.</param>
 /// <param name="resetAsync">Returns the servers to their baseline.</param>
 /// <param name="write">Writes to the output of the test.</param>
 /// <param name="cancellationToken">Cancels the sweep.</param>
 internal sealed class SweepHost(
-    Topology topology, Func<CancellationToken, Task> resetAsync, Action<string> write, CancellationToken cancellationToken)
+    SweptServers servers, Func<CancellationToken, Task> resetAsync, Action<string> write, CancellationToken cancellationToken)
 {
     private static readonly TimeSpan _callTimeout = TimeSpan.FromSeconds(60);
 
@@ -23,11 +23,14 @@ internal sealed class SweepHost(
 
     private long _lastProgress = Stopwatch.GetTimestamp();
 
-    public Topology Topology => topology;
+    public SweptServers Servers => servers;
+
+    /// <inheritdoc cref="SweptServers.Main"/>
+    public Topology Topology => servers.Main;
 
     public CancellationToken CancellationToken => cancellationToken;
 
-    public Deadlines Deadlines => topology.Parts.Deadlines;
+    public Deadlines Deadlines => Topology.Parts.Deadlines;
 
     /// <summary>Says how the fixture comes to observe its connections.</summary>
     public required string AdviceOnObserving { get; init; }
@@ -42,9 +45,12 @@ internal sealed class SweepHost(
     public required Func<IReadOnlyList<ActionOutcome?>, CancellationToken, Task>? Invariant { get; init; }
 
     public SweepTiming Timing => field ??= new SweepTiming(
-        Deadlines.Multiplier, topology.Parts.Services.Provider.GetRequiredService<IOptions<TestOptions>>().Value.QuietPeriod);
+        Deadlines.Multiplier, Topology.Parts.Services.Provider.GetRequiredService<IOptions<TestOptions>>().Value.QuietPeriod);
 
     public required Func<CancellationToken, Task>? Arrange { get; init; }
+
+    /// <summary>Returns the fixtures outside of the sweep that its actions may write to.</summary>
+    public Func<IEnumerable<SweptFixture>> ListOtherFixtures { get; init; } = static () => [];
 
     /// <summary>Gets every line of progress; null when only a long sweep shows some, on the console.</summary>
     public Action<string>? WriteProgress { get; init; }
@@ -53,9 +59,9 @@ internal sealed class SweepHost(
     public async Task PrepareAsync()
     {
         await resetAsync(cancellationToken).ConfigureAwait(false);
-        if (topology.State != TopologyState.Running)
+        if (servers.Topologies.FirstOrDefault(topology => topology.State != TopologyState.Running) is { } replaced)
         {
-            throw new InvalidOperationException($"The reset has replaced topology '{topology.Name}', so the sweep cannot go on.");
+            throw new InvalidOperationException($"The reset has replaced topology '{replaced.Name}', so the sweep cannot go on.");
         }
 
         if (Arrange is not null)
@@ -110,7 +116,7 @@ internal sealed class SweepHost(
     {
         Step = step;
         var line = Mask($"{sweep}: {step}");
-        topology.Events.Append(new Note(line));
+        Topology.Events.Append(new Note(line));
         if (WriteProgress is not null)
         {
             WriteProgress(line);
@@ -118,7 +124,7 @@ internal sealed class SweepHost(
         else if (Stopwatch.GetElapsedTime(_lastProgress) >= _progressInterval)
         {
             _lastProgress = Stopwatch.GetTimestamp();
-            ConsoleLine.Write($"[{topology.Name}] {line}");
+            ConsoleLine.Write($"[{Topology.Name}] {line}");
         }
     }
 
@@ -131,12 +137,8 @@ internal sealed class SweepHost(
         return string.Join(' ', lines.Where(line => line[0] is not ('↓' or '↑')));
     }
 
-    public string Mask(string text) => topology.Parts.Secrets.ApplyWithNewFiles(text);
+    public string Mask(string text) => GetMask().Apply(text);
 
     /// <summary>Returns the mask with the secrets of new files, for a report that cuts or wraps many texts.</summary>
-    public SecretMask GetMask()
-    {
-        topology.Parts.Secrets.AddFiles();
-        return topology.Parts.Secrets;
-    }
+    public SecretMask GetMask() => servers.GetMask();
 }

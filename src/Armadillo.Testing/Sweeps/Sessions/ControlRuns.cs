@@ -38,6 +38,18 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
 
     private bool AreCopies => session.Actions is { Count: > 1, AreCopies: true };
 
+    /// <summary>Returns the shapes of the effects that all runs of some order have had, except the first, which may fill a cache.</summary>
+    public HashSet<string> ListRegularEffects()
+    {
+        var regular = new HashSet<string>();
+        foreach (var paths in _paths.Values)
+        {
+            regular.UnionWith(paths[^1].EffectShapes.Where(shape => paths.Skip(1).All(path => path.EffectShapes.Contains(shape))));
+        }
+
+        return regular;
+    }
+
     /// <summary>Takes an undisturbed run that the sweep has made for another purpose as a control.</summary>
     /// <param name="order">The letters of the actions that have run so far.</param>
     /// <exception cref="SweepException">The callers were told something else than in the first run.</exception>
@@ -136,7 +148,8 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         });
         if (repeated.Count > 0)
         {
-            session.Coverage.AddGap($"work that a failure seems to have left for the run after it: {string.Join("; ", repeated)}");
+            session.Coverage.AddGap(
+                GapKind.UnfinishedRun, $"work that a failure seems to have left for the run after it: {string.Join("; ", repeated)}");
         }
 
         return repeated.Count > 0;
@@ -305,9 +318,9 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         var first = _paths[order][0];
         if (first.Statuses != path.Statuses)
         {
-            var text = $"{Refusals.Introduction}the first undisturbed run got {first.Statuses}, and a later one {path.Statuses}. "
-                + Refusals.AdviceOnMemory;
-            throw new SweepException(Host.Mask(text), [], path.Failure ?? first.Failure);
+            var observation = $"the first undisturbed run got {first.Statuses}, and a later one {path.Statuses}";
+            var text = $"{Refusals.Introduction}{observation}. {Refusals.AdviceOnMemory}";
+            throw new SweepException(Host.Mask(text), [], path.Failure ?? first.Failure) { Observation = observation };
         }
     }
 
@@ -317,7 +330,8 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         var once = paths[0].Effects.Except(paths.Skip(1).SelectMany(path => path.Effects)).ToList();
         if (once.Count > 0 && paths.Skip(1).Any(path => path.Effects.Count < paths[0].Effects.Count))
         {
-            session.Coverage.AddGap($"what only the first run did, because the application remembers it: {string.Join("; ", once)}");
+            session.Coverage.AddGap(
+                GapKind.IrregularWork, $"what only the first run did, because the application remembers it: {string.Join("; ", once)}");
         }
     }
 }

@@ -40,6 +40,7 @@ internal sealed class LateWork(SweepSession session)
         foreach (var name in found)
         {
             session.Coverage.AddGap(
+                GapKind.Points,
                 $"failures and races at {name}, which comes long after the action; raise Tests:QuietPeriod above its delay");
         }
 

@@ -13,6 +13,7 @@ internal sealed class RunPath
         var own = run.Requests.FindAll(logged => !logged.WasDuringCheck);
         Statuses = string.Join(" and ", run.Outcomes.Select(outcome => outcome!.Status));
         Effects = [.. own.Where(logged => logged.HasEffect).Select(logged => logged.Name)];
+        EffectShapes = [.. own.Where(logged => logged.HasEffect).Select(logged => logged.Shape)];
         Failure = run.Outcomes.Select(outcome => outcome!.Exception).FirstOrDefault(exception => exception is not null);
         _counts = own.Where(logged => IsCount(logged.Response?.Text))
             .ToLookup(logged => logged.Request.Pattern, logged => logged.Response!.Text);
@@ -22,6 +23,8 @@ internal sealed class RunPath
     public string Statuses { get; }
 
     public HashSet<string> Effects { get; }
+
+    public HashSet<string> EffectShapes { get; }
 
     /// <summary>The first exception of an action.</summary>
     public Exception? Failure { get; }

@@ -14,19 +14,25 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>An invariant that writes would otherwise be checked forever.</summary>
     private const int MaxChecks = 3;
 
-    private readonly TopologyLinks _links;
+    private readonly LinkGroup _links;
+    private readonly OutsideWrites _outsideWrites;
     private readonly bool _isKnownToBeQuiet;
+    private IDisposable? _visit;
     private int _consumerCount;
 
-    private SweepSession(SweepHost host, TopologyLinks links, SweepSubject subject)
+    private SweepSession(SweepHost host, LinkGroup links, SweepSubject subject)
     {
         (Host, _links, Application) = (host, links, subject.Application);
         _isKnownToBeQuiet = subject.IsKnownToBeQuiet;
-        Clients = new WireClients(host.Topology, subject.Application);
-        Locks = new LockWaits(host.Topology, host.Timing);
+        Clients = new WireClients(host.Servers, subject.Application);
+        Locks = new LockWaits(host.Servers, host.Timing);
         Wire = new WireDriver(links, Clients, Locks.Servers) { AllowsOvertaking = subject.Actions.Count > 1 };
         Wire.Names.HideSecrets = host.GetMask().ForRewritten(RequestNames.Generalize, RequestNames.MaxLength);
-        Actions = new SweepActions(host, subject.Actions, needsBodies: subject.Rules is not null) { IsRefusal = subject.Rules?.IsRefusal };
+        Actions = new SweepActions(host, subject.Actions, Coverage, needsBodies: subject.Rules is not null)
+        {
+            IsRefusal = subject.Rules?.IsRefusal,
+        };
+        _outsideWrites = new OutsideWrites(host, Coverage);
         Data = new ServerData(host, Coverage);
         LateWork = new LateWork(this);
         if (subject.Rules is { } rules)
@@ -78,33 +84,46 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>The scheduler that is told of checks; null between two runs.</summary>
     public Scheduler? Scheduler { get; set; }
 
-    /// <exception cref="InvalidOperationException">The fixture does not observe its connections.</exception>
+    /// <exception cref="InvalidOperationException">A fixture does not observe its connections, or another sweep is running.</exception>
     public static async Task<SweepSession> BeginAsync(SweepHost host, SweepSubject subject)
     {
-        var topology = host.Topology;
-        topology.Parts.Use.ThrowIfShared("A sweep");
-        if (!topology.Plan.Spec.ObservesConnections || topology.Parts.Links is not { } links)
+        foreach (var topology in host.Servers.Topologies)
         {
-            throw new InvalidOperationException(
-                $"The connections of topology '{topology.Name}' are not observed. {host.AdviceOnObserving}");
+            topology.Parts.Use.ThrowIfShared("A sweep");
+            if (!topology.Plan.Spec.ObservesConnections || topology.Parts.Links is null)
+            {
+                throw new InvalidOperationException(
+                    $"The connections of topology '{topology.Name}' are not observed. {host.AdviceOnObserving}");
+            }
         }
 
+        var links = host.Servers.CreateLinkGroup();
         var session = new SweepSession(host, links, subject);
-        foreach (var server in topology.Instances.Where(LacksReset))
+        foreach (var server in host.Servers.Topologies.SelectMany(topology => topology.Instances).Where(LacksReset))
         {
             session.Coverage.AddGap(
-                $"the data of {server.Name}, which has no Reset callback, so each run finds what the runs before have left");
+                GapKind.Data,
+                $"the data of {host.Servers.GetName(server)}, which has no Reset callback, "
+                    + "so each run finds what the runs before have left");
         }
 
-        await links.SetGateAsync(session.Wire).ConfigureAwait(false);
+        session._visit = subject.Application is { } application ? host.Servers.Introduce(application) : null;
+        if (!await links.TrySetGateAsync(session.Wire).ConfigureAwait(false))
+        {
+            await session.DisposeAsync().ConfigureAwait(false);
+            throw new InvalidOperationException("Another sweep is running on these servers. Await one sweep before you start the next.");
+        }
+
         return session;
     }
 
     /// <summary>Resets the servers, creates what the actions need, and forgets the run before.</summary>
     public async Task PrepareAsync()
     {
+        await _outsideWrites.EndRunAsync().ConfigureAwait(false);
         var resetTime = TimeProvider.System.GetUtcNow();
         await Host.PrepareAsync().ConfigureAwait(false);
+        await _outsideWrites.BeginRunAsync().ConfigureAwait(false);
         if (Verdict is not null)
         {
             await Verdict.ReadStartAsync(resetTime).ConfigureAwait(false);
@@ -118,7 +137,7 @@ internal sealed class SweepSession : IAsyncDisposable
     public async Task LearnHousekeepingAsync()
     {
         // Until the housekeeping is known, its effects would keep the connections from being idle.
-        await WaitUntilIdleAsync(new SilentProbe()).ConfigureAwait(false);
+        await WaitUntilIdleAsync(() => new SilentProbe()).ConfigureAwait(false);
         Wire.Invoke(() => Wire.Activity.IsLearning = true);
         await Task.Delay(_isKnownToBeQuiet ? TimeSpan.Zero : Host.Timing.Learning, TimeProvider.System, Host.CancellationToken)
             .ConfigureAwait(false);
@@ -131,9 +150,9 @@ internal sealed class SweepSession : IAsyncDisposable
 
     public async Task WaitUntilIdleAsync()
     {
-        var probe = new WireProbe(Wire, _consumerCount, Host.Timing);
-        await WaitUntilIdleAsync(probe).ConfigureAwait(false);
-        Coverage.AddTimerDecisions(probe.GivenUp.Select(reason => $"the system counted as idle, although {reason}"));
+        var probes = await WaitUntilIdleAsync(() => new WireProbe(Wire, _consumerCount, Host.Timing)).ConfigureAwait(false);
+        Coverage.AddTimerDecisions(
+            probes.SelectMany(probe => probe.GivenUp).Select(reason => $"the system counted as idle, although {reason}"));
     }
 
     /// <summary>Waits until the system is idle, and the work that is known to come later still has been done.</summary>
@@ -213,7 +232,8 @@ internal sealed class SweepSession : IAsyncDisposable
         var summary = new SweepSummary();
         if (Housekeeping.Effects.Count > 0 && Actions.Count > 1)
         {
-            Verdict?.Summary.AddNotCompared($"what the idle system does too ({string.Join(", ", Housekeeping.Effects)})");
+            Verdict?.Summary.AddNotCompared(
+                GapKind.IrregularWork, $"what the idle system does too ({string.Join(", ", Housekeeping.Effects)})");
         }
 
         Verdict?.AppendSummary(text, summary);
@@ -225,7 +245,9 @@ internal sealed class SweepSession : IAsyncDisposable
     {
         summary.Text = Host.Mask(text.ToString().TrimStart());
         summary.Accepted = [.. summary.Accepted.Select(Host.Mask)];
-        summary.NotCovered = [.. summary.NotCovered.Concat(Coverage.Gaps).Select(Host.Mask)];
+        summary.Gaps = [.. summary.Gaps.Concat(Coverage.Gaps)
+            .Select(gap => gap with { Text = Host.Mask(gap.Text), Observation = Host.Mask(gap.Observation) })];
+        summary.RegularEffects = Controls?.ListRegularEffects() ?? [];
         Host.Write(summary.Text);
     }
 
@@ -237,12 +259,14 @@ internal sealed class SweepSession : IAsyncDisposable
 
     /// <summary>Notes the traffic that has no link. Pooled connections stay open, so a look after an action finds them.</summary>
     public void FindBypasses(IEnumerable<Instance> applications) =>
-        Bypasses.Find(Host.Topology, _links, applications).ForEach(Coverage.AddGap);
+        Bypasses.Find(Host.Servers, _links, applications).ForEach(bypass => Coverage.AddGap(GapKind.Traffic, bypass));
 
     public async ValueTask DisposeAsync()
     {
-        await _links.SetGateAsync(null).ConfigureAwait(false);
+        await _links.RemoveGateAsync().ConfigureAwait(false);
+        _visit?.Dispose();
         Wire.Dispose();
+        await _outsideWrites.DisposeAsync().ConfigureAwait(false);
     }
 
     private static bool LacksReset(Instance server) => server.Plan.Spec.IsStartedByCallback && !CallbackBaseline.AppliesTo(server);
@@ -257,18 +281,28 @@ internal sealed class SweepSession : IAsyncDisposable
         Wire.Invoke(() => Wire.Log.IsChecking = isRunning);
     }
 
-    private async Task WaitUntilIdleAsync(ActivityProbe probe)
+    /// <summary>Each topology has a wait of its own, and each wait sees the effects on the connections of all.</summary>
+    private async Task<List<TProbe>> WaitUntilIdleAsync<TProbe>(Func<TProbe> createProbe)
+        where TProbe : ActivityProbe
     {
+        var probes = Host.Servers.Topologies.Select(_ => createProbe()).ToList();
         try
         {
-            var source = new WatchedProbe("the connections", Instance: null, probe);
-            await Host.Topology.Activity.WaitAsync(timeout: null, [source], Host.CancellationToken).ConfigureAwait(false);
+            await Task.WhenAll(Host.Servers.Topologies.Zip(probes, WaitAsync)).ConfigureAwait(false);
         }
         catch (WaitTimeoutException e)
         {
             // A message that is redelivered forever, or a transaction that stays open, may be the very defect that the invariant finds.
-            Coverage.AddGap($"what happened after a wait had ended ({Host.Step}): {e.Message}");
+            Coverage.AddGap(new SweepGap(GapKind.UnfinishedRun, $"what happened after a wait had ended ({Host.Step}): {e.Message}")
+            {
+                Observation = "the end of a run after which the system did not become idle",
+            });
         }
+
+        return probes;
+
+        Task WaitAsync(Topology topology, TProbe probe) =>
+            topology.Activity.WaitAsync(timeout: null, [new WatchedProbe("the connections", Instance: null, probe)], Host.CancellationToken);
     }
 
     private sealed class SilentProbe : ActivityProbe

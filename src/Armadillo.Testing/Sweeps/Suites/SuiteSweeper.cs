@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Armadillo.Testing.Adapters;
-using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Sweeps.Suites;
-using Armadillo.Testing.TestLifetime;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -15,39 +15,48 @@ using Microsoft.Extensions.Hosting;
 namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>
-/// Sweeps the writing requests that the tests of a run send to applications in the test process. A test runs undisturbed, and its
-/// requests are swept when it has ended, or before their application stops.
+/// Sweeps the writing requests that the tests of a run send to applications in the test process. A test runs first, and its requests are
+/// swept when it has ended, or before their application stops.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing that must be released.")]
 internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
 {
     private readonly AssemblyRun _run;
-    private readonly Lazy<SuiteReport> _report;
+    private readonly TimeSpan? _timeLimit;
+    private readonly SweepSelection _selection;
+    private readonly Lazy<AcceptedFindings> _accepted;
     private readonly IDisposable _watch;
-    private readonly ConcurrentDictionary<TestScope, TestRequests> _tests = [];
+    private readonly ConcurrentDictionary<TestScope, TestSweep> _tests = [];
 
-    /// <summary>What each application sends while it is idle, by its name and its hosted services.</summary>
+    /// <summary>What each application sends while it is idle, by its name, its hosted services and its servers.</summary>
     private readonly ConcurrentDictionary<string, Housekeeping> _housekeeping = [];
+
+    /// <summary>The applications whose endpoints are in the ledger.</summary>
+    private readonly ConditionalWeakTable<ApplicationHost, object> _listedHosts = [];
 
     /// <summary>Sweeps decide by timers too, so those of parallel tests must not compete for the CPU.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
+    private readonly Stopwatch _clock = new();
+    private int _failedTestCount;
+
     public SuiteSweeper(AssemblyRun run, ArmadilloOptions options)
     {
-        _run = run;
-        _report = new Lazy<SuiteReport>(() => new SuiteReport(options, AcceptedFindings.Load(options.SweepAcceptedFile)));
+        (_run, _timeLimit) = (run, options.SweepTimeLimit);
+        _selection = new SweepSelection(new SuiteLedger(options));
+        _accepted = new Lazy<AcceptedFindings>(() => AcceptedFindings.Load(options.SweepAcceptedFile));
         _watch = HostStartup.Watch(this);
     }
 
     bool IStartupWatcher.WatchesCaller => true;
 
-    private SuiteReport Report => _report.Value;
+    private SuiteLedger Ledger => _selection.Ledger;
 
     public void BeginTest(TestScope scope, TestIdentity test)
     {
         // A file of accepted findings that cannot be used fails the tests before any time is spent.
-        _ = Report;
-        _tests[scope] = new TestRequests(test);
+        var runner = new RequestRunner(_run, _accepted.Value, () => _clock.Elapsed >= _timeLimit);
+        _tests[scope] = new TestSweep(new TestRequests(scope, test, Ledger), new TestSelection(_selection, test, runner), runner);
     }
 
     public async Task EndTestAsync(TestScope scope, bool hasFailed, Problems problems)
@@ -59,26 +68,33 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
 
         if (hasFailed)
         {
-            Report.NoteFailedTest();
+            Interlocked.Increment(ref _failedTestCount);
         }
 
-        await SweepAsync(test, static _ => true, restoresPresent: false).ConfigureAwait(false);
-        _tests.TryRemove(scope, out _);
-        test.ListOverlappingRoutes().ForEach(route => Report.Omit(route, "it overlapped with another request or a sweep", test.Test));
-        test.Dispose();
+        try
+        {
+            await SweepAsync(test, restoresPresent: false).ConfigureAwait(false);
+        }
+        finally
+        {
+            _tests.TryRemove(scope, out _);
+            test.Requests.Dispose();
+        }
+
         if (test.Findings.Count > 0)
         {
             var lines = test.Findings.Select(sweep => $"\n  {RouteSweep.Describe(sweep.Verdict)}: {sweep.Name}, {sweep.Description}");
-            var message =
-                $"The sweep of this test's requests has found:{string.Concat(lines)}\nThe report at the end of the run has the details.";
-            problems.Add(new SweepException(message, [.. test.Findings.Select(sweep => sweep.Name)]));
+            var message = $"The sweep of this test's requests has found:{string.Concat(lines.Distinct())}"
+                + "\nThe report at the end of the run has the details.";
+            problems.Add(new SweepException(message, [.. test.Findings.Select(sweep => sweep.Name).Distinct()]));
         }
     }
 
     public void EndRun(Problems problems)
     {
         _watch.Dispose();
-        if (Report.Publish(_run) is { } failure)
+        var report = new SuiteReport(Ledger, _accepted.Value) { Elapsed = _clock.Elapsed, FailedTestCount = _failedTestCount };
+        if (report.Publish(_run) is { } failure)
         {
             problems.Add(new SweepException(failure, []));
         }
@@ -96,108 +112,98 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
 
     async Task IStartupWatcher.OnStoppingAsync(ApplicationHost host)
     {
-        foreach (var test in _tests.Values)
+        foreach (var test in _tests.Values.Where(test => test.Requests.HasWaiting(host)))
         {
-            await SweepAsync(test, request => request.Host == host, restoresPresent: true).ConfigureAwait(false);
+            await SweepAsync(test, restoresPresent: true).ConfigureAwait(false);
         }
     }
 
-    private static string Identify(ApplicationHost host, IServiceCollection services)
+    private static string Identify(ApplicationHost host, IServiceCollection services, SweptServers servers)
     {
         var hosted = services.Where(service => service.ServiceType == typeof(IHostedService) && !service.IsKeyedService)
             .Select(service => service.ImplementationType?.FullName ?? service.ImplementationFactory?.Method.ToString());
-        return string.Join('\n', hosted.Prepend(host.Name));
+        var names = servers.Topologies.SelectMany(topology => topology.Instances).Select(servers.GetName).Order(StringComparer.Ordinal);
+        return string.Join('\n', hosted.Concat(names).Prepend(host.Name));
     }
 
     private async Task ObserveAsync(ApplicationHost host, IServiceCollection services, Func<Task<CapturedRequest>> passAsync)
     {
-        foreach (var (scope, test) in _tests)
+        var test = FindTest(host);
+        if (test is { IsSweeping: false })
         {
-            var leases =
-                scope.Leases.All.Where(lease => lease.Topology.Parts.Links is not null && lease.Topology.Activity.Hosts.Contains(host));
-            if (leases.ToList() is [_, ..] used)
+            await test.Requests.RecordAsync(host, GetHousekeepingAsync, PassAsync).ConfigureAwait(false);
+        }
+        else if (test is null)
+        {
+            var wasKnown = UsesFixture(host);
+            AddOutsideOfTests(host, await PassAsync().ConfigureAwait(false), wasKnown);
+        }
+
+        async Task<CapturedRequest> PassAsync()
+        {
+            var request = await passAsync().ConfigureAwait(false);
+            if (_listedHosts.TryAdd(host, Ledger))
             {
-                await RecordAsync(test, used, host, Identify(host, services), passAsync).ConfigureAwait(false);
-                return;
+                Ledger.AddEndpoints(request.ListRoutes());
             }
+
+            return request;
         }
 
-        var request = await passAsync().ConfigureAwait(false);
-        Report.NoteCall(
-            Identify(host, services), request, "it was called outside of a test, or its application uses no observed server of a fixture");
+        async Task<Housekeeping> GetHousekeepingAsync(SweptServers servers, Func<Task<Housekeeping>> learnAsync)
+        {
+            var application = Identify(host, services, servers);
+            return _housekeeping.GetValueOrDefault(application) ?? (_housekeeping[application] = await learnAsync().ConfigureAwait(false));
+        }
     }
 
-    private async Task RecordAsync(
-        TestRequests test, List<TopologyLease> leases, ApplicationHost host, string application, Func<Task<CapturedRequest>> passAsync)
+    /// <summary>A request has no context of its test, which is therefore found by the servers that its application uses.</summary>
+    private TestSweep? FindTest(ApplicationHost host)
     {
-        if (test.IsSweeping)
+        var tests = _tests.Values.Where(test => test.Requests.Leases.Count > 0).ToList();
+        if (UsesFixture(host))
         {
+            return tests.Find(test => test.Requests.Serves(host));
+        }
+
+        // The application may read its connection string only when a request needs it.
+        var candidates = tests.Count == 1 ? tests : tests.FindAll(test => test.Requests.Leases[0].HostSearch?.FindsFromClass(host) == true);
+        return candidates is [var only] ? only : null;
+    }
+
+    private bool UsesFixture(ApplicationHost host) =>
+        _run.Fixtures.Any(fixture => fixture.TestBed?.Topology is { } topology && topology.Activity.Hosts.Contains(host));
+
+    private void AddOutsideOfTests(ApplicationHost host, CapturedRequest request, bool wasKnown)
+    {
+        if (!UsesFixture(host))
+        {
+            Ledger.AddWithoutServer(request.Route);
             return;
         }
 
-        var recorder = await RequestRecorder.TryBeginAsync(leases).ConfigureAwait(false);
-        if (recorder is null)
-        {
-            Report.NoteCall(application, await test.PassOverlappingAsync(passAsync).ConfigureAwait(false), reason: null);
-            return;
-        }
-
-        await using var endsRecording = recorder.ConfigureAwait(false);
-        var overlapCount = test.OverlapCount;
-        var timing = new SweepTiming(leases[0].Topology.Parts.Deadlines.Multiplier, leases[0].TestBed.Options.QuietPeriod);
-        if (!_housekeeping.TryGetValue(application, out var housekeeping))
-        {
-            housekeeping = _housekeeping[application] = await recorder.LearnHousekeepingAsync(timing).ConfigureAwait(false);
-        }
-
-        var request = await recorder.RecordAsync(host, housekeeping, timing, passAsync).ConfigureAwait(false);
-        var hasSucceeded = request.Captured.Status < 400;
-        Report.NoteCall(application, request.Captured, hasSucceeded ? "it wrote nothing to an observed server before it responded" : null);
-        test.Add(request with { WasOverlapped = test.OverlapCount != overlapCount });
+        var reason = wasKnown
+            ? "it was sent while no test had the servers of its application, as in a set-up"
+            : "its application first asked for a fixture during this request, so its test was unknown";
+        UnwatchedRequests.Add(Ledger, request, reason, test: null, onlyIfUnsafe: true);
     }
 
-    /// <param name="test">The requests of a test.</param>
-    /// <param name="isDue">Selects those to sweep now.</param>
-    /// <param name="restoresPresent">Whether the test goes on, and needs its data as it is.</param>
-    private async Task SweepAsync(TestRequests test, Func<RecordedRequest, bool> isDue, bool restoresPresent)
+    private async Task SweepAsync(TestSweep test, bool restoresPresent)
     {
-        if (test.Take(isDue) is not [_, ..] requests)
+        if (await test.Requests.TakeAsync().ConfigureAwait(false) is not [_, ..] requests)
         {
             return;
         }
 
         await _turn.WaitAsync().ConfigureAwait(false);
-        test.IsSweeping = true;
-        var present = new List<Checkpoint>();
-        List<RouteSweep>? results = null;
+        _clock.Start();
         try
         {
-            var leases = requests.SelectMany(request => request.Traffic).Select(traffic => traffic.Lease).Distinct();
-            foreach (var lease in restoresPresent && Report.Selection.MayHaveWork(requests) ? leases : [])
-            {
-                if (await lease.Baseline!.TryCaptureCheckpointAsync(lease.CleanupTimeout).ConfigureAwait(false) is { } checkpoint)
-                {
-                    present.Add(checkpoint);
-                }
-            }
-
-            results = await Report.Selection.SweepAsync(requests, test.Test).ConfigureAwait(false);
-            Report.Add(results);
-            test.Findings.AddRange(results.Where(result => result.IsFinding));
-            foreach (var checkpoint in present)
-            {
-                await checkpoint.RestoreAsync(CancellationToken.None).ConfigureAwait(false);
-            }
-        }
-        catch (Exception e) when (results is null)
-        {
-            var reason = $"the data of its test could not be saved: {SweepSelection.Describe(requests[0], e)}";
-            requests.ForEach(request => Report.Omit(request.Route, reason, test.Test));
+            await test.SweepAsync(requests, _selection, restoresPresent).ConfigureAwait(false);
         }
         finally
         {
-            present.ForEach(checkpoint => checkpoint.Dispose());
-            test.IsSweeping = false;
+            _clock.Stop();
             _turn.Release();
         }
     }

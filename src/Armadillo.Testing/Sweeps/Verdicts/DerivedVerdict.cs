@@ -111,12 +111,12 @@ internal sealed class DerivedVerdict
         if (refusal is not null)
         {
             var cause = outcomes.Find(outcome => outcome.Exception is not null)?.Exception;
-            throw new SweepException(_host.Mask(refusal), [], cause);
+            throw new SweepException(_host.Mask(refusal.Text), [], cause) { Observation = _host.Mask(refusal.Observation) };
         }
 
         if (outcomes.Exists(outcome => outcome is { Value: not null, Body: null }))
         {
-            _coverage.AddGap("what the actions return, because the response was disposed or the value cannot be serialized");
+            _coverage.AddGap(GapKind.Data, "what the actions return, because the response was disposed or the value cannot be serialized");
         }
 
         if (areCopies && _controls.FindLast(control => control.Order.Length == 2) is { } repeated)

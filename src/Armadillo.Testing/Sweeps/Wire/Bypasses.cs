@@ -9,10 +9,11 @@ namespace Armadillo.Testing.Sweeps;
 internal static class Bypasses
 {
     /// <summary>Returns a description of each.</summary>
-    public static List<string> Find(Topology topology, TopologyLinks links, IEnumerable<Instance> applications)
+    public static List<string> Find(SweptServers servers, LinkGroup links, IEnumerable<Instance> applications)
     {
-        var bypasses = topology.Instances.Where(instance => instance.Plan.Upstream?.Obstacle is not null)
-            .Select(instance => $"the traffic to {instance.Name}, because {instance.Plan.Upstream!.Obstacle}").ToList();
+        var bypasses = servers.Topologies.SelectMany(topology => topology.Instances)
+            .Where(instance => instance.Plan.Upstream?.Obstacle is not null)
+            .Select(instance => $"the traffic to {servers.GetName(instance)}, because {instance.Plan.Upstream!.Obstacle}").ToList();
         foreach (var application in applications)
         {
             if (application.Plan.Allocation is { IsInContainer: true, ListenAddress: "0.0.0.0" })
@@ -33,13 +34,13 @@ internal static class Bypasses
     }
 
     [SupportedOSPlatform("linux")]
-    private static List<string> FindConnections(Instance application, int pid, TopologyLinks links)
+    private static List<string> FindConnections(Instance application, int pid, LinkGroup links)
     {
         var inodes = ProcessSnapshot.Take().GetDescendants(pid).Select(process => process.Pid).Append(pid)
             .SelectMany(process => FileErrors.ReadOr([], () => OpenSockets.GetInodes(process).ToList())).ToHashSet();
         var ownPorts = TcpTable.ReadListeners().Where(listener => inodes.Contains(listener.Inode))
             .Select(listener => listener.Address.Port).ToHashSet();
-        var targets = links.Callers.Endpoints.SelectMany(endpoint => endpoint.Targets).ToList();
+        var targets = links.Members.SelectMany(member => member.Callers.Endpoints).SelectMany(endpoint => endpoint.Targets).ToList();
         var bypasses = new List<string>();
         foreach (var socket in TcpTable.ReadConnections().Where(socket => socket.IsEstablished && inodes.Contains(socket.Inode)))
         {

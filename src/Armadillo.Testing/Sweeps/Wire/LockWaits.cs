@@ -5,12 +5,14 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>Asks servers whether a request waits for a lock, or is only slow.</summary>
-internal sealed class LockWaits(Topology topology, SweepTiming timing)
+internal sealed class LockWaits(SweptServers servers, SweepTiming timing)
 {
-    private readonly List<LockProbe> _probes =
-        [.. topology.Parts.Services.Provider.GetServices<KitLockProbes>().SelectMany(kit => kit.List())];
+    private readonly Dictionary<string, LockProbe> _probes = servers.Topologies
+        .SelectMany(topology => topology.Parts.Services.Provider.GetServices<KitLockProbes>().SelectMany(kit => kit.List())
+            .Select(probe => KeyValuePair.Create(servers.GetName(topology, probe.Server), probe)))
+        .DistinctBy(entry => entry.Key).ToDictionary();
 
-    public IReadOnlySet<string> Servers => _probes.Select(probe => probe.Server).ToHashSet();
+    public IReadOnlySet<string> Servers => _probes.Keys.ToHashSet();
 
     /// <summary>Asks until the request waits or has its response.</summary>
     /// <returns>Whether it waits.</returns>
@@ -21,7 +23,7 @@ internal sealed class LockWaits(Topology topology, SweepTiming timing)
         {
             while (wire.Invoke(() => wire.FindInServer(id)) is { } exchange)
             {
-                var probe = _probes.Find(probe => probe.Server == exchange.Connection.Target.Server)!;
+                var probe = _probes[wire.Invoke(() => wire.Describe(exchange)).Pattern.Server];
                 var session = exchange.Request.SessionId!.Value;
                 var deadline = Deadline.After(timing.LockTimeout, TimeProvider.System);
                 if (await Callback.RunAsync("The lock probe", token => probe.IsWaitingAsync(session, token), deadline, cancellationToken)

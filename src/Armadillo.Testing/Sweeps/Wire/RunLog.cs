@@ -47,6 +47,22 @@ internal sealed record LoggedRequest(WireRequest Request, ProtocolResponse? Resp
     /// <summary>For example <c>INSERT orders to db</c>.</summary>
     public string Name => $"{Request.Pattern.Name} to {Request.Pattern.Server}";
 
+    /// <summary>Is equal for all requests from one place in an application, whatever their values and keys.</summary>
+    public string Shape
+    {
+        get
+        {
+            var pattern = Request.Pattern;
+            if (pattern.Pattern != pattern.Name || Request.Footprint is not { } footprint)
+            {
+                return $"{pattern.Server} {pattern.Pattern}";
+            }
+
+            // Such a name contains a key, of which the footprint has only the group.
+            return $"{pattern.Server} {pattern.Name.Split(' ')[0]} {string.Join(' ', footprint.Reads.Union(footprint.Writes))}";
+        }
+    }
+
     /// <summary>
     /// Whether it has had a lasting effect on a server. The effects of a call to an application are requests of their own.
     /// </summary>

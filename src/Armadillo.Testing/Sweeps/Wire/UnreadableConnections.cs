@@ -15,7 +15,7 @@ internal sealed class UnreadableConnections
     public void AddFarewell(RequestPattern pattern) => _farewells.Add(pattern);
 
     /// <summary>Notes a connection that is ordered by turns.</summary>
-    public void AddOrdered(ConnectionTap connection) => _remedies.TryAdd(connection.Target.Server, GetRemedy(connection));
+    public void AddOrdered(string server, ConnectionTap connection) => _remedies.TryAdd(server, GetRemedy(connection));
 
     /// <summary>Says what a race sweep has not covered on a server with such connections.</summary>
     /// <param name="server">The server.</param>

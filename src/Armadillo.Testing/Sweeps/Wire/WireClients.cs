@@ -7,28 +7,25 @@ internal sealed class WireClients
 {
     public const string Tests = "the test";
 
+    private readonly SweptServers _servers;
     private readonly string? _swept;
-    private readonly HashSet<string> _applications;
+    private readonly HashSet<string> _applications = [];
 
     /// <summary>For each server that other servers use or copy, one name for all of those.</summary>
     private readonly Dictionary<string, string> _groups = [];
 
-    /// <param name="topology">The topology.</param>
-    /// <param name="swept">The application that crashes or loses responses; null for the test process.</param>
-    public WireClients(Topology topology, Instance? swept)
-    {
-        _swept = swept?.Name;
-        _applications = [.. topology.Instances.Where(instance => IsApplication(topology, instance)).Select(instance => instance.Name)];
+    /// <summary>The name of the server behind each port of a link. Only the loop uses it.</summary>
+    private readonly Dictionary<int, string> _serversByPort = [];
 
-        // Replicas and connection poolers are clients too.
-        var servers = topology.Instances
-            .Where(instance => !_applications.Contains(instance.Name) && !instance.Plan.Spec.IsStartedByCallback).ToList();
-        foreach (var server in servers)
+    /// <param name="servers">The servers.</param>
+    /// <param name="swept">The application that crashes or loses responses; null for the test process.</param>
+    public WireClients(SweptServers servers, Instance? swept)
+    {
+        _servers = servers;
+        _swept = swept is null ? null : servers.GetName(swept);
+        foreach (var topology in servers.Topologies)
         {
-            if (servers.Exists(other => other != server && AreRelated(topology, server, other)))
-            {
-                _groups[server.Name] = servers.Find(other => other == server || AreRelated(topology, server, other))!.Name;
-            }
+            AddInstances(topology);
         }
     }
 
@@ -42,8 +39,19 @@ internal sealed class WireClients
     /// <summary>Returns the same name for servers that may hold the same data.</summary>
     public string GetGroup(string server) => _groups.GetValueOrDefault(server, server);
 
+    /// <summary>Returns the name that the server behind a port has in the sweep.</summary>
+    public string GetServer(LinkTarget target)
+    {
+        if (!_serversByPort.TryGetValue(target.Port, out var name))
+        {
+            name = _serversByPort[target.Port] = _servers.GetName(_servers.GetTopology(target), target.Server);
+        }
+
+        return name;
+    }
+
     /// <summary>Looking up a caller takes time, so it is done only where the port does not tell enough.</summary>
-    public bool NeedsCaller(LinkTarget target) => _swept is not null || (!target.IsForTests && _groups.ContainsKey(target.Server));
+    public bool NeedsCaller(LinkTarget target) => _swept is not null || (!target.IsForTests && _groups.ContainsKey(GetServer(target)));
 
     /// <summary>A caller that cannot be identified, as in a container or without /proc, may be the application.</summary>
     public bool IsSwept(ConnectionTap connection)
@@ -53,12 +61,12 @@ internal sealed class WireClients
             return connection.Target.IsForTests;
         }
 
-        if (connection.Caller is { IsInstance: true } caller)
+        if (FindCallingInstance(connection) is { } caller)
         {
-            return caller.Name == _swept;
+            return caller == _swept;
         }
 
-        return !connection.Target.IsForTests && connection.Target.Server != _swept;
+        return !connection.Target.IsForTests && GetServer(connection.Target) != _swept;
     }
 
     public string GetCaller(ConnectionTap connection)
@@ -68,9 +76,9 @@ internal sealed class WireClients
             return Subject;
         }
 
-        if (connection.Caller is { IsInstance: true } caller)
+        if (FindCallingInstance(connection) is { } caller)
         {
-            return caller.Name;
+            return caller;
         }
 
         if (connection.Target.IsForTests)
@@ -84,12 +92,12 @@ internal sealed class WireClients
     public RequestRoute GetRoute(ConnectionTap connection)
     {
         var target = connection.Target;
-        if (connection.Caller is { IsInstance: true } caller && caller.Name != _swept && _groups.ContainsKey(caller.Name))
+        if (FindCallingInstance(connection) is { } caller && caller != _swept && _groups.ContainsKey(caller))
         {
             return RequestRoute.Internal;
         }
 
-        if (_applications.Contains(target.Server))
+        if (_applications.Contains(GetServer(target)))
         {
             return target.IsForTests ? RequestRoute.Entry : RequestRoute.Service;
         }
@@ -99,4 +107,24 @@ internal sealed class WireClients
 
     private static bool AreRelated(Topology topology, Instance one, Instance other) => one.Plan.Spec.Scheme == other.Plan.Spec.Scheme
         || topology.GetUsersOf(one).Contains(other) || topology.GetUsersOf(other).Contains(one);
+
+    private string? FindCallingInstance(ConnectionTap connection) =>
+        connection.Caller is { IsInstance: true } caller ? _servers.GetName(_servers.GetTopology(connection.Target), caller.Name) : null;
+
+    private void AddInstances(Topology topology)
+    {
+        var applications = topology.Instances.Where(instance => IsApplication(topology, instance)).ToList();
+        _applications.UnionWith(applications.Select(_servers.GetName));
+
+        // Replicas and connection poolers are clients too.
+        var servers = topology.Instances.Except(applications).Where(instance => !instance.Plan.Spec.IsStartedByCallback).ToList();
+        foreach (var server in servers)
+        {
+            if (servers.Exists(other => other != server && AreRelated(topology, server, other)))
+            {
+                var first = servers.Find(other => other == server || AreRelated(topology, server, other))!;
+                _groups[_servers.GetName(server)] = _servers.GetName(first);
+            }
+        }
+    }
 }

@@ -13,7 +13,7 @@ namespace Armadillo.Testing.Sweeps;
 /// <param name="links">The links.</param>
 /// <param name="clients">Tells who sends a request.</param>
 /// <param name="probedServers">The servers that can be asked about locks.</param>
-internal sealed class WireDriver(TopologyLinks links, WireClients clients, IReadOnlySet<string> probedServers) : IWireGate, IDisposable
+internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnlySet<string> probedServers) : IWireGate, IDisposable
 {
     /// <summary>Applications follow no injected clock.</summary>
     private readonly LinkTimers _timers = new(TimeProvider.System);
@@ -186,7 +186,7 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
     private WireRequest Create(WireExchange exchange)
     {
         var (connection, request) = (exchange.Connection, exchange.Request);
-        var pattern = Names.Apply(new RequestPattern(connection.Target.Server, request.Name, request.Pattern));
+        var pattern = Names.Apply(new RequestPattern(clients.GetServer(connection.Target), request.Name, request.Pattern));
         var number = _connectionNumbers.GetValue(connection, _ => new StrongBox<int>(++_lastNumber)).Value;
         var described = new WireRequest(++_lastNumber, number, pattern, request.Kind)
         {
@@ -212,7 +212,7 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
             return described;
         }
 
-        _unreadable.AddOrdered(connection);
+        _unreadable.AddOrdered(pattern.Server, connection);
         return described with
         {
             Pattern = pattern with { Pattern = pattern.Name },

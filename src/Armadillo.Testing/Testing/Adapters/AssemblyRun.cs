@@ -121,6 +121,9 @@ public sealed class AssemblyRun : IAsyncDisposable
     /// <summary>The fixtures that the framework does not create.</summary>
     internal FixtureCache SharedFixtures { get; }
 
+    /// <summary>All fixtures of the run that have not stopped.</summary>
+    internal IReadOnlyList<ITopologyFixture> Fixtures => _fixtures;
+
     /// <summary>Makes this the run of everything that the caller calls, until the result is disposed.</summary>
     public IDisposable Enter()
     {

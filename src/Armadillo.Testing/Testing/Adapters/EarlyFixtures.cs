@@ -10,6 +10,8 @@ internal static class EarlyFixtures
 {
     private static readonly ConditionalWeakTable<ITopologyFixture, Action> _joins = [];
 
+    public static IEnumerable<ITopologyFixture> All => _joins.Select(entry => entry.Key);
+
     /// <param name="fixture">The fixture.</param>
     /// <param name="join">Registers it with <see cref="AssemblyRun.Current"/>.</param>
     public static void Add(ITopologyFixture fixture, Action join) => _joins.TryAdd(fixture, join);

@@ -12,6 +12,12 @@ public interface ITopologyFixture
 
     internal TestBed? TestBed { get; }
 
+    /// <summary>The topology, which is started and tied to the calling test if necessary.</summary>
+    internal Topology Topology { get; }
+
+    /// <summary>The run that it belongs to; null without an adapter.</summary>
+    internal AssemblyRun? AssemblyRun { get; }
+
     /// <summary>Whether a test that uses the running fixture without having asked for it must have the topology to itself.</summary>
     internal bool NeedsLease { get; }
 
@@ -39,6 +45,9 @@ public interface ITopologyFixture
 
     /// <summary>Stops the fixture if it is still starting.</summary>
     internal Task CancelStartAsync();
+
+    /// <summary>Returns the servers to their baseline.</summary>
+    internal Task ResetAsync(CancellationToken cancellationToken);
 
     /// <summary>Warns when tests may have used the servers although none had a lease on them.</summary>
     internal void ReportIfUntied();

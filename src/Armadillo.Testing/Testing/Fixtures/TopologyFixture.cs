@@ -139,6 +139,10 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     TestBed? ITopologyFixture.TestBed => _access.Host.TestBed;
 
+    Topology ITopologyFixture.Topology => Topology;
+
+    AssemblyRun? ITopologyFixture.AssemblyRun => _access.Host.AssemblyRun;
+
     bool ITopologyFixture.NeedsLease => _access.NeedsLease;
 
     bool ITopologyFixture.HasGivenAddress => _access.HasGivenAddress;
@@ -261,6 +265,8 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     Task ITopologyFixture.StartForCallerAsync(CancellationToken cancellationToken) => _resets.StartAsync(cancellationToken);
 
     Task ITopologyFixture.StartForAssemblyAsync() => _resets.StartForAssemblyAsync();
+
+    Task ITopologyFixture.ResetAsync(CancellationToken cancellationToken) => ResetAsync(cancellationToken);
 
     Task ITopologyFixture.StopAsync() => StopAsync();
 

@@ -4,6 +4,11 @@ using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
+/// <summary>Why a sweep cannot judge its runs.</summary>
+/// <param name="Text">The message, with the evidence and advice.</param>
+/// <param name="Observation">One line without advice.</param>
+internal sealed record Refusal(string Text, string Observation);
+
 /// <summary>Says why the controls of a sweep are no specification.</summary>
 internal static class Refusals
 {
@@ -15,7 +20,7 @@ internal static class Refusals
     /// <summary>Returns whether the actions leave nothing behind that can be compared.</summary>
     public static bool ChangesNothing(AllowedResults allowed) => !allowed.OwnRows.Any();
 
-    public static string DescribeNoChange(AllowedResults allowed, SweepCoverage coverage)
+    public static Refusal DescribeNoChange(AllowedResults allowed, SweepCoverage coverage)
     {
         var outcomes = allowed.Controls.SelectMany(control => control.Result.Outcomes).OfType<ActionOutcome>().ToList();
         var text = new StringBuilder(Introduction).Append("the action changes nothing that it can read and compare. The caller got ")
@@ -31,11 +36,12 @@ internal static class Refusals
         }
 
         coverage.AppendTo(text);
-        return text.ToString();
+        var unread = coverage.Gaps.Where(gap => gap.Kind == GapKind.Data).Select(gap => $"; not compared: {gap.Observation}");
+        return new Refusal(text.ToString(), $"it changes nothing that can be read and compared{string.Concat(unread)}");
     }
 
     /// <returns>Null when the controls agree in something that the actions write.</returns>
-    public static string? DescribeDisagreement(AllowedResults allowed, SweepTolerances disallowed, SecretMask mask)
+    public static Refusal? DescribeDisagreement(AllowedResults allowed, SweepTolerances disallowed, SecretMask mask)
     {
         var isStrict = disallowed.HasFlag(SweepTolerances.OccasionalRows) && allowed.IrregularRows.Count > 0;
         if (!isStrict && allowed.OwnRows.Any(row => !allowed.IsOccasional(row) && SaysSomething(row)))
@@ -54,8 +60,11 @@ internal static class Refusals
             .. other.Where(row => texts.Contains(row.Text)).Select(row => new RowDifference(IsExpected: false, row)),
         ];
         var lines = differences.Count == 0 ? [] : new DifferenceTable(differences, [], mask).ListLines("one run", "another");
-        return $"{Introduction}two undisturbed runs differ in more than generated values:{string.Concat(lines.Select(line => $"\n{line}"))}"
-            + $"\n{AdviceOnMemory}";
+        var tables = allowed.OwnRows.Select(row => row.Row.Subject).Distinct().Order(StringComparer.Ordinal);
+        return new Refusal(
+            $"{Introduction}two undisturbed runs differ in more than generated values:{string.Concat(lines.Select(line => $"\n{line}"))}"
+                + $"\n{AdviceOnMemory}",
+            $"two undisturbed runs from the same data differ in what they write to {string.Join(", ", tables)}");
 
         // The values that vary are the cause, so they are shown unless they may be secrets.
         List<MaskedRow> ListUnmasked(RunResult result) =>

@@ -9,7 +9,7 @@ internal sealed class VerdictSummary(IgnoreList ignored)
 {
     private readonly List<Acceptance> _accepted = [];
     private readonly Dictionary<string, string> _allowedFindings = [];
-    private readonly SortedSet<string> _notCompared = new(StringComparer.Ordinal);
+    private readonly HashSet<SweepGap> _notCompared = [];
 
     /// <summary>What a repetition of the action writes or sends again.</summary>
     public SortedSet<string> WrittenAgain { get; } = new(StringComparer.Ordinal);
@@ -27,7 +27,7 @@ internal sealed class VerdictSummary(IgnoreList ignored)
         _allowedFindings.TryAdd($"{finding.Level} {subjects}", $"{finding.Level}, first at {step}: {finding.Message}{place}");
     }
 
-    public void AddNotCompared(string text) => _notCompared.Add(text);
+    public void AddNotCompared(GapKind kind, string text) => _notCompared.Add(new SweepGap(kind, text));
 
     /// <summary>Notes the requests of a run that leave no row in its result.</summary>
     public void AddUncomparedRequests(RunResult result)
@@ -38,7 +38,7 @@ internal sealed class VerdictSummary(IgnoreList ignored)
             var isCall = request.Route is RequestRoute.Stub or RequestRoute.Service && !request.IsUnreadable;
             if (isCall || request.Footprint is { IsBroadcast: true })
             {
-                _notCompared.Add(logged.Name);
+                AddNotCompared(GapKind.Data, logged.Name);
             }
         }
     }
@@ -49,19 +49,24 @@ internal sealed class VerdictSummary(IgnoreList ignored)
         var tables = result.Rows.Select(row => row.Table).IntersectBy(new NewKeys(result).UnmovedTables, table => table.QualifiedName);
         foreach (var table in tables)
         {
-            _notCompared.Add($"references to new rows of {table.Name} that have no foreign key, because its sequence was not moved");
+            AddNotCompared(
+                GapKind.Data, $"references to new rows of {table.Name} that have no foreign key, because its sequence was not moved");
         }
     }
 
     public void AppendTo(StringBuilder text, AllowedResults allowed, SweepSummary summary)
     {
         var masks = ListMasks(allowed).Distinct().ToList();
-        var irregular = allowed.IrregularRows.Select(row => $"the rows of {row.Row.Subject} that only some undisturbed runs have");
+        var irregular = allowed.IrregularRows.Select(row => row.Row).Select(row =>
+            new SweepGap(GapKind.IrregularWork, $"the rows of {row.Subject} that only some undisturbed runs have")
+            {
+                Table = row.Table.Name,
+            });
         summary.Compared = [.. allowed.OwnRows.Select(row => row.Row.Table.Name).Distinct().Order(StringComparer.Ordinal)];
         summary.Masked = [.. masks.Select(mask => mask.Field).Distinct().Order(StringComparer.Ordinal)];
         summary.Tolerances = _accepted.Aggregate(SweepTolerances.None, (all, acceptance) => all | acceptance.Tolerance.Name);
         summary.Accepted = [.. _accepted.Select(acceptance => $"{acceptance}"), .. _allowedFindings.Values];
-        summary.NotCovered = [.. irregular.Distinct(), .. _notCompared];
+        summary.Gaps = [.. irregular.Distinct(), .. _notCompared.OrderBy(gap => gap.Text, StringComparer.Ordinal)];
         summary.WrittenAgain = [.. WrittenAgain];
 
         text.Append("\nCompared: ").AppendJoin(", ", summary.Compared).Append(", and what the callers were told.");

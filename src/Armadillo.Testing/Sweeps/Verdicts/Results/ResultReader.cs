@@ -26,8 +26,8 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
     public bool HasMissedData { get; private set; }
 
     /// <summary>Describes the tables that the actions may write and that are not read.</summary>
-    public IEnumerable<string> ListExcluded() => data.ExcludedTables.Select(
-        server => $"the data of {string.Join(", ", server.Value)} on {server.Key}, which ExcludeFromReset names");
+    public IEnumerable<SweepGap> ListExcluded() => data.ExcludedTables.Select(server =>
+        new SweepGap(GapKind.Data, $"the data of {string.Join(", ", server.Value)} on {server.Key}, which ExcludeFromReset names"));
 
     /// <summary>Reads the data before a run.</summary>
     /// <param name="resetTime">When the reset began.</param>
@@ -55,7 +55,8 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
             var (before, after) = (_start.GetValueOrDefault(key), end.GetValueOrDefault(key));
             if (before?.Records.Count > RecordTable.MaxRecords || after?.Records.Count > RecordTable.MaxRecords)
             {
-                coverage.AddGap($"the data of {key.Table} on {key.Server}, which has more than {RecordTable.MaxRecords} records");
+                coverage.AddGap(
+                    GapKind.Data, $"the data of {key.Table} on {key.Server}, which has more than {RecordTable.MaxRecords} records");
             }
             else
             {

@@ -15,10 +15,7 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
 
     private static readonly TimeSpan _readTimeout = TimeSpan.FromSeconds(60);
 
-    private readonly Dictionary<string, RecordReader> _readers = host.Topology.Parts.Services.Provider.GetServices<KitRecordReaders>()
-        .SelectMany(kit => kit.Create()).UnionBy(DbConnectionRecords.CreateAll(host.Topology), entry => entry.Server)
-        .ToDictionary(entry => entry.Server, entry => entry.Reader);
-
+    private readonly Dictionary<string, RecordReader> _readers = CreateReaders(host.Servers);
     private readonly Dictionary<string, TableGraph> _schemas = [];
 
     /// <summary>The tables to read on each server that was written; null for all.</summary>
@@ -40,6 +37,22 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
     /// For each server, the tables that the actions may write and that are not read, because the reset leaves them alone.
     /// </summary>
     public SortedDictionary<string, List<string>> ExcludedTables { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Returns a reader for each server that has one, by the server's name in the sweep.</summary>
+    public static Dictionary<string, RecordReader> CreateReaders(SweptServers servers)
+    {
+        var readers = new Dictionary<string, RecordReader>();
+        foreach (var topology in servers.Topologies)
+        {
+            var ofKits = topology.Parts.Services.Provider.GetServices<KitRecordReaders>().SelectMany(kit => kit.Create());
+            foreach (var (server, reader) in ofKits.Concat(DbConnectionRecords.CreateAll(topology)))
+            {
+                readers.TryAdd(servers.GetName(topology, server), reader);
+            }
+        }
+
+        return readers;
+    }
 
     /// <summary>
     /// Reads the schemas once. That must come after the first run, because an application may create tables at first use.
@@ -71,7 +84,7 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
             var holders = _readers.Keys.Where(other => getGroup(other) == getGroup(server)).ToList();
             if (holders.Count == 0 && logged.Request is { Route: RequestRoute.Store, HasResponse: true } or { IsUnreadable: true })
             {
-                coverage.AddGap($"the data of {server}, which no kit can read; its spec can provide CreateConnection");
+                coverage.AddGap(GapKind.Data, $"the data of {server}, which no kit can read; its spec can provide CreateConnection");
             }
 
             _written.UnionWith(logged.Request.Footprint?.Writes ?? []);
@@ -119,7 +132,7 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
     {
         foreach (var gap in records.Gaps)
         {
-            coverage.AddGap($"{gap} on {server}");
+            coverage.AddGap(GapKind.Data, $"{gap} on {server}");
         }
 
         var excluded = records.Excluded.Where(name => records.IsWritten(name) || _writtenAnywhere.Contains(server)).Order().ToList();

@@ -24,9 +24,12 @@ internal enum RouteVerdict
 internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, RouteVerdict Verdict, string Text)
 {
     /// <summary>The name of the route or the pair in reports and in the file of accepted findings.</summary>
-    public string Name => string.Join(" + ", Routes);
+    public string Name => string.Join(RouteNames.PairSeparator, Routes);
 
     public bool IsFinding => Verdict < RouteVerdict.Accepted;
+
+    /// <summary>Whether it has run to its end without a new finding.</summary>
+    public bool HasPassed => Verdict is RouteVerdict.Passed or RouteVerdict.Accepted;
 
     /// <summary>The test that has sent the request; null for a route that none has.</summary>
     public TestIdentity? Test { get; init; }
@@ -43,9 +46,11 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
     /// <summary>What a sweep that has passed has covered.</summary>
     public SweepSummary? Summary { get; init; }
 
-    /// <summary>The data that a sweep that has passed could not read.</summary>
-    public IEnumerable<string> UnreadData =>
-        Summary?.NotCovered.Where(gap => gap.StartsWith("the data of ", StringComparison.Ordinal)) ?? [];
+    /// <summary>Whether one of its copies got the status 429.</summary>
+    public bool WasThrottled { get; init; }
+
+    /// <summary>What it has left out, or why there was no sweep.</summary>
+    public IReadOnlyList<SweepGap> Gaps { get; init; } = [];
 
     /// <summary>For example <c>race with its copy</c>.</summary>
     public string Description => (Sweep, Routes.Count) switch
@@ -62,6 +67,10 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
     /// <summary>The command that repeats only this sweep.</summary>
     public string Replay => $"ARMADILLO_SWEEP={Sweep} ARMADILLO_SWEEP_ROUTES={Quote(string.Join(';', Routes.Distinct()))} "
         + $"dotnet test --filter {Quote($"FullyQualifiedName~{TestName}")}";
+
+    /// <summary>Returns the entry for a route or a pair that was not swept.</summary>
+    public static RouteSweep LeftOut(IReadOnlyList<string> routes, SweepGap gap) =>
+        new(routes, "", RouteVerdict.NotSwept, gap.Observation) { Gaps = [gap] };
 
     public static string Describe(RouteVerdict verdict) => verdict switch
     {

@@ -8,11 +8,28 @@ namespace Armadillo.Testing.Sweeps.Suites;
 internal static class SuiteText
 {
     private const string Limits = "The tests' own results do not count in this run, because the copies of their requests reach their "
-        + "mocks. Calls to mocks are not compared.";
+        + "mocks. Calls to mocks are not compared, and two requests race only if one test sends both.";
 
-    public static string DescribeLimits(SuiteReport report) => report.FailedTestCount == 0
-        ? Limits
-        : $"{Limits} {SweepText.Count(report.FailedTestCount, "test")} failed, so the suite may not have sent all of its requests.";
+    /// <summary>Says what has become of the requests, and what the run does not show.</summary>
+    public static string DescribeLimits(SuiteReport report)
+    {
+        var counts = report.Counts;
+        var text = new StringBuilder($"Requests: {counts.Total}. Swept, or like one that was: {counts.Covered}. ")
+            .Append(CultureInfo.InvariantCulture, $"Without a write: {counts.WithoutWrite}. Left out: {counts.LeftOut}.");
+        if (counts.Unselected > 0)
+        {
+            text.Append(CultureInfo.InvariantCulture, $" Not in SweepRoutes: {counts.Unselected}.");
+        }
+
+        text.Append('\n').Append(Limits);
+        if (report.FailedTestCount > 0)
+        {
+            text.Append(' ').Append(SweepText.Count(report.FailedTestCount, "test"))
+                .Append(" failed, so the suite may not have sent all of its requests.");
+        }
+
+        return text.ToString();
+    }
 
     public static string Summarize(SuiteReport report)
     {
@@ -23,7 +40,7 @@ internal static class SuiteText
         }
 
         var findings = report.Findings.Count == 0 ? "no new finding" : SweepText.Count(report.Findings.Count, "finding");
-        var seconds = report.Selection.Elapsed.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
+        var seconds = report.Elapsed.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
         return $"The sweep of the suite has {findings} on {SweepText.Count(report.SweptCount, "route")} ({report.Sweeps}, {seconds} s).";
     }
 
@@ -86,7 +103,7 @@ internal static class SuiteText
         (string Heading, IEnumerable<AcceptedFinding> Entries)[] lists =
         [
             ($"These entries of {report.Accepted.FilePath} are no longer needed:", report.Obsolete),
-            ($"These entries of {report.Accepted.FilePath} were not checked, because their sweeps did not finish:", report.Unchecked),
+            ($"These entries of {report.Accepted.FilePath} were not checked, because their sweeps were incomplete:", report.Unchecked),
         ];
         return
         [

@@ -9,7 +9,11 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="Sweep"><c>races</c> or <c>lost-responses</c>.</param>
 /// <param name="Finding">What <see cref="FindingSignature"/> says about it.</param>
 /// <param name="Reason">Why the team accepts it.</param>
-internal sealed record AcceptedFinding(string Route, string Sweep, string Finding, string Reason = "");
+internal sealed record AcceptedFinding(string Route, string Sweep, string Finding, string Reason = "")
+{
+    /// <summary>Returns whether it is about a route or a pair. An entry without a variant is about all variants of its pattern.</summary>
+    public bool Names(string route) => Route == route || Route == RouteNames.RemoveVariants(route);
+}
 
 /// <summary>The findings that a team has reviewed, and that do not fail the sweep of its suite.</summary>
 internal sealed class AcceptedFindings
@@ -71,7 +75,8 @@ internal sealed class AcceptedFindings
     /// <summary>Returns the entry that accepts a finding, and notes that it is needed; null for none.</summary>
     public AcceptedFinding? Use(AcceptedFinding finding)
     {
-        var matching = Entries.Where(entry => entry with { Reason = "" } == finding).ToList();
+        var matching = Entries.Where(entry => entry.Names(finding.Route) && entry.Sweep == finding.Sweep && entry.Finding == finding.Finding)
+            .ToList();
         _used.UnionWith(matching);
         return matching.FirstOrDefault();
     }

@@ -1,0 +1,120 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace Armadillo.Testing.RequestCapture;
+
+/// <summary>
+/// A GraphQL mutation. One endpoint serves all of them, so each is named after its root fields, as in <c>POST /graphql [mutation pay]</c>.
+/// </summary>
+internal sealed partial class GraphQLRequest
+{
+    private const string Introspection = """{"query":"{__schema{mutationType{fields(includeDeprecated:true){name}}}}"}""";
+
+    private readonly RequestCopy _request;
+    private readonly string _endpoint;
+
+    private GraphQLRequest(RequestCopy request, string endpoint, IEnumerable<string> fields)
+    {
+        (_request, _endpoint) = (request, endpoint);
+        Route = Name(string.Join(' ', fields.Distinct().Order(StringComparer.Ordinal)));
+    }
+
+    public string Route { get; }
+
+    /// <param name="request">A request that has ended.</param>
+    /// <param name="endpoint">The name of its endpoint.</param>
+    /// <returns>Null when its body has no mutation.</returns>
+    public static GraphQLRequest? Find(RequestCopy request, string endpoint)
+    {
+        var body = request.BodyText;
+        if (!body.Contains("mutation", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var isDocument = request.ContentType.StartsWith("application/graphql", StringComparison.OrdinalIgnoreCase)
+            && !request.ContentType.Contains("json", StringComparison.OrdinalIgnoreCase);
+        var fields = isDocument ? ListRootFields(body, operationName: null) : ListRootFieldsInJson(body);
+        return fields.Count == 0 ? null : new GraphQLRequest(request, endpoint, fields);
+    }
+
+    /// <summary>Asks the endpoint for its schema, as the same user.</summary>
+    /// <returns>The routes of all of its mutations; null when it does not tell.</returns>
+    public async Task<List<string>?> ListMutationsAsync(CancellationToken cancellationToken)
+    {
+        using var response = await _request.SendJsonAsync(Introspection, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            var result = await response.Content.ReadFromJsonAsync<JsonNode>(cancellationToken).ConfigureAwait(false);
+            var fields = result?["data"]?["__schema"]?["mutationType"]?["fields"] as JsonArray;
+            return fields?.Select(field => Name($"{field?["name"]}")).ToList();
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The body is one request, a batch, or an upload with the requests in its part <c>operations</c>.</summary>
+    private static List<string> ListRootFieldsInJson(string body)
+    {
+        var json = OperationsPart().Match(body) is { Success: true } part ? part.Groups["json"].Value : body.TrimStart('\uFEFF');
+        try
+        {
+            var root = JsonNode.Parse(json, new JsonNodeOptions { PropertyNameCaseInsensitive = true });
+            var requests = root is JsonArray batch ? batch.ToList() : [root];
+            return [.. requests.OfType<JsonObject>().SelectMany(ListRootFields)];
+        }
+        catch (Exception e) when (e is JsonException or ArgumentException or InvalidOperationException)
+        {
+            return [];
+        }
+    }
+
+    private static List<string> ListRootFields(JsonObject request) =>
+        ListRootFields(request["query"]?.GetValue<string>() ?? "", request["operationName"]?.GetValue<string>());
+
+    /// <summary>Reads the names at the first level of the mutation's selection, without aliases, arguments and directives.</summary>
+    private static List<string> ListRootFields(string document, string? operationName)
+    {
+        var tokens = Token().Matches(document).Select(token => token.Groups["kept"].Value).Where(token => token.Length > 0).ToList();
+        var fields = new List<string>();
+        var (braces, parentheses, isSelected) = (0, 0, false);
+        foreach (var (index, token) in tokens.Index())
+        {
+            var (previous, next) = (tokens.ElementAtOrDefault(index - 1), tokens.ElementAtOrDefault(index + 1));
+            parentheses += Count(token, "(", ")");
+            if (parentheses > 0)
+            {
+                continue;
+            }
+
+            if (braces == 0 && previous is null or "}")
+            {
+                isSelected = token == "mutation" && (string.IsNullOrEmpty(operationName) || next == operationName);
+            }
+
+            braces += Count(token, "{", "}");
+            var isName = char.IsAsciiLetter(token[0]) && previous is not ("@" or "on") && token != "on";
+            if (isSelected && braces == 1 && isName && next != ":")
+            {
+                fields.Add(token);
+            }
+        }
+
+        return fields;
+
+        static int Count(string token, string opening, string closing) => (token == opening ? 1 : 0) - (token == closing ? 1 : 0);
+    }
+
+    /// <summary>Matches a string or a comment, which are dropped, or a name or a punctuator.</summary>
+    [GeneratedRegex(@"""""""[\s\S]*?""""""|""(\\.|[^""\\])*""|#[^\r\n]*|(?<kept>\w+|[{}():@])", RegexOptions.ExplicitCapture)]
+    private static partial Regex Token();
+
+    [GeneratedRegex(@"name=""?operations""?\r\n([^\r\n]+\r\n)*\r\n(?<json>[\s\S]*?)\r\n--", RegexOptions.ExplicitCapture)]
+    private static partial Regex OperationsPart();
+
+    private string Name(string fields) => $"{_endpoint} [mutation {fields}]";
+}

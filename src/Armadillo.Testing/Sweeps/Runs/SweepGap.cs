@@ -1,0 +1,44 @@
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>What a sweep has left out.</summary>
+internal enum GapKind
+{
+    /// <summary>Data or a response that was not read or compared.</summary>
+    Data,
+
+    /// <summary>Traffic that was not seen, or could not be read.</summary>
+    Traffic,
+
+    /// <summary>Orders of a race that were not tried.</summary>
+    Orders,
+
+    /// <summary>Points that were not tried or not judged.</summary>
+    Points,
+
+    /// <summary>A run that was judged although an action or the system had not come to an end.</summary>
+    UnfinishedRun,
+
+    /// <summary>Effects that are not in every run of the action, or also happen without it.</summary>
+    IrregularWork,
+
+    /// <summary>In a suite: an endpoint that got no writing request.</summary>
+    Endpoint,
+
+    /// <summary>In a suite: a request or a pair that was not swept.</summary>
+    Request,
+
+    /// <summary>In a suite: a copy that does not do what its original did.</summary>
+    Copy,
+}
+
+/// <summary>One thing that a sweep could not see, try or compare.</summary>
+/// <param name="Kind">What is missing.</param>
+/// <param name="Text">Describes it for the summary of the sweep, after <c>Not covered:</c>.</param>
+internal sealed record SweepGap(GapKind Kind, string Text)
+{
+    /// <summary>Describes it in one line that is the same in every run, and names no option of a sweep. Default: the text.</summary>
+    public string Observation { get => field ?? Text; init; }
+
+    /// <summary>The table whose rows are irregular; null for other gaps.</summary>
+    public string? Table { get; init; }
+}

@@ -1,0 +1,106 @@
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Idle;
+
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>Finds out whether the actions may write to the servers of fixtures that do not take part in the sweep.</summary>
+/// <param name="host">The fixtures.</param>
+/// <param name="coverage">Gets those servers.</param>
+internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IAsyncDisposable
+{
+    /// <summary>The first run only shows the idle system, and the second may be the first use of a fixture.</summary>
+    private const int WatchedRunCount = 3;
+
+    private readonly List<WatchedServer> _watched = [];
+    private int _runCount;
+
+    /// <summary>Returns the running fixtures outside of a sweep that the calling test has, or that an application of the sweep uses.</summary>
+    /// <param name="servers">The servers of the sweep.</param>
+    /// <param name="run">Null without an adapter.</param>
+    public static List<SweptFixture> FindFixtures(SweptServers servers, AssemblyRun? run)
+    {
+        var hosts = servers.Topologies.SelectMany(topology => topology.Activity.Hosts).ToList();
+        var ofTest = TestScope.Find(run)?.Leases.Current ?? [];
+        return
+        [
+            .. from testBed in (run?.Fixtures ?? EarlyFixtures.All).Select(fixture => fixture.TestBed).Distinct()
+            where testBed?.Topology is { State: TopologyState.Running } && !servers.Topologies.Contains(testBed.Topology)
+            where ofTest.Contains(testBed.Topology) || testBed.Topology.Activity.Hosts.Intersect(hosts).Any()
+            select new SweptFixture(testBed.Topology, testBed.FixtureName),
+        ];
+    }
+
+    /// <summary>Looks at the servers after the arrangement, which may write to them too.</summary>
+    public async Task BeginRunAsync()
+    {
+        if (++_runCount > WatchedRunCount)
+        {
+            return;
+        }
+
+        foreach (var fixture in host.ListOtherFixtures())
+        {
+            var activity = fixture.Topology.Activity;
+            foreach (var source in (activity.Kits ?? []).SelectMany(kit => kit.Create()))
+            {
+                var server = new WatchedServer(fixture, source);
+                _watched.Add(server);
+                server.Before = await ReadAsync(source).ConfigureAwait(false);
+            }
+
+            foreach (var instance in fixture.Topology.Instances.Where(instance => !activity.IsKitServer(instance)))
+            {
+                AddGap("any writes to", instance.Name, fixture);
+            }
+        }
+    }
+
+    public async Task EndRunAsync()
+    {
+        foreach (var server in _watched)
+        {
+            var after = await ReadAsync(server.Source).ConfigureAwait(false);
+            if (server.Before is null || after is null)
+            {
+                AddGap("any writes to", server.Source.Name, server.Fixture);
+            }
+            else if (!after.SetEquals(server.Before))
+            {
+                AddGap("the writes to", server.Source.Name, server.Fixture);
+            }
+        }
+
+        await DisposeAsync().ConfigureAwait(false);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var server in _watched)
+        {
+            await server.Source.Probe.DisposeAsync().ConfigureAwait(false);
+        }
+
+        _watched.Clear();
+    }
+
+    /// <returns>What changes with a write; null when the server cannot be read.</returns>
+    private async Task<HashSet<ActivityMark>?> ReadAsync(WatchedProbe source)
+    {
+        var sample = new ActivitySample();
+        var failure = await host.TryCallAsync("The activity probe", token => source.Probe.ReadAsync(sample, token)).ConfigureAwait(false);
+        return failure is null ? [.. sample.Marks.Where(mark => mark.Kind != ActivityMarkKind.Connections)] : null;
+    }
+
+    private void AddGap(string writes, string server, SweptFixture fixture)
+    {
+        var observation = $"{writes} {server} of {fixture.FixtureName}, which is not reset, disturbed or compared";
+        var advice = $"add that fixture to the option {nameof(SweepOptions.OtherFixtures)}";
+        coverage.AddGap(new SweepGap(GapKind.Data, $"{observation}; {advice}") { Observation = observation });
+    }
+
+    private sealed record WatchedServer(SweptFixture Fixture, WatchedProbe Source)
+    {
+        public HashSet<ActivityMark>? Before { get; set; }
+    }
+}

@@ -1,0 +1,59 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
+using System.Text;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>A request of a running test, with all that is needed to send it again.</summary>
+internal sealed class LiveRequest : RecordedRequest
+{
+    /// <summary>Clients that trace their requests give each another value there.</summary>
+    private static readonly string[] _tracingHeaders = ["traceparent", "tracestate", "Request-Id"];
+
+    [SetsRequiredMembers]
+    public LiveRequest(CapturedRequest captured, ApplicationHost host, RequestRun original, RequestState state)
+        : base(NameRoute(captured), original)
+    {
+        (Captured, Host, State) = (captured, host, state);
+        IsSafeMethod = HasSafeMethod(captured);
+        var values = captured.Values.Where(value => !_tracingHeaders.Contains(value.Name, StringComparer.OrdinalIgnoreCase));
+        var text = string.Join('\0', values.Select(value => $"{value}").Concat([captured.Method, captured.Path, captured.User]));
+        Fingerprint = Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+    }
+
+    public CapturedRequest Captured { get; }
+
+    /// <summary>Its application.</summary>
+    public ApplicationHost Host { get; }
+
+    /// <summary>The data before it.</summary>
+    public RequestState State { get; }
+
+    /// <summary>The requests of the same test that have written before it. They are listed only if it lacks a checkpoint.</summary>
+    public IReadOnlyList<LiveRequest> Earlier { get; set; } = [];
+
+    /// <summary>A request that no endpoint has handled is named after its path, without the values in it.</summary>
+    public static string NameRoute(CapturedRequest request) =>
+        request.Route ?? $"{request.Method} {RequestNames.Generalize(RequestSecrets.HideInPath(request.Path))}";
+
+    public static bool HasSafeMethod(CapturedRequest request) => request.Method is "GET" or "HEAD" or "OPTIONS";
+
+    public Task<CopyResult> SendAsync(CancellationToken cancellationToken) => RunAsync(() => Captured.SendAsync(KeepsUser, cancellationToken));
+
+    /// <summary>Calls the application, which gets nothing of the caller's execution context, as under a server.</summary>
+    public Task<T> RunAsync<T>(Func<Task<T>> callAsync)
+    {
+        using (ExecutionContext.SuppressFlow())
+        {
+            return Task.Run(
+                () =>
+                {
+                    ApplicationThreads.Enter(Host);
+                    return callAsync();
+                },
+                CancellationToken.None);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Threading.Channels;
+using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>
+/// Watches the connections while an application handles one request of a test. It holds the first write until the data is saved, so a
+/// request that only reads costs nothing.
+/// </summary>
+/// <param name="host">The application.</param>
+/// <param name="state">Gets the data before the request.</param>
+[SuppressMessage("Design", "CA1001", Justification = "A token source without a timer holds nothing that must be released.")]
+internal sealed class RequestRecorder(ApplicationHost host, RequestState state)
+{
+    private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _end = new();
+    private readonly Lock _lock = new();
+    private WatchedConnections? _connections;
+    private Task _saving = Task.CompletedTask;
+    private Task<ObservedTraffic>? _ending;
+
+    public ApplicationHost Host => host;
+
+    public RequestState State => state;
+
+    public SweepTiming Timing { get; } = new(state.Servers.Main.Parts.Deadlines.Multiplier, state.Leases[0].TestBed.Options.QuietPeriod);
+
+    /// <summary>Completes when the request is passed on to the application.</summary>
+    public Task Begun => _begun.Task;
+
+    /// <summary>Completes when the next request can be recorded.</summary>
+    public TaskCompletionSource Finished { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Whether another application has handled a request meanwhile, whose statements count as those of this one.</summary>
+    public bool WasOverlapped { get; set; }
+
+    /// <summary>Whether it has stopped watching, or is about to.</summary>
+    public bool IsEnding => Volatile.Read(ref _ending) is not null;
+
+    /// <param name="getHousekeepingAsync">Gets a function that watches the idle system, and returns what that sends.</param>
+    /// <returns>False when a sweep of the test itself is using the connections.</returns>
+    public async Task<bool> TryBeginAsync(Func<Func<Task<Housekeeping>>, Task<Housekeeping>> getHousekeepingAsync)
+    {
+        try
+        {
+            _connections = await WatchedConnections.TryBeginAsync(state.Servers).ConfigureAwait(false);
+            if (_connections is null)
+            {
+                return false;
+            }
+
+            state.Housekeeping = await getHousekeepingAsync(() => LearnHousekeepingAsync(_connections)).ConfigureAwait(false);
+            var commands = _connections.Wire.Begin(new WriteHolder(Timing, state.Housekeeping));
+            _saving = Task.Run(() => SaveAtFirstWriteAsync(_connections.Wire, commands), CancellationToken.None);
+            return true;
+        }
+        finally
+        {
+            _begun.SetResult();
+        }
+    }
+
+    /// <summary>Stops watching. Each call returns the same traffic.</summary>
+    public Task<ObservedTraffic> EndAsync()
+    {
+        lock (_lock)
+        {
+            return _ending ??= Task.Run(EndOnceAsync, CancellationToken.None);
+        }
+    }
+
+    private async Task<ObservedTraffic> EndOnceAsync()
+    {
+        await Begun.ConfigureAwait(false);
+        if (_connections is null)
+        {
+            return new ObservedTraffic([], []);
+        }
+
+        await using var endsWatch = _connections.ConfigureAwait(false);
+        await _end.CancelAsync().ConfigureAwait(false);
+        await _saving.ConfigureAwait(false);
+        return _connections.Take(state.Housekeeping);
+    }
+
+    private async Task<Housekeeping> LearnHousekeepingAsync(WatchedConnections connections)
+    {
+        await Task.Delay(Timing.Learning, TimeProvider.System).ConfigureAwait(false);
+        var housekeeping = new Housekeeping();
+        connections.Take(new Housekeeping()).Statements.ForEach(logged => housekeeping.Learn(logged.Request, logged.Response));
+        return housekeeping;
+    }
+
+    private async Task SaveAtFirstWriteAsync(WireDriver wire, ChannelReader<SweepCommand> commands)
+    {
+        ApplicationThreads.Leave();
+        LibraryWork.Enter();
+        Task firstWrite = commands.ReadAsync(_end.Token).AsTask();
+        await firstWrite.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (firstWrite.IsCompletedSuccessfully)
+        {
+            await state.CaptureAsync().ConfigureAwait(false);
+        }
+
+        wire.End();
+    }
+
+    /// <summary>Holds every request that may write, and hands the run back at the first.</summary>
+    private sealed class WriteHolder(SweepTiming timing, Housekeeping housekeeping) : Scheduler(timing)
+    {
+        private bool _isHolding;
+
+        protected override void Observe(SweepEvent happened)
+        {
+            if (happened is SweepEvent.RequestArrived { Request: var request } && MayWrite(request))
+            {
+                _isHolding = true;
+                Emit(new SweepCommand.Hold(request.Id));
+            }
+        }
+
+        protected override IEnumerable<Wait> Run()
+        {
+            yield return Until(() => _isHolding);
+            Emit(new SweepCommand.Finish());
+        }
+
+        private bool MayWrite(WireRequest request) => request.Route is RequestRoute.Store or RequestRoute.Stub
+            && (request.MayHaveEffect || request.TransactionRole == TransactionRole.Write) && !housekeeping.Resembles(request);
+    }
+}

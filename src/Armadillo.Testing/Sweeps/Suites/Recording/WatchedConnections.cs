@@ -1,0 +1,67 @@
+using Armadillo.Testing.Links;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>Logs what passes the connections of some fixtures while an original or an undisturbed copy runs.</summary>
+internal sealed class WatchedConnections : IAsyncDisposable
+{
+    private readonly LinkGroup _links;
+
+    private WatchedConnections(SweptServers servers)
+    {
+        _links = servers.CreateLinkGroup();
+        Clients = new WireClients(servers, swept: null);
+        Wire = new WireDriver(_links, Clients, new HashSet<string>());
+    }
+
+    public WireClients Clients { get; }
+
+    public WireDriver Wire { get; }
+
+    /// <returns>Null when a sweep is using the connections.</returns>
+    public static async Task<WatchedConnections?> TryBeginAsync(SweptServers servers)
+    {
+        var connections = new WatchedConnections(servers);
+        if (await connections._links.TrySetGateAsync(connections.Wire).ConfigureAwait(false))
+        {
+            return connections;
+        }
+
+        await connections.DisposeAsync().ConfigureAwait(false);
+        return null;
+    }
+
+    /// <summary>Returns what was sent since the last call, with the housekeeping apart.</summary>
+    public ObservedTraffic Take(Housekeeping housekeeping)
+    {
+        var entries = new List<RunLogEntry>();
+
+        // The test may have disposed its fixture meanwhile.
+        Wire.Invoke(() =>
+        {
+            entries.AddRange(Wire.Log.List());
+            Wire.Log.Clear();
+        });
+        var isHousekeeping = entries.OfType<LoggedRequest>().Where(logged => logged.Request.Route != RequestRoute.Entry)
+            .ToLookup(logged => IsHousekeeping(logged, housekeeping));
+        return new ObservedTraffic(
+            [.. isHousekeeping[false]], [.. isHousekeeping[true].Where(logged => logged is { HasEffect: true, Request.IsUnreadable: false })]);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _links.RemoveGateAsync().ConfigureAwait(false);
+        Wire.Dispose();
+    }
+
+    /// <summary>A poll that is still waiting for its response has no outcome to go by.</summary>
+    private static bool IsHousekeeping(LoggedRequest logged, Housekeeping housekeeping) =>
+        logged is { Request.HasResponse: true, Response: null }
+            ? housekeeping.Resembles(logged.Request)
+            : housekeeping.Contains(logged.Request, logged.Response);
+}
+
+/// <summary>What has passed the connections during one request.</summary>
+/// <param name="Statements">All but the housekeeping.</param>
+/// <param name="HousekeepingEffects">The effects that the idle system has too.</param>
+internal sealed record ObservedTraffic(List<LoggedRequest> Statements, List<LoggedRequest> HousekeepingEffects);

@@ -1,0 +1,163 @@
+using Armadillo.Testing.Kits;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>What has become of the requests of a run. Each is counted once.</summary>
+/// <param name="Covered">Those that were swept, or are like one that was.</param>
+/// <param name="WithoutWrite">Those that have changed nothing.</param>
+/// <param name="LeftOut">Those that have a reason in the row of their route.</param>
+/// <param name="Unselected">Those that the setting <c>SweepRoutes</c> excludes.</param>
+internal sealed record RequestCounts(int Covered = 0, int WithoutWrite = 0, int LeftOut = 0, int Unselected = 0)
+{
+    public int Total => Covered + WithoutWrite + LeftOut + Unselected;
+}
+
+/// <summary>
+/// The list of all endpoints, requests and sweeps of a run, from which its rows are computed. It grows with the routes and the kinds of
+/// request, and not with the tests. Safe for use from several threads.
+/// </summary>
+/// <param name="options">The settings.</param>
+internal sealed class SuiteLedger(ArmadilloOptions options)
+{
+    private readonly Lock _lock = new();
+    private readonly ResetExclusions _selectedRoutes = new(options.SweepRoutes);
+    private readonly HashSet<string> _endpoints = [];
+    private readonly List<RouteSweep> _sweeps = [];
+
+    /// <summary>What was left out, once for each route and reason.</summary>
+    private readonly Dictionary<(string Name, string Sweep, string Reason), RouteSweep> _omissions = [];
+
+    /// <summary>The most telling kind of call for each route that was called without a write.</summary>
+    private readonly Dictionary<string, Call> _calls = [];
+
+    /// <summary>Why a call has led to no sweep, the least telling first.</summary>
+    private enum Call
+    {
+        None,
+        WithoutServer,
+        Refused,
+        WithoutWrite,
+    }
+
+    /// <summary>The kinds of sweep that each writing request gets.</summary>
+    public IReadOnlyList<string> Sweeps { get; } = SweepKinds.Parse(options.Sweep);
+
+    public RequestCounts Counts { get; private set; } = new();
+
+    public bool Includes(string route) => _selectedRoutes.IsEmpty || _selectedRoutes.Contains(route, RouteNames.RemoveVariants(route));
+
+    /// <summary>Adds handlers that an application has declared, and whose methods may write.</summary>
+    public void AddEndpoints(IEnumerable<string> routes)
+    {
+        var list = routes.ToList();
+        lock (_lock)
+        {
+            _endpoints.UnionWith(list);
+        }
+    }
+
+    public void AddCovered() => Count(counts => counts with { Covered = counts.Covered + 1 });
+
+    public void AddUnselected() => Count(counts => counts with { Unselected = counts.Unselected + 1 });
+
+    /// <param name="route">Null for a request that no endpoint has handled.</param>
+    /// <param name="status">What its caller got.</param>
+    public void AddWithoutWrite(string? route, string status) =>
+        AddCall(route, status is ['4' or '5', _, _] ? Call.Refused : Call.WithoutWrite);
+
+    /// <summary>Adds a request to an application that uses no fixture, such as a stub.</summary>
+    public void AddWithoutServer(string? route) => AddCall(route, Call.WithoutServer);
+
+    /// <summary>Adds a request that may have written, and that no sweep stands for.</summary>
+    public void AddLeftOut(string route, SweepGap gap, TestIdentity? test)
+    {
+        Count(counts => counts with { LeftOut = counts.LeftOut + 1 });
+        Add(RouteSweep.LeftOut([route], gap) with { Test = test });
+    }
+
+    public void Add(RouteSweep sweep)
+    {
+        lock (_lock)
+        {
+            if (sweep.Verdict != RouteVerdict.NotSwept)
+            {
+                _sweeps.Add(sweep);
+                return;
+            }
+
+            var key = (sweep.Name, sweep.Sweep, sweep.Gaps[0].Observation);
+            if (!_omissions.TryGetValue(key, out var known) || string.CompareOrdinal(sweep.TestName, known.TestName) < 0)
+            {
+                _omissions[key] = sweep;
+            }
+        }
+    }
+
+    /// <summary>Returns the routes that are known to exist.</summary>
+    public List<string> ListRoutes()
+    {
+        lock (_lock)
+        {
+            return [.. _endpoints.Union(_sweeps.Concat(_omissions.Values).SelectMany(sweep => sweep.Routes))];
+        }
+    }
+
+    /// <summary>Returns a row for each endpoint, each other route that has written, and each pair, with wrong data first.</summary>
+    public List<RouteRow> ListRows()
+    {
+        lock (_lock)
+        {
+            List<RouteSweep> sweeps = [.. ListDistinctSweeps(), .. _omissions.Values];
+            var reached = sweeps.Where(sweep => sweep.Routes.Count == 1).Select(sweep => sweep.Name).ToHashSet();
+            var unreached = _endpoints.Where(Includes).Where(endpoint => !reached.Any(route => RouteNames.Reaches(route, endpoint)));
+            sweeps.AddRange(unreached.Select(endpoint => RouteSweep.LeftOut([endpoint], Explain(endpoint))));
+            return
+            [
+                .. sweeps.GroupBy(sweep => sweep.Name).Select(CreateRow).OrderBy(row => row.Verdict)
+                    .ThenBy(row => row.Name.Split(' ', 2)[^1], StringComparer.Ordinal).ThenBy(row => row.Name, StringComparer.Ordinal),
+            ];
+        }
+    }
+
+    private RouteRow CreateRow(IGrouping<string, RouteSweep> sweeps) =>
+        new(sweeps.Key, [.. sweeps.OrderBy(sweep => sweep.Verdict)], sweeps.First().Routes.Count == 1 ? Sweeps : [SweepKinds.Races]);
+
+    /// <summary>Requests of different kinds often meet the same bug.</summary>
+    private List<RouteSweep> ListDistinctSweeps()
+    {
+        var known = new HashSet<AcceptedFinding>();
+        return _sweeps.FindAll(sweep => sweep.Findings.Count == 0 || sweep.Accepted.Count + sweep.Findings.Count(known.Add) > 0);
+    }
+
+    private SweepGap Explain(string endpoint)
+    {
+        var calls = _calls.Where(call => RouteNames.Reaches(call.Key, endpoint)).Select(call => call.Value);
+        return new SweepGap(GapKind.Endpoint, calls.DefaultIfEmpty(Call.None).Max() switch
+        {
+            Call.WithoutWrite => "it wrote nothing to an observed server before it responded",
+            Call.Refused => "each request to it got an error and wrote nothing",
+            Call.WithoutServer => "its application uses no observed server of a fixture",
+            _ => "no test of this run has called it",
+        });
+    }
+
+    private void AddCall(string? route, Call call)
+    {
+        lock (_lock)
+        {
+            Counts = Counts with { WithoutWrite = Counts.WithoutWrite + 1 };
+            if (route is not null && call > _calls.GetValueOrDefault(route))
+            {
+                _calls[route] = call;
+            }
+        }
+    }
+
+    private void Count(Func<RequestCounts, RequestCounts> change)
+    {
+        lock (_lock)
+        {
+            Counts = change(Counts);
+        }
+    }
+}

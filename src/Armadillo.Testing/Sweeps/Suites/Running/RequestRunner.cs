@@ -1,0 +1,105 @@
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Secrets;
+using Armadillo.Testing.TestLifetime;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>Sends and sweeps the copies of one test's requests, each with all the fixtures that its application uses.</summary>
+/// <param name="run">The run of the tests.</param>
+/// <param name="accepted">The findings that do not end a sweep.</param>
+/// <param name="isOutOfTime">Returns whether the setting <c>SweepTimeLimit</c> has passed.</param>
+internal sealed class RequestRunner(AssemblyRun run, AcceptedFindings accepted, Func<bool> isOutOfTime) : ISweepRunner
+{
+    private readonly List<LiveRequest> _requests = [];
+    private SecretMask? _mask;
+
+    public bool IsOutOfTime => isOutOfTime();
+
+    /// <summary>Learns the requests whose secrets must stay out of the report.</summary>
+    public void Add(IEnumerable<LiveRequest> requests)
+    {
+        _requests.AddRange(requests);
+        _mask = null;
+    }
+
+    public Task<IReadOnlyList<CopyRun>> SendAsync(RecordedRequest origin, IReadOnlyList<RecordedRequest> order)
+    {
+        var (first, requests) = ((LiveRequest)origin, order.Cast<LiveRequest>().ToList());
+        return new CopyProbe(CreateHost(first, requests), first).SendAsync(requests);
+    }
+
+    public Task WaitForNextSecondAsync() => Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System);
+
+    public Task<RouteSweep> SweepAsync(string kind, RecordedRequest origin, IReadOnlyList<RecordedRequest> requests)
+    {
+        var (first, swept) = ((LiveRequest)origin, requests.Cast<LiveRequest>().ToList());
+        var host = CreateHost(first, swept);
+
+        // A row may hold the secret of any request before. The topology keeps them, so only those of a test that is swept are added.
+        host.Topology.Parts.Secrets.Add(ListSecrets());
+        return new RequestSweep(host, first.State.IsQuiet, accepted).RunAsync(kind, swept);
+    }
+
+    public string HideSecrets(string text)
+    {
+        if (_mask is null)
+        {
+            var topologies = _requests.SelectMany(request => request.State.Servers.Topologies).Distinct().ToList();
+            _mask = new SecretMask(topologies[0].Workspace.Directory);
+            _mask.Add(ListSecrets().Concat(topologies.SelectMany(topology => topology.Parts.Secrets.ListKnownValues())));
+        }
+
+        // The name of a statement may have a key, in which a reader has replaced the numbers.
+        return _mask.Apply(_mask.ForRewritten(RequestNames.Generalize, int.MaxValue)(text));
+    }
+
+    /// <summary>Asks a GraphQL endpoint for its mutations. That is done among the copies, because a stand-in might write instead.</summary>
+    /// <returns>Null when it does not tell.</returns>
+    public async Task<List<string>?> ListMutationsAsync(LiveRequest request)
+    {
+        List<string>? routes = null;
+        await CreateHost(request, []).TryCallAsync("The introspection", async token =>
+            routes = await request.RunAsync(() => request.Captured.ListMutationsAsync!(token)).ConfigureAwait(false)).ConfigureAwait(false);
+        return routes;
+    }
+
+    /// <summary>Servers without a checkpoint return to their baseline, and get the earlier requests of the test again.</summary>
+    private static async Task RestoreAsync(LiveRequest origin, List<TopologyLease> leases, bool hasCheckpoints, CancellationToken token)
+    {
+        if (hasCheckpoints)
+        {
+            await origin.State.RestoreAsync(leases, token).ConfigureAwait(false);
+            return;
+        }
+
+        foreach (var lease in leases)
+        {
+            await lease.ResetAsync().ConfigureAwait(false);
+        }
+
+        foreach (var earlier in origin.Earlier)
+        {
+            (await earlier.SendAsync(token).ConfigureAwait(false)).Response.Dispose();
+        }
+    }
+
+    private IEnumerable<string> ListSecrets() =>
+        _requests.SelectMany(request => request.Earlier.Append(request)).Distinct().SelectMany(sent => RequestSecrets.Find(sent.Captured));
+
+    private SweepHost CreateHost(LiveRequest origin, List<LiveRequest> requests)
+    {
+        var states = requests.Append(origin).Select(request => request.State).ToList();
+        var leases = origin.State.Leases.Where(lease => states.Exists(state => state.Used.Contains(lease))).ToList();
+        var servers = origin.State.Servers.Select(leases.Select(lease => lease.Topology));
+        var hasCheckpoints = requests.Append(origin).All(request => request.State.ServerWithoutCheckpoint is null || !request.Original.HasEffect);
+        return new SweepHost(servers, token => RestoreAsync(origin, leases, hasCheckpoints, token), static _ => { }, CancellationToken.None)
+        {
+            AdviceOnObserving = "",
+            Invariant = null,
+            Arrange = null,
+            NamesOptions = false,
+            ListOtherFixtures = () => OutsideWrites.FindFixtures(servers, run).Where(other => other.Topology.Activity.Hosts.Contains(origin.Host)),
+        };
+    }
+}

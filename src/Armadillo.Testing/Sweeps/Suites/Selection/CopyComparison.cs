@@ -1,0 +1,89 @@
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>
+/// Finds out whether the copies of a request do what it did: the same statements, with the same values and outcomes, on the same data.
+/// A value that also differs between two copies is generated, and no difference.
+/// </summary>
+internal sealed class CopyComparison
+{
+    private readonly RequestRun _original;
+    private readonly RunValues _copy;
+    private readonly List<Place> _differences;
+
+    /// <summary>The effects that look like housekeeping, and yet accompany every run.</summary>
+    private readonly List<LoggedRequest> _hiddenEffects;
+
+    public CopyComparison(RequestRun original, CopyRun copy)
+    {
+        (_original, _copy) = (original, new RunValues(copy));
+        var values = new RunValues(original);
+        var written = ListWrittenTables(original.Statements);
+        MissingReads = [.. original.Statements.Where(statement => IsRead(statement) && !_copy.HasSent(statement.Shape))];
+
+        // A cache in memory saves the copy some reads, such as a driver's list of types. They matter only where somebody writes.
+        var harmless = MissingReads.Where(read => !MayRead(read, written)).Select(read => read.Shape).ToHashSet();
+        _differences = [.. values.ListDifferences(_copy).Where(place => place.Kind == PlaceKind.Data
+            ? original.Statements.Any(statement => MayRead(statement, [place.Subject.ToLowerInvariant()]))
+            : values.HasSent(place.Subject) && !harmless.Contains(place.Subject))];
+        _hiddenEffects = [.. original.HousekeepingEffects];
+        KeepHiddenEffectsOf(copy);
+    }
+
+    /// <summary>The reads of the original that the first copy has not sent.</summary>
+    public IReadOnlyList<LoggedRequest> MissingReads { get; }
+
+    public bool HasDifference => _differences.Count + _hiddenEffects.Count > 0;
+
+    /// <summary>Returns the tables that statements name as written.</summary>
+    public static HashSet<string> ListWrittenTables(IEnumerable<LoggedRequest> statements) =>
+        [.. statements.SelectMany(statement => statement.Request.Footprint?.Writes ?? [])];
+
+    /// <summary>Returns whether a statement names one of some tables, or names none.</summary>
+    public static bool MayRead(LoggedRequest statement, HashSet<string> tables) =>
+        statement.Request.Footprint is not { } footprint || tables.Overlaps(footprint.Reads);
+
+    /// <summary>Drops the differences that a further copy does not share with the first.</summary>
+    public void Add(CopyRun copy)
+    {
+        var values = new RunValues(copy);
+        _differences.RemoveAll(place => !values.IsEqualAt(place, _copy));
+        KeepHiddenEffectsOf(copy);
+    }
+
+    /// <summary>Says what the first difference is, without any value; null when there is none.</summary>
+    public string? Describe()
+    {
+        if (_differences.Where(place => place.Kind == PlaceKind.Data).Select(place => place.Subject).Min() is { } table)
+        {
+            return $"its copy finds other data in {table}";
+        }
+
+        var differences = _differences.ToLookup(place => place.Subject, place => place.Kind);
+        var differing = _original.Statements.Where(statement => differences.Contains(statement.Shape)).ToList();
+        if (differing.Count == 0)
+        {
+            return _hiddenEffects is [var hidden, ..] ? $"its {hidden.Name} cannot be told from that of the idle system" : null;
+        }
+
+        if (differing.FindAll(statement => !_copy.HasSent(statement.Shape)) is [_, ..] missing)
+        {
+            return $"its copy does not send {string.Join(", ", missing.Select(statement => statement.Name).Distinct())}";
+        }
+
+        var (name, kinds) = (differing[0].Name, differences[differing[0].Shape]);
+        if (kinds.Contains(PlaceKind.Count))
+        {
+            return $"its copy sends {name} another number of times";
+        }
+
+        return kinds.Contains(PlaceKind.Word) ? $"its copy sends {name} with other values" : $"its copy gets another result from {name}";
+    }
+
+    private static bool IsRead(LoggedRequest statement) =>
+        statement is { HasEffect: false, Request: { IsUnreadable: false, TransactionRole: not TransactionRole.Write } };
+
+    private void KeepHiddenEffectsOf(CopyRun copy) =>
+        _hiddenEffects.RemoveAll(effect => !copy.HousekeepingEffects.Any(other => other.Shape == effect.Shape));
+}

@@ -1,0 +1,69 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Sweeps.Verdicts;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>What one undisturbed copy of a request has done.</summary>
+internal sealed partial record CopyRun(string Status, string User, IReadOnlyList<LoggedRequest> Statements)
+    : RequestRun(Status, User, Statements)
+{
+    /// <summary>The records that it has changed, and the messages and calls that it has sent.</summary>
+    public IReadOnlyList<ResultRow> Changes { get; init; } = [];
+
+    /// <summary>The fields of its response.</summary>
+    public IReadOnlyList<Field> Response { get; init; } = [];
+
+    /// <summary>Whether all data that it may have changed could be read.</summary>
+    public bool AreChangesKnown { get; init; } = true;
+
+    /// <summary>Whether a statement may read tables that it does not name, as through a view or a function.</summary>
+    public bool MayReadAnything { get; init; }
+
+    /// <summary>Whether it is a writer. Only the data tells that of a connection that cannot be read.</summary>
+    public bool HasWritten => Effects.Any() || Changes.Count > 0 || (HasEffect && !AreChangesKnown);
+
+    /// <summary>
+    /// Whether it has provably left the data as it was, all the time. Of two writes, the second may only have undone the first.
+    /// </summary>
+    public bool HasChangedNothing
+    {
+        get
+        {
+            var writes = Statements.Select(statement => statement.Request)
+                .Where(request => request is { Kind: RequestKind.Write, IsUnreadable: false, TransactionRole: not TransactionRole.Commit });
+            return AreChangesKnown && Changes.Count == 0
+                && writes.ToList() is [] or [{ Footprint: { IsComplete: true, IsBroadcast: false, Writes.Count: > 0 } }];
+        }
+    }
+
+    /// <summary>Describes the way that it has taken, without values: its status, its statements with their outcomes, and its changes.</summary>
+    public string DescribeBehavior()
+    {
+        var statements = Statements.Where(statement => !statement.Request.IsUnreadable)
+            .Select(statement => $"{statement.Shape}: {Classify(statement.Response)}");
+        return string.Join('\n', statements.Concat(Changes.Select(Describe)).Distinct().Order(StringComparer.Ordinal).Prepend(Status));
+    }
+
+    /// <summary>Returns whether both have changed or deleted the same record.</summary>
+    public bool SharesRecordsWith(CopyRun other) => ListOldRecords().Intersect(other.ListOldRecords()).Any();
+
+    /// <summary>None, one and several rows are different outcomes, and two values are the same.</summary>
+    private static string Classify(ProtocolResponse? response)
+    {
+        var outcome = Outcome().Match(response?.Text ?? "").Value;
+        return $"{outcome} {response?.HasEffect}";
+    }
+
+    private static string Describe(ResultRow row)
+    {
+        var columns = row.Counterpart is null ? [] : row.ListChangedFields().Select(name => new Field(name, null).Column);
+        return $"{row.Kind} {row.Server} {row.Table.Name} {string.Join(' ', columns.Distinct().Order(StringComparer.Ordinal))}";
+    }
+
+    [GeneratedRegex(@"\A([01] [a-z]+\z|nil\z|error.*|rolled back\z)", RegexOptions.ExplicitCapture)]
+    private static partial Regex Outcome();
+
+    private IEnumerable<string> ListOldRecords() =>
+        Changes.Where(row => row.Kind == RowKind.Removed).Select(row => $"{row.Source}\n{string.Join('\n', row.Fields)}");
+}

@@ -1,0 +1,101 @@
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>A request with what its undisturbed copies have shown.</summary>
+internal sealed class ExaminedRequest
+{
+    private ExaminedRequest(RecordedRequest request, IReadOnlyList<CopyRun> copies)
+    {
+        (Request, Copies) = (request, copies);
+        Access = new DataAccess(request.Original, copies);
+        Kind = string.Join("\n\n", copies.Select(copy => copy.DescribeBehavior()).Prepend(request.Route));
+    }
+
+    public RecordedRequest Request { get; }
+
+    /// <summary>Its copy, and the repetition that has followed at once; none when it has written nothing, or has no usable copy.</summary>
+    public IReadOnlyList<CopyRun> Copies { get; }
+
+    /// <summary>
+    /// Is equal for requests of which one stands for the others. The repetition tells a withdrawal of the last 10 from one of 10 in 1,000.
+    /// </summary>
+    public string Kind { get; }
+
+    public DataAccess Access { get; }
+
+    /// <summary>Why a sweep of its copies says less than one of the request itself would; null when it says the same.</summary>
+    public SweepGap? Gap { get; private init; }
+
+    /// <inheritdoc cref="CopyComparison.MissingReads"/>
+    public IReadOnlyList<LoggedRequest> MissingReads { get; private init; } = [];
+
+    /// <summary>Whether it has written, and so do its copies.</summary>
+    public bool IsWriter => Copies is [{ HasWritten: true }, ..];
+
+    public static ExaminedRequest WithoutWrite(RecordedRequest request) => new(request, []);
+
+    public static ExaminedRequest LeftOut(RecordedRequest request, SweepGap gap) => new(request, []) { Gap = gap };
+
+    /// <summary>Sends a writing request twice in a row, and compares the first copy with the original.</summary>
+    public static async Task<ExaminedRequest> ExamineAsync(RecordedRequest request, ISweepRunner runner)
+    {
+        var original = request.Original;
+        var copies = await runner.SendAsync(request, [request, request]).ConfigureAwait(false);
+        if (copies[0].User != original.User)
+        {
+            request.KeepsUser = true;
+            copies = await runner.SendAsync(request, [request, request]).ConfigureAwait(false);
+        }
+
+        if (copies[0].Status != original.Status)
+        {
+            return LeftOut(request, Describe(request, $"it got {original.Status}, and its copy {copies[0].Status}"));
+        }
+
+        if (!copies[0].HasEffect)
+        {
+            return LeftOut(request, Describe(request, "its copy writes nothing"));
+        }
+
+        var comparison = await CompareAsync(request, copies[0], runner).ConfigureAwait(false);
+        var difference = copies[0].User == original.User ? comparison.Describe() : "its copy runs as another user";
+        return new ExaminedRequest(request, copies)
+        {
+            Gap = difference is null ? null : Describe(request, difference),
+            MissingReads = comparison.MissingReads,
+        };
+    }
+
+    /// <summary>Returns whether a run has the status and the effects of the original, as its user.</summary>
+    public bool IsLikeOriginal(CopyRun run)
+    {
+        var original = Request.Original;
+        var effects = ListRepeatedEffects().Select(effect => effect.Shape);
+        return run.Status == original.Status && run.User == original.User && run.HasWritten
+            && !effects.Except(run.Effects.Select(effect => effect.Shape)).Any();
+    }
+
+    /// <summary>Returns the effects that the original and its copy have in common.</summary>
+    public IEnumerable<LoggedRequest> ListRepeatedEffects() =>
+        Request.Original.Effects.IntersectBy(Copies.Take(1).SelectMany(copy => copy.Effects).Select(effect => effect.Shape), e => e.Shape);
+
+    private static async Task<CopyComparison> CompareAsync(RecordedRequest request, CopyRun copy, ISweepRunner runner)
+    {
+        var comparison = new CopyComparison(request.Original, copy);
+        if (comparison.HasDifference)
+        {
+            comparison.Add((await runner.SendAsync(request, [request]).ConfigureAwait(false))[0]);
+        }
+
+        // Two copies within one second agree in a time, and in a token that is made from it.
+        if (comparison.HasDifference)
+        {
+            await runner.WaitForNextSecondAsync().ConfigureAwait(false);
+            comparison.Add((await runner.SendAsync(request, [request]).ConfigureAwait(false))[0]);
+        }
+
+        return comparison;
+    }
+
+    private static SweepGap Describe(RecordedRequest request, string difference) =>
+        new(GapKind.Copy, request.Circumstance is { } circumstance ? $"{difference} ({circumstance})" : difference);
+}

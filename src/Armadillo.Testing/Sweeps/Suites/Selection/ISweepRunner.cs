@@ -1,0 +1,25 @@
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>Does for one test what the selection has decided. All work on servers and applications is behind it.</summary>
+internal interface ISweepRunner
+{
+    /// <summary>Whether the setting <c>SweepTimeLimit</c> has passed.</summary>
+    bool IsOutOfTime { get; }
+
+    /// <summary>Restores the data before a request, and sends undisturbed copies one after the other.</summary>
+    /// <param name="origin">The request whose data is restored.</param>
+    /// <param name="order">The requests to send.</param>
+    Task<IReadOnlyList<CopyRun>> SendAsync(RecordedRequest origin, IReadOnlyList<RecordedRequest> order);
+
+    /// <summary>Waits until a clock in whole seconds shows another time.</summary>
+    Task WaitForNextSecondAsync();
+
+    /// <summary>Runs one sweep.</summary>
+    /// <param name="kind">One of <see cref="SweepKinds"/>.</param>
+    /// <param name="origin">The request whose data each run begins with.</param>
+    /// <param name="requests">One request, or the two of a race.</param>
+    Task<RouteSweep> SweepAsync(string kind, RecordedRequest origin, IReadOnlyList<RecordedRequest> requests);
+
+    /// <summary>Returns a text without the secrets of the servers and the requests.</summary>
+    string HideSecrets(string text);
+}

@@ -1,0 +1,48 @@
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>What one request has done when it was sent, by its test or as a copy.</summary>
+/// <param name="Status">What its caller got, for example <c>204</c>.</param>
+/// <param name="User">The claims of its user.</param>
+/// <param name="Statements">What the application has sent to the servers meanwhile, without the housekeeping.</param>
+internal record RequestRun(string Status, string User, IReadOnlyList<LoggedRequest> Statements)
+{
+    /// <summary>The effects that were left out of the statements, because the idle system has them too.</summary>
+    public IReadOnlyList<LoggedRequest> HousekeepingEffects { get; init; } = [];
+
+    /// <summary>A digest of each column before it. It is empty when checkpoints guarantee the same data.</summary>
+    public IReadOnlyDictionary<DataColumn, string> DataBefore { get; init; } = new Dictionary<DataColumn, string>();
+
+    /// <summary>On a connection that cannot be read, every statement counts as an effect.</summary>
+    public bool HasEffect => Statements.Any(statement => statement.HasEffect);
+
+    /// <summary>The statements that could be read and have had an effect.</summary>
+    public IEnumerable<LoggedRequest> Effects => Statements.Where(statement => statement is { HasEffect: true, Request.IsUnreadable: false });
+}
+
+/// <summary>A column of a table on a server.</summary>
+internal sealed record DataColumn(string Server, string Table, string Name);
+
+/// <summary>A request of a test, as plain data.</summary>
+/// <param name="route">The name of its handler.</param>
+/// <param name="original">What it has done.</param>
+internal class RecordedRequest(string route, RequestRun original)
+{
+    public string Route => route;
+
+    public RequestRun Original => original;
+
+    /// <summary>Is equal for requests of one user with the same address, headers and body.</summary>
+    public required string Fingerprint { get; init; }
+
+    /// <summary>Whether its method is one that should not write, such as <c>GET</c>.</summary>
+    public bool IsSafeMethod { get; init; }
+
+    /// <summary>Why it cannot be sent again from the data before it; null when it can.</summary>
+    public string? Obstacle { get; init; }
+
+    /// <summary>What else was observed that a difference between it and its copy should mention; null for nothing.</summary>
+    public string? Circumstance { get; init; }
+
+    /// <summary>Whether its copies run as its user, because the application would sign in another by now.</summary>
+    public bool KeepsUser { get; set; }
+}

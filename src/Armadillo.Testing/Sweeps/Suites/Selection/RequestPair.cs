@@ -1,0 +1,89 @@
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>Two requests of one test, with what they do in both serial orders from the data before one of them.</summary>
+internal sealed class RequestPair
+{
+    /// <summary>Sorted by route, so that nothing depends on which of them the test has sent first.</summary>
+    private readonly List<Member> _members;
+
+    private RequestPair(RecordedRequest origin, Member earlier, Member later)
+    {
+        Origin = origin;
+        _members = [.. new[] { earlier, later }.OrderBy(member => member.Describe(), StringComparer.Ordinal)];
+    }
+
+    /// <summary>The request whose data each run begins with.</summary>
+    public RecordedRequest Origin { get; }
+
+    /// <summary>The requests, sorted by their routes.</summary>
+    public IReadOnlyList<ExaminedRequest> Requests => _members.ConvertAll(member => member.Request);
+
+    /// <summary>What each request does when it comes first.</summary>
+    public IReadOnlyList<CopyRun> FirstRuns => _members.ConvertAll(member => member.First);
+
+    /// <summary>Is equal for pairs of which one stands for the others.</summary>
+    public string Kind => string.Join(
+        "\n\n", _members.Select(member => member.Describe()).Append($"{_members[0].First.SharesRecordsWith(_members[1].First)}"));
+
+    /// <summary>Whether each request does what it did in its test, in at least one order.</summary>
+    public bool IsLikeOriginals => _members.TrueForAll(member => member.IsLikeOriginal);
+
+    /// <summary>Whether neither request needs the other to come first.</summary>
+    private bool AreRivals => _members.TrueForAll(member => member.First.HasWritten);
+
+    /// <summary>Finds the data from which two requests race best.</summary>
+    /// <param name="earlier">A writer.</param>
+    /// <param name="later">A writer, or a request that has written nothing, perhaps because the first was there before it.</param>
+    /// <param name="runner">Sends the copies.</param>
+    /// <returns>Null when the later request writes nothing in either order.</returns>
+    public static async Task<RequestPair?> TryAsync(ExaminedRequest earlier, ExaminedRequest later, ISweepRunner runner)
+    {
+        var early = await TryAsync(earlier.Request, earlier, later, runner).ConfigureAwait(false);
+        if (early is null || !later.IsWriter || early is { IsLikeOriginals: true, AreRivals: true })
+        {
+            return early;
+        }
+
+        var late = await TryAsync(later.Request, earlier, later, runner).ConfigureAwait(false);
+        var isLateBetter = late is { IsLikeOriginals: true } && (late.AreRivals || !early.IsLikeOriginals);
+        return isLateBetter ? late : early;
+    }
+
+    private static async Task<RequestPair?> TryAsync(
+        RecordedRequest origin, ExaminedRequest earlier, ExaminedRequest later, ISweepRunner runner)
+    {
+        var backward = await runner.SendAsync(origin, [later.Request, earlier.Request]).ConfigureAwait(false);
+        if (!later.IsWriter && !later.Request.KeepsUser && backward[0].User != later.Request.Original.User)
+        {
+            later.Request.KeepsUser = true;
+            backward = await runner.SendAsync(origin, [later.Request, earlier.Request]).ConfigureAwait(false);
+        }
+
+        if (!later.IsWriter && !backward[0].HasWritten)
+        {
+            return null;
+        }
+
+        var forward = await runner.SendAsync(origin, [earlier.Request, later.Request]).ConfigureAwait(false);
+        return new RequestPair(origin, new Member(earlier, forward[0], backward[1]), new Member(later, backward[0], forward[1]));
+    }
+
+    /// <param name="Request">One request of the pair.</param>
+    /// <param name="First">What it does before the other.</param>
+    /// <param name="Second">What it does after the other.</param>
+    private sealed record Member(ExaminedRequest Request, CopyRun First, CopyRun Second)
+    {
+        /// <summary>A request that its test has seen refused takes part for the sake of its other way.</summary>
+        public bool IsLikeOriginal => !Request.IsWriter || Request.IsLikeOriginal(First) || Request.IsLikeOriginal(Second);
+
+        /// <summary>The places whose values depend on the order show whether it reads the very rows that the other writes.</summary>
+        public string Describe()
+        {
+            var places = new RunValues(First).ListDifferences(new RunValues(Second)).Where(place => place.Kind != PlaceKind.Data)
+                .Select(place => $"{place}");
+            var fields = First.Response.Except(Second.Response).Concat(Second.Response.Except(First.Response)).Select(part => part.Column);
+            var dependent = string.Join('\n', places.Concat(fields).Distinct().Order(StringComparer.Ordinal));
+            return $"{Request.Request.Route}\n{First.DescribeBehavior()}\n\n{Second.DescribeBehavior()}\n\n{dependent}";
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using System.Globalization;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>What about a run is compared at a place.</summary>
+internal enum PlaceKind
+{
+    /// <summary>A column of the data before the run.</summary>
+    Data,
+
+    /// <summary>How often a statement was sent.</summary>
+    Count,
+
+    /// <summary>What the server has responded.</summary>
+    Outcome,
+
+    /// <summary>One word of a statement, a message or a call.</summary>
+    Word,
+}
+
+/// <summary>A place that has a value in each run of a request.</summary>
+/// <param name="Kind">What it is.</param>
+/// <param name="Subject">The shape of a statement, or the name of a table.</param>
+/// <param name="Detail">The position of a word, or the server and the name of a column.</param>
+internal sealed record Place(PlaceKind Kind, string Subject, string Detail = "");
+
+/// <summary>Takes a run apart into single values, so that those that are generated can be told from those that are not.</summary>
+internal sealed class RunValues
+{
+    private static readonly char[] _separators = [' ', '\n', ',', '(', ')', '=', '{', '}', '[', ']', '"', '\'', '&', '/'];
+
+    private readonly Dictionary<Place, string> _values = [];
+
+    public RunValues(RequestRun run)
+    {
+        foreach (var (column, digest) in run.DataBefore)
+        {
+            _values[new Place(PlaceKind.Data, column.Table, $"{column.Server} {column.Name}")] = digest;
+        }
+
+        foreach (var statements in run.Statements.Where(statement => !statement.Request.IsUnreadable).GroupBy(statement => statement.Shape))
+        {
+            _values[new Place(PlaceKind.Count, statements.Key)] = statements.Count().ToString(CultureInfo.InvariantCulture);
+            _values[new Place(PlaceKind.Outcome, statements.Key)] = Join(statements.Select(statement => statement.Response?.Text ?? ""));
+            foreach (var words in statements.SelectMany(statement => Split(statement).Index()).GroupBy(word => word.Index, word => word.Item))
+            {
+                _values[new Place(PlaceKind.Word, statements.Key, words.Key.ToString(CultureInfo.InvariantCulture))] = Join(words);
+            }
+        }
+    }
+
+    /// <summary>Returns whether the run has sent a statement with this shape.</summary>
+    public bool HasSent(string shape) => _values.ContainsKey(new Place(PlaceKind.Count, shape));
+
+    public bool IsEqualAt(Place place, RunValues other) => _values.GetValueOrDefault(place) == other._values.GetValueOrDefault(place);
+
+    public IEnumerable<Place> ListDifferences(RunValues other) =>
+        _values.Keys.Union(other._values.Keys).Where(place => !IsEqualAt(place, other));
+
+    private static string[] Split(LoggedRequest statement) =>
+        $"{statement.Request.Text} {statement.Content}".Split(_separators, StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>Statements that are sent together may arrive in any order.</summary>
+    private static string Join(IEnumerable<string> values) => string.Join('\n', values.Order(StringComparer.Ordinal));
+}

@@ -1,0 +1,225 @@
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>Examines each request of one test and each pair of them, and has those swept that are of a new kind.</summary>
+/// <param name="selection">What earlier tests have swept.</param>
+/// <param name="test">The test.</param>
+/// <param name="runner">Does the work.</param>
+internal sealed class TestSelection(SweepSelection selection, TestIdentity test, ISweepRunner runner)
+{
+    /// <summary>A test that arranges its data with a loop of requests has too many pairs of the same two kinds to examine all.</summary>
+    public const int MaxPairsOfTwoKinds = 50;
+
+    private static readonly SweepGap _timeLimit = new(GapKind.Request, "SweepTimeLimit had passed");
+
+    /// <summary>The requests so far that may have written.</summary>
+    private readonly List<ExaminedRequest> _writers = [];
+
+    private readonly Dictionary<(string Earlier, string Later), int> _pairCounts = [];
+
+    public List<RouteSweep> Findings { get; } = [];
+
+    /// <summary>Whether a further request may be paired with an earlier one.</summary>
+    public bool HasWriters => _writers.Count > 0;
+
+    private SuiteLedger Ledger => selection.Ledger;
+
+    /// <summary>Takes further requests of the test, in the order in which they were sent.</summary>
+    public async Task AddAsync(IEnumerable<RecordedRequest> requests)
+    {
+        foreach (var request in requests)
+        {
+            var examined = await ExamineAsync(request).ConfigureAwait(false);
+            await SweepAloneAsync(examined).ConfigureAwait(false);
+            var mayHaveWritten = examined.IsWriter || examined.Gap is not null;
+            if (Ledger.Sweeps.Contains(SweepKinds.Races) && (mayHaveWritten || request is { IsSafeMethod: false, Obstacle: null }))
+            {
+                await SweepPairsAsync(examined).ConfigureAwait(false);
+            }
+
+            if (mayHaveWritten)
+            {
+                _writers.Add(examined);
+            }
+        }
+    }
+
+    /// <summary>Accounts for requests that cannot be examined.</summary>
+    public void LeaveOut(IEnumerable<RecordedRequest> requests, string reason)
+    {
+        foreach (var request in requests)
+        {
+            Ledger.AddLeftOut(request.Route, HideSecrets(new SweepGap(GapKind.Request, reason)), test);
+        }
+    }
+
+    /// <summary>Forgets requests that can no longer be sent, because their application has stopped.</summary>
+    public void Remove(Predicate<RecordedRequest> isGone) => _writers.RemoveAll(writer => isGone(writer.Request));
+
+    private static SweepGap Describe(Exception failure) => new(GapKind.Request, failure.Message.ReplaceLineEndings("\n").Split('\n')[0]);
+
+    private static List<string> ListRoutes(IEnumerable<ExaminedRequest> requests) =>
+        [.. requests.Select(examined => examined.Request.Route).Order(StringComparer.Ordinal)];
+
+    /// <summary>Returns why the race of a pair says less about one of its requests than a race of the originals would.</summary>
+    private static IEnumerable<SweepGap> ListGapsInPair(ExaminedRequest request, ExaminedRequest other)
+    {
+        var route = request.Request.Route;
+        if (request.Gap is { } gap)
+        {
+            yield return new SweepGap(gap.Kind, $"{route}: {gap.Text}");
+        }
+        else if (request.MissingReads.FirstOrDefault(read => CopyComparison.MayRead(read, other.Access.Writes)) is { } missing)
+        {
+            yield return new SweepGap(GapKind.Copy, $"{route}: its copy does not send {missing.Name}");
+        }
+    }
+
+    private async Task<ExaminedRequest> ExamineAsync(RecordedRequest request)
+    {
+        if (!request.Original.HasEffect)
+        {
+            return ExaminedRequest.WithoutWrite(request);
+        }
+
+        if (request.Obstacle is { } obstacle)
+        {
+            return ExaminedRequest.LeftOut(request, new SweepGap(GapKind.Request, obstacle));
+        }
+
+        try
+        {
+            return runner.IsOutOfTime
+                ? ExaminedRequest.LeftOut(request, _timeLimit)
+                : await ExaminedRequest.ExamineAsync(request, runner).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            // The test may have left a fault or a disposed service behind, and the other requests are still worth sweeping.
+            return ExaminedRequest.LeftOut(request, Describe(e));
+        }
+    }
+
+    private async Task SweepAloneAsync(ExaminedRequest examined)
+    {
+        var (request, gap) = (examined.Request, examined.Gap);
+        var hasWork = examined.IsWriter && !examined.Copies.All(copy => copy.HasChangedNothing);
+        try
+        {
+            if (hasWork && !selection.HasSwept(examined.Kind))
+            {
+                await SweepAsync(Ledger.Sweeps, request, [examined], examined.Copies[0]).ConfigureAwait(false);
+                selection.AddSwept(examined.Kind);
+            }
+        }
+        catch (Exception e)
+        {
+            gap ??= Describe(e);
+        }
+
+        if (gap is not null)
+        {
+            Ledger.AddLeftOut(request.Route, HideSecrets(gap), test);
+        }
+        else if (hasWork)
+        {
+            Ledger.AddCovered();
+        }
+        else
+        {
+            Ledger.AddWithoutWrite(request.Route, request.Original.Status);
+        }
+    }
+
+    private async Task SweepPairsAsync(ExaminedRequest later)
+    {
+        // The nearest come first, because little else has changed between them.
+        foreach (var earlier in Enumerable.Reverse(_writers))
+        {
+            // The race of a request with its copy stands for two equal requests.
+            if (earlier.Request.Fingerprint == later.Request.Fingerprint || !earlier.Access.ConflictsWith(later.Access))
+            {
+                continue;
+            }
+
+            List<SweepGap> gaps;
+            try
+            {
+                gaps = await SweepPairAsync(earlier, later).ConfigureAwait(false);
+            }
+            catch (Exception e)
+            {
+                gaps = [Describe(e)];
+            }
+
+            gaps.ForEach(gap => Ledger.Add(RouteSweep.LeftOut(ListRoutes([earlier, later]), HideSecrets(gap)) with { Test = test }));
+        }
+    }
+
+    /// <returns>What the race leaves out, or why there is none.</returns>
+    private async Task<List<SweepGap>> SweepPairAsync(ExaminedRequest earlier, ExaminedRequest later)
+    {
+        List<SweepGap> gaps = [.. ListGapsInPair(earlier, later), .. ListGapsInPair(later, earlier)];
+        if (!earlier.IsWriter || (!later.IsWriter && later.Gap is not null))
+        {
+            return gaps;
+        }
+
+        if (runner.IsOutOfTime)
+        {
+            return [_timeLimit];
+        }
+
+        var kinds = (earlier.Kind, later.Kind);
+        _pairCounts[kinds] = _pairCounts.GetValueOrDefault(kinds) + 1;
+        if (_pairCounts[kinds] > MaxPairsOfTwoKinds)
+        {
+            return [new SweepGap(GapKind.Request, $"a test has more than {MaxPairsOfTwoKinds} such pairs, and only so many were examined")];
+        }
+
+        if (await RequestPair.TryAsync(earlier, later, runner).ConfigureAwait(false) is not { } pair)
+        {
+            return [];
+        }
+
+        if (!pair.IsLikeOriginals)
+        {
+            return [new SweepGap(GapKind.Request, "they cannot both do what they did in their test from the data before either")];
+        }
+
+        if (!selection.HasSwept(pair.Kind))
+        {
+            await SweepAsync([SweepKinds.Races], pair.Origin, pair.Requests, pair.FirstRuns[0]).ConfigureAwait(false);
+            selection.AddSwept(pair.Kind);
+        }
+
+        return gaps;
+    }
+
+    /// <param name="kinds">The sweeps.</param>
+    /// <param name="origin">The request whose data each run begins with.</param>
+    /// <param name="requests">One request, or a pair.</param>
+    /// <param name="before">What the first of them has done from that data before the sweeps.</param>
+    private async Task SweepAsync(IEnumerable<string> kinds, RecordedRequest origin, IReadOnlyList<ExaminedRequest> requests, CopyRun before)
+    {
+        var recorded = requests.Select(examined => examined.Request).ToList();
+        foreach (var kind in kinds)
+        {
+            var sweep = await runner.SweepAsync(kind, origin, recorded).ConfigureAwait(false);
+            if (sweep.HasPassed)
+            {
+                var after = (await runner.SendAsync(origin, [recorded[0]]).ConfigureAwait(false))[0];
+                sweep = PassEvidence.Check(sweep, requests, before, after);
+                sweep = sweep with { Gaps = [.. sweep.Gaps.Select(HideSecrets)] };
+            }
+
+            sweep = sweep with { Test = test };
+            Ledger.Add(sweep);
+            if (sweep.IsFinding)
+            {
+                Findings.Add(sweep);
+            }
+        }
+    }
+
+    private SweepGap HideSecrets(SweepGap gap) => new(gap.Kind, runner.HideSecrets(gap.Observation));
+}

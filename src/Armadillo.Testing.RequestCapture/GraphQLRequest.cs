@@ -79,18 +79,12 @@ internal sealed partial class GraphQLRequest
     /// <summary>Reads the names at the first level of the mutation's selection, without aliases, arguments and directives.</summary>
     private static List<string> ListRootFields(string document, string? operationName)
     {
-        var tokens = Token().Matches(document).Select(token => token.Groups["kept"].Value).Where(token => token.Length > 0).ToList();
+        var tokens = ListTokens(document);
         var fields = new List<string>();
-        var (braces, parentheses, isSelected) = (0, 0, false);
+        var (braces, isSelected) = (0, false);
         foreach (var (index, token) in tokens.Index())
         {
             var (previous, next) = (tokens.ElementAtOrDefault(index - 1), tokens.ElementAtOrDefault(index + 1));
-            parentheses += Count(token, "(", ")");
-            if (parentheses > 0)
-            {
-                continue;
-            }
-
             if (braces == 0 && previous is null or "}")
             {
                 isSelected = token == "mutation" && (string.IsNullOrEmpty(operationName) || next == operationName);
@@ -105,9 +99,26 @@ internal sealed partial class GraphQLRequest
         }
 
         return fields;
-
-        static int Count(string token, string opening, string closing) => (token == opening ? 1 : 0) - (token == closing ? 1 : 0);
     }
+
+    /// <summary>Returns the names and punctuators outside of parentheses.</summary>
+    private static List<string> ListTokens(string document)
+    {
+        var tokens = new List<string>();
+        var depth = 0;
+        foreach (var token in Token().Matches(document).Select(match => match.Groups["kept"].Value))
+        {
+            depth += Count(token, "(", ")");
+            if (depth == 0 && token is not ("" or ")"))
+            {
+                tokens.Add(token);
+            }
+        }
+
+        return tokens;
+    }
+
+    private static int Count(string token, string opening, string closing) => (token == opening ? 1 : 0) - (token == closing ? 1 : 0);
 
     /// <summary>Matches a string or a comment, which are dropped, or a name or a punctuator.</summary>
     [GeneratedRegex(@"""""""[\s\S]*?""""""|""(\\.|[^""\\])*""|#[^\r\n]*|(?<kept>\w+|[{}():@])", RegexOptions.ExplicitCapture)]

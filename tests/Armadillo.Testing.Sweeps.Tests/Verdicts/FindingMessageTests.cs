@@ -164,7 +164,7 @@ public sealed class FindingMessageTests
     public void Controls_are_refused_only_when_nothing_that_the_action_writes_is_left()
     {
         static string? Refuse(Func<int, ResultRow[]> rows, SweepTolerances disallowed = SweepTolerances.None) =>
-            Refusals.DescribeDisagreement(Specification.Of(run => Run(rows(run))).Allowed, disallowed, new SecretMask("/topology"));
+            Refusals.DescribeDisagreement(Specification.Of(run => Run(rows(run))).Allowed, disallowed, new SecretMask("/topology"))?.Text;
         static ResultRow[] Counter(int run) => Changed("scores", "'points': 0", $"'points': {run}");
         static ResultRow[] Occasional(int run) => run == 1 ? [] : [Added("jobs", "'id': 1")];
 

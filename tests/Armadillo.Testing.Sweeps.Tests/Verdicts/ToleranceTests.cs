@@ -195,6 +195,18 @@ public sealed class ToleranceTests
         Assert.Equal(["the rows of jobs that only some undisturbed runs have"], specification.Summarize(Run([Job("mail")])).NotCovered);
     }
 
+    [Fact]
+    public void A_sequence_that_was_not_moved_is_a_gap_only_if_its_keys_are_copied()
+    {
+        static RunResult Order(int id, int copy) =>
+            Run([Added(Table("orders", "id"), $"'id': {id}"), Added("audit", $"'note': 'no. {copy}'")]);
+
+        Assert.Empty(Specification.Of(run => Order(run, copy: 1)).Summarize(Order(3, copy: 1)).NotCovered);
+        Assert.Equal(
+            ["references to new rows of orders that have no foreign key, because its sequence was not moved"],
+            Specification.Of(run => Order(run, copy: run)).Summarize(Order(3, copy: 3)).NotCovered);
+    }
+
     [Theory]
     [InlineData("2026-03-01T11:59:59", "2026-03-01T12:00:00", "ClockTick")]
     [InlineData("2026-03-01T17:29:59", "2026-03-01T17:30:00", "ClockTick")]

@@ -157,7 +157,8 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
         var ids = Enumerable.Reverse(recordings).SelectMany(recording => recording).Select(effect => effect.Id).Distinct().ToList();
         if (ids.Where(id => byId[id].Count() == 1).Select(id => id.Name).Distinct().ToList() is [_, ..] irregular)
         {
-            session.Coverage.AddGap(GapKind.IrregularWork, $"effects that only one of three recordings had: {string.Join("; ", irregular)}");
+            session.Coverage.AddGap(
+                GapKind.IrregularWork, $"effects that only one of three recordings had: {string.Join("; ", irregular)}");
         }
 
         if (session.Housekeeping.Effects.Concat(_housekeepingMarks.Keys).ToList() is [_, ..] housekeeping)

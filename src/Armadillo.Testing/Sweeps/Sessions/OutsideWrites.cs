@@ -15,7 +15,7 @@ internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IA
     private readonly List<WatchedServer> _watched = [];
     private int _runCount;
 
-    /// <summary>Returns the running fixtures outside of a sweep that the calling test has, or that an application of the sweep uses.</summary>
+    /// <summary>Returns the running fixtures outside of a sweep that the calling test has, or that one of its applications uses.</summary>
     /// <param name="servers">The servers of the sweep.</param>
     /// <param name="run">Null without an adapter.</param>
     public static List<SweptFixture> FindFixtures(SweptServers servers, AssemblyRun? run)

@@ -301,8 +301,8 @@ internal sealed class SweepSession : IAsyncDisposable
 
         return probes;
 
-        Task WaitAsync(Topology topology, TProbe probe) =>
-            topology.Activity.WaitAsync(timeout: null, [new WatchedProbe("the connections", Instance: null, probe)], Host.CancellationToken);
+        Task WaitAsync(Topology topology, TProbe probe) => topology.Activity.WaitAsync(
+            timeout: null, [new WatchedProbe("the connections", Instance: null, probe)], Host.CancellationToken);
     }
 
     private sealed class SilentProbe : ActivityProbe

@@ -141,7 +141,6 @@ internal sealed class DerivedVerdict
     public FindingException? Check(RunResult seen)
     {
         var judgement = _judge!.Decide(seen);
-        Summary.AddUnmovedSequences(seen);
         if (judgement.Level != SweepFindings.None)
         {
             var finding = new FindingMessage(judgement, seen).ToException(Allowed!, _host.GetMask(), _host.NamesOptions);

@@ -284,7 +284,7 @@ public sealed class AssemblyRun : IAsyncDisposable
 
         // Searched again, because an application may have created or used a fixture.
         var holders = Search.FindHolders(arguments);
-        var found = Search.FindReachable(arguments, testClass).OfType<ITopologyFixture>().Where(fixture => fixture.NeedsLease).ToList();
+        var found = Search.FindReachable(arguments, testClass).OfType<ITopologyFixture>().Where(NeedsLease).ToList();
         found.AddRange(setUp?.TiedFixtures ?? []);
         var usedBefore = FirstUses.Find(testClass, holders).Except(found).Except(declared).ToList();
         return new TestFixtures(testClass, holders, declared, [.. found.Except(declared), .. usedBefore])
@@ -294,6 +294,9 @@ public sealed class AssemblyRun : IAsyncDisposable
             HostSearch = new HostSearch(testClass, [.. arguments, .. declared]),
         };
     }
+
+    /// <summary>An application may ask for an address only during a request, which is recorded only if its test has the servers.</summary>
+    private bool NeedsLease(ITopologyFixture fixture) => fixture.NeedsLease || (SuiteSweep is not null && fixture.IsRunning);
 
     /// <summary>
     /// Starts the fixtures that the framework has created for the whole assembly. A test that does not ask for one may still depend on it.

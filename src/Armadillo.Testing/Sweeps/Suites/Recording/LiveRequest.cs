@@ -31,8 +31,8 @@ internal sealed class LiveRequest : RecordedRequest
     /// <summary>The data before it.</summary>
     public RequestState State { get; }
 
-    /// <summary>The requests of the same test that have written before it. They are listed only if it lacks a checkpoint.</summary>
-    public IReadOnlyList<LiveRequest> Earlier { get; set; } = [];
+    /// <summary>The last request of the same test that has written before it; null for none.</summary>
+    public LiveRequest? Previous { get; set; }
 
     /// <summary>A request that no endpoint has handled is named after its path, without the values in it.</summary>
     public static string NameRoute(CapturedRequest request) =>
@@ -40,7 +40,20 @@ internal sealed class LiveRequest : RecordedRequest
 
     public static bool HasSafeMethod(CapturedRequest request) => request.Method is "GET" or "HEAD" or "OPTIONS";
 
-    public Task<CopyResult> SendAsync(CancellationToken cancellationToken) => RunAsync(() => Captured.SendAsync(KeepsUser, cancellationToken));
+    /// <summary>Returns the requests of the same test that have written before it, in their order.</summary>
+    public IEnumerable<LiveRequest> ListEarlier()
+    {
+        var earlier = new Stack<LiveRequest>();
+        for (var request = Previous; request is not null; request = request.Previous)
+        {
+            earlier.Push(request);
+        }
+
+        return earlier;
+    }
+
+    public Task<CopyResult> SendAsync(CancellationToken cancellationToken) =>
+        RunAsync(() => Captured.SendAsync(KeepsUser, cancellationToken));
 
     /// <summary>Calls the application, which gets nothing of the caller's execution context, as under a server.</summary>
     public Task<T> RunAsync<T>(Func<Task<T>> callAsync)

@@ -101,7 +101,8 @@ internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDispo
 
     private static bool IsToStore(LoggedRequest statement) => statement.Request is { Route: RequestRoute.Store } or { IsUnreadable: true };
 
-    private bool HasCheckpoint(TopologyLease lease, Instance instance) => _checkpoints.GetValueOrDefault(lease)?.Covers(instance.Name) == true;
+    private bool HasCheckpoint(TopologyLease lease, Instance instance) =>
+        _checkpoints.GetValueOrDefault(lease)?.Covers(instance.Name) == true;
 
     private void NoteLackOfCheckpoint(TopologyLease lease, List<LoggedRequest> statements)
     {

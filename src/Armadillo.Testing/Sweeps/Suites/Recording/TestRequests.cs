@@ -29,7 +29,7 @@ internal sealed class TestRequests(TestScope scope, TestIdentity test, SuiteLedg
 
     /// <summary>Passes a request on to its application, and keeps it or lists it in the ledger.</summary>
     /// <param name="host">The application.</param>
-    /// <param name="getHousekeepingAsync">Gets the servers and a function that watches the idle system, and returns what that sends.</param>
+    /// <param name="getHousekeepingAsync">Returns what the idle system sends, for which it may call the function it gets.</param>
     /// <param name="passAsync">Passes the request on.</param>
     public async Task RecordAsync(
         ApplicationHost host,
@@ -100,7 +100,7 @@ internal sealed class TestRequests(TestScope scope, TestIdentity test, SuiteLedg
         }
     }
 
-    /// <returns>The recording of another application's request, which may be waiting for this one; null when it is this one's turn.</returns>
+    /// <returns>The recording of a request to another application, which may be waiting for this one; null for none.</returns>
     private async Task<RequestRecorder?> WaitForTurnAsync(RequestRecorder recorder)
     {
         while (Interlocked.CompareExchange(ref _current, recorder, null) is { } running)
@@ -218,7 +218,7 @@ internal sealed class TestRequests(TestScope scope, TestIdentity test, SuiteLedg
 
             if (request.Original.HasEffect)
             {
-                request.Earlier = request.State.ServerWithoutCheckpoint is null ? [] : [.. _writers];
+                request.Previous = _writers.LastOrDefault();
                 _writers.Add(request);
             }
             else

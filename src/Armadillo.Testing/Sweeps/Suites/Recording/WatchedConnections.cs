@@ -44,8 +44,8 @@ internal sealed class WatchedConnections : IAsyncDisposable
         });
         var isHousekeeping = entries.OfType<LoggedRequest>().Where(logged => logged.Request.Route != RequestRoute.Entry)
             .ToLookup(logged => IsHousekeeping(logged, housekeeping));
-        return new ObservedTraffic(
-            [.. isHousekeeping[false]], [.. isHousekeeping[true].Where(logged => logged is { HasEffect: true, Request.IsUnreadable: false })]);
+        var effects = isHousekeeping[true].Where(logged => logged is { HasEffect: true, Request.IsUnreadable: false });
+        return new ObservedTraffic([.. isHousekeeping[false]], [.. effects]);
     }
 
     public async ValueTask DisposeAsync()

@@ -75,8 +75,8 @@ internal sealed class AcceptedFindings
     /// <summary>Returns the entry that accepts a finding, and notes that it is needed; null for none.</summary>
     public AcceptedFinding? Use(AcceptedFinding finding)
     {
-        var matching = Entries.Where(entry => entry.Names(finding.Route) && entry.Sweep == finding.Sweep && entry.Finding == finding.Finding)
-            .ToList();
+        var matching = Entries
+            .Where(entry => entry.Names(finding.Route) && entry.Sweep == finding.Sweep && entry.Finding == finding.Finding).ToList();
         _used.UnionWith(matching);
         return matching.FirstOrDefault();
     }

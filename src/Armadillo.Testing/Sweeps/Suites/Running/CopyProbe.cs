@@ -30,7 +30,8 @@ internal sealed class CopyProbe
         var reader = new ResultReader(_data, _coverage, connections.Clients.GetGroup);
 
         // The tables of the originals are known, which saves the run that would discover them.
-        await _data.WatchAsync(order.SelectMany(request => request.Original.Statements), connections.Clients.GetGroup).ConfigureAwait(false);
+        var statements = order.SelectMany(request => request.Original.Statements);
+        await _data.WatchAsync(statements, connections.Clients.GetGroup).ConfigureAwait(false);
         for (var runs = 0; runs < MaxRuns; runs++)
         {
             if (await TrySendAsync(order, connections, reader).ConfigureAwait(false) is { } copies)
@@ -77,7 +78,7 @@ internal sealed class CopyProbe
         var outcome = await new SweepActions(_host, [SendAsync], _coverage, needsBodies: true).RunAsync(0).ConfigureAwait(false);
         if (_coverage.Gaps.Any(gap => gap.Kind == GapKind.UnfinishedRun))
         {
-            throw new TimeoutException("an undisturbed copy never responded");
+            throw new SilentCopyException(request.Route);
         }
 
         var traffic = connections.Take(housekeeping);

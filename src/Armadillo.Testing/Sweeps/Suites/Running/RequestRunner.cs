@@ -78,28 +78,33 @@ internal sealed class RequestRunner(AssemblyRun run, AcceptedFindings accepted, 
             await lease.ResetAsync().ConfigureAwait(false);
         }
 
-        foreach (var earlier in origin.Earlier)
+        foreach (var earlier in origin.ListEarlier())
         {
             (await earlier.SendAsync(token).ConfigureAwait(false)).Response.Dispose();
         }
     }
 
-    private IEnumerable<string> ListSecrets() =>
-        _requests.SelectMany(request => request.Earlier.Append(request)).Distinct().SelectMany(sent => RequestSecrets.Find(sent.Captured));
+    /// <summary>The earlier requests include those that the setting <c>SweepRoutes</c> excludes.</summary>
+    private IEnumerable<string> ListSecrets()
+    {
+        var earlier = _requests.FindLast(request => request.Previous is not null)?.ListEarlier() ?? [];
+        return _requests.Union(earlier).SelectMany(request => RequestSecrets.Find(request.Captured));
+    }
 
     private SweepHost CreateHost(LiveRequest origin, List<LiveRequest> requests)
     {
         var states = requests.Append(origin).Select(request => request.State).ToList();
         var leases = origin.State.Leases.Where(lease => states.Exists(state => state.Used.Contains(lease))).ToList();
         var servers = origin.State.Servers.Select(leases.Select(lease => lease.Topology));
-        var hasCheckpoints = requests.Append(origin).All(request => request.State.ServerWithoutCheckpoint is null || !request.Original.HasEffect);
+        var hasCheckpoints = states.TrueForAll(state => state.ServerWithoutCheckpoint is null);
         return new SweepHost(servers, token => RestoreAsync(origin, leases, hasCheckpoints, token), static _ => { }, CancellationToken.None)
         {
             AdviceOnObserving = "",
             Invariant = null,
             Arrange = null,
             NamesOptions = false,
-            ListOtherFixtures = () => OutsideWrites.FindFixtures(servers, run).Where(other => other.Topology.Activity.Hosts.Contains(origin.Host)),
+            ListOtherFixtures = () =>
+                OutsideWrites.FindFixtures(servers, run).Where(other => other.Topology.Activity.Hosts.Contains(origin.Host)),
         };
     }
 }

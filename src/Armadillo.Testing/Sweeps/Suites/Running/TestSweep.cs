@@ -27,8 +27,8 @@ internal sealed class TestSweep(TestRequests requests, TestSelection selection, 
         var present = new List<Checkpoint>();
         try
         {
-            var changesData = restoresPresent && !runner.IsOutOfTime && (selection.HasWriters || due.Exists(request => request.Original.HasEffect));
-            if (changesData && await TrySaveAsync(present).ConfigureAwait(false) is { } failure)
+            var sendsCopies = !runner.IsOutOfTime && (selection.HasWriters || due.Exists(request => request.Original.HasEffect));
+            if (restoresPresent && sendsCopies && await TrySaveAsync(present).ConfigureAwait(false) is { } failure)
             {
                 selection.LeaveOut(due, failure);
                 return;

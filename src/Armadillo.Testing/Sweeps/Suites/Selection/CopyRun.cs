@@ -37,7 +37,7 @@ internal sealed partial record CopyRun(string Status, string User, IReadOnlyList
         }
     }
 
-    /// <summary>Describes the way that it has taken, without values: its status, its statements with their outcomes, and its changes.</summary>
+    /// <summary>Describes its way without values: its status, its statements with their outcomes, and its changes.</summary>
     public string DescribeBehavior()
     {
         var statements = Statements.Where(statement => !statement.Request.IsUnreadable)

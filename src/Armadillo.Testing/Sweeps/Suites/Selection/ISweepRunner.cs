@@ -9,6 +9,7 @@ internal interface ISweepRunner
     /// <summary>Restores the data before a request, and sends undisturbed copies one after the other.</summary>
     /// <param name="origin">The request whose data is restored.</param>
     /// <param name="order">The requests to send.</param>
+    /// <exception cref="SilentCopyException">A copy has not responded.</exception>
     Task<IReadOnlyList<CopyRun>> SendAsync(RecordedRequest origin, IReadOnlyList<RecordedRequest> order);
 
     /// <summary>Waits until a clock in whole seconds shows another time.</summary>
@@ -22,4 +23,13 @@ internal interface ISweepRunner
 
     /// <summary>Returns a text without the secrets of the servers and the requests.</summary>
     string HideSecrets(string text);
+}
+
+/// <summary>An undisturbed copy has not responded in time.</summary>
+/// <param name="route">Its route.</param>
+internal sealed class SilentCopyException(string route) : Exception(Reason)
+{
+    public const string Reason = "an undisturbed copy never responded, so no more were sent";
+
+    public string Route => route;
 }

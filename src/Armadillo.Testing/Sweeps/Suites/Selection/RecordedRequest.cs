@@ -16,7 +16,8 @@ internal record RequestRun(string Status, string User, IReadOnlyList<LoggedReque
     public bool HasEffect => Statements.Any(statement => statement.HasEffect);
 
     /// <summary>The statements that could be read and have had an effect.</summary>
-    public IEnumerable<LoggedRequest> Effects => Statements.Where(statement => statement is { HasEffect: true, Request.IsUnreadable: false });
+    public IEnumerable<LoggedRequest> Effects =>
+        Statements.Where(statement => statement is { HasEffect: true, Request.IsUnreadable: false });
 }
 
 /// <summary>A column of a table on a server.</summary>

@@ -42,7 +42,8 @@ internal sealed class RunValues
         {
             _values[new Place(PlaceKind.Count, statements.Key)] = statements.Count().ToString(CultureInfo.InvariantCulture);
             _values[new Place(PlaceKind.Outcome, statements.Key)] = Join(statements.Select(statement => statement.Response?.Text ?? ""));
-            foreach (var words in statements.SelectMany(statement => Split(statement).Index()).GroupBy(word => word.Index, word => word.Item))
+            var numbered = statements.SelectMany(statement => Split(statement).Index());
+            foreach (var words in numbered.GroupBy(word => word.Index, word => word.Item))
             {
                 _values[new Place(PlaceKind.Word, statements.Key, words.Key.ToString(CultureInfo.InvariantCulture))] = Join(words);
             }

@@ -15,6 +15,9 @@ internal sealed class SweepSelection(SuiteLedger ledger)
 
     public SuiteLedger Ledger => ledger;
 
+    /// <summary>The routes with a copy that has never responded. Each further one would cost another timeout.</summary>
+    public HashSet<string> SilentRoutes { get; } = [];
+
     public bool HasSwept(string kind) => _sweptKinds.Contains(Digest(kind));
 
     public void AddSwept(string kind) => _sweptKinds.Add(Digest(kind));

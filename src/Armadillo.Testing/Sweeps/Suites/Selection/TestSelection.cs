@@ -9,8 +9,6 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     /// <summary>A test that arranges its data with a loop of requests has too many pairs of the same two kinds to examine all.</summary>
     public const int MaxPairsOfTwoKinds = 50;
 
-    private static readonly SweepGap _timeLimit = new(GapKind.Request, "SweepTimeLimit had passed");
-
     /// <summary>The requests so far that may have written.</summary>
     private readonly List<ExaminedRequest> _writers = [];
 
@@ -55,8 +53,6 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     /// <summary>Forgets requests that can no longer be sent, because their application has stopped.</summary>
     public void Remove(Predicate<RecordedRequest> isGone) => _writers.RemoveAll(writer => isGone(writer.Request));
 
-    private static SweepGap Describe(Exception failure) => new(GapKind.Request, failure.Message.ReplaceLineEndings("\n").Split('\n')[0]);
-
     private static List<string> ListRoutes(IEnumerable<ExaminedRequest> requests) =>
         [.. requests.Select(examined => examined.Request.Route).Order(StringComparer.Ordinal)];
 
@@ -86,16 +82,19 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             return ExaminedRequest.LeftOut(request, new SweepGap(GapKind.Request, obstacle));
         }
 
+        if (FindReasonToStop(request) is { } gap)
+        {
+            return ExaminedRequest.LeftOut(request, gap);
+        }
+
         try
         {
-            return runner.IsOutOfTime
-                ? ExaminedRequest.LeftOut(request, _timeLimit)
-                : await ExaminedRequest.ExamineAsync(request, runner).ConfigureAwait(false);
+            return await ExaminedRequest.ExamineAsync(request, runner).ConfigureAwait(false);
         }
         catch (Exception e)
         {
             // The test may have left a fault or a disposed service behind, and the other requests are still worth sweeping.
-            return ExaminedRequest.LeftOut(request, Describe(e));
+            return ExaminedRequest.LeftOut(request, NoteFailure(e));
         }
     }
 
@@ -113,7 +112,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
         }
         catch (Exception e)
         {
-            gap ??= Describe(e);
+            gap ??= NoteFailure(e);
         }
 
         if (gap is not null)
@@ -148,7 +147,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             }
             catch (Exception e)
             {
-                gaps = [Describe(e)];
+                gaps = [NoteFailure(e)];
             }
 
             gaps.ForEach(gap => Ledger.Add(RouteSweep.LeftOut(ListRoutes([earlier, later]), HideSecrets(gap)) with { Test = test }));
@@ -164,9 +163,9 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             return gaps;
         }
 
-        if (runner.IsOutOfTime)
+        if ((FindReasonToStop(earlier.Request) ?? FindReasonToStop(later.Request)) is { } stop)
         {
-            return [_timeLimit];
+            return [stop];
         }
 
         var kinds = (earlier.Kind, later.Kind);
@@ -199,7 +198,8 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     /// <param name="origin">The request whose data each run begins with.</param>
     /// <param name="requests">One request, or a pair.</param>
     /// <param name="before">What the first of them has done from that data before the sweeps.</param>
-    private async Task SweepAsync(IEnumerable<string> kinds, RecordedRequest origin, IReadOnlyList<ExaminedRequest> requests, CopyRun before)
+    private async Task SweepAsync(
+        IEnumerable<string> kinds, RecordedRequest origin, IReadOnlyList<ExaminedRequest> requests, CopyRun before)
     {
         var recorded = requests.Select(examined => examined.Request).ToList();
         foreach (var kind in kinds)
@@ -219,6 +219,26 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
                 Findings.Add(sweep);
             }
         }
+    }
+
+    private SweepGap? FindReasonToStop(RecordedRequest request)
+    {
+        if (selection.SilentRoutes.Contains(request.Route))
+        {
+            return new SweepGap(GapKind.Request, SilentCopyException.Reason);
+        }
+
+        return runner.IsOutOfTime ? new SweepGap(GapKind.Request, "SweepTimeLimit had passed") : null;
+    }
+
+    private SweepGap NoteFailure(Exception failure)
+    {
+        if (failure is SilentCopyException silent)
+        {
+            selection.SilentRoutes.Add(silent.Route);
+        }
+
+        return new SweepGap(GapKind.Request, failure.Message.ReplaceLineEndings("\n").Split('\n')[0]);
     }
 
     private SweepGap HideSecrets(SweepGap gap) => new(gap.Kind, runner.HideSecrets(gap.Observation));

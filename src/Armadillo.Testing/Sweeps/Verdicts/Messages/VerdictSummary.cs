@@ -43,19 +43,13 @@ internal sealed class VerdictSummary(IgnoreList ignored)
         }
     }
 
-    /// <summary>Notes the tables of a run whose new keys cannot be told from other numbers.</summary>
-    public void AddUnmovedSequences(RunResult result)
-    {
-        var tables = result.Rows.Select(row => row.Table).IntersectBy(new NewKeys(result).UnmovedTables, table => table.QualifiedName);
-        foreach (var table in tables)
-        {
-            AddNotCompared(
-                GapKind.Data, $"references to new rows of {table.Name} that have no foreign key, because its sequence was not moved");
-        }
-    }
-
     public void AppendTo(StringBuilder text, AllowedResults allowed, SweepSummary summary)
     {
+        foreach (var table in UnmovedReferences.FindTables(allowed.Controls))
+        {
+            AddNotCompared(GapKind.Data, $"references to new rows of {table} that have no foreign key, because its sequence was not moved");
+        }
+
         var masks = ListMasks(allowed).Distinct().ToList();
         var irregular = allowed.IrregularRows.Select(row => row.Row).Select(row =>
             new SweepGap(GapKind.IrregularWork, $"the rows of {row.Subject} that only some undisturbed runs have")

@@ -1,0 +1,36 @@
+using System.Text.RegularExpressions;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>
+/// Finds the tables whose sequences were not moved, and whose new keys the actions copy to a field without a foreign key. Such a copy
+/// cannot be told from another number.
+/// </summary>
+internal static partial class UnmovedReferences
+{
+    /// <summary>Returns the names of the tables. A field counts if it has a new key in all controls of one order.</summary>
+    public static IEnumerable<string> FindTables(IEnumerable<Control> controls) => controls
+        .GroupBy(control => (control.Order, control.HasRestart), control => List(control.Result))
+        .SelectMany(runs => runs.Aggregate((common, run) => common.Intersect(run)))
+        .Select(reference => reference.Table).Distinct();
+
+    private static IEnumerable<Reference> List(RunResult result)
+    {
+        var keys = new NewKeys(result);
+        var tables = result.Rows.Select(row => row.Table).IntersectBy(keys.UnmovedTables, table => table.QualifiedName).ToList();
+        return
+            from row in result.AllRows
+            where tables.Count > 0 && row.Kind != RowKind.Removed
+            from field in row.Fields.Except(row.Counterpart ?? [])
+            where field.Value is not null && keys.FindDeclared(row, field) is null
+            from table in tables
+            where Number().Matches(field.Value!).Any(number => keys.FindUnmoved(table.QualifiedName, number.Value) is not null)
+            select new Reference(table.Name, row.Source, field.Column);
+    }
+
+    /// <summary>Matches a number without its leading zeros.</summary>
+    [GeneratedRegex("[1-9][0-9]*")]
+    private static partial Regex Number();
+
+    private sealed record Reference(string Table, string Source, string Column);
+}

@@ -1,0 +1,97 @@
+using Armadillo.Testing.Redis;
+using Npgsql;
+using StackExchange.Redis;
+
+namespace Armadillo.Testing.Sweeps.Tests;
+
+[ObserveConnections]
+public sealed class Ledger() : SystemFixture(Schema.Database);
+
+/// <summary>Its server has the same name as that of <see cref="Ledger"/>.</summary>
+[ObserveConnections]
+public sealed class BalanceCache() : SystemFixture(new RedisSpec { Name = "db" });
+
+/// <summary>Sweeps actions whose servers are in two fixtures.</summary>
+public sealed class SeveralFixturesTests(Ledger ledger, BalanceCache cache)
+    : IClassFixture<Ledger>, IClassFixture<BalanceCache>, IDisposable
+{
+    private readonly NpgsqlDataSource _database = NpgsqlDataSource.Create(ledger["db"].Access["connectionString"]);
+    private readonly ConnectionMultiplexer _redis = ConnectionMultiplexer.Connect(cache["db"].Access["connectionString"]);
+
+    private static RaceOptions Alone => new() { MaxPreemptions = 1, FreeRuns = 0 };
+
+    private RaceOptions Together => Alone with { OtherFixtures = [cache] };
+
+    public void Dispose()
+    {
+        _database.Dispose();
+        _redis.Dispose();
+    }
+
+    [Fact]
+    public async Task A_race_between_the_servers_of_two_fixtures_is_found()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => ledger.SweepRacesAsync(_ => SetAsync(3), _ => SetAsync(8), Together));
+
+        Assert.Equal(SweepFindings.WrongData, failure.Findings);
+        Assert.Matches("(?s)UPDATE accounts.*SET balance", failure.Message);
+    }
+
+    [Fact]
+    public async Task A_correct_action_passes_and_the_data_of_both_is_compared()
+    {
+        var result = await ledger.SweepRacesAsync(CountAsync, Together);
+
+        Assert.Equal(["accounts", "visits"], result.Summary.Compared);
+        Assert.Empty(result.Summary.NotCovered);
+    }
+
+    [Fact]
+    public async Task A_lost_response_of_one_fixture_is_judged_with_the_data_of_the_other()
+    {
+        var options = new SweepOptions { OtherFixtures = [cache], RecoveryTimeout = TimeSpan.Zero, StopAtFirstFailure = true };
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => ledger.SweepLostResponsesAsync(_ => SetAsync(3), options));
+
+        Assert.Equal(SweepFindings.WrongData, failure.Findings);
+        Assert.Contains("loses its connection to Ledger.db", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_sweep_that_leaves_out_the_writes_to_another_fixture_says_so()
+    {
+        var result = await ledger.SweepRacesAsync(_ => SetAsync(3), _ => SetAsync(8), Alone);
+
+        Assert.Equal(
+            ["the writes to db of BalanceCache, which is not reset, disturbed or compared; add that fixture to the option OtherFixtures"],
+            result.Summary.NotCovered);
+    }
+
+    [Fact]
+    public async Task A_fixture_that_only_the_arrangement_writes_to_is_no_gap()
+    {
+        var options = Alone with { Arrange = _ => _redis.GetDatabase().StringIncrementAsync("runs") };
+
+        var result = await ledger.SweepRacesAsync(_ => ExecuteAsync("UPDATE accounts SET balance = balance + 1"), options);
+
+        Assert.Empty(result.Summary.NotCovered);
+    }
+
+    private async Task SetAsync(int balance)
+    {
+        await ExecuteAsync($"UPDATE accounts SET balance = {balance} WHERE id = 1");
+        await _redis.GetDatabase().StringSetAsync("balance", balance);
+    }
+
+    private async Task CountAsync(CancellationToken cancellationToken)
+    {
+        await ExecuteAsync("UPDATE accounts SET balance = balance + 1");
+        await _redis.GetDatabase().StringIncrementAsync("visits");
+    }
+
+    private async Task ExecuteAsync(string sql)
+    {
+        await using var command = _database.CreateCommand(sql);
+        await command.ExecuteNonQueryAsync();
+    }
+}

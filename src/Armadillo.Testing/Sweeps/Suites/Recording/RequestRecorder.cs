@@ -81,9 +81,12 @@ internal sealed class RequestRecorder(ApplicationHost host, RequestState state)
         }
 
         await using var endsWatch = _connections.ConfigureAwait(false);
+
+        // Taken while writes are still held, because a late one would otherwise be listed without a checkpoint.
+        var traffic = _connections.Take(state.Housekeeping);
         await _end.CancelAsync().ConfigureAwait(false);
         await _saving.ConfigureAwait(false);
-        return _connections.Take(state.Housekeeping);
+        return traffic;
     }
 
     private async Task<Housekeeping> LearnHousekeepingAsync(WatchedConnections connections)

@@ -9,6 +9,7 @@ namespace Armadillo.Testing.Sweeps.Suites;
 internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDisposable
 {
     private readonly Dictionary<TopologyLease, Checkpoint> _checkpoints = [];
+    private bool _isCaptured;
 
     /// <summary>The servers of all fixtures, whether or not the request has used them.</summary>
     public SweptServers Servers { get; } = new([.. leases.Select(lease => new SweptFixture(lease.Topology, lease.TestBed.FixtureName))]);
@@ -35,6 +36,7 @@ internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDispo
     /// <summary>Saves the present data. It never throws, because the test may have broken a server on purpose, and must go on.</summary>
     public async Task CaptureAsync()
     {
+        _isCaptured = true;
         try
         {
             foreach (var lease in leases)
@@ -69,13 +71,17 @@ internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDispo
                 used.Add(lease);
             }
 
-            foreach (var instance in addressed.Where(instance => !HasCheckpoint(lease, instance)))
+            foreach (var instance in addressed.Where(instance => _isCaptured && !HasCheckpoint(lease, instance)))
             {
                 NoteLackOfCheckpoint(lease, [.. byServer[Servers.GetName(instance)].Where(IsToStore)]);
             }
         }
 
         Used = used;
+        if (!_isCaptured && statements.FirstOrDefault(statement => statement.HasEffect) is { } write)
+        {
+            Obstacle = $"{write.Name} came during it, and looked like a statement of the idle system";
+        }
     }
 
     /// <summary>Returns some of the fixtures to their checkpoints.</summary>

@@ -50,6 +50,6 @@ public sealed class NUnitTests(AcceptingRun run, EmptyRun empty) : IClassFixture
     {
         Assert.True(empty.ExitCode == 1, empty.Output);
         Assert.Contains("has swept nothing", empty.Output, StringComparison.Ordinal);
-        Assert.Equal(["not swept | POST /vouchers/{code}/redeem | the suite never called it with a write"], empty.Rows);
+        Assert.Equal(["not swept | POST /vouchers/{code}/redeem | no test of this run has called it"], empty.Rows);
     }
 }

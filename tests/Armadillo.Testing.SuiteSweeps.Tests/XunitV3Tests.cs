@@ -16,19 +16,25 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
     [Fact]
     public void A_request_that_cannot_be_replayed_is_listed_with_the_reason()
     {
-        Assert.Contains(
-            "not swept | POST /pg/confirm | it got 200, and its copy 404; the application or a mock may use up a value in memory",
-            run.Rows);
+        Assert.Contains("not swept | POST /pg/confirm | it got 200, and its copy 404", run.Rows);
         Assert.Contains("not swept | POST /pg/watch | it is a stream", run.Rows);
     }
 
     [Theory]
     [InlineData("partly swept | POST /gap/gift | its copy does not send UPDATE counters")]
-    [InlineData("not swept | GET /gap/track | it overlapped with another request")]
+    [InlineData("not swept | GET /gap/wait | it was still running when its test went on")]
+    [InlineData("passed | GET /gap/track")]
     [InlineData("not swept | POST /gap/memory | it wrote nothing to an observed server")]
     [InlineData("wrong data | PUT /gap/a/{id} + PUT /gap/b/{id} | race of two requests")]
     public void No_request_is_left_out_silently(string row) =>
         Assert.True(run.Rows.Exists(actual => actual.StartsWith(row, StringComparison.Ordinal)), run.Output);
+
+    [Theory]
+    [InlineData("wrong data | GET /pair/sign + PUT /pair/shelf | race of two requests")]
+    [InlineData("wrong data | DELETE /pair/shelf + POST /pair/items | race of two requests")]
+    [InlineData("passed | POST /pair/take")]
+    public void Requests_are_swept_across_fixtures_when_refused_and_when_sent_at_once(string row) =>
+        Assert.True(run.Rows.Contains(row), run.Output);
 
     [Fact]
     public void A_later_test_gets_no_data_of_a_sweep() =>

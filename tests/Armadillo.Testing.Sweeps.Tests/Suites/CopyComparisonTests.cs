@@ -39,6 +39,27 @@ public sealed class CopyComparisonTests
     }
 
     [Fact]
+    public void A_further_statement_is_a_difference_unless_it_reads_other_data_or_follows_a_message()
+    {
+        var message = Sample.Message("{}");
+
+        Assert.Equal("its copy also sends SELECT accounts to db", Compare(Run(_write), Run(_read, _write)));
+        Assert.Equal("its copy also sends INSERT orders to db", Compare(Run(_write), Run(_write, Order("a1", "ann"))));
+        Assert.Null(Compare(Run(_write), Run(Statement("SELECT", "settings", ""), _write)));
+        Assert.Null(Compare(Run(message), Run(message, _write)));
+    }
+
+    [Fact]
+    public void Transfers_in_opposite_directions_have_other_values_in_common_than_two_in_one()
+    {
+        Assert.Equal(Common(Transfer("ann", "bob"), Transfer("ann", "bob")), Common(Transfer("eve", "joe"), Transfer("eve", "joe")));
+        Assert.NotEqual(Common(Transfer("ann", "bob"), Transfer("ann", "bob")), Common(Transfer("ann", "bob"), Transfer("bob", "ann")));
+
+        static CopyRun Transfer(string from, string to) => Run(Statement("UPDATE", "accounts", from), Statement("UPDATE", "accounts", to));
+        static List<string> Common(CopyRun one, CopyRun other) => [.. RunValues.ListCommonValues(one, other)];
+    }
+
+    [Fact]
     public void The_body_of_a_call_is_compared()
     {
         var (original, copy) = (Sample.Call("POST", "/mails", "{'to':'ann'}"), Sample.Call("POST", "/mails", "{'to':'bob'}"));
@@ -59,6 +80,7 @@ public sealed class CopyComparisonTests
     {
         Assert.Equal("its copy finds other data in accounts", Compare(From("accounts", "10"), From("accounts", "1000")));
         Assert.Null(Compare(From("orders", "10"), From("orders", "1000")));
+        Assert.NotNull(Compare(From("orders", "10"), From("orders", "1000") with { MayReadAnything = true }));
         Assert.Null(Compare(From("accounts", "1"), From("accounts", "2"), From("accounts", "3")));
 
         static CopyRun From(string table, string digest) =>

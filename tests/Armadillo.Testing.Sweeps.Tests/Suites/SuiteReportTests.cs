@@ -94,7 +94,7 @@ public sealed class SuiteReportTests : IDisposable
     [Fact]
     public void The_report_says_what_has_become_of_the_requests()
     {
-        _run.Ledger.AddCovered();
+        _run.Ledger.AddSwept(hasVerdict: true);
         _run.Ledger.AddWithoutWrite("GET /orders", "200");
         _run.Ledger.AddWithoutServer("GET /stub");
         _run.Ledger.AddLeftOut("POST /files", new SweepGap(GapKind.Request, "it is a stream"), test: null);

@@ -65,6 +65,21 @@ internal sealed partial class ApplicationHost
         return services.OfType<BackgroundService>().Select(service => service.ExecuteTask).OfType<Task>().Where(work => !work.IsCompleted);
     }
 
+    /// <summary>Returns the time of a <see cref="TimeProvider"/> that replaces the system's in its services; null without one.</summary>
+    public DateTimeOffset? ReadReplacedClock()
+    {
+        try
+        {
+            var clock = _host.TryGetTarget(out var host) ? host.Services.GetService<TimeProvider>() : null;
+            return clock == TimeProvider.System ? null : clock?.GetUtcNow();
+        }
+        catch (Exception)
+        {
+            // It may be a scoped service, or a strict mock.
+            return null;
+        }
+    }
+
     /// <summary>Returns whether these are its services, or a scope of them.</summary>
     public bool Owns(IServiceProvider services)
     {

@@ -10,7 +10,13 @@ namespace Armadillo.Testing.Sweeps;
 internal sealed class SweepActions(
     SweepHost host, IReadOnlyList<Func<CancellationToken, Task>> actions, SweepCoverage coverage, bool needsBodies)
 {
+    /// <summary>An action that has hung once tends to hang in many runs, so the later ones get less time than the first.</summary>
+    private static readonly TimeSpan _minTimeoutAfterHang = TimeSpan.FromSeconds(10);
+
     private readonly ActionOutcome?[] _outcomes = new ActionOutcome?[actions.Count];
+    private readonly Lock _lock = new();
+    private TimeSpan _longestDuration;
+    private bool _hasHung;
 
     public int Count => actions.Count;
 
@@ -36,24 +42,7 @@ internal sealed class SweepActions(
 
     public async Task<ActionOutcome> RunAsync(int index)
     {
-        ActionOutcome? outcome = null;
-        var timeout = CancellationToken.None;
-        var failure = await host.TryCallAsync(actions.Count == 1 ? "The action" : $"Action {GetLetter(index)}", async token =>
-        {
-            timeout = token;
-            outcome = await ActionOutcome.OfAsync(actions[index](token), needsBodies, token).ConfigureAwait(false);
-        }).ConfigureAwait(false);
-        if (failure is not null && timeout.IsCancellationRequested)
-        {
-            // The timeout looks like an error that the caller got, but the action may only be waiting to do the wrong thing.
-            coverage.AddGap(new SweepGap(GapKind.UnfinishedRun, $"the rest of {host.Step}: {failure.Message}")
-            {
-                Observation = "a run in which a copy never responded",
-            });
-        }
-
-        outcome = failure is null ? outcome! : new ActionOutcome(Value: null, failure);
-        outcome = outcome with { EndTimestamp = Stopwatch.GetTimestamp() };
+        var outcome = await CallAsync(index).ConfigureAwait(false) with { EndTimestamp = Stopwatch.GetTimestamp() };
         if (IsRefusal is not null && outcome is { IsSuccess: true, Value: HttpResponseMessage response })
         {
             var body = outcome.Body ?? "";
@@ -66,5 +55,38 @@ internal sealed class SweepActions(
 
         IsRepeated |= _outcomes[index] is not null;
         return _outcomes[index] = outcome;
+    }
+
+    private async Task<ActionOutcome> CallAsync(int index)
+    {
+        ActionOutcome? outcome = null;
+        var (start, limit) = (Stopwatch.GetTimestamp(), CancellationToken.None);
+        var name = actions.Count == 1 ? "The action" : $"Action {GetLetter(index)}";
+        TimeSpan? timeout = _hasHung ? SweepTiming.Max(_minTimeoutAfterHang, 3 * _longestDuration) : null;
+        var failure = await host.TryCallAsync(name, CallActionAsync, timeout).ConfigureAwait(false);
+        lock (_lock)
+        {
+            if (failure is not null && limit.IsCancellationRequested)
+            {
+                // The timeout looks like an error that the caller got, but the action may only be waiting to do the wrong thing.
+                _hasHung = true;
+                coverage.AddGap(new SweepGap(GapKind.UnfinishedRun, $"the rest of {host.Step}: {failure.Message}")
+                {
+                    Observation = "a run in which a copy never responded",
+                });
+            }
+            else
+            {
+                _longestDuration = SweepTiming.Max(_longestDuration, Stopwatch.GetElapsedTime(start));
+            }
+        }
+
+        return failure is null ? outcome! : new ActionOutcome(Value: null, failure);
+
+        async Task CallActionAsync(CancellationToken cancellationToken)
+        {
+            limit = cancellationToken;
+            outcome = await ActionOutcome.OfAsync(actions[index](cancellationToken), needsBodies, cancellationToken).ConfigureAwait(false);
+        }
     }
 }

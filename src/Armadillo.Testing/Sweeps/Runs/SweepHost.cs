@@ -70,16 +70,19 @@ internal sealed class SweepHost(
         }
     }
 
-    public Task CallAsync(string name, Func<CancellationToken, Task> code) =>
-        Callback.RunAsync($"{name} of the sweep", code, Deadlines.After(_callTimeout), cancellationToken);
+    /// <param name="name">Names the code in a message.</param>
+    /// <param name="code">The code.</param>
+    /// <param name="timeout">Multiplied by the option TimeoutMultiplier. Default and maximum: one minute.</param>
+    public Task CallAsync(string name, Func<CancellationToken, Task> code, TimeSpan? timeout = null) => Callback.RunAsync(
+        $"{name} of the sweep", code, Deadlines.After(timeout < _callTimeout ? timeout.Value : _callTimeout), cancellationToken);
 
     /// <summary>Calls code whose failure is an outcome.</summary>
     /// <returns>The failure; null when there is none.</returns>
-    public async Task<Exception?> TryCallAsync(string name, Func<CancellationToken, Task> code)
+    public async Task<Exception?> TryCallAsync(string name, Func<CancellationToken, Task> code, TimeSpan? timeout = null)
     {
         try
         {
-            await CallAsync(name, code).ConfigureAwait(false);
+            await CallAsync(name, code, timeout).ConfigureAwait(false);
             return null;
         }
         catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)

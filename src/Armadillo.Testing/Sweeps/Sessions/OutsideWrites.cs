@@ -9,11 +9,10 @@ namespace Armadillo.Testing.Sweeps;
 /// <param name="coverage">Gets those servers.</param>
 internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IAsyncDisposable
 {
-    /// <summary>The first run only shows the idle system, and the second may be the first use of a fixture.</summary>
-    private const int WatchedRunCount = 3;
-
     private readonly List<WatchedServer> _watched = [];
-    private int _runCount;
+
+    /// <summary>The fixtures that a gap already names. They are not watched any longer.</summary>
+    private readonly HashSet<SweptFixture> _named = [];
 
     /// <summary>Returns the running fixtures outside of a sweep that the calling test has, or that one of its applications uses.</summary>
     /// <param name="servers">The servers of the sweep.</param>
@@ -34,12 +33,7 @@ internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IA
     /// <summary>Looks at the servers after the arrangement, which may write to them too.</summary>
     public async Task BeginRunAsync()
     {
-        if (++_runCount > WatchedRunCount)
-        {
-            return;
-        }
-
-        foreach (var fixture in host.ListOtherFixtures())
+        foreach (var fixture in host.ListOtherFixtures().Except(_named).ToList())
         {
             var activity = fixture.Topology.Activity;
             foreach (var source in (activity.Kits ?? []).SelectMany(kit => kit.Create()))
@@ -56,6 +50,7 @@ internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IA
         }
     }
 
+    /// <summary>Looks at the servers again, unless that has been done for this run.</summary>
     public async Task EndRunAsync()
     {
         foreach (var server in _watched)
@@ -94,6 +89,7 @@ internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IA
 
     private void AddGap(string writes, string server, SweptFixture fixture)
     {
+        _named.Add(fixture);
         var observation = $"{writes} {server} of {fixture.FixtureName}, which is not reset, disturbed or compared";
         var advice = $"add that fixture to the option {nameof(SweepOptions.OtherFixtures)}";
         coverage.AddGap(new SweepGap(GapKind.Data, $"{observation}; {advice}") { Observation = observation });

@@ -197,6 +197,7 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>Checks the result once, as it is now.</summary>
     public async Task<Exception?> CheckAsync()
     {
+        await _outsideWrites.EndRunAsync().ConfigureAwait(false);
         var finding = Verdict is null ? null : await Verdict.CheckAsync(Observe()).ConfigureAwait(false);
         var failure = await CheckInvariantAsync().ConfigureAwait(false);
         finding?.InvariantFailure = failure;

@@ -7,6 +7,7 @@ using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Sweeps.Suites;
+using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -55,8 +56,9 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     public void BeginTest(TestScope scope, TestIdentity test)
     {
         // A file of accepted findings that cannot be used fails the tests before any time is spent.
-        var runner = new RequestRunner(_run, _accepted.Value, () => _clock.Elapsed >= _timeLimit);
-        _tests[scope] = new TestSweep(new TestRequests(scope, test, Ledger), new TestSelection(_selection, test, runner), runner);
+        var runner = new RequestRunner(_accepted.Value, () => _clock.Elapsed >= _timeLimit);
+        var requests = new TestRequests(scope, test, Ledger, ListFixtures);
+        _tests[scope] = new TestSweep(requests, new TestSelection(_selection, test, runner), runner);
     }
 
     public async Task EndTestAsync(TestScope scope, bool hasFailed, Problems problems)
@@ -171,8 +173,14 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
         return candidates is [var only] ? only : null;
     }
 
-    private bool UsesFixture(ApplicationHost host) =>
-        _run.Fixtures.Any(fixture => fixture.TestBed?.Topology is { } topology && topology.Activity.Hosts.Contains(host));
+    private bool UsesFixture(ApplicationHost host) => ListFixtures(host).Count > 0;
+
+    /// <summary>Returns the running fixtures whose addresses an application is known to have.</summary>
+    private List<TestBed> ListFixtures(ApplicationHost host) =>
+    [
+        .. _run.Fixtures.Select(fixture => fixture.TestBed).OfType<TestBed>().Distinct()
+            .Where(testBed => testBed.Topology?.Activity.Hosts.Contains(host) == true),
+    ];
 
     private void AddOutsideOfTests(ApplicationHost host, CapturedRequest request, bool wasKnown)
     {

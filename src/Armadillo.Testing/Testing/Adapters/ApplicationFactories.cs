@@ -21,6 +21,16 @@ internal sealed class ApplicationFactories(FixtureSearch search)
     public List<ITopologyFixture> FindFixturesOfUnstarted(IEnumerable<object> objects) =>
         [.. objects.Where(factory => IsStartedByAdapter(factory) && !_starts.TryGetValue(factory, out _)).SelectMany(FindFixtures)];
 
+    /// <summary>
+    /// Starts the fixtures of the factories that their applications have not asked for yet. A failure shows when one of them is used.
+    /// </summary>
+    public async Task StartRemainingFixturesAsync(IEnumerable<object> objects)
+    {
+        var remaining = objects.Where(IsStartedByAdapter).SelectMany(FindFixtures).Where(fixture => !fixture.IsRunning);
+        await Task.WhenAll(remaining.Select(fixture => fixture.StartForCallerAsync(CancellationToken.None)))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     private bool IsStartedByAdapter(object value) => WebApplicationFactories.IsFactory(value)
         && !value.GetType().IsDefined(typeof(StartOnFirstUseAttribute), inherit: true) && FindFixtures(value).Any();
 

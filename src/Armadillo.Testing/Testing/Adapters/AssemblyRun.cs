@@ -281,6 +281,10 @@ public sealed class AssemblyRun : IAsyncDisposable
         }
 
         await _applications.StartAsync(reachable).ConfigureAwait(false);
+        if (SuiteSweep is not null)
+        {
+            await _applications.StartRemainingFixturesAsync(reachable).ConfigureAwait(false);
+        }
 
         // Searched again, because an application may have created or used a fixture.
         var holders = Search.FindHolders(arguments);

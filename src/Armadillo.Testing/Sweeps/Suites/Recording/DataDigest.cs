@@ -23,19 +23,34 @@ internal static class DataDigest
             var deadline = Deadline.After(timeout, TimeProvider.System);
             await Callback.RunAsync($"Reading the data of {server}", token => reader.ReadAsync(records, token), deadline, default)
                 .ConfigureAwait(false);
-            foreach (var tables in records.Tables.Values.GroupBy(table => table.Name))
+            foreach (var table in records.Tables.Values)
             {
-                var rows = tables.SelectMany(table => table.Records).ToList();
-                digests[new DataColumn(server, tables.Key, RowCount)] = $"{rows.Count}";
-                foreach (var column in rows.SelectMany(row => FieldParser.Parse("value", row)).GroupBy(part => part.Column))
-                {
-                    var values = string.Join('\0', column.Select(part => part.Value).Order(StringComparer.Ordinal));
-                    digests[new DataColumn(server, tables.Key, column.Key)] =
-                        Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(values)));
-                }
+                Add(digests, $"{server} {table.QualifiedName}", table);
             }
         }
 
         return digests;
     }
+
+    /// <summary>
+    /// The digest in the order of the keys shows a value that has moved to another row. Random keys spoil it, so there is one without an
+    /// order too.
+    /// </summary>
+    private static void Add(Dictionary<DataColumn, string> digests, string source, RecordTable table)
+    {
+        digests[new DataColumn(source, table.Name, RowCount)] = $"{table.Records.Count}";
+        var rows = table.Records.Select(row => FieldParser.Parse("value", row))
+            .OrderBy(row => GetKey(row).Length).ThenBy(GetKey, StringComparer.Ordinal);
+        foreach (var column in rows.SelectMany(row => row).GroupBy(part => part.Column, part => part.Value))
+        {
+            digests[new DataColumn(source, table.Name, column.Key)] = Hash(column.Order(StringComparer.Ordinal));
+            digests[new DataColumn(source, table.Name, $"{column.Key} by key")] = Hash(column);
+        }
+
+        string GetKey(List<Field> row) =>
+            string.Join(' ', row.Where(part => table.KeyFields.Contains(part.Name)).Select(part => part.Value));
+    }
+
+    private static string Hash(IEnumerable<string?> values) =>
+        Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', values))));
 }

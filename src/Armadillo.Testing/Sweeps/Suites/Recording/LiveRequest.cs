@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
@@ -12,11 +13,15 @@ internal sealed class LiveRequest : RecordedRequest
     /// <summary>Clients that trace their requests give each another value there.</summary>
     private static readonly string[] _tracingHeaders = ["traceparent", "tracestate", "Request-Id"];
 
+    private readonly DateTimeOffset? _clockTime;
+    private readonly long _timestamp = Stopwatch.GetTimestamp();
+
     [SetsRequiredMembers]
     public LiveRequest(CapturedRequest captured, ApplicationHost host, RequestRun original, RequestState state)
         : base(NameRoute(captured), original)
     {
         (Captured, Host, State) = (captured, host, state);
+        _clockTime = host.ReadReplacedClock();
         IsSafeMethod = HasSafeMethod(captured);
         var values = captured.Values.Where(value => !_tracingHeaders.Contains(value.Name, StringComparer.OrdinalIgnoreCase));
         var text = string.Join('\0', values.Select(value => $"{value}").Concat([captured.Method, captured.Path, captured.User]));
@@ -33,6 +38,10 @@ internal sealed class LiveRequest : RecordedRequest
 
     /// <summary>The last request of the same test that has written before it; null for none.</summary>
     public LiveRequest? Previous { get; set; }
+
+    /// <summary>A clock that stands still, or runs like the system's, has not been moved.</summary>
+    public override bool HasClockMoved => Host.ReadReplacedClock() - _clockTime is { Ticks: not 0 } advance
+        && (advance - Stopwatch.GetElapsedTime(_timestamp)).Duration() > TimeSpan.FromSeconds(1);
 
     /// <summary>A request that no endpoint has handled is named after its path, without the values in it.</summary>
     public static string NameRoute(CapturedRequest request) =>

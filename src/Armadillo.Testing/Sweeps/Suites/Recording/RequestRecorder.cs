@@ -111,7 +111,7 @@ internal sealed class RequestRecorder(ApplicationHost host, RequestState state)
         wire.End();
     }
 
-    /// <summary>Holds every request that may write, and hands the run back at the first.</summary>
+    /// <summary>Holds every request that may write, or take a lock that would block the checkpoint. It ends at the first.</summary>
     private sealed class WriteHolder(SweepTiming timing, Housekeeping housekeeping) : Scheduler(timing)
     {
         private bool _isHolding;
@@ -132,6 +132,6 @@ internal sealed class RequestRecorder(ApplicationHost host, RequestState state)
         }
 
         private bool MayWrite(WireRequest request) => request.Route is RequestRoute.Store or RequestRoute.Stub
-            && (request.MayHaveEffect || request.TransactionRole == TransactionRole.Write) && !housekeeping.Resembles(request);
+            && (request.MayHaveEffect || request.Kind == RequestKind.Write) && !housekeeping.Resembles(request);
     }
 }

@@ -45,8 +45,11 @@ internal static partial class RequestSecrets
         {
             var parts = MultipartField().Matches(entry.Value).Concat(XmlField().Matches(entry.Value))
                 .Select(part => (part.Groups["name"].Value, part.Groups["value"].Value));
-            return FieldParser.Parse(WholeBody, entry.Value.TrimStart('\uFEFF')).Select(field => (field.Name, Value: field.Value ?? ""))
-                .Where(field => field.Name != WholeBody || field.Value.Length <= MaxWholeBodyLength).Concat(parts);
+            var fields = FieldParser.Parse(WholeBody, entry.Value.TrimStart('\uFEFF'));
+            var arguments = fields.SelectMany(field => GraphQLArgument().Matches(field.Value ?? ""))
+                .Select(argument => (argument.Groups["name"].Value, argument.Groups["value"].Value));
+            return fields.Select(field => (field.Name, Value: field.Value ?? ""))
+                .Where(field => field.Name != WholeBody || field.Value.Length <= MaxWholeBodyLength).Concat(parts).Concat(arguments);
         }
 
         if (entry.Name.Equals("Cookie", StringComparison.OrdinalIgnoreCase))
@@ -86,4 +89,7 @@ internal static partial class RequestSecrets
 
     [GeneratedRegex(@"<(?<name>[\w:.-]{1,100})( [^<>]{0,500})?>(?<value>[^<>]{1,500})</", RegexOptions.ExplicitCapture)]
     private static partial Regex XmlField();
+
+    [GeneratedRegex(@"\b(?<name>\w{1,100})\s{0,10}:\s{0,10}""(?<value>[^""\r\n]{1,500})""", RegexOptions.ExplicitCapture)]
+    private static partial Regex GraphQLArgument();
 }

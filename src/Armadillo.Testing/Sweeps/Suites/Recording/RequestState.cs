@@ -25,6 +25,9 @@ internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDispo
     /// <summary>Why the data cannot be restored; null when it can.</summary>
     public string? Obstacle { get; private set; }
 
+    /// <inheritdoc cref="RecordedRequest.Blindness"/>
+    public string? Blindness { get; private set; }
+
     /// <summary>Whether the application sends nothing while it is idle.</summary>
     public bool IsQuiet => Housekeeping.Requests.Count == 0;
 
@@ -58,9 +61,17 @@ internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDispo
         }
     }
 
-    /// <summary>Notes which servers the request has used. A stub keeps what the test has set up, and needs no checkpoint.</summary>
-    public void Complete(ApplicationHost host, IReadOnlyList<LoggedRequest> statements)
+    /// <summary>Notes which servers the request has used.</summary>
+    /// <param name="host">Its application.</param>
+    /// <param name="statements">What it has sent.</param>
+    /// <param name="unwatchedFixture">A fixture that the application uses, and that the test does not have; null for none.</param>
+    public void Complete(ApplicationHost host, IReadOnlyList<LoggedRequest> statements, string? unwatchedFixture)
     {
+        if (unwatchedFixture is not null)
+        {
+            Blindness = $"its application also uses {unwatchedFixture}, which its test does not hold, so that was not watched";
+        }
+
         var byServer = statements.ToLookup(statement => statement.Request.Pattern.Server);
         var used = new List<TopologyLease>();
         foreach (var lease in leases)
@@ -71,17 +82,27 @@ internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDispo
                 used.Add(lease);
             }
 
-            foreach (var instance in addressed.Where(instance => _isCaptured && !HasCheckpoint(lease, instance)))
+            var writes = addressed.SelectMany(instance => byServer[Servers.GetName(instance)]).Where(statement => statement.HasEffect);
+            if (lease.Baseline!.Servers is [] && writes.Any(IsToStore))
             {
-                NoteLackOfCheckpoint(lease, [.. byServer[Servers.GetName(instance)].Where(IsToStore)]);
+                Obstacle ??= $"{lease.TestBed.FixtureName} does not reset its data";
             }
         }
 
+        ServerWithoutCheckpoint = _isCaptured ? FindServerWithoutCheckpoint(statements) : null;
         Used = used;
         if (!_isCaptured && statements.FirstOrDefault(statement => statement.HasEffect) is { } write)
         {
             Obstacle = $"{write.Name} came during it, and looked like a statement of the idle system";
         }
+    }
+
+    /// <summary>Returns a server that some statements use and that has no checkpoint here. A stub keeps what the test has set up.</summary>
+    public string? FindServerWithoutCheckpoint(IEnumerable<LoggedRequest> statements)
+    {
+        var covered = leases.SelectMany(lease => lease.Topology.Instances.Where(instance => HasCheckpoint(lease, instance)));
+        return statements.Where(IsToStore).Select(statement => statement.Request.Pattern.Server)
+            .Except(covered.Select(Servers.GetName)).FirstOrDefault();
     }
 
     /// <summary>Returns some of the fixtures to their checkpoints.</summary>
@@ -109,13 +130,4 @@ internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDispo
 
     private bool HasCheckpoint(TopologyLease lease, Instance instance) =>
         _checkpoints.GetValueOrDefault(lease)?.Covers(instance.Name) == true;
-
-    private void NoteLackOfCheckpoint(TopologyLease lease, List<LoggedRequest> statements)
-    {
-        ServerWithoutCheckpoint ??= statements.FirstOrDefault()?.Request.Pattern.Server;
-        if (lease.Baseline!.Servers is [] && statements.Exists(statement => statement.HasEffect))
-        {
-            Obstacle ??= $"{lease.TestBed.FixtureName} does not reset its data";
-        }
-    }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
 
 namespace Armadillo.Testing.Sweeps.Suites;
@@ -12,7 +13,9 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="scope">The test's fixtures.</param>
 /// <param name="test">The test.</param>
 /// <param name="ledger">Gets the requests that are not kept.</param>
-internal sealed class TestRequests(TestScope scope, TestIdentity test, SuiteLedger ledger) : IDisposable
+/// <param name="listFixtures">Returns the fixtures that an application is known to use.</param>
+internal sealed class TestRequests(
+    TestScope scope, TestIdentity test, SuiteLedger ledger, Func<ApplicationHost, List<TestBed>> listFixtures) : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly List<LiveRequest> _writers = [];
@@ -54,9 +57,20 @@ internal sealed class TestRequests(TestScope scope, TestIdentity test, SuiteLedg
                 return;
             }
 
+            var known = listFixtures(host);
             var captured = await passAsync().ConfigureAwait(false);
             var wasCutOff = recorder.IsEnding;
-            Add(recorder, captured, await recorder.EndAsync().ConfigureAwait(false), wasCutOff);
+            var traffic = await recorder.EndAsync().ConfigureAwait(false);
+            var unwatched = listFixtures(host).Except(recorder.State.Leases.Select(lease => lease.TestBed)).ToList();
+            if (unwatched.Except(known).FirstOrDefault() is { } late)
+            {
+                LeaveOut(captured, $"its application first asked for {late.FixtureName} during it", onlyIfUnsafe: false);
+                recorder.State.Dispose();
+                return;
+            }
+
+            recorder.State.Complete(host, traffic.Statements, unwatched.FirstOrDefault()?.FixtureName);
+            Add(recorder, captured, traffic, wasCutOff);
         }
         finally
         {
@@ -156,7 +170,6 @@ internal sealed class TestRequests(TestScope scope, TestIdentity test, SuiteLedg
     private void Add(RequestRecorder recorder, CapturedRequest captured, ObservedTraffic traffic, bool wasCutOff)
     {
         var state = recorder.State;
-        state.Complete(recorder.Host, traffic.Statements);
         var original = new RequestRun(captured.Status.ToString(CultureInfo.InvariantCulture), captured.User, traffic.Statements)
         {
             HousekeepingEffects = traffic.HousekeepingEffects,
@@ -165,6 +178,10 @@ internal sealed class TestRequests(TestScope scope, TestIdentity test, SuiteLedg
         if (!ledger.Includes(LiveRequest.NameRoute(captured)) && !original.HasEffect)
         {
             ledger.AddUnselected();
+        }
+        else if (state.Blindness is { } blindness && !original.HasEffect)
+        {
+            LeaveOut(captured, blindness, onlyIfUnsafe: true);
         }
         else if (state.Used.Count == 0)
         {
@@ -203,6 +220,7 @@ internal sealed class TestRequests(TestScope scope, TestIdentity test, SuiteLedg
         {
             Obstacle = captured.Obstacle ?? state.Obstacle,
             Circumstance = circumstance,
+            Blindness = state.Blindness,
         };
     }
 

@@ -56,7 +56,10 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
         }
     }
 
-    public void AddCovered() => Count(counts => counts with { Covered = counts.Covered + 1 });
+    /// <summary>Adds a request whose kind was swept.</summary>
+    /// <param name="hasVerdict">False when a sweep could prove nothing, which its own entry explains.</param>
+    public void AddSwept(bool hasVerdict) =>
+        Count(counts => hasVerdict ? counts with { Covered = counts.Covered + 1 } : counts with { LeftOut = counts.LeftOut + 1 });
 
     public void AddUnselected() => Count(counts => counts with { Unselected = counts.Unselected + 1 });
 

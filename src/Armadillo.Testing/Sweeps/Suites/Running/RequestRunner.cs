@@ -1,4 +1,3 @@
-using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.TestLifetime;
@@ -6,10 +5,9 @@ using Armadillo.Testing.TestLifetime;
 namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>Sends and sweeps the copies of one test's requests, each with all the fixtures that its application uses.</summary>
-/// <param name="run">The run of the tests.</param>
 /// <param name="accepted">The findings that do not end a sweep.</param>
 /// <param name="isOutOfTime">Returns whether the setting <c>SweepTimeLimit</c> has passed.</param>
-internal sealed class RequestRunner(AssemblyRun run, AcceptedFindings accepted, Func<bool> isOutOfTime) : ISweepRunner
+internal sealed class RequestRunner(AcceptedFindings accepted, Func<bool> isOutOfTime) : ISweepRunner
 {
     private readonly List<LiveRequest> _requests = [];
     private SecretMask? _mask;
@@ -84,27 +82,26 @@ internal sealed class RequestRunner(AssemblyRun run, AcceptedFindings accepted, 
         }
     }
 
-    /// <summary>The earlier requests include those that the setting <c>SweepRoutes</c> excludes.</summary>
-    private IEnumerable<string> ListSecrets()
-    {
-        var earlier = _requests.FindLast(request => request.Previous is not null)?.ListEarlier() ?? [];
-        return _requests.Union(earlier).SelectMany(request => RequestSecrets.Find(request.Captured));
-    }
-
-    private SweepHost CreateHost(LiveRequest origin, List<LiveRequest> requests)
+    private static SweepHost CreateHost(LiveRequest origin, List<LiveRequest> requests)
     {
         var states = requests.Append(origin).Select(request => request.State).ToList();
         var leases = origin.State.Leases.Where(lease => states.Exists(state => state.Used.Contains(lease))).ToList();
         var servers = origin.State.Servers.Select(leases.Select(lease => lease.Topology));
-        var hasCheckpoints = states.TrueForAll(state => state.ServerWithoutCheckpoint is null);
+        var statements = requests.Append(origin).SelectMany(request => request.Original.Statements);
+        var hasCheckpoints = origin.State.FindServerWithoutCheckpoint(statements) is null;
         return new SweepHost(servers, token => RestoreAsync(origin, leases, hasCheckpoints, token), static _ => { }, CancellationToken.None)
         {
             AdviceOnObserving = "",
             Invariant = null,
             Arrange = null,
             NamesOptions = false,
-            ListOtherFixtures = () =>
-                OutsideWrites.FindFixtures(servers, run).Where(other => other.Topology.Activity.Hosts.Contains(origin.Host)),
         };
+    }
+
+    /// <summary>The earlier requests include those that the setting <c>SweepRoutes</c> excludes.</summary>
+    private IEnumerable<string> ListSecrets()
+    {
+        var earlier = _requests.FindLast(request => request.Previous is not null)?.ListEarlier() ?? [];
+        return _requests.Union(earlier).SelectMany(request => RequestSecrets.Find(request.Captured));
     }
 }

@@ -76,12 +76,11 @@ internal sealed class TestSweep(TestRequests requests, TestSelection selection, 
     private async Task ListMutationsAsync(LiveRequest request, SweepSelection suite)
     {
         var others = RouteNames.ReplaceMutation(request.Route, "other mutations");
-        if (suite.HasSwept(others))
+        if (!suite.IntrospectedRoutes.Add(others))
         {
             return;
         }
 
-        suite.AddSwept(others);
         if (!runner.IsOutOfTime && await runner.ListMutationsAsync(request).ConfigureAwait(false) is { } routes)
         {
             suite.Ledger.AddEndpoints(routes);

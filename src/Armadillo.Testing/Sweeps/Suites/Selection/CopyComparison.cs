@@ -8,27 +8,42 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// </summary>
 internal sealed class CopyComparison
 {
-    private readonly RequestRun _original;
+    private readonly RunValues _original;
     private readonly RunValues _copy;
     private readonly List<Place> _differences;
+
+    /// <summary>The statements of the original and the first copy that must agree.</summary>
+    private readonly List<LoggedRequest> _statements;
 
     /// <summary>The effects that look like housekeeping, and yet accompany every run.</summary>
     private readonly List<LoggedRequest> _hiddenEffects;
 
     public CopyComparison(RequestRun original, CopyRun copy)
     {
-        (_original, _copy) = (original, new RunValues(copy));
-        var values = new RunValues(original);
-        var written = ListWrittenTables(original.Statements);
+        (_original, _copy) = (new RunValues(original), new RunValues(copy));
         MissingReads = [.. original.Statements.Where(statement => IsRead(statement) && !_copy.HasSent(statement.Shape))];
 
-        // A cache in memory saves the copy some reads, such as a driver's list of types. They matter only where somebody writes.
-        var harmless = MissingReads.Where(read => !MayRead(read, written)).Select(read => read.Shape).ToHashSet();
-        _differences = [.. values.ListDifferences(_copy).Where(place => place.Kind == PlaceKind.Data
-            ? original.Statements.Any(statement => MayRead(statement, [place.Subject.ToLowerInvariant()]))
-            : values.HasSent(place.Subject) && !harmless.Contains(place.Subject))];
+        // What follows a message may be the work of its consumer, for which the original has not waited.
+        var own = copy.Statements.TakeWhile(statement => statement.Request.HasResponse || statement.Request.IsUnreadable);
+        _statements = [.. original.Statements, .. own.Where(statement => !_original.HasSent(statement.Shape))];
+
+        // A cache in memory saves some reads, such as a driver's list of types. They matter only where the request writes.
+        var written = ListWrittenTables(_statements);
+        _statements.RemoveAll(statement => IsRead(statement) && !MayRead(statement, written) && !IsInBoth(statement));
+        var shapes = _statements.Select(statement => statement.Shape).ToHashSet();
+        _differences = [.. _original.ListDifferences(_copy).Where(Matters)];
         _hiddenEffects = [.. original.HousekeepingEffects];
         KeepHiddenEffectsOf(copy);
+
+        bool Matters(Place place)
+        {
+            if (place.Kind != PlaceKind.Data)
+            {
+                return shapes.Contains(place.Subject);
+            }
+
+            return copy.MayReadAnything || original.Statements.Any(statement => MayRead(statement, [place.Subject.ToLowerInvariant()]));
+        }
     }
 
     /// <summary>The reads of the original that the first copy has not sent.</summary>
@@ -61,7 +76,7 @@ internal sealed class CopyComparison
         }
 
         var differences = _differences.ToLookup(place => place.Subject, place => place.Kind);
-        var differing = _original.Statements.Where(statement => differences.Contains(statement.Shape)).ToList();
+        var differing = _statements.Where(statement => differences.Contains(statement.Shape)).ToList();
         if (differing.Count == 0)
         {
             return _hiddenEffects is [var hidden, ..] ? $"its {hidden.Name} cannot be told from that of the idle system" : null;
@@ -69,7 +84,12 @@ internal sealed class CopyComparison
 
         if (differing.FindAll(statement => !_copy.HasSent(statement.Shape)) is [_, ..] missing)
         {
-            return $"its copy does not send {string.Join(", ", missing.Select(statement => statement.Name).Distinct())}";
+            return $"its copy does not send {ListNames(missing)}";
+        }
+
+        if (differing.FindAll(statement => !_original.HasSent(statement.Shape)) is [_, ..] further)
+        {
+            return $"its copy also sends {ListNames(further)}";
         }
 
         var (name, kinds) = (differing[0].Name, differences[differing[0].Shape]);
@@ -81,8 +101,16 @@ internal sealed class CopyComparison
         return kinds.Contains(PlaceKind.Word) ? $"its copy sends {name} with other values" : $"its copy gets another result from {name}";
     }
 
-    private static bool IsRead(LoggedRequest statement) =>
-        statement is { HasEffect: false, Request: { IsUnreadable: false, TransactionRole: not TransactionRole.Write } };
+    private static bool IsRead(LoggedRequest statement) => statement is
+    {
+        HasEffect: false,
+        Request: { IsUnreadable: false, TransactionRole: not TransactionRole.Write, Footprint: not { Writes.Count: > 0 } },
+    };
+
+    private static string ListNames(List<LoggedRequest> statements) =>
+        string.Join(", ", statements.Select(statement => statement.Name).Distinct());
+
+    private bool IsInBoth(LoggedRequest statement) => _original.HasSent(statement.Shape) && _copy.HasSent(statement.Shape);
 
     private void KeepHiddenEffectsOf(CopyRun copy) =>
         _hiddenEffects.RemoveAll(effect => !copy.HousekeepingEffects.Any(other => other.Shape == effect.Shape));

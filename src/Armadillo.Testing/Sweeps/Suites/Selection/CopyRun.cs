@@ -42,7 +42,8 @@ internal sealed partial record CopyRun(string Status, string User, IReadOnlyList
     {
         var statements = Statements.Where(statement => !statement.Request.IsUnreadable)
             .Select(statement => $"{statement.Shape}: {Classify(statement.Response)}");
-        return string.Join('\n', statements.Concat(Changes.Select(Describe)).Distinct().Order(StringComparer.Ordinal).Prepend(Status));
+        var lines = statements.Concat(Changes.Select(Describe)).Distinct().Order(StringComparer.Ordinal);
+        return $"{Status} {AreChangesKnown}\n{string.Join('\n', lines)}";
     }
 
     /// <summary>Returns whether both have changed or deleted the same record.</summary>

@@ -43,7 +43,11 @@ internal sealed class ExaminedRequest
         if (copies[0].User != original.User)
         {
             request.KeepsUser = true;
-            copies = await runner.SendAsync(request, [request, request]).ConfigureAwait(false);
+            var asSameUser = await runner.SendAsync(request, [request, request]).ConfigureAwait(false);
+
+            // A registration signs in a new user each time, and may refuse a caller who is signed in already.
+            request.KeepsUser = asSameUser[0].Status == original.Status;
+            copies = request.KeepsUser ? asSameUser : copies;
         }
 
         if (copies[0].Status != original.Status)
@@ -57,7 +61,8 @@ internal sealed class ExaminedRequest
         }
 
         var comparison = await CompareAsync(request, copies[0], runner).ConfigureAwait(false);
-        var difference = copies[0].User == original.User ? comparison.Describe() : "its copy runs as another user";
+        var difference = request.KeepsUser && copies[0].User != original.User ? "its copy runs as another user" : comparison.Describe();
+        difference ??= request.HasClockMoved ? "the application's TimeProvider was moved after it" : request.Blindness;
         return new ExaminedRequest(request, copies)
         {
             Gap = difference is null ? null : Describe(request, difference),
@@ -65,12 +70,11 @@ internal sealed class ExaminedRequest
         };
     }
 
-    /// <summary>Returns whether a run has the status and the effects of the original, as its user.</summary>
+    /// <summary>Returns whether a run has the status and the effects of the original.</summary>
     public bool IsLikeOriginal(CopyRun run)
     {
-        var original = Request.Original;
         var effects = ListRepeatedEffects().Select(effect => effect.Shape);
-        return run.Status == original.Status && run.User == original.User && run.HasWritten
+        return run.Status == Request.Original.Status && run.HasWritten
             && !effects.Except(run.Effects.Select(effect => effect.Shape)).Any();
     }
 

@@ -20,8 +20,11 @@ internal record RequestRun(string Status, string User, IReadOnlyList<LoggedReque
         Statements.Where(statement => statement is { HasEffect: true, Request.IsUnreadable: false });
 }
 
-/// <summary>A column of a table on a server.</summary>
-internal sealed record DataColumn(string Server, string Table, string Name);
+/// <summary>A column of a table.</summary>
+/// <param name="Source">Tells the table from others with its name.</param>
+/// <param name="Table">The name of the table.</param>
+/// <param name="Name">The name of the column.</param>
+internal sealed record DataColumn(string Source, string Table, string Name);
 
 /// <summary>A request of a test, as plain data.</summary>
 /// <param name="route">The name of its handler.</param>
@@ -44,6 +47,12 @@ internal class RecordedRequest(string route, RequestRun original)
     /// <summary>What else was observed that a difference between it and its copy should mention; null for nothing.</summary>
     public string? Circumstance { get; init; }
 
+    /// <summary>Why some of its statements may not have been seen; null when all were.</summary>
+    public string? Blindness { get; init; }
+
     /// <summary>Whether its copies run as its user, because the application would sign in another by now.</summary>
     public bool KeepsUser { get; set; }
+
+    /// <summary>Whether its test has moved the application's clock after it, so that a copy may decide otherwise.</summary>
+    public virtual bool HasClockMoved => false;
 }

@@ -3,13 +3,13 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <summary>Two requests of one test, with what they do in both serial orders from the data before one of them.</summary>
 internal sealed class RequestPair
 {
-    /// <summary>Sorted by route, so that nothing depends on which of them the test has sent first.</summary>
+    /// <summary>Sorted by route, so that the name of the pair does not depend on which of them the test has sent first.</summary>
     private readonly List<Member> _members;
 
     private RequestPair(RecordedRequest origin, Member earlier, Member later)
     {
         Origin = origin;
-        _members = [.. new[] { earlier, later }.OrderBy(member => member.Describe(), StringComparer.Ordinal)];
+        _members = [.. new[] { earlier, later }.OrderBy(member => member.Request.Request.Route, StringComparer.Ordinal)];
     }
 
     /// <summary>The request whose data each run begins with.</summary>
@@ -22,8 +22,14 @@ internal sealed class RequestPair
     public IReadOnlyList<CopyRun> FirstRuns => _members.ConvertAll(member => member.First);
 
     /// <summary>Is equal for pairs of which one stands for the others.</summary>
-    public string Kind => string.Join(
-        "\n\n", _members.Select(member => member.Describe()).Append($"{_members[0].First.SharesRecordsWith(_members[1].First)}"));
+    public string Kind
+    {
+        get
+        {
+            string[] halves = [_members[0].Describe(_members[1]), _members[1].Describe(_members[0])];
+            return $"{string.Join("\n\n", halves.Order(StringComparer.Ordinal))}\n{_members[0].First.SharesRecordsWith(_members[1].First)}";
+        }
+    }
 
     /// <summary>Whether each request does what it did in its test, in at least one order.</summary>
     public bool IsLikeOriginals => _members.TrueForAll(member => member.IsLikeOriginal);
@@ -31,11 +37,13 @@ internal sealed class RequestPair
     /// <summary>Whether neither request needs the other to come first.</summary>
     private bool AreRivals => _members.TrueForAll(member => member.First.HasWritten);
 
+    private bool CanBothWrite => _members.TrueForAll(member => member.First.HasWritten || member.Second.HasWritten);
+
     /// <summary>Finds the data from which two requests race best.</summary>
     /// <param name="earlier">A writer.</param>
     /// <param name="later">A writer, or a request that has written nothing, perhaps because the first was there before it.</param>
     /// <param name="runner">Sends the copies.</param>
-    /// <returns>Null when the later request writes nothing in either order.</returns>
+    /// <returns>Null when there is no data from which both write.</returns>
     public static async Task<RequestPair?> TryAsync(ExaminedRequest earlier, ExaminedRequest later, ISweepRunner runner)
     {
         var early = await TryAsync(earlier.Request, earlier, later, runner).ConfigureAwait(false);
@@ -45,6 +53,12 @@ internal sealed class RequestPair
         }
 
         var late = await TryAsync(later.Request, earlier, later, runner).ConfigureAwait(false);
+        if (!early.CanBothWrite && late is { CanBothWrite: false })
+        {
+            // One needs what the other creates, such as a random id, and the other is refused from then on.
+            return null;
+        }
+
         var isLateBetter = late is { IsLikeOriginals: true } && (late.AreRivals || !early.IsLikeOriginals);
         return isLateBetter ? late : early;
     }
@@ -59,7 +73,7 @@ internal sealed class RequestPair
             backward = await runner.SendAsync(origin, [later.Request, earlier.Request]).ConfigureAwait(false);
         }
 
-        if (!later.IsWriter && !backward[0].HasWritten)
+        if (!later.IsWriter && !backward[0].HasWritten && earlier.IsLikeOriginal(backward[1]))
         {
             return null;
         }
@@ -77,12 +91,13 @@ internal sealed class RequestPair
         public bool IsLikeOriginal => !Request.IsWriter || Request.IsLikeOriginal(First) || Request.IsLikeOriginal(Second);
 
         /// <summary>The places whose values depend on the order show whether it reads the very rows that the other writes.</summary>
-        public string Describe()
+        public string Describe(Member other)
         {
             var places = new RunValues(First).ListDifferences(new RunValues(Second)).Where(place => place.Kind != PlaceKind.Data)
                 .Select(place => $"{place}");
             var fields = First.Response.Except(Second.Response).Concat(Second.Response.Except(First.Response)).Select(part => part.Column);
-            var dependent = string.Join('\n', places.Concat(fields).Distinct().Order(StringComparer.Ordinal));
+            var common = RunValues.ListCommonValues(First, other.First);
+            var dependent = string.Join('\n', places.Concat(fields).Concat(common).Distinct().Order(StringComparer.Ordinal));
             return $"{Request.Request.Route}\n{First.DescribeBehavior()}\n\n{Second.DescribeBehavior()}\n\n{dependent}";
         }
     }

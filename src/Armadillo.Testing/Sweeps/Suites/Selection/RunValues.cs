@@ -21,12 +21,15 @@ internal enum PlaceKind
 /// <summary>A place that has a value in each run of a request.</summary>
 /// <param name="Kind">What it is.</param>
 /// <param name="Subject">The shape of a statement, or the name of a table.</param>
-/// <param name="Detail">The position of a word, or the server and the name of a column.</param>
+/// <param name="Detail">The position of a word, or the source and the name of a column.</param>
 internal sealed record Place(PlaceKind Kind, string Subject, string Detail = "");
 
 /// <summary>Takes a run apart into single values, so that those that are generated can be told from those that are not.</summary>
 internal sealed class RunValues
 {
+    /// <summary>A loop of any length would make another kind of pair each time.</summary>
+    private const int MaxRepetitions = 3;
+
     private static readonly char[] _separators = [' ', '\n', ',', '(', ')', '=', '{', '}', '[', ']', '"', '\'', '&', '/'];
 
     private readonly Dictionary<Place, string> _values = [];
@@ -35,7 +38,7 @@ internal sealed class RunValues
     {
         foreach (var (column, digest) in run.DataBefore)
         {
-            _values[new Place(PlaceKind.Data, column.Table, $"{column.Server} {column.Name}")] = digest;
+            _values[new Place(PlaceKind.Data, column.Table, $"{column.Source} {column.Name}")] = digest;
         }
 
         foreach (var statements in run.Statements.Where(statement => !statement.Request.IsUnreadable).GroupBy(statement => statement.Shape))
@@ -58,9 +61,35 @@ internal sealed class RunValues
     public IEnumerable<Place> ListDifferences(RunValues other) =>
         _values.Keys.Union(other._values.Keys).Where(place => !IsEqualAt(place, other));
 
+    /// <summary>
+    /// Returns the places at which two runs have the same value. They tell two transfers from one account from two in opposite directions.
+    /// </summary>
+    public static IEnumerable<string> ListCommonValues(RequestRun one, RequestRun other)
+    {
+        var places = ListValues(other).ToLookup(value => value.Text, value => value.Place);
+        return ListValues(one).Where(value => places.Contains(value.Text)).Select(value => $"{value.Place} = {places[value.Text].First()}");
+    }
+
+    private static IEnumerable<PlacedValue> ListValues(RequestRun run)
+    {
+        foreach (var statements in run.Statements.Where(statement => !statement.Request.IsUnreadable).GroupBy(statement => statement.Shape))
+        {
+            var syntax = statements.Key.Split(_separators).ToHashSet(StringComparer.OrdinalIgnoreCase);
+            foreach (var (number, statement) in statements.Take(MaxRepetitions).Index())
+            {
+                foreach (var (position, word) in Split(statement).Index().Where(word => !syntax.Contains(word.Item)))
+                {
+                    yield return new PlacedValue(word, $"{statements.Key} {number} {position}");
+                }
+            }
+        }
+    }
+
     private static string[] Split(LoggedRequest statement) =>
         $"{statement.Request.Text} {statement.Content}".Split(_separators, StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Statements that are sent together may arrive in any order.</summary>
     private static string Join(IEnumerable<string> values) => string.Join('\n', values.Order(StringComparer.Ordinal));
+
+    private sealed record PlacedValue(string Text, string Place);
 }

@@ -10,17 +10,31 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="ledger">Gets every request and every pair.</param>
 internal sealed class SweepSelection(SuiteLedger ledger)
 {
-    /// <summary>The digests of the kinds that have been swept. Nothing else of a test is kept.</summary>
-    private readonly HashSet<string> _sweptKinds = [];
+    /// <summary>Whether the sweeps of each kind have come to a verdict, by the kind's digest. Nothing else of a test is kept.</summary>
+    private readonly Dictionary<string, bool> _sweptKinds = [];
 
     public SuiteLedger Ledger => ledger;
 
     /// <summary>The routes with a copy that has never responded. Each further one would cost another timeout.</summary>
     public HashSet<string> SilentRoutes { get; } = [];
 
-    public bool HasSwept(string kind) => _sweptKinds.Contains(Digest(kind));
+    /// <summary>The GraphQL endpoints that have been asked for their mutations.</summary>
+    public HashSet<string> IntrospectedRoutes { get; } = [];
 
-    public void AddSwept(string kind) => _sweptKinds.Add(Digest(kind));
+    /// <summary>Sweeps a request or a pair, unless one of its kind has been swept.</summary>
+    /// <param name="kind">Its kind.</param>
+    /// <param name="sweepAsync">Runs the sweeps, and returns whether each has come to a verdict.</param>
+    /// <returns>Whether each sweep of the kind has come to a verdict.</returns>
+    public async Task<bool> SweepOnceAsync(string kind, Func<Task<bool>> sweepAsync)
+    {
+        var digest = Digest(kind);
+        if (!_sweptKinds.TryGetValue(digest, out var hasVerdict))
+        {
+            hasVerdict = _sweptKinds[digest] = await sweepAsync().ConfigureAwait(false);
+        }
+
+        return hasVerdict;
+    }
 
     private static string Digest(string kind) => Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(kind)));
 }

@@ -100,32 +100,29 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
 
     private async Task SweepAloneAsync(ExaminedRequest examined)
     {
-        var (request, gap) = (examined.Request, examined.Gap);
+        var request = examined.Request;
         var hasWork = examined.IsWriter && !examined.Copies.All(copy => copy.HasChangedNothing);
         try
         {
-            if (hasWork && !selection.HasSwept(examined.Kind))
+            var hasVerdict = hasWork && await selection
+                .SweepOnceAsync(examined.Kind, () => SweepAsync(Ledger.Sweeps, request, [examined], examined.Copies[0]))
+                .ConfigureAwait(false);
+            if (examined.Gap is { } gap)
             {
-                await SweepAsync(Ledger.Sweeps, request, [examined], examined.Copies[0]).ConfigureAwait(false);
-                selection.AddSwept(examined.Kind);
+                Ledger.AddLeftOut(request.Route, HideSecrets(gap), test);
+            }
+            else if (hasWork)
+            {
+                Ledger.AddSwept(hasVerdict);
+            }
+            else
+            {
+                Ledger.AddWithoutWrite(request.Route, request.Original.Status);
             }
         }
         catch (Exception e)
         {
-            gap ??= NoteFailure(e);
-        }
-
-        if (gap is not null)
-        {
-            Ledger.AddLeftOut(request.Route, HideSecrets(gap), test);
-        }
-        else if (hasWork)
-        {
-            Ledger.AddCovered();
-        }
-        else
-        {
-            Ledger.AddWithoutWrite(request.Route, request.Original.Status);
+            Ledger.AddLeftOut(request.Route, HideSecrets(NoteFailure(e)), test);
         }
     }
 
@@ -185,12 +182,8 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             return [new SweepGap(GapKind.Request, "they cannot both do what they did in their test from the data before either")];
         }
 
-        if (!selection.HasSwept(pair.Kind))
-        {
-            await SweepAsync([SweepKinds.Races], pair.Origin, pair.Requests, pair.FirstRuns[0]).ConfigureAwait(false);
-            selection.AddSwept(pair.Kind);
-        }
-
+        await selection.SweepOnceAsync(pair.Kind, () => SweepAsync([SweepKinds.Races], pair.Origin, pair.Requests, pair.FirstRuns[0]))
+            .ConfigureAwait(false);
         return gaps;
     }
 
@@ -198,10 +191,12 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     /// <param name="origin">The request whose data each run begins with.</param>
     /// <param name="requests">One request, or a pair.</param>
     /// <param name="before">What the first of them has done from that data before the sweeps.</param>
-    private async Task SweepAsync(
+    /// <returns>Whether each sweep has come to a verdict.</returns>
+    private async Task<bool> SweepAsync(
         IEnumerable<string> kinds, RecordedRequest origin, IReadOnlyList<ExaminedRequest> requests, CopyRun before)
     {
         var recorded = requests.Select(examined => examined.Request).ToList();
+        var hasVerdict = true;
         foreach (var kind in kinds)
         {
             var sweep = await runner.SweepAsync(kind, origin, recorded).ConfigureAwait(false);
@@ -218,7 +213,11 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             {
                 Findings.Add(sweep);
             }
+
+            hasVerdict &= sweep.Verdict != RouteVerdict.NotSwept;
         }
+
+        return hasVerdict;
     }
 
     private SweepGap? FindReasonToStop(RecordedRequest request)

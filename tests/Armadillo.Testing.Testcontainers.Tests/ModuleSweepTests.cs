@@ -4,14 +4,6 @@ using Testcontainers.PostgreSql;
 
 namespace Armadillo.Testing.Testcontainers.Tests;
 
-/// <summary>
-/// Runs alone. When a neighbor restarts a server, the library empties Npgsql's pools in the whole process. The swept action then logs in
-/// again, and on a connection that cannot be read, the packets of that login count as its effects.
-/// </summary>
-[CollectionDefinition(nameof(ModuleSweepTests), DisableParallelization = true)]
-public sealed class ModuleSweepCollection;
-
-[Collection(nameof(ModuleSweepTests))]
 [Needs("container-engine", "postgres")]
 public sealed class ModuleSweepTests
 {

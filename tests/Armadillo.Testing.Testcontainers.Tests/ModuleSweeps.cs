@@ -19,7 +19,7 @@ internal sealed class ModuleSweeps(SystemFixture system, DbProviderFactory drive
         var lostUpdate = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(_ => DepositAsync(), races));
         var atomic = await system.SweepRacesAsync(_ => DepositAtomicallyAsync(), races);
         var doubleInsert = await Assert.ThrowsAsync<SweepException>(
-            () => system.SweepLostResponsesAsync(_ => RetryAsync(Insert), options));
+            () => system.SweepLostResponsesAsync(_ => ReadAndInsertAsync(), options));
         var points = await system.SweepLostResponsesAsync(_ => OpenAccountAsync(), options);
 
         Assert.Contains("balance=110", lostUpdate.Message, StringComparison.Ordinal);
@@ -39,6 +39,12 @@ internal sealed class ModuleSweeps(SystemFixture system, DbProviderFactory drive
     {
         await RunAsync("UPDATE accounts SET balance = balance + 10");
         await RunAsync(Insert);
+    }
+
+    private async Task ReadAndInsertAsync()
+    {
+        await RunAsync("SELECT 1");
+        await RetryAsync(Insert);
     }
 
     private async Task OpenAccountAsync()

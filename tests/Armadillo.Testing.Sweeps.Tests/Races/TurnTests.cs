@@ -45,6 +45,41 @@ public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
         Assert.Contains("with 1 preemption", failure.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData(";Pooling=false")]
+    public async Task A_lost_response_reaches_the_commit_whether_or_not_the_connection_is_new(string pooling)
+    {
+        await using var module = await StartAsync(DescribeDatabase(DirectConnectionString));
+        await using var source = NpgsqlDataSource.Create($"{module["db"].Access["connectionString"]}{pooling}");
+        var runCount = 0;
+
+        var failure = await Assert.ThrowsAsync<SweepException>(
+            () => module.SweepLostResponsesAsync(_ => RetryAsync(), new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+
+        Assert.Contains("balance=120", failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("not reached", failure.Message, StringComparison.Ordinal);
+        Assert.Single(failure.BrokenPoints);
+
+        async Task RetryAsync()
+        {
+            // Another test may empty the pools at any time, and the size of a statement changes with its values.
+            if (++runCount % 4 == 0)
+            {
+                source.Clear();
+            }
+
+            try
+            {
+                await DepositAsync(source, $"-- {new string('x', runCount)}");
+            }
+            catch (NpgsqlException)
+            {
+                await DepositAsync(source, "");
+            }
+        }
+    }
+
     [Fact]
     public async Task A_server_that_does_not_respond_gets_free_runs_and_the_summary_says_so()
     {

@@ -12,7 +12,14 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
     private const string AdviceOnMemory = " The first run was correct, so the application probably remembers something that a reset does "
         + "not clear, such as a cache or the ids of messages. Use new ids in each run, or clear that memory in Arrange.";
 
+    /// <summary>An action that logs in so often in a row has no pool, or the reset empties it.</summary>
+    private const int MaxRunsWithLogin = 3;
+
     private readonly ConcurrentDictionary<string, bool> _housekeepingMarks = [];
+
+    /// <summary>The number of unreadable connections that the action opens in every run.</summary>
+    private int _usualLoginCount;
+
     private bool _hasRecorded;
 
     private SweepHost Host => session.Host;
@@ -94,7 +101,30 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
         }
     }
 
+    /// <summary>A login that cannot be read looks like the action's requests, so a recording is repeated on the pooled connection.</summary>
     private async Task<List<RecordedEffect>> RecordOnceAsync(HashSet<EffectId> toHold, bool isPrepared = false)
+    {
+        var effects = await RecordRunAsync(toHold, isPrepared).ConfigureAwait(false);
+        for (var runs = 1; runs < MaxRunsWithLogin && CountLogins(effects) > _usualLoginCount; runs++)
+        {
+            effects = await RecordRunAsync(toHold, isPrepared: false).ConfigureAwait(false);
+        }
+
+        _usualLoginCount = CountLogins(effects);
+        return effects;
+    }
+
+    private static int CountLogins(List<RecordedEffect> effects) =>
+        effects.Where(effect => effect.Outline is { IsOnNewConnection: true }).DistinctBy(effect => effect.Outline!.Connection).Count();
+
+    /// <summary>The numbers of unreadable requests shift between runs, so all outlines of a server come from the same recording.</summary>
+    private static RequestOutline? FindOutline(List<List<RecordedEffect>> recordings, EffectId id)
+    {
+        var byLength = recordings.OrderBy(recording => recording.Count(effect => effect.IsUnreadable && effect.Id.Server == id.Server));
+        return byLength.ElementAt(recordings.Count / 2).Find(effect => effect.Id == id)?.Outline;
+    }
+
+    private async Task<List<RecordedEffect>> RecordRunAsync(HashSet<EffectId> toHold, bool isPrepared)
     {
         Host.ShowProgress("sweep", "recording the action");
         if (!isPrepared)
@@ -113,6 +143,11 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
         finally
         {
             Application?.FailurePoints.Passed -= OnPassed;
+        }
+
+        foreach (var server in scheduler.PolledServers)
+        {
+            session.Coverage.AddGap($"the requests to {server} that have the size of a poll, although the action may send such a request");
         }
 
         _hasRecorded = true;
@@ -173,6 +208,7 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
             effect.Overlaps.RemoveWhere(other => byId[other].Count() == 1);
             effects.Add(effect with
             {
+                Outline = effect.IsUnreadable ? FindOutline(recordings, id) : null,
                 IsInBackground = byId[id].Any(same => same.IsInBackground),
                 CanBeHeld = byId[id].All(same => same.CanBeHeld),
             });

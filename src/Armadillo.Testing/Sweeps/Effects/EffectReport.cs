@@ -26,6 +26,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
 
     private readonly List<string> _tried = [];
     private readonly List<string> _unreached = [];
+    private readonly List<string> _unrecognized = [];
     private readonly List<(string Point, PointOutcome Outcome)> _broken = [];
 
     public bool HasFailed => _broken.Count > 0;
@@ -55,6 +56,13 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             var position = IsMinor(outcome) ? -1 : _broken.FindIndex(entry => IsMinor(entry.Outcome));
             _broken.Insert(position < 0 ? _broken.Count : position, (point.Id, outcome));
         }
+    }
+
+    /// <summary>Notes a point that was not found again on a new connection. It may be a part of the login, which can vary.</summary>
+    public void AddUnrecognized(SweepPoint point)
+    {
+        _unrecognized.Add(point.Id);
+        session.Coverage.AddGap($"the point '{point.Id}', whose request could not be told from the login of its connection");
     }
 
     /// <summary>Returns the exception for a sweep that has no point to try.</summary>
@@ -88,10 +96,10 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             throw CreateFailure(total);
         }
 
-        if (_unreached.Count > 0)
+        if (_unreached.Count > 0 || _tried.Count == 0)
         {
             text.Append("The sweep is incomplete. The action must have the same effects after each reset.");
-            text.AppendList("These points were recorded, but not reached again:", _unreached);
+            text.AppendList("These points were recorded, but not reached again:", _unreached.Concat(_unrecognized));
             text.AppendList($"{Holds} at:", _tried.DefaultIfEmpty("no other point"));
             throw new SweepException(Host.Mask(text.ToString()), []);
         }
@@ -124,7 +132,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
     {
         var text = new StringBuilder(FindingException.Introduce(_broken[0].Outcome.Failure!));
         text.Append(CultureInfo.InvariantCulture, $" {Failure} at {_broken.Count} of {SweepText.Count(total, "point")}.");
-        if (_tried.Count + _unreached.Count < total)
+        if (_tried.Count + _unreached.Count + _unrecognized.Count < total)
         {
             text.Append(" The sweep stopped there.");
         }

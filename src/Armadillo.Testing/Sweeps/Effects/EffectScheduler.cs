@@ -17,7 +17,16 @@ internal abstract class EffectScheduler(EffectSetting setting) : Scheduler(setti
     /// <summary>The effects that came while the invariant was running. They may be its own, so they are no points.</summary>
     private readonly HashSet<EffectId> _happenedDuringCheck = [];
 
+    /// <summary>The unreadable requests that count as housekeeping.</summary>
+    private readonly HashSet<int> _unreadablePolls = [];
+
+    /// <summary>The connection of the latest unreadable request that does not.</summary>
+    private int? _busyConnection;
+
     private int _stillCount;
+
+    /// <summary>The servers with unreadable requests that were left out, because they have the size of a poll.</summary>
+    public SortedSet<string> PolledServers { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Whether the application has had any lasting effect.</summary>
     public bool HasBegun => _happened.Concat(_happenedDuringCheck).Any(id => !id.IsUncommitted);
@@ -37,7 +46,12 @@ internal abstract class EffectScheduler(EffectSetting setting) : Scheduler(setti
     {
         switch (happened)
         {
+            case SweepEvent.RequestArrived { Request: { IsSwept: true, IsUnreadable: true } poll } when IsUnreadablePoll(poll):
+                _unreadablePolls.Add(poll.Id);
+                PolledServers.Add(poll.Pattern.Server);
+                break;
             case SweepEvent.RequestArrived { Request: { IsSwept: true } request } when !IsChecking && MayCount(request):
+                _busyConnection = request.IsUnreadable ? request.Connection : _busyConnection;
                 var id = _candidates[request.Id] = GetFirstId(request, id => IsTaken(id) || _candidates.ContainsValue(id));
                 if (Holds(request, id))
                 {
@@ -125,14 +139,16 @@ internal abstract class EffectScheduler(EffectSetting setting) : Scheduler(setti
     private bool MayCount(WireRequest request) =>
         request.MayHaveEffect || (!setting.IsCrash && request.TransactionRole == TransactionRole.Write);
 
+    /// <summary>Only its size tells a poll. But the commit of an action has the size of every commit, and follows its statements.</summary>
+    private bool IsUnreadablePoll(WireRequest request) =>
+        setting.Housekeeping.Resembles(request) && (HasActionEnded || request.Connection != _busyConnection);
+
     private bool IsTaken(EffectId id) => _happened.Contains(id);
 
     private void End(WireRequest request, ProtocolResponse? response)
     {
         var wasAnnounced = _candidates.Remove(request.Id, out var announced);
-
-        // Nothing tells the housekeeping on an unreadable connection from the rest.
-        var isHousekeeping = !request.IsUnreadable && setting.Housekeeping.Contains(request, response);
+        var isHousekeeping = request.IsUnreadable ? _unreadablePolls.Remove(request.Id) : setting.Housekeeping.Contains(request, response);
         if (isHousekeeping || !(Housekeeping.HasEffect(request, response) || announced is { IsUncommitted: true }))
         {
             if (wasAnnounced)

@@ -12,11 +12,21 @@ internal sealed class EffectSweep
     /// <summary>A timer of the application, or a cache in its memory, can keep a try from reaching its point.</summary>
     private const int MaxAttempts = 2;
 
+    /// <summary>Any test of the process can empty the connection pools, so even the run after a login may have another.</summary>
+    private const int MaxRehearsals = 5;
+
     private readonly SweepSession _session;
     private readonly SweepOptions _options;
     private readonly EffectSetting _setting;
     private readonly EffectReport _report;
+
+    /// <summary>The unreadable requests that a complete run has shown with another size than the recording.</summary>
+    private readonly HashSet<EffectId> _variableSizes = [];
+
     private List<RecordedEffect> _effects = [];
+
+    /// <summary>Whether the last run has missed its point, but has filled a connection pool or has shown which sizes vary.</summary>
+    private bool _wasRehearsal;
 
     private EffectSweep(SweepSession session, SweepOptions options, bool isCrash)
     {
@@ -66,7 +76,14 @@ internal sealed class EffectSweep
 
         foreach (var (index, point) in points.Index())
         {
-            _report.Add(point, await TryAndExplainAsync(point, $"point {index + 1} of {points.Count}, {point.Id}").ConfigureAwait(false));
+            var outcome = await TryAndExplainAsync(point, $"point {index + 1} of {points.Count}, {point.Id}").ConfigureAwait(false);
+            if (outcome is null && _effects.Exists(effect => effect.Id == point.Effect && effect.Outline is { IsOnNewConnection: true }))
+            {
+                _report.AddUnrecognized(point);
+                continue;
+            }
+
+            _report.Add(point, outcome);
             if (_report.HasFailed && _options.StopAtFirstFailure)
             {
                 break;
@@ -108,12 +125,14 @@ internal sealed class EffectSweep
             }
 
             PointOutcome? outcome;
+            var rehearsals = 0;
             do
             {
+                _wasRehearsal = false;
                 await _session.PrepareAsync().ConfigureAwait(false);
                 outcome = await TryAndWatchAsync(point).ConfigureAwait(false);
             }
-            while (_session.Verdict is { HasMissedData: true });
+            while (_session.Verdict is { HasMissedData: true } || (outcome is null && _wasRehearsal && ++rehearsals <= MaxRehearsals));
 
             if (outcome is not null)
             {
@@ -149,7 +168,10 @@ internal sealed class EffectSweep
 
     private async Task<PointOutcome?> TryOnceAsync(SweepPoint point)
     {
-        var scheduler = new FailureScheduler(_setting, point, _effects, Host.Deadlines.Scale(_options.RecoveryTimeout));
+        var scheduler = new FailureScheduler(_setting, point, _effects, Host.Deadlines.Scale(_options.RecoveryTimeout))
+        {
+            Matcher = new RequestMatcher(_effects, _variableSizes),
+        };
         using var mark = point.After is { IsMarked: true } id ? new MarkedPoint(_session, scheduler, id) : null;
         using var run = new ScheduledRun(_session, scheduler) { OnKilled = mark is null ? null : mark.RemoveAsync };
         try
@@ -163,7 +185,8 @@ internal sealed class EffectSweep
 
         if (!scheduler.HasReachedPoint)
         {
-            await _session.WaitUntilIdleAsync().ConfigureAwait(false);
+            await _session.WaitUntilSettledAsync().ConfigureAwait(false);
+            _wasRehearsal = _session.Wire.Invoke(() => LearnFromMiss(point, scheduler.Matcher));
             return null;
         }
 
@@ -197,6 +220,14 @@ internal sealed class EffectSweep
             HadShortTimeout = isHasty,
             Events = _session.Wire.Invoke(_session.Wire.Log.FormatEvents),
         };
+    }
+
+    /// <returns>Whether the next run has a better chance to reach the point.</returns>
+    private bool LearnFromMiss(SweepPoint point, RequestMatcher matcher)
+    {
+        var knownCount = _variableSizes.Count;
+        _variableSizes.UnionWith(matcher.ListVariableSizes());
+        return matcher.HasOtherLogins(point.Effect.Server) || _variableSizes.Count > knownCount;
     }
 
     private async Task RepeatIfFailedAsync()

@@ -26,6 +26,9 @@ internal sealed class FailureScheduler(
     private bool _isRetried;
     private bool _hasInvariantHeld;
 
+    /// <summary>Recognizes the requests that cannot be read.</summary>
+    public RequestMatcher Matcher { get; init; } = new(effects, variableSizes: new HashSet<EffectId>());
+
     /// <summary>Whether the failure has happened.</summary>
     public bool HasReachedPoint { get; private set; }
 
@@ -73,7 +76,20 @@ internal sealed class FailureScheduler(
             && request.Pattern.Name == _last?.Pattern.Name && !Setting.Housekeeping.Resembles(request);
     }
 
-    protected override bool Holds(WireRequest request, EffectId id)
+    protected override bool Holds(WireRequest request, EffectId id) => Identify(request, id).Exists(known => HoldsAs(request, known));
+
+    protected override void OnEffect(WireRequest request, EffectId id, bool wasAnnounced)
+    {
+        if (!_isOver && !HasReachedPoint && point.After is { } after && Identify(request, id).Contains(after))
+        {
+            Freeze(request);
+        }
+    }
+
+    /// <summary>The number of an unreadable request does not say which it is.</summary>
+    private List<EffectId> Identify(WireRequest request, EffectId id) => request.IsUnreadable ? Matcher.Match(request) : [id];
+
+    private bool HoldsAs(WireRequest request, EffectId id)
     {
         // Housekeeping may use the name of an effect for another statement.
         var isHousekeeping = Setting.Housekeeping.Resembles(request) && !request.IsUnreadable
@@ -98,14 +114,6 @@ internal sealed class FailureScheduler(
         return true;
     }
 
-    protected override void OnEffect(WireRequest request, EffectId id, bool wasAnnounced)
-    {
-        if (!_isOver && !HasReachedPoint && id == point.After)
-        {
-            Freeze(request);
-        }
-    }
-
     private IEnumerable<Wait> ReachPoint()
     {
         // An action that waits for a withheld request does not end.
@@ -113,7 +121,7 @@ internal sealed class FailureScheduler(
         var deadline = Now + Timing.LatePoint;
         while (!HasReachedPoint)
         {
-            yield return Until(() => IsAtPoint, deadline - Now);
+            yield return Until(() => IsAtPoint || HasMissedPoint(), deadline - Now);
             if (!IsAtPoint || HasReachedPoint)
             {
                 yield break;
@@ -141,6 +149,14 @@ internal sealed class FailureScheduler(
             }
         }
     }
+
+    /// <summary>
+    /// Returns whether it is useless to wait for an unreadable request. After a failed action, the wait is still needed: SqlClient repeats
+    /// the error of a login for five seconds, without connecting.
+    /// </summary>
+    private bool HasMissedPoint() => HasActionEnded && !HasActionFailed && _withheld.Count == 0
+        && effects.FirstOrDefault(effect => effect.Id == point.Effect) is { IsUnreadable: true } effect
+        && (!effect.IsInBackground || Matcher.HasOtherLogins(effect.Id.Server));
 
     private void Freeze(WireRequest? last)
     {
@@ -180,7 +196,7 @@ internal sealed class FailureScheduler(
     /// </summary>
     private IEnumerable<Wait> WaitForRetry()
     {
-        var id = point.After ?? point.Without[0];
+        var id = point.Effect;
         if (Setting.IsCrash || _isRetried || (HasActionFailed && !effects.Any(effect => effect.Id == id && effect.IsInBackground)))
         {
             yield break;

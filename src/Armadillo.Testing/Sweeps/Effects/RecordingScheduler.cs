@@ -105,7 +105,7 @@ internal sealed class RecordingScheduler(EffectSetting setting, IReadOnlyCollect
             FollowsResponse = _hasResponded,
             IsOvertaken = _overtaken.Contains(request.Id),
             IsInBackground = HasActionEnded || _overtaken.Contains(request.Id),
-            IsUnreadable = request.IsUnreadable,
+            Outline = request.IsUnreadable ? RequestOutline.Of(request) : null,
             IsPoll = Setting.Housekeeping.Resembles(request),
             IsCommit = request.TransactionRole == TransactionRole.Commit,
             CanBeHeld = wasAnnounced && !request.MayWait,

@@ -29,7 +29,10 @@ internal sealed record RecordedEffect(EffectId Id, RequestPattern Pattern)
     /// <summary>Whether it is the work of a consumer, a relay or a job, for which the action does not wait.</summary>
     public bool IsInBackground { get; init; }
 
-    public bool IsUnreadable { get; init; }
+    /// <summary>What can be seen of its request if that cannot be read; otherwise null.</summary>
+    public RequestOutline? Outline { get; init; }
+
+    public bool IsUnreadable => Outline is not null;
 
     /// <summary>Whether the idle system sends the same request, with another outcome.</summary>
     public bool IsPoll { get; init; }
@@ -54,6 +57,9 @@ internal sealed record SweepPoint(string Id, EffectId? After, IReadOnlyList<Effe
 
     /// <summary>Whether it is tried only when <c>Only</c> names it, because the points of its series stand for it.</summary>
     public bool IsFolded { get; init; }
+
+    /// <summary>The effect at which the failure happens.</summary>
+    public EffectId Effect => After ?? Without[0];
 
     /// <summary>Returns the points of a crash sweep, without those that leave the same state as another.</summary>
     public static List<SweepPoint> ForCrashes(List<RecordedEffect> effects)

@@ -57,7 +57,10 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
     /// </summary>
     public bool IsTurn { get; init; }
 
-    /// <summary>Whether its connection was first used in this run. The first turns of such a connection are a login.</summary>
+    /// <summary>The number of its bytes.</summary>
+    public int Size { get; init; }
+
+    /// <summary>Whether its connection was opened in this run. If that cannot be read, its first requests are a login.</summary>
     public bool IsOnNewConnection { get; init; }
 
     /// <summary>Whether its client has sent it without waiting for the response to a turn of an earlier run.</summary>

@@ -295,7 +295,7 @@ internal sealed class RaceTraffic(RaceKnowledge knowledge, Action<SweepCommand> 
             return;
         }
 
-        _hasLogin |= request.IsOnNewConnection;
+        _hasLogin |= request is { IsTurn: true, IsOnNewConnection: true };
         if (!_requests.TryGetValue(request.Id, out var known))
         {
             known = _requests[request.Id] = new RaceRequest(request);

@@ -65,6 +65,7 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
         Invoke(() =>
         {
             (_scheduler, _others, _start) = (scheduler, others.Writer, Stopwatch.GetTimestamp());
+            Connections.ForEach(connection => GetNumber(connection));
             _lastNumberBeforeRun = _lastNumber;
             Dispatch(new SweepEvent.RunStarted());
         });
@@ -183,11 +184,14 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
     private bool IsOfInterest(WireExchange exchange) =>
         exchange.Request.Kind != RequestKind.Session && clients.GetRoute(exchange.Connection) != RequestRoute.Internal;
 
+    private int GetNumber(ConnectionTap connection) =>
+        _connectionNumbers.GetValue(connection, _ => new StrongBox<int>(++_lastNumber)).Value;
+
     private WireRequest Create(WireExchange exchange)
     {
         var (connection, request) = (exchange.Connection, exchange.Request);
         var pattern = Names.Apply(new RequestPattern(connection.Target.Server, request.Name, request.Pattern));
-        var number = _connectionNumbers.GetValue(connection, _ => new StrongBox<int>(++_lastNumber)).Value;
+        var number = GetNumber(connection);
         var described = new WireRequest(++_lastNumber, number, pattern, request.Kind)
         {
             Text = request.Text,
@@ -199,6 +203,8 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
             HasResponse = request.HasResponse,
             MayWait = request.MayWait,
             IsUnreadable = connection.UnreadableReason is not null,
+            Size = exchange.RequestBytes.Length,
+            IsOnNewConnection = number > _lastNumberBeforeRun,
             FollowsUnansweredTurn = connection.Pending is { } pending && _requests.TryGetValue(pending, out var earlier)
                 && earlier.IsTurn && earlier.Id <= _lastNumberBeforeRun,
             ContinuesTransaction = connection.HasOpenWork,
@@ -218,7 +224,6 @@ internal sealed class WireDriver(TopologyLinks links, WireClients clients, IRead
             Pattern = pattern with { Pattern = pattern.Name },
             Route = RequestRoute.Store,
             IsTurn = true,
-            IsOnNewConnection = number > _lastNumberBeforeRun,
         };
     }
 

@@ -35,7 +35,7 @@ public sealed class MariaDbTlsTests(Maria maria) : IClassFixture<Maria>
     }
 
     [Fact]
-    public async Task A_lost_update_and_its_twin_get_their_verdicts_over_TLS()
+    public async Task A_lost_update_its_twin_and_a_repeated_commit_get_their_verdicts_over_TLS()
     {
         var file = Path.GetTempFileName();
         try
@@ -51,7 +51,11 @@ public sealed class MariaDbTlsTests(Maria maria) : IClassFixture<Maria>
             var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(_ => DepositAsync(connectionString, "")));
             var result = await system.SweepRacesAsync(
                 _ => DepositAsync(connectionString, "FOR UPDATE"), new RaceOptions { MaxPreemptions = 1, MaxOrders = 8, FreeRuns = 1 });
+            var repeated = await Assert.ThrowsAsync<SweepException>(() => system.SweepLostResponsesAsync(
+                _ => RetryAsync($"{connectionString};Pooling=false"),
+                new SweepOptions { RecoveryTimeout = TimeSpan.Zero, StopAtFirstFailure = true }));
 
+            Assert.Contains("balance=120", repeated.Message, StringComparison.Ordinal);
             Assert.Matches("(?s)with 1 preemption.*balance=110", failure.Message);
             Assert.Matches("(?s)a turn to db counted as waiting for a lock.*because it uses TLS.*turn off TLS", result.ToString());
             Assert.DoesNotContain("--skip-ssl", system["db"].Plan.Arguments);
@@ -69,6 +73,18 @@ public sealed class MariaDbTlsTests(Maria maria) : IClassFixture<Maria>
         await RunAsync(connection, "BEGIN");
         var balance = (int)(await RunAsync(connection, $"SELECT balance FROM accounts WHERE id = 1 {locking}"))!;
         await RunAsync(connection, FormattableString.Invariant($"UPDATE accounts SET balance = {balance + 10} WHERE id = 1; COMMIT"));
+    }
+
+    private static async Task RetryAsync(string connectionString)
+    {
+        try
+        {
+            await DepositAsync(connectionString, "");
+        }
+        catch (Exception e) when (e is MySqlException or IOException)
+        {
+            await DepositAsync(connectionString, "");
+        }
     }
 
     private static async Task<object?> RunAsync(MySqlConnection connection, string sql)

@@ -81,6 +81,25 @@ public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
     }
 
     [Fact]
+    public async Task A_crash_comes_between_two_statements_although_each_new_process_logs_in()
+    {
+        var database = DescribeDatabase(DirectConnectionString, reset: "TRUNCATE orders, lines");
+        await using var module = new Module(database, Schema.Application("web"));
+        await module.StartAsync();
+        using var client = new HttpClient { BaseAddress = new Uri(module["web"].Access["url"]) };
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => module.SweepAsync(
+            module["web"],
+            token => client.PostAsync("/two-inserts", token),
+            _ => ExecuteAsync("SELECT 1 / (1 - (SELECT count(*) FROM orders) + (SELECT count(*) FROM lines))"),
+            new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+
+        Assert.Equal(["after request to db"], failure.BrokenPoints);
+        Assert.Contains("at 1 of 3 points", failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("not reached", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_server_that_does_not_respond_gets_free_runs_and_the_summary_says_so()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -184,12 +203,12 @@ public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
         await transaction.CommitAsync();
     }
 
-    private CallbackServerSpec DescribeDatabase(string connectionString)
+    private CallbackServerSpec DescribeDatabase(string connectionString, string reset = "UPDATE accounts SET balance = 100")
     {
         var server = new StartedServer("127.0.0.1", stores["db"].Endpoint!.Port)
         {
             Values = new Dictionary<string, string> { ["connectionString"] = connectionString },
-            Reset = _ => ExecuteAsync("UPDATE accounts SET balance = 100"),
+            Reset = _ => ExecuteAsync(reset),
         };
         return new CallbackServerSpec("db", _ => Task.FromResult(server))
         {
@@ -206,5 +225,5 @@ public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
     }
 
     [ObserveConnections]
-    private sealed class Module(CallbackServerSpec server) : SystemFixture(server);
+    private sealed class Module(params ITopologySpec[] servers) : SystemFixture(servers);
 }

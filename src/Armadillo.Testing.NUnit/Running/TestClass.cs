@@ -135,6 +135,9 @@ internal static class SuiteEnd
         catch (Exception e)
         {
             TestExecutionContext.CurrentContext.CurrentResult.RecordTearDownException(e);
+
+            // NUnit's adapter only logs the failure of a suite.
+            ProcessExitCode.FailOnTestingPlatform();
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Xunit.Framework;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
@@ -118,6 +119,11 @@ internal sealed class AssemblyFinishedSink(IMessageSink inner, AssemblyRun run) 
             {
                 // xUnit v2 has no asynchronous hook for this, and no test is running any more.
                 Task.Run(() => run.DisposeAsync().AsTask()).GetAwaiter().GetResult();
+            }
+            catch (SweepException e)
+            {
+                // Runners fail each test for a cleanup failure, and only the run for an error.
+                inner.OnMessage(new ErrorMessage([], e));
             }
             catch (Exception e)
             {

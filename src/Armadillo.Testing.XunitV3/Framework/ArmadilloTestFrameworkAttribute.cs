@@ -1,5 +1,6 @@
 using System.Reflection;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.XunitV3.Framework;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
@@ -159,6 +160,16 @@ internal sealed class AssemblyFinishedSink(IMessageSink inner) : IMessageSink
         try
         {
             await run.DisposeAsync().ConfigureAwait(false);
+        }
+        catch (SweepException e) when (_finished is not null)
+        {
+            // Runners fail each test for a cleanup failure, and only the run for an error.
+#if XUNIT4
+            inner.OnMessage(ErrorMessage.FromException(e, _finished.AssemblyUniqueID));
+#else
+            inner.OnMessage(ErrorMessage.FromException(e));
+#endif
+            ProcessExitCode.FailOnTestingPlatform();
         }
         catch (Exception e) when (_finished is not null)
         {

@@ -60,8 +60,7 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
     public string TestName => Test?.MethodName is { } method ? $"{Test.ClassName}.{method}" : Test?.DisplayName ?? "";
 
     /// <summary>The command that repeats only this sweep.</summary>
-    public string Replay => $"ARMADILLO_SWEEP={Sweep} ARMADILLO_SWEEP_ROUTES={Quote(string.Join(';', Routes.Distinct()))} "
-        + $"dotnet test --filter {Quote($"FullyQualifiedName~{TestName}")}";
+    public string Replay => ReplayCommand.ForThisProcess.Compose(Sweep, Routes, Test);
 
     public static string Describe(RouteVerdict verdict) => verdict switch
     {
@@ -73,6 +72,4 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
         RouteVerdict.PartlySwept => "partly swept",
         _ => "not swept",
     };
-
-    private static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

@@ -130,7 +130,9 @@ internal sealed class SuiteReport(ArmadilloOptions options, AcceptedFindings acc
         var text = $"{SuiteText.Compose(this)}\nReport: {path}";
         ConsoleLine.WriteAlways($"\n{text}");
         run.CiReport.AppendSummary(SuiteText.ComposeMarkdown(this));
-        if (Findings.Count == 0 && SweptCount > 0)
+
+        // A finding has failed its test already.
+        if (SweptCount > 0 && (Findings.Count == 0 || HostPlatform.IsLinux))
         {
             return null;
         }

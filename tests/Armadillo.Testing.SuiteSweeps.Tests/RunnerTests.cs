@@ -1,0 +1,64 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.SuiteRuns;
+
+namespace Armadillo.Testing.SuiteSweeps.Tests;
+
+/// <summary>Runs one test of a suite with each runner, and looks at what fails.</summary>
+public sealed partial class RunnerTests : IDisposable
+{
+    private const string XunitV3 = "Armadillo.Testing.XunitV3.SuiteScenarios";
+
+    private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("armadillo-suite-");
+
+    [Theory]
+    [InlineData(SweptRun.Sample, "FullyQualifiedName~A_new_member_can_be_found")]
+    [InlineData(XunitV3, "FullyQualifiedName~Writes_to_memory")]
+    public async Task With_VSTest_sweeping_nothing_fails_the_run_and_no_test(string project, string filter)
+    {
+        var (exitCode, output) = await RunAsync(TestPlatform.VSTest, project, "POST /none", "--filter", filter);
+
+        Assert.True(exitCode == 1, output);
+        Assert.Contains("SweepException : The sweep of the suite has swept nothing", output, StringComparison.Ordinal);
+        Assert.Matches("Failed: +0,", output);
+    }
+
+    [Theory]
+    [InlineData(SweptRun.NUnit, "--filter", "Name=Ships")]
+    [InlineData(XunitV3, "--filter-method", "*.Writes_to_memory")]
+    public async Task With_the_testing_platform_sweeping_nothing_fails_the_run_and_no_test(string project, string option, string filter)
+    {
+        var (exitCode, output) = await RunAsync(TestPlatform.Program, project, "POST /none", option, filter);
+
+        Assert.True(exitCode == 2, output);
+        Assert.Matches("(?s)has swept nothing.*succeeded: 1", output);
+        Assert.DoesNotMatch("failed .*(Ships|Writes_to_memory)", output);
+    }
+
+    [Fact]
+    public async Task With_the_testing_platform_a_finding_fails_only_its_test_and_has_a_filter_for_it()
+    {
+        var (exitCode, output) = await RunAsync(
+            TestPlatform.Program, XunitV3, "POST /pg/login", "--filter-method", "*.Logs_in", "*.Confirms");
+
+        Assert.True(exitCode == 2, output);
+        Assert.Matches(@"(?s)dotnet run -- --filter-method '[\w.]+\.OnPostgres\.Logs_in'.*total: 2\s+failed: 1\s", output);
+    }
+
+    public void Dispose() => _root.Delete(recursive: true);
+
+    private async Task<(int ExitCode, string Output)> RunAsync(
+        TestPlatform platform, string project, string routes, params string[] arguments)
+    {
+        (string, string)[] variables =
+        [
+            ("ARMADILLO_SWEEP", "races"), ("ARMADILLO_SWEEP_ROUTES", routes), ("ARMADILLO_TESTS__BUNDLE_DIRECTORY", _root.FullName),
+            ("GITHUB_ACTIONS", "false"),
+        ];
+        using var command = TestCommand.Start(platform, project, _root.FullName, arguments, variables);
+        var (exitCode, output) = await command.WaitAsync(TimeSpan.FromMinutes(5));
+        return (exitCode, Color().Replace(output, ""));
+    }
+
+    [GeneratedRegex(@"\e\[[0-9;]*m")]
+    private static partial Regex Color();
+}

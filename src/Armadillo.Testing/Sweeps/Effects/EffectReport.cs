@@ -137,18 +137,20 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             text.Append(" The sweep stopped there.");
         }
 
-        var runs = _broken.ConvertAll(entry =>
+        var secrets = new ReportSecrets();
+        _broken.ForEach(entry => secrets.Learn(entry.Outcome.Failure!, entry.Outcome.Rows, entry.Outcome.Events));
+        var runs = _broken.ConvertAll(entry => secrets.Hide(
             new FailedRun(entry.Point, entry.Outcome.Rows, Host.Describe(entry.Outcome.Failure!), GetReplay(entry.Point))
             {
                 Edges = (WireClients.Tests, null),
                 Events = entry.Outcome.Events,
-            });
+            }));
         foreach (var (index, run) in runs.Index())
         {
             text.Append("\n\n").Append(run.Title).Append(": ").Append(run.Verdict);
             if (index < MaxDetailedPoints)
             {
-                AppendDetails(text, _broken[index].Outcome);
+                AppendDetails(text, _broken[index].Outcome with { Rows = [.. run.Rows] });
             }
 
             if (Host.NamesOptions)
@@ -170,7 +172,8 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         }
 
         SequenceDiagram.AddToBundle(Host, runs);
-        return new SweepException(Host.Mask(text.ToString()), _broken.ConvertAll(entry => entry.Point), _broken[0].Outcome.Failure)
+        var message = secrets.Hide(Host.Mask(text.ToString()));
+        return new SweepException(message, _broken.ConvertAll(entry => entry.Point), _broken[0].Outcome.Failure)
         {
             Findings = _broken.Aggregate(SweepFindings.None, (all, entry) => all | FindingException.GetLevel(entry.Outcome.Failure!)),
             Failures = _broken.ConvertAll(entry => entry.Outcome.Failure!),

@@ -16,6 +16,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
     private readonly List<string> _remarks = [];
     private readonly SortedDictionary<char, string> _exceptions = [];
     private readonly SortedSet<string> _heldPolls = new(StringComparer.Ordinal);
+    private readonly ReportSecrets _secrets = new();
     private int _freeRunCount;
 
     /// <summary>The number of plans that have used the budget.</summary>
@@ -114,8 +115,9 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
             Edges = ("A", "B"),
             Events = run.Events,
         };
+        _secrets.Learn(failure, failed.Rows.Concat(run.Rows), run.Events);
         var text = new StringBuilder($"{FindingException.Introduce(failure)} {title}: {failed.Verdict}\n");
-        table.AppendTo(text, thrown, Host.GetMask());
+        table.AppendTo(text, thrown, Host.GetMask(), _secrets);
         AppendFinding(text, failure);
         ListUnreadable().ForEach(gap => text.Append("\n\nNot shown: ").Append(gap));
         if (Host.NamesOptions)
@@ -140,7 +142,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
     {
         var failed = new FailedRun(title, rows, Host.Describe(failure), replay is null ? "none" : GetReplay(replay));
         var text = new StringBuilder($"{FindingException.Introduce(failure)} {title}: {failed.Verdict}\n\nThe observed order:");
-        StepList.Append(text, rows.ConvertAll(row => row with { ShortText = row.Text }), Host.GetMask());
+        _secrets.Learn(failure, rows);
+        StepList.Append(text, rows.ConvertAll(row => _secrets.Hide(row with { ShortText = row.Text })), Host.GetMask());
         AppendFinding(text, failure);
         text.Append("\n\nNo scheduled order has shown this, so it may not replay. The race may be within one statement, or in memory.");
         if (replay is not null && Host.NamesOptions)
@@ -241,8 +244,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
 
     private SweepException CreateException(StringBuilder text, FailedRun run, string point, Exception failure)
     {
-        SequenceDiagram.AddToBundle(Host, [run]);
-        return new SweepException(Host.Mask(text.ToString()), [point], failure)
+        SequenceDiagram.AddToBundle(Host, [_secrets.Hide(run)]);
+        return new SweepException(_secrets.Hide(Host.Mask(text.ToString())), [point], failure)
         {
             Findings = FindingException.GetLevel(failure),
             Failures = [failure],

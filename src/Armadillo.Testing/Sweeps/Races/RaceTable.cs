@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Secrets;
+using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Races;
 
@@ -26,13 +27,13 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
 
     public List<SequenceRow> ListRows() => _steps.ConvertAll(ToRow);
 
-    public void AppendTo(StringBuilder text, IEnumerable<SequenceRow> remarks, SecretMask mask)
+    public void AppendTo(StringBuilder text, IEnumerable<SequenceRow> remarks, SecretMask mask, ReportSecrets secrets)
     {
         var actors = _steps.Select(step => step.Actor).Concat(remarks.Select(remark => remark.From)).Distinct()
             .Order(StringComparer.Ordinal).ToList();
         var width = Math.Max(MinColumnWidth, TotalWidth / Math.Max(2, actors.Count));
         AppendLine(actors.ConvertAll(actor => actor[0] == RaceKnowledge.JobLetter ? $"{actor}, a background job" : Explain(actor)));
-        foreach (var (actor, cell) in ListCells(mask).Concat(remarks.Select(remark => (remark.From, remark.Text))))
+        foreach (var (actor, cell) in ListCells(mask, secrets).Concat(remarks.Select(remark => (remark.From, remark.Text))))
         {
             foreach (var line in mask.Wrap(cell, width))
             {
@@ -68,7 +69,7 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
         return mask.Shorten(abridged, MaxRequestLength) + (isCutBatch ? $" ({name})" : "");
     }
 
-    private IEnumerable<(string Actor, string Cell)> ListCells(SecretMask mask)
+    private IEnumerable<(string Actor, string Cell)> ListCells(SecretMask mask, ReportSecrets secrets)
     {
         var namesServer = _steps.Select(step => step.Pattern!.Server).Distinct().Count() > 1;
         var marked = _steps.Count > MaxPlainSteps ? FindConflictingSteps() : [];
@@ -89,8 +90,8 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
                 continue;
             }
 
-            var row = ToRow(step);
-            var request = Shorten(mask.Apply(namesServer ? $"{row.To}: {row.Text}" : row.Text), step.Pattern!.Name, mask);
+            var row = secrets.Hide(ToRow(step));
+            var request = Shorten(mask.Apply(namesServer ? $"{row.To}: {row.Text}" : row.Text), secrets.Hide(step.Pattern!.Name), mask);
             var outcome = row.Outcome.Length > 0 ? $" [{row.Outcome}]" : "";
             yield return (step.Actor, $"{(marked.Contains(index) ? "► " : "")}{request}{outcome}");
         }

@@ -7,27 +7,38 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <summary>Shows values that may be secrets, which no mask knows, as short hashes. Equal values still look equal.</summary>
 internal static partial class PossibleSecrets
 {
+    /// <summary>A shorter value is rather a count or a state.</summary>
+    public const int MinLength = 8;
+
     private const string SecretName = "(pass(word|phrase|wd)|pwd|secret|token|credentials?|authorization|signature"
         + "|(api|access|account|auth|private|secret|signing)[_-]?key)([_-]?hash)?";
-
-    /// <summary>A shorter value is rather a count or a state.</summary>
-    private const int MinLength = 8;
 
     private const RegexOptions AnyCase = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
 
     /// <param name="field">The name of the field.</param>
     /// <param name="text">Its value.</param>
-    public static string Hide(string field, string text)
-    {
-        if (text.Length >= MinLength && SecretField().IsMatch(field))
-        {
-            return Hash(text);
-        }
+    public static string Hide(string field, string text) => IsWhollySecret(field, text) ? Hash(text) : ReplaceParts(field, text, Hash);
 
+    /// <summary>Returns what <see cref="Hide"/> hides, except for what would also hide a column's name or a function elsewhere.</summary>
+    public static List<string> Find(string field, string text)
+    {
+        List<string> secrets = IsWhollySecret(field, text) ? [text] : [];
+        ReplaceParts(field, text, part =>
+        {
+            secrets.Add(part.Value);
+            return Hash(part);
+        });
+        return secrets.FindAll(secret => secret.Length >= MinLength && !NameOrCall().IsMatch(secret));
+    }
+
+    private static bool IsWhollySecret(string field, string text) => text.Length >= MinLength && SecretField().IsMatch(field);
+
+    private static string ReplaceParts(string field, string text, MatchEvaluator replace)
+    {
         text = field == SentRows.QueryField
-            ? BareQueryValue().Replace(text, Hash)
-            : Query().Replace(text, query => QueryValue().Replace(query.Value, Hash));
-        return RandomWord().Replace(NamedSecret().Replace(text, Hash), Hash);
+            ? BareQueryValue().Replace(text, replace)
+            : Query().Replace(text, query => QueryValue().Replace(query.Value, replace));
+        return RandomWord().Replace(NamedSecret().Replace(text, replace), replace);
     }
 
     private static string Hash(Match value) => Hash(value.Value);
@@ -37,6 +48,9 @@ internal static partial class PossibleSecrets
 
     [GeneratedRegex(SecretName + @"(\[[0-9]+\])?\z", AnyCase)]
     private static partial Regex SecretField();
+
+    [GeneratedRegex(@"\A(" + SecretName + @"|[a-z]+\(([0-9]*\))?)\z", AnyCase)]
+    private static partial Regex NameOrCall();
 
     /// <summary>A value of a form, a connection string, XML or JSON, or that of an authorization header.</summary>
     [GeneratedRegex("(?<=" + SecretName + @"[""']?\s?[=:>]\s?[""']?|\bBearer )[^&\s""'<>;,]{8,}", AnyCase)]

@@ -50,6 +50,31 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
 
     [Fact]
     [Needs("mongod")]
+    public async Task A_command_that_creates_nothing_is_no_effect()
+    {
+        using var transcript = new Transcript(mongo["db"]);
+        using var client = new MongoClient($"mongodb://127.0.0.1:{transcript.Port}/?directConnection=true");
+        var accounts = GetAccounts(client);
+        foreach (var keys in new[] { "{ _id: 1 }", "{ name: 1 }", "{ name: 1 }" })
+        {
+            await accounts.Indexes.CreateOneAsync(new CreateIndexModel<BsonDocument>(keys));
+        }
+
+        await Assert.ThrowsAsync<MongoCommandException>(
+            () => accounts.Database.CreateCollectionAsync("accounts", new CreateCollectionOptions { Capped = true, MaxSize = 4096 }));
+
+        Assert.Equal(
+            [
+                "! createIndexes accounts: ok",
+                "! createIndexes accounts: ok",
+                "createIndexes accounts: ok",
+                "create accounts: error 48",
+            ],
+            transcript.Read());
+    }
+
+    [Fact]
+    [Needs("mongod")]
     public async Task A_race_sweep_finds_a_lost_update_and_follows_a_write_that_waits_for_a_transaction()
     {
         using var client = new MongoClient(mongo["db"].Access["connectionString"]);

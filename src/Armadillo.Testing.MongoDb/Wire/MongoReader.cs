@@ -29,6 +29,13 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
 
     private static readonly string[] _collectionCommands = ["find", "count", "distinct", "insert", "update", "delete", "findAndModify"];
 
+    private static readonly string[] _schemaCommands = ["create", "createIndexes", "drop", "dropIndexes"];
+
+    /// <summary>
+    /// NamespaceNotFound, IndexNotFound, NamespaceExists, IndexAlreadyExists, IndexOptionsConflict and IndexKeySpecsConflict.
+    /// </summary>
+    private static readonly long[] _schemaRefusals = [26, 27, 48, 68, 85, 86];
+
     /// <summary>The type and the name of each field that tells the transaction.</summary>
     private static readonly byte[][] _sessionElements =
         [[0x03, .. "lsid\0"u8], [0x08, .. "autocommit\0"u8], [0x08, .. "startTransaction\0"u8]];
@@ -142,6 +149,23 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
         return fields.ContainsKey("nInserted") ? null : fields.GetValueOrDefault(name) as long?;
     }
 
+    /// <summary>Returns whether a response proves that a command has neither created nor dropped a collection or an index.</summary>
+    private static bool KeepsSchema(MongoRequest request, OrderedDictionary<string, object> fields)
+    {
+        if (!_schemaCommands.Contains(request.Name.Split(' ')[0]))
+        {
+            return false;
+        }
+
+        if (fields.GetValueOrDefault("code") is long code)
+        {
+            return _schemaRefusals.Contains(code);
+        }
+
+        return fields.GetValueOrDefault("numIndexesBefore") is long before && fields.GetValueOrDefault("numIndexesAfter") is long after
+            && before == after && fields.GetValueOrDefault("createdCollectionAutomatically") is not 1L;
+    }
+
     private static string Describe(OrderedDictionary<string, object> fields, long? count)
     {
         if (fields.GetValueOrDefault("writeErrors") is byte[] errors && BsonFields.Read(errors).GetValueOrDefault("0") is byte[] first)
@@ -253,7 +277,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
     {
         _connectionId ??= fields.GetValueOrDefault("connectionId") as long?;
         var count = request.Kind == RequestKind.Write ? CountChanges(fields) : null;
-        var hasChanged = request.Kind == RequestKind.Write && count != 0;
+        var hasChanged = request.Kind == RequestKind.Write && count != 0 && !KeepsSchema(request, fields);
         if (hasChanged && request.Transaction is { } transaction && !request.Name.StartsWith("commitTransaction", StringComparison.Ordinal))
         {
             transaction.HasChanged = true;

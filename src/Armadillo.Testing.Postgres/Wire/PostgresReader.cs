@@ -39,6 +39,9 @@ internal sealed class PostgresReader : ProtocolReader
     /// <summary>The request whose COPY is receiving data.</summary>
     private ProtocolRequest? _copy;
 
+    /// <summary>Whether a notice has said that the object of the current statement exists.</summary>
+    private bool _isDuplicate;
+
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
         if (!_hasStarted)
@@ -102,18 +105,25 @@ internal sealed class PostgresReader : ProtocolReader
         return text;
     }
 
-    private static string FindErrorCode(ReadOnlySpan<byte> fields)
+    /// <summary>Returns a field of an error or a notice; null when it has none of this type.</summary>
+    private static string? FindField(ReadOnlySpan<byte> fields, char type)
     {
         while (!fields.IsEmpty)
         {
-            if (TakeString(ref fields, out _) is ['C', .. var code])
+            if (TakeString(ref fields, out _) is [var first, .. var value] && first == type)
             {
-                return code;
+                return value;
             }
         }
 
-        return "";
+        return null;
     }
+
+    /// <summary>
+    /// The codes are duplicate_table, duplicate_schema and duplicate_object. A notice with a context is about a statement of a trigger.
+    /// </summary>
+    private static bool ReportsDuplicate(ReadOnlySpan<byte> notice) =>
+        FindField(notice, 'C') is "42P07" or "42P06" or "42710" && FindField(notice, 'W') is null;
 
     private ProtocolRequest? ReadStartup(ref ReadOnlySpan<byte> data)
     {
@@ -210,9 +220,14 @@ internal sealed class PostgresReader : ProtocolReader
                 break;
             case 'C':
                 ReadCommandTag(TakeString(ref body, out _).Split(' '));
+                _isDuplicate = false;
+                break;
+            case 'N':
+                _isDuplicate |= ReportsDuplicate(body);
                 break;
             case 'E' when _isLoggedIn:
-                _sql.SetError(FindErrorCode(body));
+                _isDuplicate = false;
+                _sql.SetError(FindField(body, 'C') ?? "");
                 _sql.SetRolledBack();
                 break;
             case 'G' when request is not null:
@@ -240,6 +255,10 @@ internal sealed class PostgresReader : ProtocolReader
         if (words is ["ROLLBACK"])
         {
             _sql.SetRolledBack();
+        }
+        else if (words is ["CREATE", ..] && _isDuplicate)
+        {
+            _sql.AddSkippedCreation();
         }
         else if (long.TryParse(words[^1], CultureInfo.InvariantCulture, out var rows))
         {

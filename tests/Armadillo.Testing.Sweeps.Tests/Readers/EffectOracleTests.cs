@@ -36,8 +36,38 @@ public sealed class EffectOracleTests(Stores postgres, Maria maria) : IClassFixt
             transcript,
             () => new NpgsqlConnection($"{transcript.ConnectionString};Pooling=false"),
             schema,
-            [.. _common, "SELECT reverse(1)", "WITH gone AS (DELETE FROM t RETURNING v) SELECT 1", "END"],
+            [
+                .. _common, "SELECT reverse(1)", "WITH gone AS (DELETE FROM t RETURNING v) SELECT 1", "END",
+                "CREATE TABLE IF NOT EXISTS t (v int)",
+            ],
             "SELECT concat(count(*), ' ', sum(v)) FROM t");
+    }
+
+    [Fact]
+    public async Task A_creation_that_PostgreSQL_skips_is_no_effect()
+    {
+        const string Create = "CREATE SCHEMA IF NOT EXISTS s; CREATE TABLE IF NOT EXISTS s.t (v int)";
+        using var transcript = new Transcript(postgres["db"]);
+        await using var client = new NpgsqlConnection($"{transcript.ConnectionString};Pooling=false");
+        await client.OpenAsync();
+        (string Sql, bool HasEffect)[] requests =
+        [
+            (Create, true),
+            (Create, false),
+            ($"BEGIN; {Create}; COMMIT", false),
+            ($"{Create}; CREATE INDEX IF NOT EXISTS i ON s.t (v)", true),
+            ($"{Create}; CREATE INDEX IF NOT EXISTS i ON s.t (v)", false),
+            ($"{Create}; INSERT INTO s.t VALUES (1)", true),
+            ("DO $$ BEGIN CREATE SCHEMA IF NOT EXISTS s; INSERT INTO s.t VALUES (2); END $$", true),
+        ];
+
+        foreach (var (sql, _) in requests)
+        {
+            await RunAsync(client, sql);
+        }
+
+        var reports = transcript.ReadOnce().TakeLast(requests.Length);
+        Assert.Equal(requests.Select(request => request.HasEffect), reports.Select(report => report.StartsWith('!')));
     }
 
     [Fact]

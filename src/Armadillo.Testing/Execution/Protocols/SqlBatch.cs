@@ -9,7 +9,10 @@ internal sealed class SqlBatch
 
     public bool HasChange { get; set; }
 
-    public bool HasUnknown { get; set; }
+    /// <summary>The number of its statements whose responses do not count what they change.</summary>
+    public int UnknownCount { get; set; }
+
+    public bool HasUnknown => UnknownCount > 0;
 
     public bool RollsBack { get; set; }
 

@@ -39,6 +39,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private long _returnedRows;
     private string? _error;
     private int _rollbackCount;
+    private int _skippedCount;
     private bool _hasWarning;
 
     /// <summary>Whether a statement outside of <c>BEGIN</c> and <c>COMMIT</c> commits by itself. Default: yes.</summary>
@@ -143,6 +144,9 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <param name="count">Their number.</param>
     public void AddReturnedRows(long count) => _returnedRows += count;
 
+    /// <summary>Notes that the server has skipped a <c>CREATE</c> statement, because its object exists.</summary>
+    public void AddSkippedCreation() => _skippedCount++;
+
     /// <summary>Notes that a statement has failed.</summary>
     /// <param name="code">The server's code for the error.</param>
     public void SetError(string code) => _error = code;
@@ -160,7 +164,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     {
         ArgumentNullException.ThrowIfNull(request);
         var batch = ((SqlRequest)request).Batch;
-        var hasChanged = batch.HasUnknown || _affectedRows > 0 || (batch.ReturnsChangedRows && _returnedRows > 0);
+        var hasChanged = batch.UnknownCount > _skippedCount || _affectedRows > 0 || (batch.ReturnsChangedRows && _returnedRows > 0);
 
         // A server may also commit by itself, for example before DDL.
         var hasEnded = batch.EndCount > 0 || !isInTransaction;
@@ -172,7 +176,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
         // After an error, the server has skipped the remaining statements, which may include the commit.
         _hasUncommittedChange = isInTransaction && (hasChanged || (_hasUncommittedChange && (!hasEnded || _error is not null)));
-        (_affectedRows, _returnedRows, _error, _rollbackCount, _hasWarning) = (0, 0, null, 0, false);
+        (_affectedRows, _returnedRows, _error, _rollbackCount, _skippedCount, _hasWarning) = (0, 0, null, 0, 0, false);
         if (--_unansweredCount == 0 && _names.Count == 0)
         {
             _isOpen = isInTransaction;
@@ -346,7 +350,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             case SqlRole.Change or SqlRole.Unknown:
                 _batch.Raise(RequestKind.Write);
                 _batch.HasChange |= statement.Role == SqlRole.Change;
-                _batch.HasUnknown |= statement.Role == SqlRole.Unknown;
+                _batch.UnknownCount += statement.Role == SqlRole.Unknown ? 1 : 0;
                 _hasLocks = true;
                 AddName(_writes, statement.Name);
                 break;

@@ -18,7 +18,7 @@ public sealed partial class RunnerTests : IDisposable
         var (exitCode, output) = await RunAsync(TestPlatform.VSTest, project, "POST /none", "--filter", filter);
 
         Assert.True(exitCode == 1, output);
-        Assert.Contains("SweepException : The sweep of the suite has swept nothing", output, StringComparison.Ordinal);
+        Assert.Contains("[FATAL ERROR] The sweep of the suite has swept nothing", output, StringComparison.Ordinal);
         Assert.Matches("Failed: +0,", output);
     }
 

@@ -123,7 +123,10 @@ internal sealed class AssemblyFinishedSink(IMessageSink inner, AssemblyRun run) 
             catch (SweepException e)
             {
                 // Runners fail each test for a cleanup failure, and only the run for an error.
-                inner.OnMessage(new ErrorMessage([], e));
+                // Version 4 of the VSTest adapter shows only its type by default, on one line. That gets the summary and the page's path.
+                var lines = e.Message.Split('\n');
+                var summary = lines.Length > 1 ? $"{lines[0]} {lines[^1]}" : lines[0];
+                inner.OnMessage(new ErrorMessage([], exceptionTypes: [summary], messages: [e.Message], stackTraces: [null], [-1]));
             }
             catch (Exception e)
             {

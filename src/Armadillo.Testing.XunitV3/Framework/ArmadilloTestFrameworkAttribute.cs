@@ -164,11 +164,18 @@ internal sealed class AssemblyFinishedSink(IMessageSink inner) : IMessageSink
         catch (SweepException e) when (_finished is not null)
         {
             // Runners fail each test for a cleanup failure, and only the run for an error.
+            // Version 4 of the VSTest adapter shows only its type by default, on one line. That gets the summary and the page's path.
+            var lines = e.Message.Split('\n');
+            inner.OnMessage(new ErrorMessage
+            {
 #if XUNIT4
-            inner.OnMessage(ErrorMessage.FromException(e, _finished.AssemblyUniqueID));
-#else
-            inner.OnMessage(ErrorMessage.FromException(e));
+                AssemblyUniqueID = _finished.AssemblyUniqueID,
 #endif
+                ExceptionTypes = [lines.Length > 1 ? $"{lines[0]} {lines[^1]}" : lines[0]],
+                Messages = [e.Message],
+                StackTraces = [null],
+                ExceptionParentIndices = [-1],
+            });
             ProcessExitCode.FailOnTestingPlatform();
         }
         catch (Exception e) when (_finished is not null)

@@ -101,7 +101,7 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
         }
     }
 
-    /// <summary>A login that cannot be read looks like the action's requests, so a recording is repeated on the pooled connection.</summary>
+    /// <summary>An unreadable login looks like the action's requests, so a recording is repeated on the pooled connection.</summary>
     private async Task<List<RecordedEffect>> RecordOnceAsync(HashSet<EffectId> toHold, bool isPrepared = false)
     {
         var effects = await RecordRunAsync(toHold, isPrepared).ConfigureAwait(false);

@@ -76,29 +76,44 @@ internal sealed partial class GraphQLRequest
     private static List<string> ListRootFields(JsonObject request) =>
         ListRootFields(request["query"]?.GetValue<string>() ?? "", request["operationName"]?.GetValue<string>());
 
-    /// <summary>Reads the names at the first level of the mutation's selection, without aliases, arguments and directives.</summary>
+    /// <summary>Reads the names at the first level of the mutation and of the fragments that it spreads there.</summary>
     private static List<string> ListRootFields(string document, string? operationName)
     {
+        var definitions = ListDefinitions(document);
+        var selected = definitions.FindAll(definition => definition.Keyword == "mutation"
+            && (string.IsNullOrEmpty(operationName) || definition.Name == operationName));
+        for (var index = 0; index < selected.Count; index++)
+        {
+            var spreads = selected[index].Spreads;
+            var fragments = definitions.Where(definition => definition.Keyword == "fragment" && spreads.Contains(definition.Name));
+            selected.AddRange([.. fragments.Except(selected)]);
+        }
+
+        return [.. selected.SelectMany(definition => definition.Fields)];
+    }
+
+    private static List<Definition> ListDefinitions(string document)
+    {
         var tokens = ListTokens(document);
-        var fields = new List<string>();
-        var (braces, isSelected) = (0, false);
+        var definitions = new List<Definition>();
+        var braces = 0;
         foreach (var (index, token) in tokens.Index())
         {
             var (previous, next) = (tokens.ElementAtOrDefault(index - 1), tokens.ElementAtOrDefault(index + 1));
             if (braces == 0 && previous is null or "}")
             {
-                isSelected = token == "mutation" && (string.IsNullOrEmpty(operationName) || next == operationName);
+                definitions.Add(new Definition(token, next ?? ""));
             }
 
+            // An alias stands before a colon, and a directive after an at sign.
             braces += Count(token, "{", "}");
-            var isName = char.IsAsciiLetter(token[0]) && previous is not ("@" or "on") && token != "on";
-            if (isSelected && braces == 1 && isName && next != ":")
+            if (braces == 1 && char.IsAsciiLetter(token[0]) && token != "on" && previous is not ("@" or "on") && next != ":")
             {
-                fields.Add(token);
+                (previous == "..." ? definitions[^1].Spreads : definitions[^1].Fields).Add(token);
             }
         }
 
-        return fields;
+        return definitions;
     }
 
     /// <summary>Returns the names and punctuators outside of parentheses.</summary>
@@ -121,11 +136,19 @@ internal sealed partial class GraphQLRequest
     private static int Count(string token, string opening, string closing) => (token == opening ? 1 : 0) - (token == closing ? 1 : 0);
 
     /// <summary>Matches a string or a comment, which are dropped, or a name or a punctuator.</summary>
-    [GeneratedRegex(@"""""""[\s\S]*?""""""|""(\\.|[^""\\])*""|#[^\r\n]*|(?<kept>\w+|[{}():@])", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"""""""[\s\S]*?""""""|""(\\.|[^""\\])*""|#[^\r\n]*|(?<kept>\w+|\.{3}|[{}():@])", RegexOptions.ExplicitCapture)]
     private static partial Regex Token();
 
     [GeneratedRegex(@"name=""?operations""?\r\n([^\r\n]+\r\n)*\r\n(?<json>[\s\S]*?)\r\n--", RegexOptions.ExplicitCapture)]
     private static partial Regex OperationsPart();
 
     private string Name(string fields) => $"{_endpoint} [mutation {fields}]";
+
+    /// <summary>An operation or a fragment, with what it selects at its first level.</summary>
+    private sealed record Definition(string Keyword, string Name)
+    {
+        public List<string> Fields { get; } = [];
+
+        public List<string> Spreads { get; } = [];
+    }
 }

@@ -55,4 +55,11 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
         Assert.Equal(1, run.ExitCode);
         Assert.Equal("NotExecuted", run["OnPostgres.Fails_by_itself"].Outcome);
     }
+
+    [Fact]
+    public void A_test_that_fails_by_itself_still_fails_for_its_finding()
+    {
+        Assert.Equal("Failed", run["Pairs.Adds_to_a_shelf_that_is_gone"].Outcome);
+        Assert.Contains("wrong data: DELETE /pair/shelf + POST /pair/items", run.Output, StringComparison.Ordinal);
+    }
 }

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Xunit.Framework;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
@@ -118,6 +119,14 @@ internal sealed class AssemblyFinishedSink(IMessageSink inner, AssemblyRun run) 
             {
                 // xUnit v2 has no asynchronous hook for this, and no test is running any more.
                 Task.Run(() => run.DisposeAsync().AsTask()).GetAwaiter().GetResult();
+            }
+            catch (SweepException e)
+            {
+                // Runners fail each test for a cleanup failure, and only the run for an error.
+                // Version 4 of the VSTest adapter shows only its type by default, on one line. That gets the summary and the page's path.
+                var lines = e.Message.Split('\n');
+                var summary = lines.Length > 1 ? $"{lines[0]} {lines[^1]}" : lines[0];
+                inner.OnMessage(new ErrorMessage([], exceptionTypes: [summary], messages: [e.Message], stackTraces: [null], [-1]));
             }
             catch (Exception e)
             {

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.XunitV3.Framework;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
@@ -159,6 +160,23 @@ internal sealed class AssemblyFinishedSink(IMessageSink inner) : IMessageSink
         try
         {
             await run.DisposeAsync().ConfigureAwait(false);
+        }
+        catch (SweepException e) when (_finished is not null)
+        {
+            // Runners fail each test for a cleanup failure, and only the run for an error.
+            // Version 4 of the VSTest adapter shows only its type by default, on one line. That gets the summary and the page's path.
+            var lines = e.Message.Split('\n');
+            inner.OnMessage(new ErrorMessage
+            {
+#if XUNIT4
+                AssemblyUniqueID = _finished.AssemblyUniqueID,
+#endif
+                ExceptionTypes = [lines.Length > 1 ? $"{lines[0]} {lines[^1]}" : lines[0]],
+                Messages = [e.Message],
+                StackTraces = [null],
+                ExceptionParentIndices = [-1],
+            });
+            ProcessExitCode.FailOnTestingPlatform();
         }
         catch (Exception e) when (_finished is not null)
         {

@@ -45,6 +45,60 @@ public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
         Assert.Contains("with 1 preemption", failure.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData(";Pooling=false")]
+    public async Task A_lost_response_reaches_the_commit_whether_or_not_the_connection_is_new(string pooling)
+    {
+        await using var module = await StartAsync(DescribeDatabase(DirectConnectionString));
+        await using var source = NpgsqlDataSource.Create($"{module["db"].Access["connectionString"]}{pooling}");
+        var runCount = 0;
+
+        var failure = await Assert.ThrowsAsync<SweepException>(
+            () => module.SweepLostResponsesAsync(_ => RetryAsync(), new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+
+        Assert.Contains("balance=120", failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("not reached", failure.Message, StringComparison.Ordinal);
+        Assert.Single(failure.BrokenPoints);
+
+        async Task RetryAsync()
+        {
+            // Another test may empty the pools at any time, and the size of a statement changes with its values.
+            if (++runCount % 4 == 0)
+            {
+                source.Clear();
+            }
+
+            try
+            {
+                await DepositAsync(source, $"-- {new string('x', runCount)}");
+            }
+            catch (NpgsqlException)
+            {
+                await DepositAsync(source, "");
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_crash_comes_between_two_statements_although_each_new_process_logs_in()
+    {
+        var database = DescribeDatabase(DirectConnectionString, reset: "TRUNCATE orders, lines");
+        await using var module = new Module(database, Schema.Application("web"));
+        await module.StartAsync();
+        using var client = new HttpClient { BaseAddress = new Uri(module["web"].Access["url"]) };
+
+        var failure = await Assert.ThrowsAsync<SweepException>(() => module.SweepAsync(
+            module["web"],
+            token => client.PostAsync("/two-inserts", token),
+            _ => ExecuteAsync("SELECT 1 / (1 - (SELECT count(*) FROM orders) + (SELECT count(*) FROM lines))"),
+            new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+
+        Assert.Equal(["after request to db"], failure.BrokenPoints);
+        Assert.Contains("at 1 of 3 points", failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("not reached", failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_server_that_does_not_respond_gets_free_runs_and_the_summary_says_so()
     {
@@ -149,12 +203,12 @@ public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
         await transaction.CommitAsync();
     }
 
-    private CallbackServerSpec DescribeDatabase(string connectionString)
+    private CallbackServerSpec DescribeDatabase(string connectionString, string reset = "UPDATE accounts SET balance = 100")
     {
         var server = new StartedServer("127.0.0.1", stores["db"].Endpoint!.Port)
         {
             Values = new Dictionary<string, string> { ["connectionString"] = connectionString },
-            Reset = _ => ExecuteAsync("UPDATE accounts SET balance = 100"),
+            Reset = _ => ExecuteAsync(reset),
         };
         return new CallbackServerSpec("db", _ => Task.FromResult(server))
         {
@@ -171,5 +225,5 @@ public sealed class TurnTests(Stores stores) : IClassFixture<Stores>
     }
 
     [ObserveConnections]
-    private sealed class Module(CallbackServerSpec server) : SystemFixture(server);
+    private sealed class Module(params ITopologySpec[] servers) : SystemFixture(servers);
 }

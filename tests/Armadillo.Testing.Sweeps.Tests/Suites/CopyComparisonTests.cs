@@ -60,6 +60,13 @@ public sealed class CopyComparisonTests
     }
 
     [Fact]
+    public void One_round_of_a_loop_is_another_behavior_than_several()
+    {
+        Assert.NotEqual(Run(_write).DescribeBehavior(), Run(_write, _write).DescribeBehavior());
+        Assert.Equal(Run(_write, _write).DescribeBehavior(), Run(_write, _write, _write).DescribeBehavior());
+    }
+
+    [Fact]
     public void The_body_of_a_call_is_compared()
     {
         var (original, copy) = (Sample.Call("POST", "/mails", "{'to':'ann'}"), Sample.Call("POST", "/mails", "{'to':'bob'}"));

@@ -56,6 +56,7 @@ public sealed class EndpointNameTests
             ["# mutation { a }\nmutation Chosen($in: In = {a: 1}) { pay }"] = " [mutation pay]",
             ["mutation { b: ship(note: \"} x\") @skip(if: false) pay }"] = " [mutation pay ship]",
             ["query Other { mutation } mutation Chosen { ship } mutation Third { pay }"] = " [mutation ship]",
+            ["mutation { ...Outer } fragment Outer on Mutation { pay ...Outer } fragment Other on Mutation { ship }"] = " [mutation pay]",
             ["{ mutation }"] = "",
             ["books about mutation"] = "",
         };

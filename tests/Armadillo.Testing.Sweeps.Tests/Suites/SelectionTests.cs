@@ -75,6 +75,15 @@ public sealed class SelectionTests
     }
 
     [Fact]
+    public async Task A_request_that_only_promises_its_work_lowers_the_row_of_its_route()
+    {
+        var queued = new RecordedRequest(Deposit, new RequestRun("202", "ann", [])) { Fingerprint = "queued" };
+        await _run.AddTestAsync(_bank, Record(Deposit), queued);
+
+        Assert.Equal([$"partly swept | {Deposit} | it got 202, and wrote nothing before it responded"], _run.Rows);
+    }
+
+    [Fact]
     public async Task Pairs_beyond_the_limit_lower_their_row()
     {
         var bank = new SimulatedBank(balance: 0);

@@ -37,6 +37,26 @@ public sealed class SuiteReportTests : IDisposable
     }
 
     [Fact]
+    public void An_application_is_not_swept_by_the_requests_to_another_with_the_same_route()
+    {
+        _run.Ledger.AddEndpoints(["POST /orders"], "Shop");
+        _run.Ledger.AddEndpoints(["POST /orders"], "Admin");
+        _run.Ledger.AddReceiver("POST /orders", "Shop");
+        _run.Ledger.Add(Passed("POST /orders"));
+
+        Assert.Equal(["passed | POST /orders", "not swept | POST /orders [Admin] | no test of this run has called it"], _run.Rows);
+    }
+
+    [Fact]
+    public void A_test_has_the_details_of_its_finding_where_the_console_is_hidden()
+    {
+        RouteSweep[] findings = [Passed("POST /orders") with { Verdict = RouteVerdict.WrongData, Text = "Wrong data after order ABBA" }];
+
+        Assert.Matches("(?s)order ABBA.*Replay: .*sweep-report.html", SuiteText.DescribeForTest(findings, Load(), isConsoleShown: false));
+        Assert.DoesNotContain("ABBA", SuiteText.DescribeForTest(findings, Load(), isConsoleShown: true), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_row_passes_only_with_each_of_the_sweeps()
     {
         var run = new SimulatedRun("races,lost-responses");

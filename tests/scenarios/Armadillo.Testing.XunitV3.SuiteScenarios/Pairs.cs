@@ -62,7 +62,7 @@ public sealed class Pairs(Shelves shelves, Signs signs) : IClassFixture<Shelves>
     public async Task Adds_to_a_shelf_that_is_gone()
     {
         await Client.DeleteAsync("/pair/shelf");
-        await Client.PostAsync("/pair/items", null);
+        (await Client.PostAsync("/pair/items", null)).EnsureSuccessStatusCode();
     }
 
     [Fact]

@@ -26,6 +26,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
 
     private readonly List<string> _tried = [];
     private readonly List<string> _unreached = [];
+    private readonly List<string> _unrecognized = [];
     private readonly List<(string Point, PointOutcome Outcome)> _broken = [];
 
     public bool HasFailed => _broken.Count > 0;
@@ -57,6 +58,14 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         }
     }
 
+    /// <summary>Notes a point that was not found again on a new connection. It may be a part of the login, which can vary.</summary>
+    public void AddUnrecognized(SweepPoint point)
+    {
+        _unrecognized.Add(point.Id);
+        session.Coverage.AddGap(
+            GapKind.Points, $"the point '{point.Id}', whose request could not be told from the login of its connection");
+    }
+
     /// <summary>Returns the exception for a sweep that has no point to try.</summary>
     public SweepException CreateRefusal(List<SweepPoint> points)
     {
@@ -73,7 +82,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             session.Coverage.AppendTo(text, Invisible);
         }
 
-        return new SweepException(Host.Mask(text.ToString()), []);
+        return new SweepException(Host.Mask(text.ToString()), []) { Observation = "its recordings have no lasting effect in common" };
     }
 
     /// <summary>Writes the summary of a sweep that has passed.</summary>
@@ -88,12 +97,15 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             throw CreateFailure(total);
         }
 
-        if (_unreached.Count > 0)
+        if (_unreached.Count > 0 || _tried.Count == 0)
         {
             text.Append("The sweep is incomplete. The action must have the same effects after each reset.");
-            text.AppendList("These points were recorded, but not reached again:", _unreached);
+            text.AppendList("These points were recorded, but not reached again:", _unreached.Concat(_unrecognized));
             text.AppendList($"{Holds} at:", _tried.DefaultIfEmpty("no other point"));
-            throw new SweepException(Host.Mask(text.ToString()), []);
+            throw new SweepException(Host.Mask(text.ToString()), [])
+            {
+                Observation = Host.Mask($"points were recorded, but not reached again: {string.Join(", ", _unreached)}"),
+            };
         }
 
         var reservation = session.Verdict?.Summary.Reservation;
@@ -124,23 +136,25 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
     {
         var text = new StringBuilder(FindingException.Introduce(_broken[0].Outcome.Failure!));
         text.Append(CultureInfo.InvariantCulture, $" {Failure} at {_broken.Count} of {SweepText.Count(total, "point")}.");
-        if (_tried.Count + _unreached.Count < total)
+        if (_tried.Count + _unreached.Count + _unrecognized.Count < total)
         {
             text.Append(" The sweep stopped there.");
         }
 
-        var runs = _broken.ConvertAll(entry =>
+        var secrets = new ReportSecrets();
+        _broken.ForEach(entry => secrets.Learn(entry.Outcome.Failure!, entry.Outcome.Rows, entry.Outcome.Events));
+        var runs = _broken.ConvertAll(entry => secrets.Hide(
             new FailedRun(entry.Point, entry.Outcome.Rows, Host.Describe(entry.Outcome.Failure!), GetReplay(entry.Point))
             {
                 Edges = (WireClients.Tests, null),
                 Events = entry.Outcome.Events,
-            });
+            }));
         foreach (var (index, run) in runs.Index())
         {
             text.Append("\n\n").Append(run.Title).Append(": ").Append(run.Verdict);
             if (index < MaxDetailedPoints)
             {
-                AppendDetails(text, _broken[index].Outcome);
+                AppendDetails(text, _broken[index].Outcome with { Rows = [.. run.Rows] });
             }
 
             if (Host.NamesOptions)
@@ -162,7 +176,8 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         }
 
         SequenceDiagram.AddToBundle(Host, runs);
-        return new SweepException(Host.Mask(text.ToString()), _broken.ConvertAll(entry => entry.Point), _broken[0].Outcome.Failure)
+        var message = secrets.Hide(Host.Mask(text.ToString()));
+        return new SweepException(message, _broken.ConvertAll(entry => entry.Point), _broken[0].Outcome.Failure)
         {
             Findings = _broken.Aggregate(SweepFindings.None, (all, entry) => all | FindingException.GetLevel(entry.Outcome.Failure!)),
             Failures = _broken.ConvertAll(entry => entry.Outcome.Failure!),

@@ -6,6 +6,7 @@ using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Native;
 using Armadillo.Testing.Sweeps.Suites;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
@@ -31,6 +32,9 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
 
     /// <summary>What each application sends while it is idle, by its name, its hosted services and its servers.</summary>
     private readonly ConcurrentDictionary<string, Housekeeping> _housekeeping = [];
+
+    /// <summary>The findings of each test that has any. A retry of the test sweeps nothing again, and must still fail.</summary>
+    private readonly ConcurrentDictionary<string, IReadOnlyList<RouteSweep>> _findings = [];
 
     /// <summary>The applications whose endpoints are in the ledger.</summary>
     private readonly ConditionalWeakTable<ApplicationHost, object> _listedHosts = [];
@@ -58,7 +62,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
         // A file of accepted findings that cannot be used fails the tests before any time is spent.
         var runner = new RequestRunner(_accepted.Value, () => _clock.Elapsed >= _timeLimit);
         var requests = new TestRequests(scope, test, Ledger, ListFixtures);
-        _tests[scope] = new TestSweep(requests, new TestSelection(_selection, test, runner), runner);
+        _tests[scope] = new TestSweep(test.Id, requests, new TestSelection(_selection, test, runner), runner);
     }
 
     public async Task EndTestAsync(TestScope scope, bool hasFailed, Problems problems)
@@ -85,10 +89,14 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
 
         if (test.Findings.Count > 0)
         {
-            var lines = test.Findings.Select(sweep => $"\n  {RouteSweep.Describe(sweep.Verdict)}: {sweep.Name}, {sweep.Description}");
-            var message = $"The sweep of this test's requests has found:{string.Concat(lines.Distinct())}"
-                + "\nThe report at the end of the run has the details.";
-            problems.Add(new SweepException(message, [.. test.Findings.Select(sweep => sweep.Name).Distinct()]));
+            _findings[test.Id] = test.Findings;
+        }
+
+        if (_findings.TryGetValue(test.Id, out var findings))
+        {
+            // Elsewhere, test runners hide the console of the test process.
+            var message = SuiteText.DescribeForTest(findings, _accepted.Value, isConsoleShown: HostPlatform.IsLinux);
+            problems.Add(new SweepException(message, [.. findings.Select(sweep => sweep.Name).Distinct()]));
         }
     }
 
@@ -146,7 +154,12 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
             var request = await passAsync().ConfigureAwait(false);
             if (_listedHosts.TryAdd(host, Ledger))
             {
-                Ledger.AddEndpoints(request.ListRoutes());
+                Ledger.AddEndpoints(request.ListRoutes(), host.Name);
+            }
+
+            if (request.Route is { } route)
+            {
+                Ledger.AddReceiver(route, host.Name);
             }
 
             return request;

@@ -91,10 +91,24 @@ internal sealed class RequestRecorder(ApplicationHost host, RequestState state)
 
     private async Task<Housekeeping> LearnHousekeepingAsync(WatchedConnections connections)
     {
-        await Task.Delay(Timing.Learning, TimeProvider.System).ConfigureAwait(false);
+        var statements = await WatchAsync().ConfigureAwait(false);
+        if (statements.Exists(logged => logged.HasEffect))
+        {
+            // A write that does not come again is the end of a seeding, and must not be ignored for the whole run.
+            var later = await WatchAsync().ConfigureAwait(false);
+            statements.RemoveAll(logged => !later.Exists(other => other.Request.Pattern == logged.Request.Pattern));
+            statements.AddRange(later);
+        }
+
         var housekeeping = new Housekeeping();
-        connections.Take(new Housekeeping()).Statements.ForEach(logged => housekeeping.Learn(logged.Request, logged.Response));
+        statements.ForEach(logged => housekeeping.Learn(logged.Request, logged.Response));
         return housekeeping;
+
+        async Task<List<LoggedRequest>> WatchAsync()
+        {
+            await Task.Delay(Timing.Learning, TimeProvider.System).ConfigureAwait(false);
+            return connections.Take(new Housekeeping()).Statements;
+        }
     }
 
     private async Task SaveAtFirstWriteAsync(WireDriver wire, ChannelReader<SweepCommand> commands)

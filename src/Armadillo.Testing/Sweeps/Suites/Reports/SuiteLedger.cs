@@ -21,7 +21,11 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
 {
     private readonly Lock _lock = new();
     private readonly ResetExclusions _selectedRoutes = new(options.SweepRoutes);
-    private readonly HashSet<string> _endpoints = [];
+    private readonly HashSet<Endpoint> _endpoints = [];
+
+    /// <summary>The routes to which each application has got a request.</summary>
+    private readonly HashSet<Endpoint> _received = [];
+
     private readonly List<RouteSweep> _sweeps = [];
 
     /// <summary>What was left out, once for each route and reason.</summary>
@@ -37,6 +41,7 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
         WithoutServer,
         Refused,
         WithoutWrite,
+        LikeHousekeeping,
     }
 
     /// <summary>The kinds of sweep that each writing request gets.</summary>
@@ -47,12 +52,21 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     public bool Includes(string route) => _selectedRoutes.IsEmpty || _selectedRoutes.Contains(route, RouteNames.RemoveVariants(route));
 
     /// <summary>Adds handlers that an application has declared, and whose methods may write.</summary>
-    public void AddEndpoints(IEnumerable<string> routes)
+    public void AddEndpoints(IEnumerable<string> routes, string application = "")
     {
-        var list = routes.ToList();
+        var endpoints = routes.Select(route => new Endpoint(route, application)).ToList();
         lock (_lock)
         {
-            _endpoints.UnionWith(list);
+            _endpoints.UnionWith(endpoints);
+        }
+    }
+
+    /// <summary>Notes which application has got a request, because two of them may have the same route.</summary>
+    public void AddReceiver(string route, string application)
+    {
+        lock (_lock)
+        {
+            _received.Add(new Endpoint(route, application));
         }
     }
 
@@ -67,6 +81,9 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     /// <param name="status">What its caller got.</param>
     public void AddWithoutWrite(string? route, string status) =>
         AddCall(route, status is ['4' or '5', _, _] ? Call.Refused : Call.WithoutWrite);
+
+    /// <summary>Adds a request whose only effects cannot be told from those of the idle system.</summary>
+    public void AddLikeHousekeeping(string route) => AddCall(route, Call.LikeHousekeeping);
 
     /// <summary>Adds a request to an application that uses no fixture, such as a stub.</summary>
     public void AddWithoutServer(string? route) => AddCall(route, Call.WithoutServer);
@@ -101,7 +118,8 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     {
         lock (_lock)
         {
-            return [.. _endpoints.Union(_sweeps.Concat(_omissions.Values).SelectMany(sweep => sweep.Routes))];
+            var swept = _sweeps.Concat(_omissions.Values).SelectMany(sweep => sweep.Routes);
+            return [.. _endpoints.Select(endpoint => endpoint.Route).Union(swept)];
         }
     }
 
@@ -111,14 +129,44 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
         lock (_lock)
         {
             List<RouteSweep> sweeps = [.. ListDistinctSweeps(), .. _omissions.Values];
-            var reached = sweeps.Where(sweep => sweep.Routes.Count == 1).Select(sweep => sweep.Name).ToHashSet();
-            var unreached = _endpoints.Where(Includes).Where(endpoint => !reached.Any(route => RouteNames.Reaches(route, endpoint)));
-            sweeps.AddRange(unreached.Select(endpoint => RouteSweep.LeftOut([endpoint], Explain(endpoint))));
+            sweeps.AddRange(ListUnreached([.. sweeps.Where(sweep => sweep.Routes.Count == 1).Select(sweep => sweep.Name)]));
             return
             [
                 .. sweeps.GroupBy(sweep => sweep.Name).Select(CreateRow).OrderBy(row => row.Verdict)
                     .ThenBy(row => row.Name.Split(' ', 2)[^1], StringComparer.Ordinal).ThenBy(row => row.Name, StringComparer.Ordinal),
             ];
+        }
+    }
+
+    private static SweepGap Describe(Call call) => new(GapKind.Endpoint, call switch
+    {
+        Call.LikeHousekeeping => "before it responded, it wrote only what the idle system writes too",
+        Call.WithoutWrite => "it wrote nothing to an observed server before it responded",
+        Call.Refused => "each request to it got an error and wrote nothing",
+        Call.WithoutServer => "its application uses no observed server of a fixture",
+        _ => "no test of this run has called it",
+    });
+
+    /// <param name="reached">The routes that have a row already.</param>
+    private IEnumerable<RouteSweep> ListUnreached(HashSet<string> reached)
+    {
+        foreach (var namesakes in _endpoints.Where(endpoint => Includes(endpoint.Route)).GroupBy(endpoint => endpoint.Route))
+        {
+            var declared = namesakes.Key;
+            if (!reached.Any(route => RouteNames.Reaches(route, declared)))
+            {
+                yield return RouteSweep.LeftOut([declared], Explain(declared));
+                continue;
+            }
+
+            var receivers = _received.Where(call => RouteNames.Reaches(call.Route, declared)).Select(call => call.Application);
+            foreach (var application in namesakes.Select(endpoint => endpoint.Application).Except(receivers))
+            {
+                if (namesakes.Count() > 1)
+                {
+                    yield return RouteSweep.LeftOut([$"{declared} [{application}]"], Describe(Call.None));
+                }
+            }
         }
     }
 
@@ -132,17 +180,8 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
         return _sweeps.FindAll(sweep => sweep.Findings.Count == 0 || sweep.Accepted.Count + sweep.Findings.Count(known.Add) > 0);
     }
 
-    private SweepGap Explain(string endpoint)
-    {
-        var calls = _calls.Where(call => RouteNames.Reaches(call.Key, endpoint)).Select(call => call.Value);
-        return new SweepGap(GapKind.Endpoint, calls.DefaultIfEmpty(Call.None).Max() switch
-        {
-            Call.WithoutWrite => "it wrote nothing to an observed server before it responded",
-            Call.Refused => "each request to it got an error and wrote nothing",
-            Call.WithoutServer => "its application uses no observed server of a fixture",
-            _ => "no test of this run has called it",
-        });
-    }
+    private SweepGap Explain(string endpoint) =>
+        Describe(_calls.Where(call => RouteNames.Reaches(call.Key, endpoint)).Select(call => call.Value).DefaultIfEmpty(Call.None).Max());
 
     private void AddCall(string? route, Call call)
     {
@@ -163,4 +202,6 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
             Counts = change(Counts);
         }
     }
+
+    private sealed record Endpoint(string Route, string Application);
 }

@@ -7,6 +7,8 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <summary>Writes the report of a suite's sweep as one page without scripts.</summary>
 internal static class SuitePage
 {
+    public const string FileName = "sweep-report.html";
+
     private const string Head = $$"""
         <!doctype html>
         <html lang="en">
@@ -31,7 +33,8 @@ internal static class SuitePage
     {
         var page = new StringBuilder(Head);
         page.Append(Element("h1", SuiteText.Summarize(report))).Append("<p class=\"legend\">")
-            .Append(Encode(SuiteText.DescribeLimits(report))).Append("</p>\n");
+            .Append(Encode(SuiteText.DescribeLimits(report)).Replace("\n", "<br>", StringComparison.Ordinal))
+            .Append("</p>\n");
         page.Append("<table>\n<tr><th>Verdict<th>Route<th>Remarks\n");
         var sweeps =
             report.Findings.Concat(report.Rows.SelectMany(row => row.Sweeps).Where(sweep => !sweep.IsFinding && sweep.Test is not null))
@@ -65,7 +68,7 @@ internal static class SuitePage
         var title = $"{RouteSweep.Describe(sweep.Verdict)}, {(sweep.Sweep.Length == 0 ? sweep.Name : SuiteText.GetTitle(sweep))}";
         if (sweep.IsFinding)
         {
-            return Element("h2", title) + Element("pre", SuiteText.Describe(sweep, report)) + sweep.Diagrams;
+            return Element("h2", title) + Element("pre", SuiteText.Describe(sweep, report.Accepted)) + sweep.Diagrams;
         }
 
         return $"<details>{Element("summary", title)}{Element("pre", $"{sweep.Text}\n\nReached by: {sweep.TestName}")}</details>\n";

@@ -47,7 +47,9 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted)
         var text = $"{SuiteText.Compose(this)}\nReport: {path}";
         ConsoleLine.WriteAlways($"\n{text}");
         run.CiReport.AppendSummary(SuiteText.ComposeMarkdown(this));
-        if (Findings.Count == 0 && SweptCount > 0)
+
+        // A finding has failed its test already.
+        if (SweptCount > 0)
         {
             return null;
         }
@@ -61,7 +63,7 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted)
     {
         try
         {
-            var path = Path.Combine(BundlePaths.CreateDirectory(tests.BundleDirectory).FullName, "sweep-report.html");
+            var path = Path.Combine(BundlePaths.CreateDirectory(tests.BundleDirectory).FullName, SuitePage.FileName);
             File.WriteAllText(path, SuitePage.Compose(this));
             return path;
         }

@@ -55,7 +55,7 @@ internal static class SuiteText
 
         foreach (var (index, finding) in report.Findings.Index())
         {
-            text.Append(CultureInfo.InvariantCulture, $"\n\n{index + 1}. {GetTitle(finding)}\n\n{Describe(finding, report)}");
+            text.Append(CultureInfo.InvariantCulture, $"\n\n{index + 1}. {GetTitle(finding)}\n\n{Describe(finding, report.Accepted)}");
         }
 
         ListEntryRemarks(report).ForEach(remark => text.Append("\n\n").Append(remark));
@@ -76,7 +76,7 @@ internal static class SuiteText
         foreach (var finding in report.Findings)
         {
             text.Append("\n#### ").Append(GitHubText.EscapeCell(GetTitle(finding))).Append("\n\n")
-                .Append(Indent(Describe(finding, report)));
+                .Append(Indent(Describe(finding, report.Accepted)));
         }
 
         ListEntryRemarks(report).ForEach(remark => text.Append("\n---\n\n").Append(Indent(remark)));
@@ -91,11 +91,25 @@ internal static class SuiteText
         : $"{sweep.Description}: {sweep.Name}";
 
     /// <summary>Returns the message of a finding, the test that has reached it, and how to replay and accept it.</summary>
-    public static string Describe(RouteSweep finding, SuiteReport report)
+    public static string Describe(RouteSweep finding, AcceptedFindings accepted)
     {
         var entries = finding.Findings.Select(entry => $"\n  {AcceptedFindings.Format(entry)}");
         return $"{finding.Text}\n\nReached by: {finding.TestName}\nReplay: {finding.Replay}\n"
-            + $"To accept it, add this with a reason to {report.Accepted.FilePath}:{string.Concat(entries)}";
+            + $"To accept it, add this with a reason to {accepted.FilePath}:{string.Concat(entries)}";
+    }
+
+    /// <summary>Returns the message with which a test fails.</summary>
+    /// <param name="findings">The findings that it has reached.</param>
+    /// <param name="accepted">The file of accepted findings.</param>
+    /// <param name="isConsoleShown">Whether the user sees the report on the console. Otherwise the message has the details.</param>
+    public static string DescribeForTest(IReadOnlyList<RouteSweep> findings, AcceptedFindings accepted, bool isConsoleShown)
+    {
+        var lines = findings.Select(sweep => $"\n  {RouteSweep.Describe(sweep.Verdict)}: {sweep.Name}, {sweep.Description}").Distinct();
+        var details = isConsoleShown
+            ? "The report at the end of the run has the details."
+            : string.Concat(findings.Select(finding => $"\n{Describe(finding, accepted)}\n"))
+                + $"\nThe whole report is {SuitePage.FileName}, beside the failure bundles.";
+        return $"The sweep of this test's requests has found:{string.Concat(lines)}\n{details}";
     }
 
     public static List<string> ListEntryRemarks(SuiteReport report)

@@ -54,7 +54,7 @@ internal sealed class RequestRunner(AcceptedFindings accepted, Func<bool> isOutO
 
     /// <summary>Asks a GraphQL endpoint for its mutations. That is done among the copies, because a stand-in might write instead.</summary>
     /// <returns>Null when it does not tell.</returns>
-    public async Task<List<string>?> ListMutationsAsync(LiveRequest request)
+    public static async Task<List<string>?> ListMutationsAsync(LiveRequest request)
     {
         List<string>? routes = null;
         await CreateHost(request, []).TryCallAsync("The introspection", async token =>

@@ -3,11 +3,14 @@ using Armadillo.Testing.Baselines;
 namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>One running test: its recorded requests, and their sweeps.</summary>
+/// <param name="id">Identifies the test.</param>
 /// <param name="requests">Records the requests.</param>
 /// <param name="selection">Decides about them.</param>
 /// <param name="runner">Sends their copies.</param>
-internal sealed class TestSweep(TestRequests requests, TestSelection selection, RequestRunner runner)
+internal sealed class TestSweep(string id, TestRequests requests, TestSelection selection, RequestRunner runner)
 {
+    public string Id => id;
+
     public TestRequests Requests => requests;
 
     public IReadOnlyList<RouteSweep> Findings => selection.Findings;
@@ -81,9 +84,9 @@ internal sealed class TestSweep(TestRequests requests, TestSelection selection, 
             return;
         }
 
-        if (!runner.IsOutOfTime && await runner.ListMutationsAsync(request).ConfigureAwait(false) is { } routes)
+        if (!runner.IsOutOfTime && await RequestRunner.ListMutationsAsync(request).ConfigureAwait(false) is { } routes)
         {
-            suite.Ledger.AddEndpoints(routes);
+            suite.Ledger.AddEndpoints(routes, request.Host.Name);
         }
         else if (suite.Ledger.Includes(others))
         {

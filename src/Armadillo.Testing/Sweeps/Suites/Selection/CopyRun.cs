@@ -24,25 +24,23 @@ internal sealed partial record CopyRun(string Status, string User, IReadOnlyList
     public bool HasWritten => Effects.Any() || Changes.Count > 0 || (HasEffect && !AreChangesKnown);
 
     /// <summary>
-    /// Whether it has provably left the data as it was, all the time. Of two writes, the second may only have undone the first.
+    /// Whether it has left the data as it was, all the time. Of two effects, the second may only have undone the first. A single one that
+    /// names no table may be DDL or a notification, which has no rows.
     /// </summary>
-    public bool HasChangedNothing
+    public bool HasChangedNothing => AreChangesKnown && Changes.Count == 0 && Effects.ToList() switch
     {
-        get
-        {
-            var writes = Statements.Select(statement => statement.Request)
-                .Where(request => request is { Kind: RequestKind.Write, IsUnreadable: false, TransactionRole: not TransactionRole.Commit });
-            return AreChangesKnown && Changes.Count == 0
-                && writes.ToList() is [] or [{ Footprint: { IsComplete: true, IsBroadcast: false, Writes.Count: > 0 } }];
-        }
-    }
+        [] => true,
+        [{ Request.Footprint: { IsBroadcast: false } footprint }] => footprint.Writes.Count > 0 || Status is ['4', _, _],
+        _ => false,
+    };
 
     /// <summary>Describes its way without values: its status, its statements with their outcomes, and its changes.</summary>
     public string DescribeBehavior()
     {
         var statements = Statements.Where(statement => !statement.Request.IsUnreadable)
             .Select(statement => $"{statement.Shape}: {Classify(statement.Response)}");
-        var lines = statements.Concat(Changes.Select(Describe)).Distinct().Order(StringComparer.Ordinal);
+        var lines = statements.Concat(Changes.Select(Describe)).CountBy(line => line)
+            .Select(line => line.Value == 1 ? line.Key : $"{line.Key}, several times").Order(StringComparer.Ordinal);
         return $"{Status} {AreChangesKnown}\n{string.Join('\n', lines)}";
     }
 

@@ -39,11 +39,18 @@ internal sealed class RequestPair
 
     private bool CanBothWrite => _members.TrueForAll(member => member.First.HasWritten || member.Second.HasWritten);
 
+    /// <summary>
+    /// Whether one request is turned away at its first statement until the other has had its only effect, with which that one ends. Every
+    /// order then equals a serial one.
+    /// </summary>
+    private bool IsOnlySerial =>
+        _members.Exists(member => member.IsTurnedAwayAtOnce) && _members.Exists(member => member.EndsWithItsOnlyEffect);
+
     /// <summary>Finds the data from which two requests race best.</summary>
     /// <param name="earlier">A writer.</param>
     /// <param name="later">A writer, or a request that has written nothing, perhaps because the first was there before it.</param>
     /// <param name="runner">Sends the copies.</param>
-    /// <returns>Null when there is no data from which both write.</returns>
+    /// <returns>Null when there is no data from which they can race.</returns>
     public static async Task<RequestPair?> TryAsync(ExaminedRequest earlier, ExaminedRequest later, ISweepRunner runner)
     {
         var early = await TryAsync(earlier.Request, earlier, later, runner).ConfigureAwait(false);
@@ -53,10 +60,10 @@ internal sealed class RequestPair
         }
 
         var late = await TryAsync(later.Request, earlier, later, runner).ConfigureAwait(false);
-        if (!early.CanBothWrite && late is { CanBothWrite: false })
+        if (early.IsOnlySerial || !early.CanBothWrite)
         {
-            // One needs what the other creates, such as a random id, and the other is refused from then on.
-            return null;
+            // The later request needs what the earlier one creates, so only the data after that is left for a race.
+            return late is { CanBothWrite: true } ? late : null;
         }
 
         var isLateBetter = late is { IsLikeOriginals: true } && (late.AreRivals || !early.IsLikeOriginals);
@@ -89,6 +96,12 @@ internal sealed class RequestPair
     {
         /// <summary>A request that its test has seen refused takes part for the sake of its other way.</summary>
         public bool IsLikeOriginal => !Request.IsWriter || Request.IsLikeOriginal(First) || Request.IsLikeOriginal(Second);
+
+        public bool IsTurnedAwayAtOnce =>
+            First is { Statements: [{ Request.IsUnreadable: false }], HasChangedNothing: true } && First.Status != Second.Status;
+
+        public bool EndsWithItsOnlyEffect =>
+            First is { Changes.Count: > 0, Statements: [.., var last] } && First.Effects.SequenceEqual([last]);
 
         /// <summary>The places whose values depend on the order show whether it reads the very rows that the other writes.</summary>
         public string Describe(Member other)

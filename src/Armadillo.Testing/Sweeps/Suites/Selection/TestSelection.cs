@@ -117,12 +117,30 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             }
             else
             {
-                Ledger.AddWithoutWrite(request.Route, request.Original.Status);
+                AddWithoutWrite(request);
             }
         }
         catch (Exception e)
         {
             Ledger.AddLeftOut(request.Route, HideSecrets(NoteFailure(e)), test);
+        }
+    }
+
+    private void AddWithoutWrite(RecordedRequest request)
+    {
+        var original = request.Original;
+        if (original.Status == "202")
+        {
+            // The status promises work that comes later.
+            Ledger.AddLeftOut(request.Route, new SweepGap(GapKind.Request, "it got 202, and wrote nothing before it responded"), test);
+        }
+        else if (original is { HousekeepingEffects.Count: > 0, Status: ['2' or '3', ..] })
+        {
+            Ledger.AddLikeHousekeeping(request.Route);
+        }
+        else
+        {
+            Ledger.AddWithoutWrite(request.Route, original.Status);
         }
     }
 

@@ -31,7 +31,7 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
                 "passed | PUT /members/{id}/newsletter",
                 "passed | POST /orders/{id}/cancel",
                 "passed | POST /orders/{id}/ship",
-                "not swept | DELETE /members/{id} | the suite never called it with a write",
+                "not swept | DELETE /members/{id} | each request to it got an error and wrote nothing",
             ],
             run.Rows);
     }

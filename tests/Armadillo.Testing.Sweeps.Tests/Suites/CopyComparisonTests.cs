@@ -19,6 +19,14 @@ public sealed class CopyComparisonTests
         Compare(Run(Order("a1", "ann")), Run(Order("b2", "bob")), Run(Order("c3", "bob"))));
 
     [Fact]
+    public void A_random_value_with_any_number_of_words_neither_is_nor_hides_a_difference()
+    {
+        Assert.Null(Compare(Run(Order("a/b c==", "ann")), Run(Order("def", "ann")), Run(Order("ghi", "ann"))));
+        Assert.NotNull(Compare(Run(Order("a", "ann")), Run(Order("b c", "bob")), Run(Order("d e f", "bob"))));
+        Assert.NotNull(Compare(Run(Order("a", "ann lee")), Run(Order("b", "ann")), Run(Order("c", "ann"))));
+    }
+
+    [Fact]
     public void A_statement_that_finds_other_rows_is_a_difference() => Assert.Equal(
         "its copy gets another result from SELECT accounts to db",
         Compare(Run(_read, _write), Run(Statement("SELECT", "accounts", "'ann'", "0 rows"), _write)));

@@ -48,6 +48,17 @@ public sealed class SelectionTests
     }
 
     [Fact]
+    public async Task A_request_that_was_refused_races_against_a_later_one_from_whose_data_it_writes()
+    {
+        var bank = new SimulatedBank(balance: 0);
+        var refused = bank.Record(new BankCall(Withdraw));
+        bank.SetBalance(Amount);
+        await _run.AddTestAsync(bank, refused, bank.Record(new BankCall(Bonus)));
+
+        Assert.Contains($"wrong data | {Bonus} + {Withdraw} | race of two requests", _run.Rows);
+    }
+
+    [Fact]
     public async Task A_request_that_writes_in_no_order_is_in_no_pair()
     {
         await _run.AddTestAsync(_bank, Record(Deposit), Record(Search));

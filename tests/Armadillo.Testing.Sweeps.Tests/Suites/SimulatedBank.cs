@@ -66,6 +66,9 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
         return request;
     }
 
+    /// <summary>Changes the first account as a test does without a request.</summary>
+    public void SetBalance(int value) => _balances[1] = value;
+
     public Task<IReadOnlyList<CopyRun>> SendAsync(RecordedRequest origin, IReadOnlyList<RecordedRequest> order) =>
         Task.FromResult<IReadOnlyList<CopyRun>>(Send(origin, order));
 

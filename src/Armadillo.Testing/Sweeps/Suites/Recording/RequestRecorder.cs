@@ -21,6 +21,7 @@ internal sealed class RequestRecorder(ApplicationHost host, RequestState state)
     private WatchedConnections? _connections;
     private Task _saving = Task.CompletedTask;
     private Task<ObservedTraffic>? _ending;
+    private volatile bool _hasMetWrite;
 
     public ApplicationHost Host => host;
 
@@ -60,6 +61,22 @@ internal sealed class RequestRecorder(ApplicationHost host, RequestState state)
         finally
         {
             _begun.SetResult();
+        }
+    }
+
+    /// <summary>Waits briefly for the write of a request that has responded without one.</summary>
+    public async Task WaitForLateWriteAsync()
+    {
+        // Any other server completes the response by itself, so that the test goes on, and its own statements would be recorded.
+        if (!IsEnding && host.IsUnderTestServer)
+        {
+            await _connections!.WaitForLateWriteAsync(host, state.Housekeeping, Timing).ConfigureAwait(false);
+        }
+
+        if (_hasMetWrite && !_saving.IsCompleted)
+        {
+            await _saving.ConfigureAwait(false);
+            await _connections!.WaitForLateWriteAsync(host, state.Housekeeping, Timing).ConfigureAwait(false);
         }
     }
 
@@ -119,6 +136,7 @@ internal sealed class RequestRecorder(ApplicationHost host, RequestState state)
         await firstWrite.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (firstWrite.IsCompletedSuccessfully)
         {
+            _hasMetWrite = true;
             await state.CaptureAsync().ConfigureAwait(false);
         }
 

@@ -60,6 +60,7 @@ internal sealed class TestRequests(
             var known = listFixtures(host);
             var captured = await passAsync().ConfigureAwait(false);
             var wasCutOff = recorder.IsEnding;
+            await recorder.WaitForLateWriteAsync().ConfigureAwait(false);
             var traffic = await recorder.EndAsync().ConfigureAwait(false);
             var unwatched = listFixtures(host).Except(recorder.State.Leases.Select(lease => lease.TestBed)).ToList();
             if (unwatched.Except(known).FirstOrDefault() is { } late)
@@ -175,6 +176,7 @@ internal sealed class TestRequests(
             HousekeepingEffects = traffic.HousekeepingEffects,
             DataBefore = state.ServerWithoutCheckpoint is null ? new Dictionary<DataColumn, string>() : state.Digest,
         };
+        var isRefused = captured.Status is >= 400 and < 500;
         if (!ledger.Includes(LiveRequest.NameRoute(captured)) && !original.HasEffect)
         {
             ledger.AddUnselected();
@@ -191,7 +193,7 @@ internal sealed class TestRequests(
         {
             LeaveOut(captured, captured.Obstacle ?? "it was still running when its test went on", onlyIfUnsafe: false);
         }
-        else if (!original.HasEffect && (LiveRequest.HasSafeMethod(captured) || captured.Route is null))
+        else if (!original.HasEffect && (captured.Route is null || (LiveRequest.HasSafeMethod(captured) && !isRefused)))
         {
             ledger.AddWithoutWrite(captured.Route, original.Status);
         }

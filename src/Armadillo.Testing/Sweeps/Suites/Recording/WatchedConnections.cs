@@ -1,3 +1,4 @@
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Links;
 
 namespace Armadillo.Testing.Sweeps.Suites;
@@ -46,6 +47,35 @@ internal sealed class WatchedConnections : IAsyncDisposable
             .ToLookup(logged => IsHousekeeping(logged, housekeeping));
         var effects = isHousekeeping[true].Where(logged => logged is { HasEffect: true, Request.IsUnreadable: false });
         return new ObservedTraffic([.. isHousekeeping[false]], [.. effects]);
+    }
+
+    /// <summary>Gives an application a moment for a write that it has not waited for, unless it has written already.</summary>
+    /// <param name="host">The application.</param>
+    /// <param name="housekeeping">What it sends while it is idle.</param>
+    /// <param name="timing">The durations.</param>
+    public async Task WaitForLateWriteAsync(ApplicationHost host, Housekeeping housekeeping, SweepTiming timing)
+    {
+        ApplicationThreads.Leave();
+        var deadline = Deadline.After(timing.Delivery, TimeProvider.System);
+        for (var round = 0; !deadline.HasPassed; round++)
+        {
+            var logged = _links.Invoke(Wire.Log.List)?.OfType<LoggedRequest>() ?? [];
+            var own = logged.Where(statement => !IsHousekeeping(statement, housekeeping)).ToList();
+            if (own.Exists(statement => statement is { HasEffect: true, Fate: RequestFate.Completed }))
+            {
+                return;
+            }
+
+            // A read of two servers may be the miss of a cache, which HybridCache fills on a thread that nothing ties to the application.
+            var mayFillCache = own.DistinctBy(statement => statement.Request.Pattern.Server).Count() > 1;
+            var isBusy = own.Exists(statement => statement.Fate == RequestFate.NoResponse) || ApplicationThreads.IsWorking(host);
+            if (round > 0 && !mayFillCache && !isBusy)
+            {
+                return;
+            }
+
+            await Task.Delay(2 * timing.Burst, TimeProvider.System).ConfigureAwait(false);
+        }
     }
 
     public async ValueTask DisposeAsync()

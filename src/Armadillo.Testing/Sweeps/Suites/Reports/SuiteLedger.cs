@@ -41,6 +41,7 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
         WithoutServer,
         Refused,
         WithoutWrite,
+        WithoutChange,
         LikeHousekeeping,
     }
 
@@ -81,6 +82,9 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     /// <param name="status">What its caller got.</param>
     public void AddWithoutWrite(string? route, string status) =>
         AddCall(route, status is ['4' or '5', _, _] ? Call.Refused : Call.WithoutWrite);
+
+    /// <summary>Adds a request that has written what was there already.</summary>
+    public void AddWithoutChange(string route) => AddCall(route, Call.WithoutChange);
 
     /// <summary>Adds a request whose only effects cannot be told from those of the idle system.</summary>
     public void AddLikeHousekeeping(string route) => AddCall(route, Call.LikeHousekeeping);
@@ -141,6 +145,7 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     private static SweepGap Describe(Call call) => new(GapKind.Endpoint, call switch
     {
         Call.LikeHousekeeping => "before it responded, it wrote only what the idle system writes too",
+        Call.WithoutChange => "its writes changed no data",
         Call.WithoutWrite => "it wrote nothing to an observed server before it responded",
         Call.Refused => "each request to it got an error and wrote nothing",
         Call.WithoutServer => "its application uses no observed server of a fixture",

@@ -81,6 +81,7 @@ internal sealed class CopyProbe
             throw new SilentCopyException(request.Route);
         }
 
+        await connections.WaitForLateWriteAsync(request.Host, housekeeping, _host.Timing).ConfigureAwait(false);
         var traffic = connections.Take(housekeeping);
         if (traffic.Statements.Exists(statement => statement.Request is { HasResponse: false, IsUnreadable: false }))
         {

@@ -98,7 +98,8 @@ internal sealed class CopyComparison
             return $"its copy sends {name} another number of times";
         }
 
-        return kinds.Contains(PlaceKind.Word) ? $"its copy sends {name} with other values" : $"its copy gets another result from {name}";
+        var hasOtherValues = kinds.Any(kind => kind is PlaceKind.Segment or PlaceKind.Word);
+        return hasOtherValues ? $"its copy sends {name} with other values" : $"its copy gets another result from {name}";
     }
 
     private static bool IsRead(LoggedRequest statement) => statement is

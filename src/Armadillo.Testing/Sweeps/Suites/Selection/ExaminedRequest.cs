@@ -31,6 +31,9 @@ internal sealed class ExaminedRequest
     /// <summary>Whether it has written, and so do its copies.</summary>
     public bool IsWriter => Copies is [{ HasWritten: true }, ..];
 
+    /// <summary>Whether it is a writer, or was left out.</summary>
+    public bool MayHaveWritten => IsWriter || Gap is not null;
+
     public static ExaminedRequest WithoutWrite(RecordedRequest request) => new(request, []);
 
     public static ExaminedRequest LeftOut(RecordedRequest request, SweepGap gap) => new(request, []) { Gap = gap };

@@ -41,6 +41,9 @@ internal class RecordedRequest(string route, RequestRun original)
     /// <summary>Whether its method is one that should not write, such as <c>GET</c>.</summary>
     public bool IsSafeMethod { get; init; }
 
+    /// <summary>Whether it might write from other data. A link that confirms something is a <c>GET</c>, and may be refused too.</summary>
+    public bool MayWrite => !IsSafeMethod || original.Status is ['4', _, _];
+
     /// <summary>Why it cannot be sent again from the data before it; null when it can.</summary>
     public string? Obstacle { get; init; }
 

@@ -14,7 +14,10 @@ internal enum PlaceKind
     /// <summary>What the server has responded.</summary>
     Outcome,
 
-    /// <summary>One word of a statement, a message or a call.</summary>
+    /// <summary>A quoted value of a statement, a message or a call, or the text between two of them.</summary>
+    Segment,
+
+    /// <summary>One word of a segment, which may mix generated words with others.</summary>
     Word,
 }
 
@@ -30,7 +33,8 @@ internal sealed class RunValues
     /// <summary>A loop of any length would make another kind of pair each time.</summary>
     private const int MaxRepetitions = 3;
 
-    private static readonly char[] _separators = [' ', '\n', ',', '(', ')', '=', '{', '}', '[', ']', '"', '\'', '&', '/'];
+    /// <summary>None of them occurs in Base64, so a random value is always one word.</summary>
+    private static readonly char[] _separators = [' ', '\n', ',', '(', ')', '{', '}', '[', ']', '"', '&'];
 
     private readonly Dictionary<Place, string> _values = [];
 
@@ -45,10 +49,9 @@ internal sealed class RunValues
         {
             _values[new Place(PlaceKind.Count, statements.Key)] = statements.Count().ToString(CultureInfo.InvariantCulture);
             _values[new Place(PlaceKind.Outcome, statements.Key)] = Join(statements.Select(statement => statement.Response?.Text ?? ""));
-            var numbered = statements.SelectMany(statement => Split(statement).Index());
-            foreach (var words in numbered.GroupBy(word => word.Index, word => word.Item))
+            foreach (var parts in statements.SelectMany(Split).GroupBy(part => part.Place, part => part.Text))
             {
-                _values[new Place(PlaceKind.Word, statements.Key, words.Key.ToString(CultureInfo.InvariantCulture))] = Join(words);
+                _values[parts.Key] = Join(parts);
             }
         }
     }
@@ -58,8 +61,10 @@ internal sealed class RunValues
 
     public bool IsEqualAt(Place place, RunValues other) => _values.GetValueOrDefault(place) == other._values.GetValueOrDefault(place);
 
-    public IEnumerable<Place> ListDifferences(RunValues other) =>
-        _values.Keys.Union(other._values.Keys).Where(place => !IsEqualAt(place, other));
+    /// <summary>A word that only one run has is no difference of its own, because its segment differs too.</summary>
+    public IEnumerable<Place> ListDifferences(RunValues other) => _values.Keys.Union(other._values.Keys)
+        .Where(place => place.Kind != PlaceKind.Word || (_values.ContainsKey(place) && other._values.ContainsKey(place)))
+        .Where(place => !IsEqualAt(place, other));
 
     /// <summary>
     /// Returns the places at which two runs have the same value. They tell two transfers from one account from two in opposite directions.
@@ -77,19 +82,29 @@ internal sealed class RunValues
             var syntax = statements.Key.Split(_separators).ToHashSet(StringComparer.OrdinalIgnoreCase);
             foreach (var (number, statement) in statements.Take(MaxRepetitions).Index())
             {
-                foreach (var (position, word) in Split(statement).Index().Where(word => !syntax.Contains(word.Item)))
+                foreach (var word in Split(statement).Where(part => part.Place.Kind == PlaceKind.Word && !syntax.Contains(part.Text)))
                 {
-                    yield return new PlacedValue(word, $"{statements.Key} {number} {position}");
+                    yield return word with { Place = word.Place with { Detail = $"{number} {word.Place.Detail}" } };
                 }
             }
         }
     }
 
-    private static string[] Split(LoggedRequest statement) =>
-        $"{statement.Request.Text} {statement.Content}".Split(_separators, StringSplitOptions.RemoveEmptyEntries);
+    private static IEnumerable<PlacedValue> Split(LoggedRequest statement)
+    {
+        var shape = statement.Shape;
+        foreach (var (number, segment) in $"{statement.Request.Text} {statement.Content}".Split('\'').Index())
+        {
+            yield return new PlacedValue(segment, new Place(PlaceKind.Segment, shape, $"{number}"));
+            foreach (var (position, word) in segment.Split(_separators, StringSplitOptions.RemoveEmptyEntries).Index())
+            {
+                yield return new PlacedValue(word, new Place(PlaceKind.Word, shape, $"{number}.{position}"));
+            }
+        }
+    }
 
     /// <summary>Statements that are sent together may arrive in any order.</summary>
     private static string Join(IEnumerable<string> values) => string.Join('\n', values.Order(StringComparer.Ordinal));
 
-    private sealed record PlacedValue(string Text, string Place);
+    private sealed record PlacedValue(string Text, Place Place);
 }

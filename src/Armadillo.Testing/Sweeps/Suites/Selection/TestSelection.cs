@@ -9,15 +9,15 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     /// <summary>A test that arranges its data with a loop of requests has too many pairs of the same two kinds to examine all.</summary>
     public const int MaxPairsOfTwoKinds = 50;
 
-    /// <summary>The requests so far that may have written.</summary>
-    private readonly List<ExaminedRequest> _writers = [];
+    /// <summary>The requests so far that may write: those that have, and those that might from other data.</summary>
+    private readonly List<ExaminedRequest> _candidates = [];
 
     private readonly Dictionary<(string Earlier, string Later), int> _pairCounts = [];
 
     public List<RouteSweep> Findings { get; } = [];
 
     /// <summary>Whether a further request may be paired with an earlier one.</summary>
-    public bool HasWriters => _writers.Count > 0;
+    public bool HasWriters => _candidates.Exists(candidate => candidate.MayHaveWritten);
 
     private SuiteLedger Ledger => selection.Ledger;
 
@@ -28,15 +28,10 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
         {
             var examined = await ExamineAsync(request).ConfigureAwait(false);
             await SweepAloneAsync(examined).ConfigureAwait(false);
-            var mayHaveWritten = examined.IsWriter || examined.Gap is not null;
-            if (Ledger.Sweeps.Contains(SweepKinds.Races) && (mayHaveWritten || request is { IsSafeMethod: false, Obstacle: null }))
+            if (Ledger.Sweeps.Contains(SweepKinds.Races) && (examined.MayHaveWritten || request is { MayWrite: true, Obstacle: null }))
             {
                 await SweepPairsAsync(examined).ConfigureAwait(false);
-            }
-
-            if (mayHaveWritten)
-            {
-                _writers.Add(examined);
+                _candidates.Add(examined);
             }
         }
     }
@@ -51,7 +46,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     }
 
     /// <summary>Forgets requests that can no longer be sent, because their application has stopped.</summary>
-    public void Remove(Predicate<RecordedRequest> isGone) => _writers.RemoveAll(writer => isGone(writer.Request));
+    public void Remove(Predicate<RecordedRequest> isGone) => _candidates.RemoveAll(candidate => isGone(candidate.Request));
 
     private static List<string> ListRoutes(IEnumerable<ExaminedRequest> requests) =>
         [.. requests.Select(examined => examined.Request.Route).Order(StringComparer.Ordinal)];
@@ -134,6 +129,10 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             // The status promises work that comes later.
             Ledger.AddLeftOut(request.Route, new SweepGap(GapKind.Request, "it got 202, and wrote nothing before it responded"), test);
         }
+        else if (original.Effects.Any())
+        {
+            Ledger.AddWithoutChange(request.Route);
+        }
         else if (original is { HousekeepingEffects.Count: > 0, Status: ['2' or '3', ..] })
         {
             Ledger.AddLikeHousekeeping(request.Route);
@@ -147,7 +146,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     private async Task SweepPairsAsync(ExaminedRequest later)
     {
         // The nearest come first, because little else has changed between them.
-        foreach (var earlier in Enumerable.Reverse(_writers))
+        foreach (var earlier in Enumerable.Reverse(_candidates).Where(earlier => earlier.MayHaveWritten || later.MayHaveWritten))
         {
             // The race of a request with its copy stands for two equal requests.
             if (earlier.Request.Fingerprint == later.Request.Fingerprint || !earlier.Access.ConflictsWith(later.Access))
@@ -158,7 +157,9 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             List<SweepGap> gaps;
             try
             {
-                gaps = await SweepPairAsync(earlier, later).ConfigureAwait(false);
+                // Only a request that has written has saved the data before it.
+                var sweeping = earlier.MayHaveWritten ? SweepPairAsync(earlier, later) : SweepPairAsync(later, earlier);
+                gaps = await sweeping.ConfigureAwait(false);
             }
             catch (Exception e)
             {

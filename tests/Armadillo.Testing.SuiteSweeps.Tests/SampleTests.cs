@@ -26,14 +26,20 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
                 "wrong data | POST /vouchers/{code}/redeem | race with its copy",
                 "passed | POST /courses/{id}/bookings",
                 "passed | POST /courses/{id}/bookings + POST /courses/{id}/bookings",
+                "passed | POST /courses/{id}/bookings + POST /members",
                 "passed | POST /members",
+                "passed | POST /members + POST /members",
                 "passed | PUT /members/{id}/name",
                 "passed | PUT /members/{id}/newsletter",
+                "passed | POST /orders + POST /orders/{id}/cancel",
+                "passed | POST /orders + POST /orders/{id}/ship",
                 "passed | POST /orders/{id}/cancel",
+                "passed | POST /orders/{id}/cancel + POST /orders/{id}/ship",
                 "passed | POST /orders/{id}/ship",
+                "partly swept | POST /members + POST /vouchers/{code}/redeem | not covered: references to new rows",
                 "not swept | DELETE /members/{id} | each request to it got an error and wrote nothing",
             ],
-            run.Rows);
+            run.Rows.Select(row => row.Split(" of credits ")[0]));
     }
 
     [Fact]

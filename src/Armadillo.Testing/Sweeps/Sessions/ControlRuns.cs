@@ -30,6 +30,7 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
     private TimeSpan _recoveryTimeout;
     private int _extraCount;
     private bool _hasRestarted;
+    private bool _hasRepeatedOtherOrder;
 
     /// <summary>Runs one action of an order, and waits for the work that it starts. Default: until the system is idle.</summary>
     public Func<string, int, Task>? RunAction { get; set; }
@@ -106,6 +107,14 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
                 await RunAsync(order).ConfigureAwait(false);
             }
 
+            current = JudgeAgain(seen);
+        }
+
+        // Orders with the same data are equally near, and the response may come from one whose token has not been seen to vary yet.
+        if (current is { Level: SweepFindings.WrongResponse } && _orders is [var one, var other] && !_hasRepeatedOtherOrder)
+        {
+            _hasRepeatedOtherOrder = true;
+            await RunAsync(order == one ? other : one).ConfigureAwait(false);
             current = JudgeAgain(seen);
         }
 

@@ -63,6 +63,29 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database) : ICla
     }
 
     [Fact]
+    public async Task A_response_that_first_varies_late_is_explained_although_the_other_order_has_the_same_data()
+    {
+        var token = "first";
+        var options = _races with { Output = line => token = line.Contains("order 1", StringComparison.Ordinal) ? "second" : token };
+
+        var result = await stores.SweepRacesAsync(
+            cancellation => database.ExecuteAsync("DELETE FROM accounts WHERE id = 1", cancellationToken: cancellation),
+            LogInAsync,
+            options);
+
+        Assert.Equal(SweepTolerances.None, result.Summary.Tolerances);
+
+        async Task<HttpResponseMessage> LogInAsync(CancellationToken cancellation)
+        {
+            var count = await database.CountAsync("accounts WHERE id = 1");
+            return new HttpResponseMessage(count == 1 ? HttpStatusCode.OK : HttpStatusCode.BadRequest)
+            {
+                Content = new StringContent(count == 1 ? token : "unknown"),
+            };
+        }
+    }
+
+    [Fact]
     public async Task A_value_that_first_varies_in_a_disturbed_run_is_explained_by_a_further_control()
     {
         var clock = "Mon, 28 Dec 2026 23:40:02 GMT";

@@ -10,7 +10,7 @@ internal sealed class CopyComparison
 {
     private readonly RunValues _original;
     private readonly RunValues _copy;
-    private readonly List<Place> _differences;
+    private readonly List<RunPlace> _differences;
 
     /// <summary>The statements of the original and the first copy that must agree.</summary>
     private readonly List<LoggedRequest> _statements;
@@ -35,7 +35,7 @@ internal sealed class CopyComparison
         _hiddenEffects = [.. original.HousekeepingEffects];
         KeepHiddenEffectsOf(copy);
 
-        bool Matters(Place place)
+        bool Matters(RunPlace place)
         {
             if (place.Kind != PlaceKind.Data)
             {

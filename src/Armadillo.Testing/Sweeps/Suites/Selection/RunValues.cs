@@ -25,7 +25,7 @@ internal enum PlaceKind
 /// <param name="Kind">What it is.</param>
 /// <param name="Subject">The shape of a statement, or the name of a table.</param>
 /// <param name="Detail">The position of a word, or the source and the name of a column.</param>
-internal sealed record Place(PlaceKind Kind, string Subject, string Detail = "");
+internal sealed record RunPlace(PlaceKind Kind, string Subject, string Detail = "");
 
 /// <summary>Takes a run apart into single values, so that those that are generated can be told from those that are not.</summary>
 internal sealed class RunValues
@@ -36,19 +36,19 @@ internal sealed class RunValues
     /// <summary>None of them occurs in Base64, so a random value is always one word.</summary>
     private static readonly char[] _separators = [' ', '\n', ',', '(', ')', '{', '}', '[', ']', '"', '&'];
 
-    private readonly Dictionary<Place, string> _values = [];
+    private readonly Dictionary<RunPlace, string> _values = [];
 
     public RunValues(RequestRun run)
     {
         foreach (var (column, digest) in run.DataBefore)
         {
-            _values[new Place(PlaceKind.Data, column.Table, $"{column.Source} {column.Name}")] = digest;
+            _values[new RunPlace(PlaceKind.Data, column.Table, $"{column.Source} {column.Name}")] = digest;
         }
 
         foreach (var statements in run.Statements.Where(statement => !statement.Request.IsUnreadable).GroupBy(statement => statement.Shape))
         {
-            _values[new Place(PlaceKind.Count, statements.Key)] = statements.Count().ToString(CultureInfo.InvariantCulture);
-            _values[new Place(PlaceKind.Outcome, statements.Key)] = Join(statements.Select(statement => statement.Response?.Text ?? ""));
+            _values[new RunPlace(PlaceKind.Count, statements.Key)] = statements.Count().ToString(CultureInfo.InvariantCulture);
+            _values[new RunPlace(PlaceKind.Outcome, statements.Key)] = Join(statements.Select(statement => statement.Response?.Text ?? ""));
             foreach (var parts in statements.SelectMany(Split).GroupBy(part => part.Place, part => part.Text))
             {
                 _values[parts.Key] = Join(parts);
@@ -57,12 +57,12 @@ internal sealed class RunValues
     }
 
     /// <summary>Returns whether the run has sent a statement with this shape.</summary>
-    public bool HasSent(string shape) => _values.ContainsKey(new Place(PlaceKind.Count, shape));
+    public bool HasSent(string shape) => _values.ContainsKey(new RunPlace(PlaceKind.Count, shape));
 
-    public bool IsEqualAt(Place place, RunValues other) => _values.GetValueOrDefault(place) == other._values.GetValueOrDefault(place);
+    public bool IsEqualAt(RunPlace place, RunValues other) => _values.GetValueOrDefault(place) == other._values.GetValueOrDefault(place);
 
     /// <summary>A word that only one run has is no difference of its own, because its segment differs too.</summary>
-    public IEnumerable<Place> ListDifferences(RunValues other) => _values.Keys.Union(other._values.Keys)
+    public IEnumerable<RunPlace> ListDifferences(RunValues other) => _values.Keys.Union(other._values.Keys)
         .Where(place => place.Kind != PlaceKind.Word || (_values.ContainsKey(place) && other._values.ContainsKey(place)))
         .Where(place => !IsEqualAt(place, other));
 
@@ -95,10 +95,10 @@ internal sealed class RunValues
         var shape = statement.Shape;
         foreach (var (number, segment) in $"{statement.Request.Text} {statement.Content}".Split('\'').Index())
         {
-            yield return new PlacedValue(segment, new Place(PlaceKind.Segment, shape, $"{number}"));
+            yield return new PlacedValue(segment, new RunPlace(PlaceKind.Segment, shape, $"{number}"));
             foreach (var (position, word) in segment.Split(_separators, StringSplitOptions.RemoveEmptyEntries).Index())
             {
-                yield return new PlacedValue(word, new Place(PlaceKind.Word, shape, $"{number}.{position}"));
+                yield return new PlacedValue(word, new RunPlace(PlaceKind.Word, shape, $"{number}.{position}"));
             }
         }
     }
@@ -106,5 +106,5 @@ internal sealed class RunValues
     /// <summary>Statements that are sent together may arrive in any order.</summary>
     private static string Join(IEnumerable<string> values) => string.Join('\n', values.Order(StringComparer.Ordinal));
 
-    private sealed record PlacedValue(string Text, Place Place);
+    private sealed record PlacedValue(string Text, RunPlace Place);
 }

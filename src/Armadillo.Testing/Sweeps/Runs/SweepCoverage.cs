@@ -16,7 +16,7 @@ internal sealed class SweepCoverage
 
     public void AddGap(SweepGap gap)
     {
-        if (!_gaps.Contains(gap))
+        if (!_gaps.Exists(known => known.Kind == gap.Kind && known.Text == gap.Text))
         {
             _gaps.Add(gap);
         }

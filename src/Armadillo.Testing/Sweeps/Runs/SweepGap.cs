@@ -3,8 +3,11 @@ namespace Armadillo.Testing.Sweeps;
 /// <summary>What a sweep has left out.</summary>
 internal enum GapKind
 {
-    /// <summary>Data or a response that was not read or compared.</summary>
+    /// <summary>What the actions write, send or return, and what was not read or compared.</summary>
     Data,
+
+    /// <summary>Data that outlives the reset between two runs.</summary>
+    Leftovers,
 
     /// <summary>Traffic that was not seen, or could not be read.</summary>
     Traffic,
@@ -41,4 +44,13 @@ internal sealed record SweepGap(GapKind Kind, string Text)
 
     /// <summary>The table whose rows are irregular; null for other gaps.</summary>
     public string? Table { get; init; }
+
+    /// <summary>Whether a bug in what the actions do could hide in it.</summary>
+    public bool IsBlindSpot => Kind == GapKind.Data || Table is not null;
+
+    /// <summary>The fields, tables or effects of a blind spot, as the option <c>Ignore</c> takes them. Default: the observation.</summary>
+    public IReadOnlyList<string> Subjects { get => field ?? [Observation]; init; }
+
+    /// <summary>How a test removes a blind spot.</summary>
+    public string Remedy { get; init; } = "check that with an invariant";
 }

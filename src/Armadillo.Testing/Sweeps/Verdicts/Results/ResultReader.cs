@@ -27,7 +27,10 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
 
     /// <summary>Describes the tables that the actions may write and that are not read.</summary>
     public IEnumerable<SweepGap> ListExcluded() => data.ExcludedTables.Select(server =>
-        new SweepGap(GapKind.Data, $"the data of {string.Join(", ", server.Value)} on {server.Key}, which ExcludeFromReset names"));
+        new SweepGap(GapKind.Data, $"the data of {string.Join(", ", server.Value)} on {server.Key}, which ExcludeFromReset names")
+        {
+            Subjects = server.Value,
+        });
 
     /// <summary>Reads the data before a run.</summary>
     /// <param name="resetTime">When the reset began.</param>
@@ -55,8 +58,8 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
             var (before, after) = (_start.GetValueOrDefault(key), end.GetValueOrDefault(key));
             if (before?.Records.Count > RecordTable.MaxRecords || after?.Records.Count > RecordTable.MaxRecords)
             {
-                coverage.AddGap(
-                    GapKind.Data, $"the data of {key.Table} on {key.Server}, which has more than {RecordTable.MaxRecords} records");
+                var text = $"the data of {key.Table} on {key.Server}, which has more than {RecordTable.MaxRecords} records";
+                coverage.AddGap(new SweepGap(GapKind.Data, text) { Subjects = [(after ?? before)!.Name] });
             }
             else
             {
@@ -79,6 +82,7 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
         return new RunResult(rows, [.. outcomes])
         {
             Requests = requests,
+            EffectsWithoutRows = [.. RowlessEffects.Find(requests)],
             Start = _startTime,
             End = TimeProvider.System.GetUtcNow(),
             KeyRanges = [.. _ranges.Starts],

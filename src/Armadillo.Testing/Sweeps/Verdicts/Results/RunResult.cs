@@ -11,6 +11,9 @@ internal sealed record RunResult(IReadOnlyList<ResultRow> Rows, IReadOnlyList<Ac
     /// <summary>The requests since the reset, without the housekeeping.</summary>
     public IReadOnlyList<LoggedRequest> Requests { get; init; } = [];
 
+    /// <summary>What the run has done to data stores without leaving a row.</summary>
+    public IReadOnlyList<RowlessEffect> EffectsWithoutRows { get; init; } = [];
+
     /// <summary>When the reset before the run began.</summary>
     public DateTimeOffset Start { get; init; }
 

@@ -84,7 +84,8 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
             var holders = _readers.Keys.Where(other => getGroup(other) == getGroup(server)).ToList();
             if (holders.Count == 0 && logged.Request is { Route: RequestRoute.Store, HasResponse: true } or { IsUnreadable: true })
             {
-                coverage.AddGap(GapKind.Data, $"the data of {server}, which no kit can read; its spec can provide CreateConnection");
+                var text = $"the data of {server}, which no kit can read; its spec can provide CreateConnection";
+                coverage.AddGap(new SweepGap(GapKind.Data, text) { Subjects = [server], Remedy = "provide CreateConnection in the spec" });
             }
 
             _written.UnionWith(logged.Request.Footprint?.Writes ?? []);

@@ -113,11 +113,22 @@ internal static class FixtureSweeps
         Allow = options.Allow,
         Disallow = options.Disallow,
         IsRefusal = options.IsRefusal,
+        SafeToRepeat = options.SafeToRepeat,
+        IdempotencyHeaders = options.IdempotencyHeaders,
+        FailOnBlindSpots = options.FailOnBlindSpots,
         CallerRepeats = options.CallerRepeats,
     };
 
-    private static VerdictRules ToRules(RaceOptions options) =>
-        new() { Ignore = options.Ignore, Allow = options.Allow, Disallow = options.Disallow, IsRefusal = options.IsRefusal };
+    private static VerdictRules ToRules(RaceOptions options) => new()
+    {
+        Ignore = options.Ignore,
+        Allow = options.Allow,
+        Disallow = options.Disallow,
+        IsRefusal = options.IsRefusal,
+        SafeToRepeat = options.SafeToRepeat,
+        IdempotencyHeaders = options.IdempotencyHeaders,
+        FailOnBlindSpots = options.FailOnBlindSpots,
+    };
 
     /// <returns>Null when the test has passed an invariant, which then decides alone.</returns>
     private static VerdictRules? GetRules(Check? invariant, VerdictRules rules, string parameter)
@@ -127,11 +138,13 @@ internal static class FixtureSweeps
             return rules;
         }
 
-        if (rules is not { Ignore.Count: 0, Allow: SweepFindings.None, Disallow: SweepTolerances.None, IsRefusal: null })
+        if (rules is not { Ignore.Count: 0, Allow: SweepFindings.None, Disallow: SweepTolerances.None, IsRefusal: null }
+            or not { SafeToRepeat.Count: 0, IdempotencyHeaders.Count: 0, FailOnBlindSpots: false })
         {
             throw new ArgumentException(
-                $"{nameof(SweepOptions.Ignore)}, {nameof(SweepOptions.Allow)}, {nameof(SweepOptions.Disallow)} and "
-                + $"{nameof(SweepOptions.IsRefusal)} have no effect when an invariant decides alone. "
+                $"{nameof(SweepOptions.Ignore)}, {nameof(SweepOptions.Allow)}, {nameof(SweepOptions.Disallow)}, "
+                + $"{nameof(SweepOptions.IsRefusal)}, {nameof(SweepOptions.SafeToRepeat)}, {nameof(SweepOptions.IdempotencyHeaders)} and "
+                + $"{nameof(SweepOptions.FailOnBlindSpots)} have no effect when an invariant decides alone. "
                 + $"To compare the results too, pass the invariant as the option {nameof(SweepOptions.Invariant)}.",
                 parameter);
         }

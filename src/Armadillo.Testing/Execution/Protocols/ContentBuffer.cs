@@ -15,6 +15,8 @@ public sealed class ContentBuffer
     /// <summary>The number of bytes up to which the content itself is kept.</summary>
     public const int Capacity = 512 * 1024;
 
+    private const string HashLabel = " bytes with the hash ";
+
     private byte[] _block = [];
     private int _count;
     private long _length;
@@ -28,6 +30,10 @@ public sealed class ContentBuffer
     /// <summary>Returns bytes as text: as UTF-8 if they are, and otherwise with one character for each byte.</summary>
     /// <param name="bytes">The bytes.</param>
     public static string ToText(ReadOnlySpan<byte> bytes) => (Utf8.IsValid(bytes) ? Encoding.UTF8 : Encoding.Latin1).GetString(bytes);
+
+    /// <summary>Returns whether a text is what <see cref="ToString"/> returns for content that was too long.</summary>
+    internal static bool IsHash(string text) =>
+        text.Split(HashLabel, 2) is [var length, { Length: 2 * SHA256.HashSizeInBytes }] && length.All(char.IsAsciiDigit);
 
     /// <summary>Adds the next bytes.</summary>
     /// <param name="bytes">The bytes.</param>
@@ -61,7 +67,7 @@ public sealed class ContentBuffer
             return ToText(_block.AsSpan(0, _count));
         }
 
-        return string.Create(CultureInfo.InvariantCulture, $"{_length} bytes with the hash {Convert.ToHexStringLower(Hash())}");
+        return string.Create(CultureInfo.InvariantCulture, $"{_length}{HashLabel}{Convert.ToHexStringLower(Hash())}");
     }
 
     private byte[] Hash() => SHA256.HashData([.. _hash, .. SHA256.HashData(_block.AsSpan(0, _count))]);

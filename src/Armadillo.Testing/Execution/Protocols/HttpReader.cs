@@ -154,7 +154,7 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         {
             Text = $"{method} {path}",
             MayHaveEffect = !isSafe,
-            Content = isSafe ? null : $"{target}\n{text}",
+            Content = $"{target}\n{text}",
             Headers = _requestBody!.Headers,
             IdempotencyKey = _requestBody.IdempotencyKey,
             ExpectsInterimResponse = _requestBody.ExpectsContinue,

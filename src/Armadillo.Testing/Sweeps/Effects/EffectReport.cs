@@ -108,9 +108,10 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             };
         }
 
-        var reservation = session.Verdict?.Summary.Reservation;
+        var summary = session.Summarize();
+        var reservation = VerdictSummary.DescribeReservation(summary);
         text.AppendList($"{Holds}{reservation} after {Failure} at {SweepText.Count(_tried.Count, "point")}:", _tried);
-        var summary = session.AppendVerdict(text);
+        session.AppendVerdict(text, summary);
         session.Coverage.AppendTo(text, Invisible);
         session.Publish(summary, text);
         return new SweptPoints(_tried, summary);

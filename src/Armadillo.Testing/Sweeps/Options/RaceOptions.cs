@@ -65,6 +65,15 @@ public sealed partial record RaceOptions
     /// <inheritdoc cref="SweepOptions.Disallow"/>
     public SweepTolerances Disallow { get; init; }
 
+    /// <inheritdoc cref="SweepOptions.SafeToRepeat"/>
+    public IReadOnlyList<string> SafeToRepeat { get; init; } = [];
+
+    /// <inheritdoc cref="SweepOptions.IdempotencyHeaders"/>
+    public IReadOnlyList<string> IdempotencyHeaders { get; init; } = [];
+
+    /// <inheritdoc cref="SweepOptions.FailOnBlindSpots"/>
+    public bool FailOnBlindSpots { get; init; }
+
     /// <inheritdoc cref="SweepOptions.IsRefusal"/>
     public Func<HttpResponseMessage, string, bool>? IsRefusal { get; init; }
 

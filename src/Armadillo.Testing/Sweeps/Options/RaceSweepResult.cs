@@ -13,8 +13,8 @@ public sealed class RaceSweepResult
     public IReadOnlyList<string> Orders { get; }
 
     /// <summary>
-    /// Whether these are all within <see cref="RaceOptions.MaxPreemptions"/>, except those that only swap steps without a conflict, and
-    /// nothing is listed under <c>Not covered</c>.
+    /// Whether these are all within <see cref="RaceOptions.MaxPreemptions"/>, except those that only swap steps without a conflict,
+    /// nothing is listed under <c>Not covered</c>, and there is no blind spot.
     /// </summary>
     public bool IsComplete { get; }
 

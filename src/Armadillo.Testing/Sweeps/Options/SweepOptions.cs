@@ -49,7 +49,7 @@ public sealed record SweepOptions
     /// <summary>
     /// What a sweep without an invariant does not compare: tables, collections, groups of keys and servers, or their fields, as in
     /// <c>audit</c> and <c>outbox.attempts</c>. <c>options[name=cron]</c> is a row by its key, <c>response.NAME</c> is a field of the
-    /// responses, and <c>*</c> stands for any text. Default: nothing.
+    /// responses, <c>POST /search</c> is a call, and <c>*</c> stands for any text. A blind spot that it names is none. Default: nothing.
     /// </summary>
     public IReadOnlyList<string> Ignore { get; init; } = [];
 
@@ -58,6 +58,21 @@ public sealed record SweepOptions
 
     /// <summary>The tolerances that are findings in a sweep without an invariant. Default: none.</summary>
     public SweepTolerances Disallow { get; init; }
+
+    /// <summary>
+    /// The calls and messages that do no harm when they are sent again, as in <c>POST /tax/calculate</c>; <c>*</c> stands for any text.
+    /// One that is missing is still a finding. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> SafeToRepeat { get; init; } = [];
+
+    /// <summary>
+    /// Further headers by which a receiver recognizes the copy of a call. Default: those named like <c>Idempotency-Key</c>,
+    /// <c>PayPal-Request-Id</c> and <c>Repeatability-Request-ID</c>.
+    /// </summary>
+    public IReadOnlyList<string> IdempotencyHeaders { get; init; } = [];
+
+    /// <summary>Whether a sweep without an invariant fails if it has <see cref="SweepSummary.BlindSpots"/>. Default: no.</summary>
+    public bool FailOnBlindSpots { get; init; }
 
     /// <summary>
     /// Gets a response below 400 and its body, and returns whether the application has refused the action, as a form with an error does.

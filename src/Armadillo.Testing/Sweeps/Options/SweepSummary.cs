@@ -21,6 +21,9 @@ public sealed class SweepSummary
     /// <summary>The differences that a tolerance or the option <c>Allow</c> has accepted, each with its reason.</summary>
     public IReadOnlyList<string> Accepted { get; internal set; } = [];
 
+    /// <summary>What the actions write, send or return, and the sweep could not compare.</summary>
+    public IReadOnlyList<BlindSpot> BlindSpots { get; internal set; } = [];
+
     /// <summary>What the sweep could not see, try or compare.</summary>
     public IReadOnlyList<string> NotCovered => [.. Gaps.Select(gap => gap.Text)];
 

@@ -25,7 +25,7 @@ public enum SweepTolerances
     /// <summary>After a failure, a <c>PUT</c> or <c>DELETE</c> was sent again.</summary>
     IdempotentMethod = 1 << 4,
 
-    /// <summary>After a failure, a call was sent again with the same idempotency key.</summary>
+    /// <summary>A call was sent again with the same idempotency key.</summary>
     IdempotencyKey = 1 << 5,
 
     /// <summary>After a failure, a background job has sent a call again whose path ends in the id of a new record.</summary>
@@ -37,7 +37,7 @@ public enum SweepTolerances
     /// <summary>The own records of Hangfire, Quartz, Wolverine, Marten, MassTransit or BullMQ differ.</summary>
     JobRecords = 1 << 8,
 
-    /// <summary>Rows differ that the idle system writes too, such as a heartbeat.</summary>
+    /// <summary>Rows differ that the idle system was seen to change too, such as a heartbeat.</summary>
     Housekeeping = 1 << 9,
 
     /// <summary>Rows differ that only some undisturbed runs write.</summary>
@@ -57,4 +57,10 @@ public enum SweepTolerances
 
     /// <summary>A header of a response, a call or a message differs. <c>Location</c> is always compared.</summary>
     Headers = 1 << 15,
+
+    /// <summary>The same rows have their new keys or their times in another order.</summary>
+    KeyOrder = 1 << 16,
+
+    /// <summary>Calls such as <c>GET</c> differ, or one that <see cref="SweepOptions.SafeToRepeat"/> names was sent again.</summary>
+    SafeCall = 1 << 17,
 }

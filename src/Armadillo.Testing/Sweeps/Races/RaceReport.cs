@@ -167,7 +167,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         }
 
         var holds = session.Verdict is null ? "The invariant holds" : "The result equals that of a serial order";
-        var text = new StringBuilder($"{holds}{session.Verdict?.Summary.Reservation} in {SweepText.Count(_tried.Count, "order")}");
+        var summary = session.Summarize();
+        var text = new StringBuilder($"{holds}{VerdictSummary.DescribeReservation(summary)} in {SweepText.Count(_tried.Count, "order")}");
         var bound = $"at most {SweepText.Count(options.MaxPreemptions, "preemption")}";
         if (isReplay)
         {
@@ -198,11 +199,11 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         }
 
         _remarks.ForEach(remark => text.Append('\n').Append(remark));
-        var summary = session.AppendVerdict(text);
+        session.AppendVerdict(text, summary);
         AppendExceptions(text);
         AppendCoverage(text);
         session.Publish(summary, text);
-        return new RaceSweepResult(_tried, isExhausted && session.Coverage.Gaps.Count == 0, summary);
+        return new RaceSweepResult(_tried, isExhausted && session.Coverage.Gaps.Count + summary.BlindSpots.Count == 0, summary);
     }
 
     private static string GetReplay(string name) => $"new {nameof(RaceOptions)} {{ {nameof(RaceOptions.Only)} = {SweepText.Quote(name)} }}";

@@ -333,11 +333,31 @@ internal sealed class RaceSweep
             }
 
             var explanation = await _session.Controls!.ExplainAsync(finding, isRare: scheduler is FreeRunScheduler).ConfigureAwait(false);
+            if (explanation.Failure is FindingException && FindSerialOrder(scheduler, finding.Seen) is { } order)
+            {
+                _session.Controls.AddScheduled(order, finding.Seen);
+                return judged with { Failure = finding.InvariantFailure };
+            }
+
             if (!explanation.NeedsRepetition)
             {
                 return judged with { Failure = IsCovered(explanation.Failure) ? null : explanation.Failure };
             }
         }
+    }
+
+    /// <summary>Returns the order of a run in which one action has run after the other; null for a run in which anything raced.</summary>
+    private string? FindSerialOrder(Scheduler scheduler, RunResult result)
+    {
+        if (scheduler is not RaceScheduler { Traffic.HasReleasedJobs: false } race || SerialOrders.Find(result.Outcomes) is not { } order)
+        {
+            return null;
+        }
+
+        // The work that an action leaves to a job can race with the next action, and its parallel requests with each other.
+        var hasParallelWork = race.Steps.Exists(step =>
+            step.Action == RaceKnowledge.JobLetter || step.Alternatives.Any(other => other[0] == step.Action));
+        return hasParallelWork || _undisturbed.HasLateEffects || _session.LateWork.IsExpected ? null : order;
     }
 
     private async Task<Exception?> JudgeAsync(bool isRepetition)

@@ -21,6 +21,9 @@ internal sealed record ActionOutcome(object? Value, Exception? Exception)
     /// <summary>Whether the test calls this response a refusal, whatever its status.</summary>
     public bool IsDeclaredRefusal { get; init; }
 
+    /// <summary>When the action has begun, as a timestamp of the system.</summary>
+    public long StartTimestamp { get; init; }
+
     /// <summary>When the action has ended, as a timestamp of the system.</summary>
     public long EndTimestamp { get; init; }
 

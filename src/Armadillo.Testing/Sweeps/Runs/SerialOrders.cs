@@ -18,6 +18,15 @@ internal static class SerialOrders
         return orders;
     }
 
+    /// <summary>Returns the order in which actions have run; null if one has begun before another has ended.</summary>
+    public static string? Find(IReadOnlyList<ActionOutcome?> outcomes)
+    {
+        var actions = outcomes.Select((outcome, index) => (Letter: SweepActions.GetLetter(index), Outcome: outcome!))
+            .OrderBy(action => action.Outcome.StartTimestamp).ToList();
+        var overlap = actions.Zip(actions.Skip(1)).Any(pair => pair.Second.Outcome.StartTimestamp < pair.First.Outcome.EndTimestamp);
+        return overlap ? null : string.Concat(actions.Select(action => action.Letter));
+    }
+
     /// <summary>Returns an order as words, such as <c>A, then B</c>.</summary>
     public static string Describe(string order) => string.Join(", then ", order.ToCharArray());
 }

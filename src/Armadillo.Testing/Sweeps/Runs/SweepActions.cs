@@ -42,7 +42,8 @@ internal sealed class SweepActions(
 
     public async Task<ActionOutcome> RunAsync(int index)
     {
-        var outcome = await CallAsync(index).ConfigureAwait(false) with { EndTimestamp = Stopwatch.GetTimestamp() };
+        var start = Stopwatch.GetTimestamp();
+        var outcome = await CallAsync(index).ConfigureAwait(false) with { StartTimestamp = start, EndTimestamp = Stopwatch.GetTimestamp() };
         if (IsRefusal is not null && outcome is { IsSuccess: true, Value: HttpResponseMessage response })
         {
             var body = outcome.Body ?? "";

@@ -39,6 +39,8 @@ internal enum GapKind
 /// <param name="Text">Describes it for the summary of the sweep, after <c>Not covered:</c>.</param>
 internal sealed record SweepGap(GapKind Kind, string Text)
 {
+    public const string UseInvariant = "use an invariant";
+
     /// <summary>Describes it in one line that is the same in every run, and names no option of a sweep. Default: the text.</summary>
     public string Observation { get => field ?? Text; init; }
 
@@ -52,5 +54,5 @@ internal sealed record SweepGap(GapKind Kind, string Text)
     public IReadOnlyList<string> Subjects { get => field ?? [Observation]; init; }
 
     /// <summary>How a test removes a blind spot.</summary>
-    public string Remedy { get; init; } = "check that with an invariant";
+    public string Remedy { get; init; } = UseInvariant;
 }

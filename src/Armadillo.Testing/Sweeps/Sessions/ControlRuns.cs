@@ -26,6 +26,7 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
     /// <summary>The paths of the runs of each order, except those in which moved sequences were only tried.</summary>
     private readonly Dictionary<string, List<RunPath>> _paths = [];
 
+    private readonly IdleRuns _idleRuns = new(session, verdict);
     private List<string> _orders = [];
     private TimeSpan _recoveryTimeout;
     private int _extraCount;
@@ -74,6 +75,11 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         _orders = AreCopies ? _orders[..1] : _orders;
         await MoveSequencesAsync().ConfigureAwait(false);
         var allowed = await FillAsync(MinControls).ConfigureAwait(false);
+        if (await _idleRuns.ObserveAsync(allowed.Controls.SelectMany(control => control.Result.Rows)).ConfigureAwait(false))
+        {
+            allowed = Derive();
+        }
+
         if (allowed.IrregularRows.Count > 0)
         {
             var late = allowed.Controls.SelectMany(control => Suspicions.FindLateEffects(control.Result, allowed)).ToList();
@@ -85,6 +91,12 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         NoteFirstRun();
         if (session.Actions.Count == 1)
         {
+            if (session.Actions.Outcomes[0] is null)
+            {
+                // The last run was one without the action.
+                await RunAsync("A").ConfigureAwait(false);
+            }
+
             await RunActionAsync("A", 0).ConfigureAwait(false);
             await verdict.AddRepetitionAsync(session.Observe()).ConfigureAwait(false);
         }
@@ -98,6 +110,11 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         var (seen, current) = (finding.Seen, (FindingException?)finding);
         var order = _orders.Find(candidate => candidate.StartsWith(finding.Judgement.Nearest.Order, StringComparison.Ordinal))
             ?? _orders[0];
+        if (await _idleRuns.ObserveAsync(finding.Judgement.Differences.Select(difference => difference.Row)).ConfigureAwait(false))
+        {
+            current = JudgeAgain(seen);
+        }
+
         for (var count = 0; current is not null && (count == 0 || WantsControl(current, isRare)); count++)
         {
             _extraCount++;
@@ -140,6 +157,15 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         return new Explanation(current);
     }
 
+    /// <summary>Takes a run in which the actions did not overlap as a control, whatever its result.</summary>
+    /// <param name="order">The letters of the actions in the order of the run.</param>
+    /// <param name="result">Its result.</param>
+    public void AddScheduled(string order, RunResult result)
+    {
+        verdict.AddScheduledControl(order, result, AreCopies);
+        Derive();
+    }
+
     /// <summary>
     /// A job that a failure has left waiting may outlive the reset, and run in the next control. That control would look like the very bug
     /// that the sweep is after, and would excuse it.
@@ -174,7 +200,7 @@ internal sealed class ControlRuns(SweepSession session, DerivedVerdict verdict)
         return verdict.Check(seen);
     }
 
-    private AllowedResults Derive() => verdict.Derive(AreCopies, session.Housekeeping.ListWrittenTables());
+    private AllowedResults Derive() => verdict.Derive(AreCopies);
 
     /// <summary>An action that assumes the new id 1 takes another path when its sequence has moved, so that is tried first.</summary>
     private async Task MoveSequencesAsync()

@@ -92,7 +92,12 @@ internal sealed class OutsideWrites(SweepHost host, SweepCoverage coverage) : IA
         _named.Add(fixture);
         var observation = $"{writes} {server} of {fixture.FixtureName}, which is not reset, disturbed or compared";
         var advice = $"add that fixture to the option {nameof(SweepOptions.OtherFixtures)}";
-        coverage.AddGap(new SweepGap(GapKind.Data, $"{observation}; {advice}") { Observation = observation });
+        coverage.AddGap(new SweepGap(GapKind.Data, $"{observation}; {advice}")
+        {
+            Observation = observation,
+            Subjects = [server],
+            Remedy = $"add {fixture.FixtureName} to {nameof(SweepOptions.OtherFixtures)}",
+        });
     }
 
     private sealed record WatchedServer(SweptFixture Fixture, WatchedProbe Source)

@@ -102,7 +102,7 @@ internal sealed class SweepSession : IAsyncDisposable
         foreach (var server in host.Servers.Topologies.SelectMany(topology => topology.Instances).Where(LacksReset))
         {
             session.Coverage.AddGap(
-                GapKind.Data,
+                GapKind.Leftovers,
                 $"the data of {host.Servers.GetName(server)}, which has no Reset callback, "
                     + "so each run finds what the runs before have left");
         }
@@ -227,28 +227,45 @@ internal sealed class SweepSession : IAsyncDisposable
         AddRemark(Application!.Name, "restarts");
     }
 
-    /// <summary>Appends what a sweep that has passed has compared, and returns the same as values.</summary>
-    public SweepSummary AppendVerdict(StringBuilder text)
+    /// <summary>Returns what a sweep that has passed has compared, and what it has not.</summary>
+    public SweepSummary Summarize()
     {
-        var summary = new SweepSummary();
         if (Housekeeping.Effects.Count > 0 && Actions.Count > 1)
         {
             Verdict?.Summary.AddNotCompared(
                 GapKind.IrregularWork, $"what the idle system does too ({string.Join(", ", Housekeeping.Effects)})");
         }
 
-        Verdict?.AppendSummary(text, summary);
-        return summary;
+        return Verdict?.Summarize() ?? new SweepSummary();
+    }
+
+    /// <summary>Appends the result of <see cref="Summarize"/> as text.</summary>
+    public void AppendVerdict(StringBuilder text, SweepSummary summary)
+    {
+        Verdict?.Summary.AppendTo(text, Verdict.Allowed!, summary);
+        if (summary.BlindSpots.Count > 0 && Host.NamesOptions)
+        {
+            text.Append("\nOnce the option ").Append(nameof(SweepOptions.Invariant)).Append(" checks a blind spot, name it in ")
+                .Append(nameof(SweepOptions.Ignore)).Append('.');
+        }
     }
 
     /// <summary>Completes a summary, and writes it to the output of the test.</summary>
+    /// <exception cref="SweepException">It has a blind spot, and the test allows none.</exception>
     public void Publish(SweepSummary summary, StringBuilder text)
     {
         summary.Text = Host.Mask(text.ToString().TrimStart());
         summary.Accepted = [.. summary.Accepted.Select(Host.Mask)];
+        summary.BlindSpots = [.. summary.BlindSpots
+            .Select(spot => spot with { Subject = Host.Mask(spot.Subject), Description = Host.Mask(spot.Description) })];
         summary.Gaps = [.. summary.Gaps.Concat(Coverage.Gaps)
             .Select(gap => gap with { Text = Host.Mask(gap.Text), Observation = Host.Mask(gap.Observation) })];
         summary.RegularEffects = Controls?.ListRegularEffects() ?? [];
+        if (summary.BlindSpots.Count > 0 && Verdict is { FailsOnBlindSpots: true })
+        {
+            throw new SweepException($"The sweep has {BlindSpotList.Describe(summary.BlindSpots)}.\n\n{summary.Text}", []);
+        }
+
         Host.Write(summary.Text);
     }
 

@@ -12,7 +12,9 @@ internal sealed class DerivedVerdict
     private readonly SweepCoverage _coverage;
     private readonly VerdictRules _rules;
     private readonly IgnoreList _ignored;
+    private readonly CallRules _calls;
     private readonly List<Control> _controls = [];
+    private readonly List<ResultRow> _idleRows = [];
     private Judge? _judge;
 
     /// <summary>The result of the current run so far.</summary>
@@ -26,7 +28,8 @@ internal sealed class DerivedVerdict
     {
         (_host, Reader, _coverage, _rules) = (host, reader, coverage, rules);
         _ignored = new IgnoreList(rules.Ignore);
-        Summary = new VerdictSummary(_ignored);
+        _calls = new CallRules(rules);
+        Summary = new VerdictSummary(_ignored, _calls);
     }
 
     public ResultReader Reader { get; }
@@ -38,6 +41,11 @@ internal sealed class DerivedVerdict
 
     /// <summary>Null until the controls have been evaluated.</summary>
     public AllowedResults? Allowed { get; private set; }
+
+    /// <summary>The records that the system has changed in runs without any action.</summary>
+    public IReadOnlyList<ResultRow> IdleRows => _idleRows;
+
+    public bool FailsOnBlindSpots => _rules.FailOnBlindSpots;
 
     /// <summary>Whether the run has written a table that was not read before it. It must be repeated.</summary>
     public bool HasMissedData => Reader.HasMissedData;
@@ -67,6 +75,35 @@ internal sealed class DerivedVerdict
         }
     }
 
+    /// <summary>Takes a run as a control in which the scheduler has let one action run after the other.</summary>
+    /// <param name="order">The letters of the actions in the order of the run.</param>
+    /// <param name="result">Its result.</param>
+    /// <param name="areCopies">Whether all actions are the same, so that the controls have only the alphabetical order.</param>
+    public void AddScheduledControl(string order, RunResult result, bool areCopies)
+    {
+        if (areCopies)
+        {
+            var actions = order.Select(letter => letter - 'A').ToList();
+            order = string.Concat(order.Order());
+            result = result with
+            {
+                Outcomes = actions.ConvertAll(action => result.Outcomes[action]),
+                Responses = [.. actions.Zip(order, (action, letter) => result.Responses[action]! with { Server = $"{letter}" })],
+            };
+        }
+
+        _controls.Add(new Control(order, result) { KnowsLastAction = false });
+    }
+
+    /// <summary>Notes what the system has changed in a run without any action.</summary>
+    public async Task AddIdleRunAsync(ObservedRun run)
+    {
+        if (await Reader.ReadAsync(run.Requests, run.Outcomes).ConfigureAwait(false) is { } result)
+        {
+            _idleRows.AddRange(_ignored.Apply(result).Rows);
+        }
+    }
+
     /// <summary>Notes what the action has written again, after it has been repeated in the run of the last control.</summary>
     public async Task AddRepetitionAsync(ObservedRun run)
     {
@@ -84,10 +121,9 @@ internal sealed class DerivedVerdict
 
     /// <summary>Evaluates the controls so far.</summary>
     /// <param name="areCopies">Whether all actions of a race are the same.</param>
-    /// <param name="housekeepingTables">The tables that the idle system writes.</param>
-    public AllowedResults Derive(bool areCopies, IReadOnlySet<string> housekeepingTables)
+    public AllowedResults Derive(bool areCopies)
     {
-        Allowed = new AllowedResults([.. _controls], areCopies, new BackgroundRows(housekeepingTables, _rules.Disallow));
+        Allowed = new AllowedResults([.. _controls], areCopies, new BackgroundRows(_idleRows, _rules.Disallow));
         _judge = new Judge(Allowed, _rules);
         return Allowed;
     }
@@ -116,7 +152,12 @@ internal sealed class DerivedVerdict
 
         if (outcomes.Exists(outcome => outcome is { Value: not null, Body: null }))
         {
-            _coverage.AddGap(GapKind.Data, "what the actions return, because the response was disposed or the value cannot be serialized");
+            const string Text = "what the actions return, because the response was disposed or the value cannot be serialized";
+            _coverage.AddGap(new SweepGap(GapKind.Data, Text)
+            {
+                Subjects = [ResponseRows.TableName],
+                Remedy = "return a response that is not disposed, or plain data",
+            });
         }
 
         if (areCopies && _controls.FindLast(control => control.Order.Length == 2) is { } repeated)
@@ -156,11 +197,11 @@ internal sealed class DerivedVerdict
         return null;
     }
 
-    /// <summary>Says what a sweep that has passed has compared.</summary>
-    public void AppendSummary(StringBuilder text, SweepSummary summary)
+    /// <summary>Returns what a sweep that has passed has compared, and what it has not.</summary>
+    public SweepSummary Summarize()
     {
         Reader.ListExcluded().ToList().ForEach(_coverage.AddGap);
-        Summary.AppendTo(text, Allowed!, summary);
+        return Summary.Complete(Allowed!, _coverage.Gaps);
     }
 
     private void NoteRepetition(Control control)
@@ -176,8 +217,9 @@ internal sealed class DerivedVerdict
             return null;
         }
 
-        Summary.AddUncomparedRequests(result);
-        return _ignored.Apply(result with { IsRepeated = run.IsRepeated });
+        Summary.BlindSpots.AddRequests(result);
+        var rows = result.Rows.Select(_calls.WithIdempotencyKey).Concat(SentRows.ListSafeCalls(run.Requests));
+        return _ignored.Apply(result with { Rows = [.. rows], IsRepeated = run.IsRepeated });
     }
 }
 

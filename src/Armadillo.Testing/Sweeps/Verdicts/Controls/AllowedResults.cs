@@ -31,9 +31,9 @@ internal sealed class AllowedResults
         Masks = new ResultMasks(controls.GroupBy(control => (control.Order, control.HasRestart), control => control.Result));
         _controls = [.. controls.Select(control => (control, Masks.Apply(control.Result)))];
         All = ListResults(_controls);
-        EvictedKeys = CacheEvidence.FindEvictedKeys(controls, Masks);
+        EvictedKeys = CacheEvidence.FindEvictedKeys([.. controls.Where(control => control.KnowsLastAction)], Masks);
         CompareControls();
-        foreach (var (control, masked) in _controls.Where(entry => !entry.Control.HasRestart))
+        foreach (var (control, masked) in _controls.Where(entry => entry.Control is { HasRestart: false, KnowsLastAction: true }))
         {
             var action = control.Order[^1] - 'A';
             var hasWritten = control.ListLastChanges().Any(background.GetFilter(control.Result));
@@ -50,23 +50,22 @@ internal sealed class AllowedResults
     /// <summary>The results of the controls and the state before them, the longest orders first.</summary>
     public IReadOnlyList<AllowedResult> All { get; }
 
-    /// <summary>The same with the columns masked that may hold the keys of unmoved sequences.</summary>
-    public IReadOnlyList<AllowedResult> WithAssumedKeys =>
-        field ??= ListResults(_controls.ConvertAll(entry => (entry.Control, Masks.Apply(entry.Control.Result, assumesKeys: true))));
+    public IReadOnlyList<(Control Control, MaskedResult Masked)> MaskedControls => _controls;
 
     public IReadOnlySet<string> EvictedKeys { get; }
 
     /// <summary>One row of each kind that the controls of one order do not all have.</summary>
     public List<MaskedRow> IrregularRows { get; } = [];
 
-    /// <summary>The headers that differ between controls, by the name of their table and their own.</summary>
-    public HashSet<(string Table, string Header)> VaryingHeaders { get; } = [];
-
     /// <summary>The rows of the controls that are the actions' work.</summary>
     public IEnumerable<MaskedRow> OwnRows =>
         _controls.Where(entry => !entry.Control.HasRestart).SelectMany(entry => ListOwnRows(entry.Masked));
 
     public IEnumerable<MaskedRow> Responses => _responses.Select(entry => entry.Response.Row);
+
+    /// <summary>Returns <see cref="All"/> with the keys of unmoved sequences masked in some further columns.</summary>
+    public List<AllowedResult> WithAssumedKeys(IReadOnlySet<ColumnId> columns) =>
+        ListResults(_controls.ConvertAll(entry => (entry.Control, Masks.Apply(entry.Control.Result, columns))));
 
     public List<SerialResponse> GetResponses(int action) =>
         [.. _responses.Where(entry => _areCopies || entry.Action == action).Select(entry => entry.Response)];
@@ -89,15 +88,10 @@ internal sealed class AllowedResults
             var unequal = Multisets.FindUnequal(runs.ConvertAll(rows => rows.Select(row => row.Text)));
             _regularTexts.UnionWith(runs[0].Select(row => row.Text));
             IrregularRows.AddRange(runs.SelectMany(rows => rows).Where(row => unequal.Contains(row.Text) && irregular.Add(row.Text)));
-            var headers = Multisets.FindUnequal([.. group.Select(result => result.AllRows.SelectMany(ListHeaders).Distinct())]);
-            VaryingHeaders.UnionWith(headers.Select(header => (header.Table, header.Field.Name)));
         }
 
         _regularTexts.ExceptWith(irregular);
         _irregularSources.UnionWith(IrregularRows.Select(row => row.Row.Source));
-
-        static IEnumerable<(string Table, string Source, Field Field)> ListHeaders(MaskedRow row) =>
-            row.Row.Headers.Select(header => (row.Row.Table.Name, row.Row.Source, header));
     }
 
     private List<AllowedResult> ListResults(List<(Control Control, MaskedResult Masked)> controls)
@@ -127,7 +121,7 @@ internal sealed class AllowedResults
         foreach (var (from, to) in original.Zip(order))
         {
             var response = result.Responses[from - 'A']!;
-            responses[to - 'A'] = new MaskedRow(response.Row with { Server = $"{to}" }, response.Cells);
+            responses[to - 'A'] = new MaskedRow(response.Row with { Server = $"{to}" }, response.Cells) { Headers = response.Headers };
         }
 
         return result with { Responses = responses };

@@ -11,6 +11,9 @@ internal sealed record Control(string Order, RunResult Result)
     /// <summary>The result of the same run before its last action; null for the first.</summary>
     public RunResult? Previous { get; init; }
 
+    /// <summary>Whether the result before its last action was read, which a scheduled run does not do.</summary>
+    public bool KnowsLastAction { get; init; } = true;
+
     /// <summary>The requests of the last action.</summary>
     public IEnumerable<LoggedRequest> LastRequests
     {

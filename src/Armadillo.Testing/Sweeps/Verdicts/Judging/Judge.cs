@@ -15,18 +15,20 @@ internal sealed class Judge(AllowedResults allowed, VerdictRules rules)
     private static readonly RepeatedAction _repeatedAction = new();
     private static readonly AssumedKey _assumedKey = new();
 
+    private readonly CallRules _calls = new(rules);
+
     /// <summary>Returns the judgement by the nearest allowed result.</summary>
     public Judgement Decide(RunResult result)
     {
         var seen = allowed.Masks.Apply(result);
         var exact = FindNearest(allowed.All, seen);
-        if (exact.Level == SweepFindings.None || !allowed.Masks.HasAssumedKeys)
+        if (exact.Level == SweepFindings.None || allowed.Masks.FindAssumedKeys(result) is not { Count: > 0 } assumedKeys)
         {
             return exact;
         }
 
-        var withKeys = allowed.Masks.Apply(result, assumesKeys: true);
-        var assumed = FindNearest(allowed.WithAssumedKeys, withKeys);
+        var withKeys = allowed.Masks.Apply(result, assumedKeys);
+        var assumed = FindNearest(allowed.WithAssumedKeys(assumedKeys), withKeys);
         assumed.Accept(_assumedKey.Explain(seen, withKeys));
         return assumed.Level < exact.Level ? assumed : exact;
     }
@@ -36,7 +38,7 @@ internal sealed class Judge(AllowedResults allowed, VerdictRules rules)
         var judgements = new List<Judgement>();
         foreach (var expected in results)
         {
-            var judgement = Compare(new Comparison(expected, seen, allowed));
+            var judgement = Compare(new Comparison(expected, seen, allowed, _calls));
             if (judgement is { IsExact: true })
             {
                 return judgement;

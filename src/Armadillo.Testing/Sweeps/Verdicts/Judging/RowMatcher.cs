@@ -8,6 +8,8 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
 {
     private static readonly CallOrder _callOrder = new();
+    private static readonly KeyOrder _keyOrder = new();
+    private static readonly SafeCall _safeCall = new();
     private static readonly OtherHeaders _headers = new();
     private static readonly WorkAtStartup _workAtStartup = new();
 
@@ -30,7 +32,8 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
         }
 
         judgement.Accept(_workAtStartup.Explain(comparison));
-        foreach (var acceptance in _callOrder.Explain(_expected, _seen).Concat(_headers.Explain(_expected, _seen, comparison.Allowed)))
+        var matched = new MatchedRows(_expected, _seen);
+        foreach (var acceptance in _callOrder.Explain(matched).Concat(_keyOrder.Explain(matched)).Concat(_headers.Explain(matched)))
         {
             judgement.Accept(acceptance);
         }
@@ -57,7 +60,8 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
             differences = CompareReferences(expected, seen);
         }
 
-        foreach (var acceptance in differences.Count == 0 ? _headers.Explain(expected, seen, comparison.Allowed) : [])
+        var matched = new MatchedRows([.. _expected, .. expected], [.. _seen, .. seen]);
+        foreach (var acceptance in differences.Count == 0 ? _headers.Explain(matched) : [])
         {
             judgement.Accept(acceptance);
         }
@@ -105,9 +109,9 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
     {
         var differences = ReferenceMatcher.Compare(_expected.Concat(expectedResponses), _seen.Concat(seenResponses));
         var tolerated = new HashSet<string>();
-        foreach (var difference in differences.Where(difference => difference.Row.Kind is RowKind.Added or RowKind.Removed))
+        foreach (var difference in differences.Where(difference => difference.Row.Kind != RowKind.Response))
         {
-            if (judgement.Accept(FindTolerance(difference)))
+            if (judgement.Accept(difference.Row.Kind == RowKind.Sent ? ExplainLink(difference) : FindTolerance(difference)))
             {
                 tolerated.Add(difference.Masked.Text);
             }
@@ -121,6 +125,19 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
         _expected.RemoveAll(row => tolerated.Contains(row.Text));
         _seen.RemoveAll(row => tolerated.Contains(row.Text));
         return CompareReferences(expectedResponses, seenResponses);
+    }
+
+    /// <summary>The data may refer to any attempt of a call that is safe to repeat.</summary>
+    private Acceptance? ExplainLink(RowDifference call)
+    {
+        var attempts = comparison.Seen.Rows.Where(row => row.Text == call.Masked.Text).ToList();
+        var isRepeated = attempts.Count > comparison.Expected.Masked.Rows.Count(row => row.Text == call.Masked.Text);
+        if (!isRepeated && !call.Row.Delivery!.IsSafe)
+        {
+            return null;
+        }
+
+        return _safeCall.Explain(new RowDifference(IsExpected: false, attempts.LastOrDefault(call.Masked)), comparison);
     }
 
     private Acceptance? FindTolerance(RowDifference difference) =>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>Says which further controls a finding deserves. That decides only how much time is spent, and never the verdict.</summary>
@@ -12,7 +10,8 @@ internal static class Suspicions
         var known = allowed.OwnRows.Select(row => row.Row.Source).ToHashSet();
         var isUpkeep = differences.TrueForAll(difference => !difference.IsExpected && difference.Row.Kind != RowKind.Response
             && !known.Contains(difference.Row.Source));
-        return differences.Count > 0 && (isUpkeep || differences[0].IsAboutReferences || DifferInMeasurements(differences));
+        return differences.Count > 0
+            && (isUpkeep || differences[0].IsAboutReferences || DifferInSingleWords(differences) || DifferInPositions(differences));
     }
 
     /// <summary>Returns the effects of a run that not all controls have, and that background work may have caused.</summary>
@@ -39,13 +38,24 @@ internal static class Suspicions
         static IEnumerable<KeyValuePair<string, int>> CountEffects(Control run) => run.Result.Effects.CountBy(logged => logged.Name);
     }
 
-    /// <summary>A duration or a number of seconds left is in a response or a new row, and a lost update is in a changed one.</summary>
-    private static bool DifferInMeasurements(List<RowDifference> differences)
+    /// <summary>An array that is sorted by random ids has the same order in two controls now and then.</summary>
+    private static bool DifferInPositions(List<RowDifference> differences)
+    {
+        var sides = differences.ToLookup(difference => difference.IsExpected, difference => difference.Masked);
+        return Multisets.FindUnequal([ListCells(sides[true]), ListCells(sides[false])]).Count == 0
+            && differences.Exists(difference => UnorderedArrays.ListArrays(difference.Masked).Any());
+
+        static IEnumerable<(string, string)> ListCells(IEnumerable<MaskedRow> rows) =>
+            rows.SelectMany(row => row.Cells).Select(cell => (cell.Field.Column, cell.Text));
+    }
+
+    /// <summary>A duration or a random choice is in a response or a new row, and a lost update is in a changed one.</summary>
+    private static bool DifferInSingleWords(List<RowDifference> differences)
     {
         var fields = DifferingFields.Find(differences);
         var values = differences.SelectMany(difference => fields.Select(difference.Row.GetValue));
         return differences.TrueForAll(difference => difference.Row.Counterpart is null) && !fields.Contains(ResponseRows.StatusField)
             && 2 * differences.Count(difference => difference.IsExpected) == differences.Count
-            && values.All(value => double.TryParse(value, CultureInfo.InvariantCulture, out _));
+            && values.All(value => value?.Contains(' ', StringComparison.Ordinal) == false);
     }
 }

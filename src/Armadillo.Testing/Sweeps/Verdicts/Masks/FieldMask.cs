@@ -60,7 +60,7 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
         var cell = new CellBuilder();
         if (use.Run.Keys.FindDeclared(use.Row, use.Field) is { } symbol)
         {
-            cell.AddLinked(MaskKind.NewKey, symbol);
+            cell.AddLinked(MaskKind.NewKey, symbol, value);
             return cell.Build(use.Field);
         }
 
@@ -68,7 +68,7 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
         {
             if (isKey)
             {
-                cell.AddLinked(MaskKind.NewKey, text);
+                cell.AddLinked(MaskKind.NewKey, text, text);
             }
             else
             {
@@ -90,7 +90,7 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
         var cell = new CellBuilder();
         if (Precision == MaskPrecision.Values && !Variation.IsStable(use.Field.Value))
         {
-            cell.AddUnlinked(MaskKind.WholeValue);
+            cell.AddUnlinked(MaskKind.WholeValue, use.Field.Value ?? "", DescribeUnusualChange(use));
             return cell.Build(use.Field);
         }
 
@@ -99,32 +99,34 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
             return MaskKeys(use);
         }
 
-        var parts = ValuePart.Split(use.Field.Value, use.Run.Keys);
+        var parts = Variation.Split(use);
         parts.ForEach(part => Add(part, use.Run.Result, cell));
-        if (!parts.TrueForAll(Variation.IsStable))
+        if (parts.TrueForAll(Variation.IsStable))
         {
-            cell.AddLiteral(DescribeChange(use));
+            return cell.Build(use.Field);
         }
 
-        return cell.Build(use.Field);
+        var change = DescribeChange(use);
+        cell.AddLiteral(change.Length > 0 ? change : DescribeUnusualChange(use));
+        return cell.Build(use.Field) with { KeepsChange = change.Length > 0 };
     }
 
     private static bool Agree(List<FieldSeries> samples, Func<FieldUse, MaskedCell?> mask)
     {
         return samples.TrueForAll(series => !series.FindVarying(ListTexts).Any());
 
-        IEnumerable<(string, string)> ListTexts(FieldUse use) => mask(use) is { } cell ? [(cell.Name, cell.Text)] : [];
+        IEnumerable<string> ListTexts(FieldUse use) => mask(use) is { } cell ? [cell.Text] : [];
     }
 
     private void Add(ValuePart part, RunResult run, CellBuilder cell)
     {
         if (part.Shape == PartShape.Key)
         {
-            cell.AddLinked(MaskKind.NewKey, part.Text);
+            cell.AddLinked(MaskKind.NewKey, part.Text, part.Text);
         }
         else if (part.Shape == PartShape.Signature)
         {
-            cell.AddUnlinked(MaskKind.VaryingPart);
+            cell.AddUnlinked(MaskKind.Signature, part.Text);
         }
         else if (Variation.IsStable(part))
         {
@@ -136,11 +138,11 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
         }
         else if (KeepsDistances)
         {
-            cell.AddUnlinked(MaskKind.Time, $"({Variation.Distances.Describe(ClockTime.Parse(part.Text)!.Value, run)})");
+            cell.AddUnlinked(MaskKind.Time, part.Text, $"({Variation.Distances.Describe(ClockTime.Parse(part.Text)!.Value, run)})");
         }
         else
         {
-            cell.AddUnlinked(MaskKind.VaryingPart);
+            cell.AddUnlinked(MaskKind.VaryingPart, part.Text);
         }
     }
 
@@ -156,15 +158,15 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
         }
         else if (Variation.IsIdentifier(core))
         {
-            cell.AddLinked(MaskKind.Identifier, Guid.TryParse(core, out var id) ? $"{id}" : core);
+            cell.AddLinked(MaskKind.Identifier, Guid.TryParse(core, out var id) ? $"{id}" : core, core);
         }
         else if (Variation.IsCounter)
         {
-            cell.AddLinked(MaskKind.Identifier, $"{CounterScope} {core}");
+            cell.AddLinked(MaskKind.Identifier, $"{CounterScope} {core}", core);
         }
         else
         {
-            cell.AddUnlinked(MaskKind.VaryingPart);
+            cell.AddUnlinked(MaskKind.VaryingPart, core);
         }
 
         cell.AddLiteral(suffix);
@@ -178,7 +180,12 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
             return "";
         }
 
-        var (before, after) = (use.Run.GetCounterpartValue(use.Row, use.Field.Name), use.Field.Value);
+        if (Variation.ShiftsTimes && FieldVariation.FindShift(use) is { } seconds)
+        {
+            return seconds.ToString(" changed by +0 s; changed by -0 s", CultureInfo.InvariantCulture);
+        }
+
+        var (before, after) = (use.Before?.GetValue(use.Field.Name), use.Field.Value);
         if (ClockTime.Parse(after) is { } time && ClockTime.Parse(before) is { } earlier && !IsRandomNumber(after!))
         {
             if (before == after && (Variation.HasOnlyPreciseTimes || ClockTime.IsPrecise(time)))
@@ -203,6 +210,13 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
         }
 
         return "";
+    }
+
+    /// <summary>A time in whole seconds is written in every run, but changes only in some.</summary>
+    private string DescribeUnusualChange(FieldUse use)
+    {
+        var isChanged = Variation.IsNeverChanged && use.Before?.Has(use.Field) == false;
+        return isChanged && !Variation.HasTimes ? " changed" : "";
     }
 
     /// <summary>The limit keeps the difference of two numbers from overflowing.</summary>

@@ -3,29 +3,53 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <summary>A run with its new keys.</summary>
 internal sealed record KeyedRun(RunResult Result)
 {
-    private readonly Dictionary<IReadOnlyList<Field>, ILookup<string, string?>> _counterparts = [];
+    private readonly Dictionary<IReadOnlyList<Field>, OtherState> _counterparts = [];
 
     public NewKeys Keys { get; } = new(Result);
 
-    /// <summary>A document may have thousands of fields, so they are not searched one by one.</summary>
-    public string? GetCounterpartValue(ResultRow row, string name)
+    /// <summary>Returns the fields and the headers of a row.</summary>
+    public IEnumerable<FieldUse> ListUses(ResultRow row) => row.Fields.Select(field => new FieldUse(this, row, field))
+        .Concat(row.Headers.Select(header => new FieldUse(this, row, header) { IsHeader = true }));
+
+    /// <returns>Null for a row that is no changed record.</returns>
+    public OtherState? GetCounterpart(ResultRow row)
     {
         if (row.Counterpart is not { } fields)
         {
             return null;
         }
 
-        if (!_counterparts.TryGetValue(fields, out var values))
+        if (!_counterparts.TryGetValue(fields, out var state))
         {
-            values = _counterparts[fields] = fields.ToLookup(field => field.Name, field => field.Value);
+            state = _counterparts[fields] = new OtherState(fields);
         }
 
-        return values[name].FirstOrDefault();
+        return state;
     }
 }
 
+/// <summary>Another state of a record. A document may have thousands of fields, so they are not searched one by one.</summary>
+internal sealed class OtherState(IReadOnlyList<Field> fields)
+{
+    private readonly ILookup<string, string?> _values = fields.ToLookup(field => field.Name, field => field.Value);
+    private readonly HashSet<Field> _inColumns = [.. fields.Select(field => field with { Name = field.Column })];
+
+    public string? GetValue(string name) => _values[name].FirstOrDefault();
+
+    /// <summary>Returns whether it has the same value. An element that has only moved within its array is the same.</summary>
+    public bool Has(Field field) => _inColumns.Contains(field with { Name = field.Column });
+}
+
 /// <summary>One value, and where it stands.</summary>
-internal readonly record struct FieldUse(KeyedRun Run, ResultRow Row, Field Field);
+internal readonly record struct FieldUse(KeyedRun Run, ResultRow Row, Field Field)
+{
+    public bool IsHeader { get; init; }
+
+    public ColumnId Column => new(Row.Table.QualifiedName, Field.Column, IsHeader);
+
+    /// <summary>The state of its record before the run; null unless it is in the new state of a changed record.</summary>
+    public OtherState? Before => Row.Kind == RowKind.Added ? Run.GetCounterpart(Row) : null;
+}
 
 /// <summary>The values of one column in controls that should agree: they have run the same actions, and have as many rows.</summary>
 /// <param name="Runs">The values of each control, the oldest control first.</param>
@@ -41,10 +65,8 @@ internal sealed record FieldSeries(List<List<FieldUse>> Runs)
 /// <summary>Identifies the fields that share a mask.</summary>
 /// <param name="Table">The qualified name of the table.</param>
 /// <param name="Column">The path of the field, without positions.</param>
-internal readonly record struct ColumnId(string Table, string Column)
-{
-    public static ColumnId Of(ResultRow row, Field field) => new(row.Table.QualifiedName, field.Column);
-}
+/// <param name="IsHeader">Whether they are headers.</param>
+internal readonly record struct ColumnId(string Table, string Column, bool IsHeader = false);
 
 /// <summary>Sorts the values of the controls by their columns.</summary>
 internal static class FieldSamples
@@ -60,9 +82,8 @@ internal static class FieldSamples
             // A row that only some controls have would make each of its values look generated.
             foreach (var comparable in tables.GroupBy(rows => (rows.Key, Count: rows.Count())).Where(runs => runs.Count() > 1))
             {
-                var uses = comparable.Select(rows => rows
-                    .SelectMany(entry => entry.Row.Fields.Select(field => new FieldUse(entry.Run, entry.Row, field)))
-                    .ToLookup(use => ColumnId.Of(use.Row, use.Field))).ToList();
+                var uses = comparable.Select(rows => rows.SelectMany(entry => entry.Run.ListUses(entry.Row)).ToLookup(use => use.Column))
+                    .ToList();
                 foreach (var column in uses.SelectMany(run => run.Select(values => values.Key)).Distinct())
                 {
                     columns.TryAdd(column, []);

@@ -19,6 +19,7 @@ internal sealed class FieldVariation
     private const int MinTokenLength = 16;
 
     private readonly HashSet<(Feature Feature, string Text)> _stable = [];
+    private readonly ValueDecoder _decoder;
     private readonly int _longestRepetition;
     private readonly int _shortestGenerated;
 
@@ -30,9 +31,10 @@ internal sealed class FieldVariation
 
     public FieldVariation(List<FieldSeries> samples)
     {
-        var varying = samples.SelectMany(series => series.FindVarying(ListFeatures)).Select(entry => (entry.Feature, entry.Text));
+        _decoder = new ValueDecoder(samples);
+        var varying = samples.SelectMany(series => series.FindVarying(ListFeatures));
         var uses = samples.SelectMany(series => series.Uses).ToList();
-        _stable.UnionWith(uses.SelectMany(ListFeatures).Select(entry => (entry.Feature, entry.Text)).Except(varying));
+        _stable.UnionWith(uses.SelectMany(ListFeatures).Except(varying));
         _stable.ExceptWith(FindClockReadings(uses).Select(text => (Feature.Part, text)));
         var times = new List<DateTimeOffset>();
         foreach (var use in uses)
@@ -46,6 +48,11 @@ internal sealed class FieldVariation
 
         HasTimes = times.Count > 0;
         HasOnlyPreciseTimes = HasTimes && times.TrueForAll(ClockTime.IsPrecise);
+        var inChangedRecords = uses.FindAll(use => use.Before is not null);
+        var changes = inChangedRecords.FindAll(use => !use.Before!.Has(use.Field));
+        IsNeverChanged = inChangedRecords.Count > 0 && changes.Count == 0;
+        ShiftsTimes = changes.Count > 0 && changes.TrueForAll(use => FindShift(use) is not null);
+
         var generated = samples.ConvertAll(series => series.Runs.ConvertAll(ListGenerated));
         var cores = generated.SelectMany(runs => runs).SelectMany(run => run).ToList();
         _longestRepetition = generated.SelectMany(ListRepetitions).Select(core => core.Length).DefaultIfEmpty().Max();
@@ -72,6 +79,27 @@ internal sealed class FieldVariation
 
     /// <summary>Whether the times have a resolution below a second. One in a thousand with milliseconds does not show that.</summary>
     public bool HasOnlyPreciseTimes { get; }
+
+    /// <summary>Whether the controls change records that have the column, and always leave its value alone.</summary>
+    public bool IsNeverChanged { get; }
+
+    /// <summary>Whether each change of the controls adds whole seconds to a precise time, which reading the clock does not.</summary>
+    public bool ShiftsTimes { get; }
+
+    /// <summary>Returns the whole seconds by which a precise time has changed; null for any other change.</summary>
+    public static long? FindShift(FieldUse use)
+    {
+        var (before, after) = (ClockTime.Parse(use.Before?.GetValue(use.Field.Name)), ClockTime.Parse(use.Field.Value));
+        if (before is null || after is null || before == after || !ClockTime.IsPrecise(after.Value))
+        {
+            return null;
+        }
+
+        var (seconds, rest) = Math.DivRem((after.Value - before.Value).Ticks, TimeSpan.TicksPerSecond);
+        return rest == 0 ? seconds : null;
+    }
+
+    public List<ValuePart> Split(FieldUse use) => use.Field.Value is { } value ? ValuePart.Split(_decoder.Decode(value), use.Run.Keys) : [];
 
     public bool IsStable(ValuePart part) => !part.MayVary || _stable.Contains((Feature.Part, part.Text));
 
@@ -108,24 +136,22 @@ internal sealed class FieldVariation
 
     private static bool IsWholeNumber(string text) => text.Length > 0 && text.All(char.IsAsciiDigit);
 
-    private static List<ValuePart> Split(FieldUse use) => use.Field.Value is { } value ? ValuePart.Split(value, use.Run.Keys) : [];
-
-    /// <summary>The name of the field is a part of each feature, so that an array in a random order varies.</summary>
-    private static IEnumerable<(string Field, Feature Feature, string Text)> ListFeatures(FieldUse use)
+    /// <summary>Positions do not count, so that the elements of an array in a random order are stable.</summary>
+    private IEnumerable<(Feature Feature, string Text)> ListFeatures(FieldUse use)
     {
-        var name = use.Field.Name;
-        yield return (name, Feature.WholeValue, use.Field.Value ?? MaskedCell.Null);
+        yield return (Feature.WholeValue, use.Field.Value ?? MaskedCell.Null);
         foreach (var part in Split(use).Where(part => part.MayVary))
         {
-            yield return (name, Feature.Part, part.Text);
-            foreach (var prefix in part.ListPrefixes())
+            var allowsNumbers = part.MayHaveNumberAsAffix;
+            yield return (Feature.Part, part.Text);
+            foreach (var prefix in part.ListPrefixes().Where(prefix => allowsNumbers || prefix.Any(char.IsLetter)))
             {
-                yield return (name, Feature.Prefix, prefix);
+                yield return (Feature.Prefix, prefix);
             }
 
-            foreach (var suffix in part.ListSuffixes())
+            foreach (var suffix in part.ListSuffixes().Where(suffix => allowsNumbers || suffix.Any(char.IsLetter)))
             {
-                yield return (name, Feature.Suffix, suffix);
+                yield return (Feature.Suffix, suffix);
             }
         }
     }
@@ -133,7 +159,7 @@ internal sealed class FieldVariation
     /// <summary>
     /// Returns the times that lie within every run that has them. They are equal only because the runs fell into one second.
     /// </summary>
-    private static IEnumerable<string> FindClockReadings(List<FieldUse> uses)
+    private IEnumerable<string> FindClockReadings(List<FieldUse> uses)
     {
         var times = uses.SelectMany(use => Split(use).Where(part => part.Shape == PartShape.Time), (use, part) => (use.Run, part.Text));
         return times.GroupBy(time => time.Text, time => time.Run.Result)

@@ -23,6 +23,9 @@ internal enum MaskKind
     /// <summary>A field that is not even present in every control.</summary>
     WholeField,
 
-    /// <summary>A header that varies.</summary>
-    Header,
+    /// <summary>The signature of a web token, whose claims are compared.</summary>
+    Signature,
+
+    /// <summary>The order of an array that is a set.</summary>
+    Order,
 }

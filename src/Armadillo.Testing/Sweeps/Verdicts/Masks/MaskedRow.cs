@@ -2,12 +2,17 @@ using System.Text;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
+/// <summary>A part of a value that a mask hides.</summary>
+/// <param name="Kind">The mask.</param>
+/// <param name="Text">The part.</param>
+internal readonly record struct GeneratedPart(MaskKind Kind, string Text);
+
 /// <summary>A field with placeholders for its generated parts.</summary>
 /// <param name="Field">The field.</param>
 /// <param name="Text">What is compared.</param>
 /// <param name="Symbols">What each <see cref="Linked"/> of the text stands for. Equal symbols are a reference.</param>
-/// <param name="Masks">The masks that were applied.</param>
-internal sealed record MaskedCell(Field Field, string Text, IReadOnlyList<string> Symbols, IReadOnlyList<MaskKind> Masks)
+/// <param name="Generated">The parts that are masked.</param>
+internal sealed record MaskedCell(Field Field, string Text, IReadOnlyList<string> Symbols, IReadOnlyList<GeneratedPart> Generated)
 {
     /// <summary>Stands for a generated part that may be equal to others.</summary>
     public const char Linked = '\uE000';
@@ -17,7 +22,17 @@ internal sealed record MaskedCell(Field Field, string Text, IReadOnlyList<string
 
     public const string Null = "\uE002";
 
-    public string Name => Field.Name;
+    /// <summary>The name under which it is compared. In a set, its position may differ from that of its field.</summary>
+    public string Name { get => field ?? Field.Name; init; }
+
+    /// <summary>The masks that were applied.</summary>
+    public IReadOnlyList<MaskKind> Masks => [.. Generated.Select(part => part.Kind)];
+
+    /// <summary>The element of a set to which it belongs, such as <c>lines[2]</c>; null outside of sets.</summary>
+    public string? SetElement { get; init; }
+
+    /// <summary>Whether the text says by how much the value has changed.</summary>
+    public bool KeepsChange { get; init; }
 }
 
 /// <summary>Collects the parts of a <see cref="MaskedCell"/>.</summary>
@@ -25,7 +40,7 @@ internal sealed class CellBuilder
 {
     private readonly StringBuilder _text = new();
     private readonly List<string> _symbols = [];
-    private readonly List<MaskKind> _masks = [];
+    private readonly List<GeneratedPart> _generated = [];
 
     /// <summary>Returns a text in which no character can be taken for a placeholder.</summary>
     public static string Escape(string text)
@@ -40,22 +55,26 @@ internal sealed class CellBuilder
 
     public void AddLiteral(string text) => _text.Append(Escape(text));
 
-    public void AddLinked(MaskKind mask, string symbol)
+    /// <param name="mask">The mask.</param>
+    /// <param name="symbol">Is equal for the parts that refer to the same thing.</param>
+    /// <param name="part">The part.</param>
+    public void AddLinked(MaskKind mask, string symbol, string part)
     {
         _text.Append(MaskedCell.Linked);
         _symbols.Add(symbol);
-        _masks.Add(mask);
+        _generated.Add(new GeneratedPart(mask, part));
     }
 
     /// <param name="mask">The mask.</param>
+    /// <param name="part">The part.</param>
     /// <param name="fact">What is still compared, such as <c>(now)</c>.</param>
-    public void AddUnlinked(MaskKind mask, string fact = "")
+    public void AddUnlinked(MaskKind mask, string part, string fact = "")
     {
         _text.Append(MaskedCell.Unlinked).Append(fact);
-        _masks.Add(mask);
+        _generated.Add(new GeneratedPart(mask, part));
     }
 
-    public MaskedCell Build(Field field) => new(field, _text.ToString(), _symbols, _masks);
+    public MaskedCell Build(Field field) => new(field, _text.ToString(), _symbols, _generated);
 }
 
 /// <summary>A row whose generated values are masked.</summary>
@@ -66,6 +85,9 @@ internal sealed class MaskedRow(ResultRow row, IReadOnlyList<MaskedCell> cells)
     public ResultRow Row => row;
 
     public IReadOnlyList<MaskedCell> Cells => cells;
+
+    /// <summary>Its headers. They are no part of its text, because only a tolerance compares them.</summary>
+    public IReadOnlyList<MaskedCell> Headers { get; init; } = [];
 
     /// <summary>Is equal for rows that differ only in generated values. The order of the fields does not matter.</summary>
     public string Text => field ??= $"{row.Kind} {row.Server} {row.Table.QualifiedName}\n{CellText}";

@@ -10,18 +10,20 @@ internal sealed partial class NewKeys
     /// <summary>Transactions that were rolled back have used up numbers too.</summary>
     private const int SpareCount = 200;
 
-    private readonly IReadOnlyList<long> _starts;
-    private readonly long _usedCount;
+    private const int MaxAttempts = 4;
+
+    /// <summary>The used part of the range of each sequence that was moved.</summary>
+    private readonly List<(long Start, long End)> _ranges;
 
     /// <summary>The new numbers of the tables whose sequences were not moved.</summary>
     private readonly HashSet<(string Table, string? Number)> _unmoved;
 
     public NewKeys(RunResult result)
     {
-        _starts = result.KeyRanges;
-        _usedCount = result.Rows.Count + SpareCount;
         var numbers = result.Rows.Where(row => row.Table.SequenceField is not null)
             .ToLookup(row => row.Kind, row => (Table: row.Table.QualifiedName, Number: row.GetValue(row.Table.SequenceField)));
+        var stored = numbers[RowKind.Added].Select(key => Parse(key.Number)).OfType<long>().ToList();
+        _ranges = [.. result.KeyRanges.Select(start => (start, FindEnd(start, stored, result.Rows.Count)))];
         _unmoved = [.. numbers[RowKind.Added].Except(numbers[RowKind.Removed]).Where(key => key.Number is { } text && !IsMoved(text))];
     }
 
@@ -46,7 +48,7 @@ internal sealed partial class NewKeys
     public IEnumerable<(string Text, bool IsKey)> Split(string value)
     {
         var position = 0;
-        if (_starts.Count > 0 && value.Length >= KeyRanges.MinDigits)
+        if (_ranges.Count > 0 && value.Length >= KeyRanges.MinDigits)
         {
             foreach (var match in LongNumber().Matches(value).Where(match => IsMoved(match.Value)))
             {
@@ -60,8 +62,17 @@ internal sealed partial class NewKeys
         yield return (value[position..], false);
     }
 
-    private bool IsMoved(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        && _starts.Any(start => number >= start && number < start + _usedCount);
+    /// <summary>A large transaction that is retried stores numbers far beyond the count of its rows.</summary>
+    private static long FindEnd(long start, List<long> stored, int rowCount)
+    {
+        var limit = start + Math.Max(KeyRanges.Size, (long)MaxAttempts * rowCount);
+        return stored.Where(number => number < limit).Append(start + rowCount).Max() + SpareCount;
+    }
+
+    private static long? Parse(string? text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private bool IsMoved(string text) => Parse(text) is { } number && _ranges.Exists(range => number >= range.Start && number < range.End);
 
     [GeneratedRegex("[0-9]{8,}")]
     private static partial Regex LongNumber();

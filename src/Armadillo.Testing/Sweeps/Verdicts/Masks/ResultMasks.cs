@@ -6,23 +6,22 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 internal sealed class ResultMasks
 {
     private readonly Dictionary<ColumnId, FieldMask> _masks = [];
-
-    /// <summary>The columns that have a new key of an unmoved sequence in every control, with its table. That may be chance.</summary>
-    private readonly Dictionary<ColumnId, string> _assumedKeys = [];
+    private readonly Dictionary<ColumnId, KeyAssumption> _assumptions = [];
 
     /// <param name="groups">The results of the controls, grouped by what they have run, and the oldest first.</param>
     public ResultMasks(IEnumerable<IEnumerable<RunResult>> groups)
     {
-        var columns = FieldSamples.Collect(groups.Select(group => group.Select(result => new KeyedRun(result)).ToList()));
+        var runs = groups.Select(group => group.Select(result => new KeyedRun(result)).ToList()).ToList();
+        var columns = FieldSamples.Collect(runs);
         foreach (var (column, samples) in columns)
         {
             if (FieldMask.Learn(samples) is { } mask)
             {
                 _masks[column] = mask;
             }
-            else if (FindAssumedTable([.. samples.SelectMany(series => series.Uses)]) is { } table)
+            else if (!column.IsHeader && KeyAssumption.Find([.. samples.SelectMany(series => series.Uses)]) is { } assumption)
             {
-                _assumedKeys[column] = table;
+                _assumptions[column] = assumption;
             }
         }
 
@@ -32,34 +31,44 @@ internal sealed class ResultMasks
             var scope = counters.First(other => other == column || ShareNumbers(columns[column], columns[other]));
             _masks[column] = _masks[column] with { CounterScope = $"{scope}" };
         }
+
+        Sets = UnorderedArrays.Learn(runs.ConvertAll(group => group.ConvertAll(run => Apply(run.Result))));
     }
 
-    public bool HasAssumedKeys => _assumedKeys.Count > 0;
+    public UnorderedArrays Sets { get; } = new([]);
+
+    /// <summary>Returns the columns that have a new key of an unmoved sequence in a result, as they have in every control.</summary>
+    public HashSet<ColumnId> FindAssumedKeys(RunResult result)
+    {
+        var run = new KeyedRun(result);
+        var columns = (_assumptions.Count == 0 ? [] : result.AllRows).SelectMany(run.ListUses).Where(KeyAssumption.IsWritten)
+            .GroupBy(use => use.Column).Where(uses => _assumptions.ContainsKey(uses.Key));
+        return [.. columns.Where(uses => uses.All(use => _assumptions[uses.Key].Apply(use) is not null)).Select(uses => uses.Key)];
+    }
 
     /// <param name="result">The result.</param>
-    /// <param name="assumesKeys">Whether the columns that may hold keys of unmoved sequences are masked too.</param>
-    public MaskedResult Apply(RunResult result, bool assumesKeys = false)
+    /// <param name="assumedKeys">The columns in which the keys of unmoved sequences are masked too. Default: none.</param>
+    public MaskedResult Apply(RunResult result, IReadOnlySet<ColumnId>? assumedKeys = null)
     {
         var run = new KeyedRun(result);
         return new MaskedResult(result, [.. result.Rows.Select(Mask)], [.. result.Responses.Select(row => row is null ? null : Mask(row))]);
 
-        MaskedRow Mask(ResultRow row) =>
-            new(row, [.. row.Fields.Select(field => Apply(new FieldUse(run, row, field), assumesKeys)).OfType<MaskedCell>()]);
+        MaskedRow Mask(ResultRow row)
+        {
+            var cells = run.ListUses(row).ToLookup(use => use.IsHeader, use => Apply(use, assumedKeys));
+            var masked = new MaskedRow(row, [.. cells[false].OfType<MaskedCell>()]) { Headers = [.. cells[true].OfType<MaskedCell>()] };
+            return Sets.Apply(masked);
+        }
     }
 
-    /// <summary>Returns whether a field is left out of the comparison.</summary>
-    public bool Omits(ResultRow row, Field field) => _masks.GetValueOrDefault(ColumnId.Of(row, field))?.Precision == MaskPrecision.Nothing;
-
-    private static string? FindAssumedTable(List<FieldUse> uses)
+    /// <summary>Returns the fields and headers of a row that are left out of the comparison.</summary>
+    public IEnumerable<Field> ListOmitted(ResultRow row)
     {
-        var added = uses.FindAll(use => use.Row.Kind != RowKind.Removed && use.Field.Value is not null);
-        if (added.Count == 0 || added.Exists(use => use.Run.Keys.FindDeclared(use.Row, use.Field) is not null))
-        {
-            return null;
-        }
+        return row.Fields.Where(field => IsOmitted(field, isHeader: false))
+            .Concat(row.Headers.Where(header => IsOmitted(header, isHeader: true)));
 
-        return added[0].Run.Keys.UnmovedTables
-            .FirstOrDefault(table => added.TrueForAll(use => use.Run.Keys.FindUnmoved(table, use.Field.Value!) is not null));
+        bool IsOmitted(Field field, bool isHeader) =>
+            _masks.GetValueOrDefault(new ColumnId(row.Table.QualifiedName, field.Column, isHeader))?.Precision == MaskPrecision.Nothing;
     }
 
     /// <summary>Returns whether two columns have a value in common in every control that has both.</summary>
@@ -73,19 +82,17 @@ internal sealed class ResultMasks
             samples.SelectMany(series => series.Uses).ToLookup(use => use.Run, use => use.Field.Value?.Split('/')[^1]);
     }
 
-    private MaskedCell? Apply(FieldUse use, bool assumesKeys)
+    private MaskedCell? Apply(FieldUse use, IReadOnlySet<ColumnId>? assumedKeys)
     {
-        var column = ColumnId.Of(use.Row, use.Field);
+        var column = use.Column;
         if (_masks.TryGetValue(column, out var mask))
         {
             return mask.Apply(use);
         }
 
-        if (assumesKeys && use.Run.Keys.FindUnmoved(_assumedKeys.GetValueOrDefault(column), use.Field.Value ?? "") is { } symbol)
+        if (assumedKeys?.Contains(column) == true && _assumptions[column].Apply(use) is { } cell)
         {
-            var cell = new CellBuilder();
-            cell.AddLinked(MaskKind.NewKey, symbol);
-            return cell.Build(use.Field);
+            return cell;
         }
 
         return FieldMask.MaskKeys(use);

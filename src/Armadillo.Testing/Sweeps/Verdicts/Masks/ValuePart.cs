@@ -1,5 +1,3 @@
-using System.Buffers.Text;
-using System.Text;
 using System.Text.RegularExpressions;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
@@ -31,23 +29,29 @@ internal readonly partial record struct ValuePart(PartShape Shape, string Text)
     /// <summary>A shorter beginning is too often the same in two random words.</summary>
     private const int MinPrefixLength = 3;
 
+    private const int MinLengthWithNumberAsAffix = 10;
+
     /// <summary>Whether the part can differ between controls.</summary>
     public bool MayVary => Shape is not (PartShape.Separator or PartShape.Key);
 
-    public static List<ValuePart> Split(string value, NewKeys keys)
+    /// <summary>Whether a number at either end may be stable, unlike in a duration such as <c>00:00:01.25</c>.</summary>
+    public bool MayHaveNumberAsAffix => Text.Length >= MinLengthWithNumberAsAffix && Text.Any(char.IsLetter);
+
+    public static List<ValuePart> Split(IEnumerable<DecodedPiece> pieces, NewKeys keys)
     {
         var parts = new List<ValuePart>();
-        var position = 0;
-        foreach (var token in WebToken().Matches(value).Where(token => Base64Url.IsValid(token.Groups["claims"].ValueSpan)))
+        foreach (var piece in pieces)
         {
-            // The claims are compared, so that a token for the wrong user is noticed.
-            AddText(value[position..token.Index], keys, parts);
-            AddText($"token {Encoding.UTF8.GetString(Base64Url.DecodeFromChars(token.Groups["claims"].ValueSpan))} ", keys, parts);
-            parts.Add(new ValuePart(PartShape.Signature, token.Value));
-            position = token.Index + token.Length;
+            if (piece.IsSignature)
+            {
+                parts.Add(new ValuePart(PartShape.Signature, piece.Text));
+            }
+            else
+            {
+                AddText(piece.Text, keys, parts);
+            }
         }
 
-        AddText(value[position..], keys, parts);
         return parts;
     }
 
@@ -56,7 +60,7 @@ internal readonly partial record struct ValuePart(PartShape Shape, string Text)
     {
         for (var length = Math.Min(Text.Length - 1, MaxAffixLength); Shape == PartShape.Word && length >= MinPrefixLength; length--)
         {
-            if (IsBoundary(Text[length - 1]) && Text[..length].Any(char.IsLetter))
+            if (IsBoundary(Text[length - 1]))
             {
                 yield return Text[..length];
             }
@@ -68,7 +72,7 @@ internal readonly partial record struct ValuePart(PartShape Shape, string Text)
     {
         for (var start = Math.Max(1, Text.Length - MaxAffixLength); Shape == PartShape.Word && start < Text.Length - 1; start++)
         {
-            if (IsBoundary(Text[start]) && Text[start..].Any(char.IsLetter))
+            if (IsBoundary(Text[start]))
             {
                 yield return Text[start..];
             }
@@ -112,9 +116,6 @@ internal readonly partial record struct ValuePart(PartShape Shape, string Text)
 
         parts.Add(new ValuePart(PartShape.Separator, text[position..]));
     }
-
-    [GeneratedRegex(@"(?<![\w-])eyJ[\w-]+\.(?<claims>eyJ[\w-]+)\.[\w-]*", RegexOptions.ExplicitCapture)]
-    private static partial Regex WebToken();
 
     /// <summary>A UUID or a time, which stay in one piece whatever surrounds them.</summary>
     [GeneratedRegex("[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}|(?<time>" + ClockTime.Pattern + ")", RegexOptions.ExplicitCapture)]

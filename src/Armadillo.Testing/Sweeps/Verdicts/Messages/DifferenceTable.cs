@@ -62,11 +62,23 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
         void Add(string label, string row) => lines.Add($"  {label.PadRight(width)}  {row}");
     }
 
-    private static string Describe(ResultRow row) => row switch
+    /// <summary>Names a table by its schema or server too, if another one among the differences has the same name.</summary>
+    private string Name(ResultRow row)
     {
-        { Kind: RowKind.Removed, Counterpart: not null } => $"changed in {row.Table.Name}",
-        { Kind: RowKind.Removed } => $"deleted from {row.Table.Name}",
-        { Kind: RowKind.Added } => $"written to {row.Table.Name}",
+        var namesakes = differences.Select(difference => difference.Row).Where(other => other.Table.Name == row.Table.Name).ToList();
+        if (namesakes.Exists(other => other.Server != row.Server))
+        {
+            return $"{row.Table.Name} on {row.Server}";
+        }
+
+        return namesakes.Exists(other => other.Table.QualifiedName != row.Table.QualifiedName) ? row.Table.QualifiedName : row.Table.Name;
+    }
+
+    private string Describe(ResultRow row) => row switch
+    {
+        { Kind: RowKind.Removed, Counterpart: not null } => $"changed in {Name(row)}",
+        { Kind: RowKind.Removed } => $"deleted from {Name(row)}",
+        { Kind: RowKind.Added } => $"written to {Name(row)}",
         { Kind: RowKind.Sent } => $"sent to {row.Server}",
         { Server: "" } => "the response",
         _ => $"the response to {row.Server}",

@@ -31,8 +31,10 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
             details.Add($"Missing from a complete run: {string.Join(", ", missing.Distinct())}");
         }
 
+        var calls = new CallAdvice(judgement, allowed.Masks.Apply(seen));
+        details.AddRange(calls.ListRemarks());
         details.AddRange(judgement.Disallowed.Select(acceptance => $"The option {nameof(SweepOptions.Disallow)} rejects {acceptance}"));
-        details.AddRange(namesOptions ? ListAdvice(allowed) : []);
+        details.AddRange(namesOptions ? calls.ListAdvice(Options).Concat(ListAdvice(allowed)) : []);
         return new FindingException(Summarize(), judgement, seen, details);
     }
 
@@ -43,11 +45,17 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
             yield break;
         }
 
+        // A generated value that the data does not have, such as the id of a session that was never stored, is never intended.
+        var isDangling = judgement.Differences.Exists(difference => difference.IsAboutReferences);
         if (new IgnoreAdvice(allowed, seen).Suggest(judgement) is { } patterns)
         {
             yield return $"If that is intended: new {Options} {{ {IgnoreAdvice.Format(patterns)} }}";
         }
-        else if (judgement.Level != SweepFindings.WrongData)
+        else if (IgnoreAdvice.FindChoice(judgement) is { } choice)
+        {
+            yield return $"If the action chooses that at random: new {Options} {{ {IgnoreAdvice.Format([choice])} }}";
+        }
+        else if (judgement.Level != SweepFindings.WrongData && !isDangling)
         {
             var option = $"{nameof(SweepOptions.Allow)} = {nameof(SweepFindings)}.{judgement.Level}";
             yield return $"If that is intended: new {Options} {{ {option} }}";
@@ -95,6 +103,11 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
     {
         if (judgement.Level == SweepFindings.WrongData)
         {
+            if (judgement.Nearest.Order.Length > 0 && IgnoreAdvice.HasSameRows(judgement.Differences))
+            {
+                return "the action has left other values than an undisturbed run";
+            }
+
             var isPartial = !outcome.IsSuccess && judgement.ToComplete.Exists(difference => difference.IsExpected);
             return isPartial ? "the action is half done" : "the action has not happened exactly once";
         }

@@ -34,11 +34,26 @@ internal sealed class IgnoreAdvice(AllowedResults allowed, RunResult seen)
     public static string Format(IEnumerable<string> patterns) =>
         $"{nameof(SweepOptions.Ignore)} = [{string.Join(", ", patterns.Select(SweepText.Quote))}]";
 
+    /// <summary>Returns whether each missing row has a surplus one of its table and kind, so that only values differ.</summary>
+    public static bool HasSameRows(List<RowDifference> rows) => rows.Count > 0
+        && rows.GroupBy(row => (row.Row.Source, row.Row.Kind)).All(kind => 2 * kind.Count(row => row.IsExpected) == kind.Count());
+
+    /// <summary>Returns the only field of a new record that differs, if it has another word; null for any other finding.</summary>
+    public static string? FindChoice(Judgement judgement)
+    {
+        var rows = judgement.Differences;
+        if (!HasSameRows(rows) || rows.Exists(row => row.Row is not { Kind: RowKind.Added, Counterpart: null })
+            || DifferingFields.Find(rows) is not [var field])
+        {
+            return null;
+        }
+
+        var isWord = rows.TrueForAll(row => row.Row.GetValue(field)?.All(char.IsLetter) == true);
+        return isWord ? NameFields(rows[0].Row.Table.Name, [field])[0] : null;
+    }
+
     private static List<string> NameFields(string table, IEnumerable<string> fields) =>
         [.. fields.Select(field => $"{table}.{new Field(field, null).Column.Replace("[]", "[*]", StringComparison.Ordinal)}").Distinct()];
-
-    private static bool HasSameRows(List<RowDifference> rows) =>
-        rows.GroupBy(row => row.Row.Kind).All(kind => 2 * kind.Count(row => row.IsExpected) == kind.Count());
 
     private static List<string>? SuggestForResponse(List<RowDifference> rows)
     {
@@ -71,6 +86,11 @@ internal sealed class IgnoreAdvice(AllowedResults allowed, RunResult seen)
             return SuggestFields(rows, own);
         }
 
+        if (judgement.Nearest.Order.Length == 0 && own.Count < _ownRows.Count && rows.TrueForAll(IsTouch))
+        {
+            return NameFields(first.Table.Name, rows.SelectMany(row => row.Row.ListChangedFields()));
+        }
+
         if (judgement.Nearest.Order.Length == 0 && IsLog(own))
         {
             return [first.Table.Name];
@@ -78,6 +98,10 @@ internal sealed class IgnoreAdvice(AllowedResults allowed, RunResult seen)
 
         return SuggestRows(rows, own);
     }
+
+    /// <summary>Returns whether a record has only got the current time in place of an earlier one, as for "last seen".</summary>
+    private static bool IsTouch(RowDifference row) => BackgroundRows.HasOnlyNewTimes(row.Row)
+        && (row.IsOldState || row.Row.ListChangedFields().All(name => row.Masked.Find(name)?.Text == $"{MaskedCell.Unlinked}(now)"));
 
     /// <summary>No undisturbed run writes the table, so it holds what only a failure or a conflict causes.</summary>
     private static List<string> SuggestForOtherTable(List<RowDifference> rows)

@@ -36,7 +36,8 @@ internal static class Refusals
         }
 
         coverage.AppendTo(text);
-        var unread = coverage.Gaps.Where(gap => gap.Kind == GapKind.Data).Select(gap => $"; not compared: {gap.Observation}");
+        var unread = coverage.Gaps.Where(gap => gap.Kind is GapKind.Data or GapKind.Leftovers)
+            .Select(gap => $"; not compared: {gap.Observation}");
         return new Refusal(text.ToString(), $"it changes nothing that can be read and compared{string.Concat(unread)}");
     }
 

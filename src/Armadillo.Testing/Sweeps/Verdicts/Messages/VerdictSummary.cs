@@ -5,17 +5,34 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>Collects what the verdicts of a sweep have accepted, and says what they have compared, masked and left out.</summary>
 /// <param name="ignored">Knows what the option <c>Ignore</c> has matched.</param>
-internal sealed class VerdictSummary(IgnoreList ignored)
+/// <param name="calls">What the test says about calls.</param>
+internal sealed class VerdictSummary(IgnoreList ignored, CallRules calls)
 {
     private readonly List<Acceptance> _accepted = [];
     private readonly Dictionary<string, string> _allowedFindings = [];
-    private readonly HashSet<SweepGap> _notCompared = [];
+    private readonly List<SweepGap> _notCompared = [];
 
     /// <summary>What a repetition of the action writes or sends again.</summary>
     public SortedSet<string> WrittenAgain { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>What the first line of a summary must add to its claim; empty when every result has equalled an allowed one.</summary>
-    public string Reservation => _accepted.Count + _allowedFindings.Count > 0 ? ", apart from the differences below," : "";
+    public BlindSpotList BlindSpots { get; } = new();
+
+    /// <summary>Returns what the first line of a summary must add to its claim; empty when everything has equalled a control.</summary>
+    public static string DescribeReservation(SweepSummary summary)
+    {
+        var reservations = new List<string>();
+        if (summary.BlindSpots.Count > 0)
+        {
+            reservations.Add(BlindSpotList.Describe(summary.BlindSpots));
+        }
+
+        if (summary.Accepted.Count > 0)
+        {
+            reservations.Add("the differences below");
+        }
+
+        return reservations.Count == 0 ? "" : $", apart from {string.Join(" and ", reservations)},";
+    }
 
     public void Add(IEnumerable<Acceptance> accepted) => _accepted.AddRange(accepted.Except(_accepted));
 
@@ -29,44 +46,35 @@ internal sealed class VerdictSummary(IgnoreList ignored)
 
     public void AddNotCompared(GapKind kind, string text) => _notCompared.Add(new SweepGap(kind, text));
 
-    /// <summary>Notes the requests of a run that leave no row in its result.</summary>
-    public void AddUncomparedRequests(RunResult result)
+    /// <param name="allowed">What the controls show.</param>
+    /// <param name="otherGaps">What the other parts of the sweep have left out.</param>
+    public SweepSummary Complete(AllowedResults allowed, IEnumerable<SweepGap> otherGaps)
     {
-        foreach (var logged in result.Requests.Where(logged => !logged.WasDuringCheck && !SentRows.IsCompared(logged)))
+        List<SweepGap> gaps = [.. BlindSpots.List(allowed), .. _notCompared];
+        return new SweepSummary
         {
-            var request = logged.Request;
-            var isCall = request.Route is RequestRoute.Stub or RequestRoute.Service && !request.IsUnreadable;
-            if (isCall || request.Footprint is { IsBroadcast: true })
-            {
-                AddNotCompared(GapKind.Data, logged.Name);
-            }
-        }
+            Compared = [.. allowed.OwnRows.Select(row => row.Row.Table.Name).Distinct().Order(StringComparer.Ordinal)],
+            Masked = [.. ListMasks(allowed).Select(mask => mask.Field).Distinct().Order(StringComparer.Ordinal)],
+            Tolerances = _accepted.Aggregate(SweepTolerances.None, (all, acceptance) => all | acceptance.Tolerance.Name),
+            Accepted = [.. _accepted.Select(acceptance => $"{acceptance}"), .. _allowedFindings.Values],
+            Gaps = gaps,
+            BlindSpots = BlindSpotList.Select(gaps.Concat(otherGaps), ignored),
+            WrittenAgain = [.. WrittenAgain],
+        };
     }
 
+    /// <param name="text">The summary so far.</param>
+    /// <param name="allowed">What the controls show.</param>
+    /// <param name="summary">The result of <see cref="Complete"/>.</param>
     public void AppendTo(StringBuilder text, AllowedResults allowed, SweepSummary summary)
     {
-        foreach (var table in UnmovedReferences.FindTables(allowed.Controls))
-        {
-            AddNotCompared(GapKind.Data, $"references to new rows of {table} that have no foreign key, because its sequence was not moved");
-        }
-
-        var masks = ListMasks(allowed).Distinct().ToList();
-        var irregular = allowed.IrregularRows.Select(row => row.Row).Select(row =>
-            new SweepGap(GapKind.IrregularWork, $"the rows of {row.Subject} that only some undisturbed runs have")
-            {
-                Table = row.Table.Name,
-            });
-        summary.Compared = [.. allowed.OwnRows.Select(row => row.Row.Table.Name).Distinct().Order(StringComparer.Ordinal)];
-        summary.Masked = [.. masks.Select(mask => mask.Field).Distinct().Order(StringComparer.Ordinal)];
-        summary.Tolerances = _accepted.Aggregate(SweepTolerances.None, (all, acceptance) => all | acceptance.Tolerance.Name);
-        summary.Accepted = [.. _accepted.Select(acceptance => $"{acceptance}"), .. _allowedFindings.Values];
-        summary.Gaps = [.. irregular.Distinct(), .. _notCompared.OrderBy(gap => gap.Text, StringComparer.Ordinal)];
-        summary.WrittenAgain = [.. WrittenAgain];
-
+        var blindFields = summary.BlindSpots.Select(spot => spot.Subject).ToHashSet();
+        var masks = ListMasks(allowed).Distinct().Where(mask => !blindFields.Contains(mask.Field))
+            .GroupBy(mask => mask.Kind, mask => mask.Field).OrderBy(kind => kind.Key);
         text.Append("\nCompared: ").AppendJoin(", ", summary.Compared).Append(", and what the callers were told.");
-        AppendLine(
-            text, "Masked", masks.GroupBy(mask => mask.Kind, mask => mask.Field).OrderBy(kind => kind.Key).Select(DescribeMask), "; ");
+        AppendLine(text, "Masked", masks.Select(DescribeMask), "; ");
         AppendLine(text, "Ignored", ignored.Matched.Concat(ignored.Unmatched.Select(pattern => $"{pattern} (matches nothing)")), ", ");
+        AppendLine(text, "Declared, but never sent", calls.ListUnused(allowed.Controls.SelectMany(control => control.Result.Rows)), ", ");
         AppendLine(text, "Not compared", summary.NotCovered, "; ");
         AppendLine(text, "A repetition of the action writes again", WrittenAgain, ", ");
         if (_accepted.Count > 0)
@@ -94,20 +102,23 @@ internal sealed class VerdictSummary(IgnoreList ignored)
         foreach (var row in rows.Concat(allowed.OwnRows).Distinct())
         {
             var table = row.Row.Table.Name;
-            foreach (var (kind, field) in row.Cells.SelectMany(cell => cell.Masks, (cell, kind) => (kind, cell.Field)))
+            foreach (var cell in row.Cells.Concat(row.Headers))
             {
-                yield return (kind, $"{table}.{field.Column}");
+                foreach (var kind in cell.Masks)
+                {
+                    yield return (kind, $"{table}.{cell.Field.Column}");
+                }
             }
 
-            foreach (var field in row.Row.Fields.Where(field => allowed.Masks.Omits(row.Row, field)))
+            foreach (var field in allowed.Masks.ListOmitted(row.Row))
             {
                 yield return (MaskKind.WholeField, $"{table}.{field.Column}");
             }
-        }
 
-        foreach (var (table, header) in allowed.VaryingHeaders)
-        {
-            yield return (MaskKind.Header, $"{table}.{header}");
+            foreach (var array in UnorderedArrays.ListArrays(row).Intersect(allowed.Masks.Sets.Arrays))
+            {
+                yield return (MaskKind.Order, $"{table}.{array.Column}");
+            }
         }
     }
 
@@ -119,7 +130,8 @@ internal sealed class VerdictSummary(IgnoreList ignored)
             MaskKind.Time => "times, to a minute, in",
             MaskKind.Identifier => "generated values in",
             MaskKind.VaryingPart => "varying values in",
-            MaskKind.Header => "the varying headers",
+            MaskKind.Signature => "signatures in",
+            MaskKind.Order => "the order of",
             _ => "all of",
         };
         return $"{what} {string.Join(", ", fields.Order(StringComparer.Ordinal))}";

@@ -3,10 +3,11 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <summary>Selects the headers that an application sets.</summary>
 internal static class HeaderFields
 {
-    /// <summary>These describe the transfer, or are compared as fields.</summary>
+    /// <summary>These describe the transfer or its duration, or are compared as fields.</summary>
     private static readonly HashSet<string> _skipped = new(StringComparer.OrdinalIgnoreCase)
     {
         "Connection", "Content-Length", "Date", "Expect", "Host", "Keep-Alive", "Location", "Transfer-Encoding",
+        "Age", "Server-Timing", "X-Response-Time", "X-Response-Time-Ms", "X-Runtime",
     };
 
     public static List<Field> Select(IEnumerable<KeyValuePair<string, string>> headers) =>

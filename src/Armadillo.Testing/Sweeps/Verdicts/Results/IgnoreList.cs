@@ -3,7 +3,7 @@ using Armadillo.Testing.Kits;
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>Removes what the option <c>Ignore</c> names from results, and remembers which of its patterns have matched.</summary>
-/// <param name="patterns">Tables, servers, keys, fields as in <c>outbox.attempts</c>, and rows as in <c>options[name=cron]</c>.</param>
+/// <param name="patterns">Tables, servers, keys, calls, fields as in <c>outbox.attempts</c>, and rows as in <c>options[name=cron]</c>.</param>
 internal sealed class IgnoreList(IReadOnlyList<string> patterns)
 {
     private readonly List<(string Text, ResetExclusions Pattern)> _patterns =
@@ -27,6 +27,10 @@ internal sealed class IgnoreList(IReadOnlyList<string> patterns)
         var rows = result.Rows.Where(row => !IsIgnored(row)).Select(WithoutIgnoredFields);
         return result with { Rows = WithoutUnchanged(rows), Responses = [.. result.Responses.Select(ApplyToResponse)] };
     }
+
+    /// <summary>Returns whether a pattern names the subject of a blind spot, or a table or field in its description.</summary>
+    public bool Covers(string subject) =>
+        Matches([subject, .. subject.Split(' ').Where(word => word.Contains('.', StringComparison.Ordinal))]);
 
     /// <summary>A record that has changed only in ignored fields has not changed.</summary>
     private static List<ResultRow> WithoutUnchanged(IEnumerable<ResultRow> rows)
@@ -64,7 +68,8 @@ internal sealed class IgnoreList(IReadOnlyList<string> patterns)
         var tables = ListTableNames(row);
         var keys = row.Table.KeyFields.Select(name => new Field(name, row.GetValue(name)));
         var rowNames = keys.SelectMany(key => tables.Select(table => NameRow(table, key)));
-        return Matches([.. tables, row.Server, row.GetValue(row.Table.CacheKeyField) ?? row.Server]) || MatchesRow([.. rowNames]);
+        return Matches([.. tables, row.Server, row.GetValue(row.Table.CacheKeyField) ?? row.Server]) || MatchesRow([.. rowNames])
+            || MatchesCall(row.CallNames);
     }
 
     private ResultRow WithoutIgnoredFields(ResultRow row)
@@ -92,12 +97,16 @@ internal sealed class IgnoreList(IReadOnlyList<string> patterns)
         }
 
         yield return name;
+        yield return Field.ToColumn(name);
     }
 
     /// <summary>
     /// Only a pattern with brackets names a row. Otherwise <c>*.attempts</c> or <c>*cron*</c> could match a key by chance.
     /// </summary>
     private bool MatchesRow(string[] names) => Matches(names, pattern => pattern.EndsWith(']'));
+
+    /// <summary>Only a pattern with a slash or a space names a call. Otherwise <c>*audit*</c> could match a path by chance.</summary>
+    private bool MatchesCall(string[] names) => Matches(names, pattern => pattern.AsSpan().ContainsAny('/', ' '));
 
     private bool Matches(string[] names, Func<string, bool>? isEligible = null)
     {

@@ -23,7 +23,13 @@ internal enum RowKind
 internal readonly partial record struct Field(string Name, string? Value)
 {
     /// <summary>The path without positions, such as <c>lines[].price</c>. All elements of an array share one mask.</summary>
-    public string Column => Name.Contains('[', StringComparison.Ordinal) ? Position().Replace(Name, "[]") : Name;
+    public string Column => ToColumn(Name);
+
+    public static string ToColumn(string name) => name.Contains('[', StringComparison.Ordinal) ? Position().Replace(name, "[]") : name;
+
+    /// <summary>Returns the positions in a path, such as <c>[0]</c>.</summary>
+    public static IEnumerable<Match> FindPositions(string name) =>
+        name.Contains('[', StringComparison.Ordinal) ? Position().Matches(name) : [];
 
     [GeneratedRegex(@"\[\d+\]")]
     private static partial Regex Position();
@@ -51,6 +57,21 @@ internal sealed record ResultRow(RowKind Kind, string Server, RecordTable Table,
     /// <summary>Names the table, or the route of a call, in a sentence.</summary>
     public string Subject => Delivery is null ? Table.Name : $"{Delivery.Name} to {Server}";
 
+    /// <summary>The names by which an option can mean a call or a message: its route, its address and its path.</summary>
+    public string[] CallNames
+    {
+        get
+        {
+            if (Delivery is null)
+            {
+                return [];
+            }
+
+            var address = GetValue(Delivery.RequestField) ?? Delivery.Name;
+            return [Subject, Delivery.Name, address, Delivery.Name.Split(' ', 2)[^1], address.Split(' ', 2)[^1]];
+        }
+    }
+
     public string? GetValue(string? name) => Find(Fields, name);
 
     public string? GetCounterpartValue(string name) => Find(Counterpart ?? [], name);
@@ -70,6 +91,12 @@ internal sealed record ResultRow(RowKind Kind, string Server, RecordTable Table,
 /// <param name="Method">The method of a call; null for a message.</param>
 internal sealed record Delivery(string Name, string? Method)
 {
+    /// <summary>The field with the method and path of a call, or the destination of a message.</summary>
+    public const string RequestField = "request";
+
     /// <summary>Whether it was sent after all actions had returned, so that none has waited for it.</summary>
     public bool IsLate { get; init; }
+
+    /// <summary>Whether HTTP defines its method as one that changes nothing, as it does <c>GET</c>.</summary>
+    public bool IsSafe { get; init; }
 }

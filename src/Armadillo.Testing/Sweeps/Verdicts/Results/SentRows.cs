@@ -1,3 +1,4 @@
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
@@ -5,9 +6,12 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <summary>Turns the published messages and the calls to stubs into rows. The work of an application shows in its data instead.</summary>
 internal static class SentRows
 {
-    public const string RequestField = "request";
+    public const string RequestField = Delivery.RequestField;
     public const string QueryField = "query";
     public const string IdempotencyKeyField = "idempotency key";
+
+    /// <summary>Consumers recognize a copy by it, so it is compared as a field.</summary>
+    private const string MessageIdHeader = "properties.message-id";
 
     /// <summary>Marks the call that decides what a resource holds in the end.</summary>
     private const string LastField = "last to its address";
@@ -17,7 +21,7 @@ internal static class SentRows
     public static List<ResultRow> List(IEnumerable<LoggedRequest> requests, long actionsEnd)
     {
         var rows = new List<ResultRow>();
-        foreach (var logged in requests.Where(IsCompared))
+        foreach (var logged in requests.Where(logged => IsCompared(logged) && !IsSafeCall(logged)))
         {
             var row = logged.Request.HasResponse ? ReadCall(logged) : ReadMessage(logged);
             rows.Add(row with { Delivery = row.Delivery! with { IsLate = logged.Timestamp > actionsEnd } });
@@ -27,7 +31,13 @@ internal static class SentRows
         return rows;
     }
 
-    public static bool IsCompared(LoggedRequest logged)
+    /// <summary>Returns the calls that should change nothing, such as those with <c>GET</c>.</summary>
+    public static IEnumerable<ResultRow> ListSafeCalls(IEnumerable<LoggedRequest> requests) =>
+        requests.Where(logged => IsCompared(logged) && IsSafeCall(logged)).Select(ReadCall);
+
+    private static bool IsSafeCall(LoggedRequest logged) => logged.Request is { Kind: RequestKind.Read, HasResponse: true };
+
+    private static bool IsCompared(LoggedRequest logged)
     {
         if (!logged.HasArrived || logged.Content is null)
         {
@@ -41,7 +51,9 @@ internal static class SentRows
     private static ResultRow ReadMessage(LoggedRequest logged)
     {
         var name = logged.Request.Pattern.Name;
-        return Create(logged, new Delivery(name, Method: null), [new Field(RequestField, logged.Destination ?? name)], logged.Content!);
+        var ids = logged.Headers.Where(header => header.Key == MessageIdHeader).Select(header => new Field("message id", header.Value));
+        List<Field> fields = [new Field(RequestField, logged.Destination ?? name), .. ids];
+        return Create(logged, new Delivery(name, Method: null), fields, logged.Content!);
     }
 
     /// <summary>The content of a call begins with a line that has its path and query.</summary>
@@ -61,7 +73,8 @@ internal static class SentRows
             fields.Add(new Field(IdempotencyKeyField, key));
         }
 
-        return Create(logged, new Delivery(logged.Request.Pattern.Name, method), fields, body: lines[^1]);
+        var delivery = new Delivery(logged.Request.Pattern.Name, method) { IsSafe = IsSafeCall(logged) };
+        return Create(logged, delivery, fields, body: lines[^1]);
     }
 
     private static ResultRow Create(LoggedRequest logged, Delivery delivery, List<Field> fields, string body)

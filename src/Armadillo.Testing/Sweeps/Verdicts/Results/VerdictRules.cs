@@ -14,6 +14,15 @@ internal sealed record VerdictRules
     /// <summary>The tolerances that are findings.</summary>
     public SweepTolerances Disallow { get; init; }
 
+    /// <summary>The calls and messages that may be sent again.</summary>
+    public IReadOnlyList<string> SafeToRepeat { get; init; } = [];
+
+    /// <summary>Further headers that are idempotency keys.</summary>
+    public IReadOnlyList<string> IdempotencyHeaders { get; init; } = [];
+
+    /// <summary>Whether a blind spot fails the sweep.</summary>
+    public bool FailOnBlindSpots { get; init; }
+
     /// <summary>Whether a failed action is repeated.</summary>
     public bool CallerRepeats { get; init; }
 

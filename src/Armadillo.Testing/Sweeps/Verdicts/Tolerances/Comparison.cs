@@ -18,8 +18,11 @@ internal sealed record RowDifference(bool IsExpected, MaskedRow Masked)
 /// <param name="expected">The allowed result.</param>
 /// <param name="seen">The result of the run.</param>
 /// <param name="allowed">All that the controls show.</param>
-internal sealed class Comparison(AllowedResult expected, MaskedResult seen, AllowedResults allowed)
+/// <param name="calls">What the test says about calls.</param>
+internal sealed class Comparison(AllowedResult expected, MaskedResult seen, AllowedResults allowed, CallRules calls)
 {
+    public CallRules Calls => calls;
+
     public AllowedResult Expected => expected;
 
     public MaskedResult Seen => seen;
@@ -41,21 +44,18 @@ internal sealed class Comparison(AllowedResult expected, MaskedResult seen, Allo
 
     public ILookup<string?, RowKind> ExpectedKeys => field ??= expected.Masked.Rows.ToLookup(CacheEvidence.GetKey, row => row.Row.Kind);
 
-    private HashSet<MaskedRow> Copies => field ??= [.. seen.Rows.Where(row => row.Row.Kind == RowKind.Sent)
-        .GroupBy(GetExactText).SelectMany(equal => equal.Skip(1))];
+    private Dictionary<MaskedRow, Repetition> Repetitions => field ??= Repetition.FindAll(seen);
 
-    /// <summary>Returns whether a difference is a call or message that was sent again after a failure, with at most a new time.</summary>
-    public bool IsCopy(RowDifference difference) => IsAfterFailure && !difference.IsExpected && Copies.Contains(difference.Masked);
+    /// <summary>Returns how a surplus call or message repeats an earlier one; null for any other difference.</summary>
+    public Repetition? FindRepetition(RowDifference difference) =>
+        difference.IsExpected ? null : Repetitions.GetValueOrDefault(difference.Masked);
+
+    /// <summary>Returns the exact copy that a difference is, if it was sent after a failure.</summary>
+    public Repetition? FindCopyAfterFailure(RowDifference difference) =>
+        IsAfterFailure && FindRepetition(difference) is { IsCopy: true } copy ? copy : null;
 
     /// <summary>Names an action in a sentence.</summary>
     public string Name(int action) => IsAfterFailure ? "the caller" : $"{SweepActions.GetLetter(action)}";
-
-    private static string GetExactText(MaskedRow row)
-    {
-        var timed = row.Cells.Where(cell => cell.Masks.Contains(MaskKind.Time)).Select(cell => cell.Name).ToHashSet();
-        var exact = row.Row.Fields.Where(field => !timed.Contains(field.Name));
-        return $"{row.Text}\n{string.Join('\n', row.Symbols)}\n{string.Join('\n', exact)}";
-    }
 
     private IEnumerable<string> ListSymbols(RowKind kind) => seen.Rows.Where(row => row.Row.Kind == kind).SelectMany(row => row.Symbols);
 }

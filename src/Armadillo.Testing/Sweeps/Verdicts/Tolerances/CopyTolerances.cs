@@ -8,12 +8,12 @@ internal sealed class RepeatedMessage() : RowTolerance(SweepTolerances.RepeatedM
 {
     public override Acceptance? Explain(RowDifference difference, Comparison comparison)
     {
-        if (!comparison.IsCopy(difference) || difference.Row.Delivery!.Method is not null)
+        if (comparison.FindCopyAfterFailure(difference) is not { } copy || difference.Row.Delivery!.Method is not null)
         {
             return null;
         }
 
-        return Accept($"{difference.Row.Subject} was sent again; its consumers must drop the copy");
+        return Accept($"{difference.Row.Subject} was sent again{copy.DescribeDifferences()}; its consumers must drop the copy");
     }
 }
 
@@ -22,12 +22,14 @@ internal sealed partial class IdempotencyKey() : RowTolerance(SweepTolerances.Id
 {
     public override Acceptance? Explain(RowDifference difference, Comparison comparison)
     {
-        if (!comparison.IsCopy(difference) || !difference.Row.Fields.Any(HasKey))
+        if (comparison.FindRepetition(difference) is not { IsCopy: true } copy || !difference.Row.Fields.Any(HasKey))
         {
             return null;
         }
 
-        return Accept($"{difference.Row.Subject} was sent again with the same idempotency key; the receiver must honor it");
+        return Accept(
+            $"{difference.Row.Subject} was sent again with the same idempotency key{copy.DescribeDifferences()}; "
+            + "the receiver must honor it");
     }
 
     private static bool HasKey(Field field)
@@ -52,17 +54,36 @@ internal sealed partial class IdempotencyKey() : RowTolerance(SweepTolerances.Id
     private static partial Regex KeyParameter();
 }
 
+/// <summary>HTTP defines GET as safe, and the test knows further calls that may be repeated.</summary>
+internal sealed class SafeCall() : RowTolerance(SweepTolerances.SafeCall)
+{
+    public override Acceptance? Explain(RowDifference difference, Comparison comparison)
+    {
+        if (difference.Row.Delivery is { IsSafe: true })
+        {
+            return Accept($"{difference.Row.Subject} was sent more often, less often or with other values; it must change nothing");
+        }
+
+        if (comparison.FindRepetition(difference) is not { } repetition || !comparison.Calls.IsSafeToRepeat(difference.Row))
+        {
+            return null;
+        }
+
+        return Accept($"{difference.Row.Subject} was sent again{repetition.DescribeDifferences()}; the test calls that safe");
+    }
+}
+
 /// <summary>HTTP defines PUT and DELETE as idempotent, but a stub does not show whether the real receiver is.</summary>
 internal sealed class IdempotentMethod() : RowTolerance(SweepTolerances.IdempotentMethod)
 {
     public override Acceptance? Explain(RowDifference difference, Comparison comparison)
     {
-        if (!comparison.IsCopy(difference) || difference.Row.Delivery!.Method is not ("PUT" or "DELETE"))
+        if (comparison.FindCopyAfterFailure(difference) is not { } copy || difference.Row.Delivery!.Method is not ("PUT" or "DELETE"))
         {
             return null;
         }
 
-        return Accept($"{difference.Row.Subject} was sent again; the receiver must not apply both");
+        return Accept($"{difference.Row.Subject} was sent again{copy.DescribeDifferences()}; the receiver must not apply both");
     }
 }
 
@@ -71,7 +92,7 @@ internal sealed class RelayedCall() : RowTolerance(SweepTolerances.RelayedCall)
 {
     public override Acceptance? Explain(RowDifference difference, Comparison comparison)
     {
-        if (!comparison.IsCopy(difference) || !IsSentByJob(difference.Row, comparison.Allowed))
+        if (comparison.FindCopyAfterFailure(difference) is not { } copy || !IsSentByJob(difference.Row, comparison.Allowed))
         {
             return null;
         }
@@ -82,7 +103,9 @@ internal sealed class RelayedCall() : RowTolerance(SweepTolerances.RelayedCall)
             return null;
         }
 
-        return Accept($"a background job sent {difference.Row.Subject} again; the receiver must drop the copy by the id in its path");
+        return Accept(
+            $"a background job sent {difference.Row.Subject} again{copy.DescribeDifferences()}; "
+            + "the receiver must drop the copy by the id in its path");
     }
 
     /// <summary>An action that waits for a call never returns before it.</summary>

@@ -26,7 +26,9 @@ internal sealed class HousekeepingRows() : RowTolerance(SweepTolerances.Housekee
             return null;
         }
 
-        return Accept($"{difference.Row.Table.Name} differs, which the idle system writes too");
+        var row = difference.Row;
+        var change = row.Counterpart is null ? "rows" : string.Join(", ", row.ListChangedFields().Select(Field.ToColumn).Distinct());
+        return Accept($"{row.Table.Name} differs in {change}, which the idle system was seen to write too");
     }
 }
 

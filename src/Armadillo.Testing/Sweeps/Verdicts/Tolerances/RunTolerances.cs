@@ -33,38 +33,3 @@ internal sealed class AssumedKey() : Tolerance(SweepTolerances.AssumedKey, Sweep
         return Accept($"{string.Join(", ", fields.Distinct())} counted as new keys, which they equal in every undisturbed run");
     }
 }
-
-/// <summary>Concurrent actions send their calls in any order. Only the last PUT or DELETE to each address is compared.</summary>
-internal sealed class CallOrder() : Tolerance(SweepTolerances.CallOrder, SweepFindings.WrongData)
-{
-    /// <param name="expected">The rows of the allowed result.</param>
-    /// <param name="seen">The same rows in the order of the run.</param>
-    public IEnumerable<Acceptance> Explain(IEnumerable<MaskedRow> expected, IEnumerable<MaskedRow> seen)
-    {
-        var (ones, others) = (ListCalls(expected), ListCalls(seen));
-        return ones.Where(calls => !calls.SequenceEqual(others[calls.Key]))
-            .Select(calls => Accept($"{calls.Key} got the same calls or messages in another order"));
-
-        static ILookup<string, string> ListCalls(IEnumerable<MaskedRow> rows) =>
-            rows.Where(row => row.Row.Kind == RowKind.Sent).ToLookup(row => row.Row.Server, row => row.Text);
-    }
-}
-
-/// <summary>
-/// Cookies, trace ids and counts of attempts differ in correct runs. Their values may be secrets, so only names are shown.
-/// </summary>
-internal sealed class OtherHeaders() : Tolerance(SweepTolerances.Headers, SweepFindings.WrongResponse)
-{
-    /// <param name="expected">The rows of the allowed result.</param>
-    /// <param name="seen">The same rows of the run.</param>
-    /// <param name="allowed">Knows the headers that vary.</param>
-    public IEnumerable<Acceptance> Explain(IEnumerable<MaskedRow> expected, IEnumerable<MaskedRow> seen, AllowedResults allowed)
-    {
-        return Multisets.FindUnequal([List(expected), List(seen)]).GroupBy(header => header.Subject, header => header.Field.Name)
-            .Select(names => Accept($"{names.Key} differs in the headers {string.Join(", ", names.Distinct())}"));
-
-        IEnumerable<(string Subject, string Row, Field Field)> List(IEnumerable<MaskedRow> rows) => rows.SelectMany(
-            row => row.Row.Headers.Where(header => !allowed.VaryingHeaders.Contains((row.Row.Table.Name, header.Name))),
-            (row, header) => (row.Row.Kind == RowKind.Response ? "a response" : row.Row.Subject, row.Text, header));
-    }
-}

@@ -28,8 +28,8 @@ internal abstract class RowTolerance(SweepTolerances name) : Tolerance(name, Swe
     /// <summary>The first that applies to a row is used.</summary>
     public static IReadOnlyList<RowTolerance> All { get; } =
     [
-        new JobRecords(), new HousekeepingRows(), new RepeatedMessage(), new IdempotencyKey(), new IdempotentMethod(), new RelayedCall(),
-        new EvictedKey(), new ClockTick(), new OccasionalRows(),
+        new JobRecords(), new HousekeepingRows(), new SafeCall(), new RepeatedMessage(), new IdempotencyKey(), new IdempotentMethod(),
+        new RelayedCall(), new EvictedKey(), new ClockTick(), new OccasionalRows(),
     ];
 
     /// <returns>Null when the tolerance does not apply.</returns>

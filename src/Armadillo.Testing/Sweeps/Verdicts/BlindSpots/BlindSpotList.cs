@@ -1,0 +1,87 @@
+using Armadillo.Testing.FailurePoints;
+
+namespace Armadillo.Testing.Sweeps.Verdicts;
+
+/// <summary>Collects what the actions do and no verdict compares: masked fields, irregular rows, and effects without rows.</summary>
+internal sealed class BlindSpotList
+{
+    private const int MaxNamed = 6;
+
+    private readonly HashSet<RowlessEffect> _effects = [];
+    private readonly SortedSet<string> _serviceCalls = new(StringComparer.Ordinal);
+
+    /// <summary>Returns the blind spots among some gaps, except those that the test has acknowledged with <c>Ignore</c>.</summary>
+    public static List<BlindSpot> Select(IEnumerable<SweepGap> gaps, IgnoreList ignored)
+    {
+        var spots =
+            from gap in gaps
+            where gap.IsBlindSpot
+            from subject in gap.Subjects
+            where !ignored.Covers(subject)
+            select new BlindSpot(subject, gap.Observation, gap.Remedy);
+        return [.. spots.DistinctBy(spot => spot.Subject)];
+    }
+
+    /// <summary>Returns a phrase such as <c>1 blind spot (wallets.cents: use fixed test data or an invariant)</c>.</summary>
+    public static string Describe(IReadOnlyList<BlindSpot> spots)
+    {
+        var groups = spots.Take(MaxNamed).GroupBy(spot => spot.Remedy, spot => spot.Subject)
+            .Select(subjects => $"{string.Join(", ", subjects)}: {subjects.Key}");
+        return $"{SweepText.Count(spots.Count, "blind spot")} ({string.Join("; ", groups)}{(spots.Count > MaxNamed ? "; …" : "")})";
+    }
+
+    /// <summary>Notes the requests of a run that leave no row in its result.</summary>
+    public void AddRequests(RunResult result)
+    {
+        _effects.UnionWith(result.EffectsWithoutRows);
+        foreach (var logged in result.Requests.Where(logged => logged is { WasDuringCheck: false, Request.IsUnreadable: false }))
+        {
+            if (logged.Request.Route == RequestRoute.Service)
+            {
+                _serviceCalls.Add(logged.Name);
+            }
+            else if (logged is { Request.Route: RequestRoute.Stub, HasArrived: true, Content: null })
+            {
+                _effects.Add(new RowlessEffect(logged.Request.Pattern.Name, logged.Request.Pattern.Server));
+            }
+        }
+    }
+
+    /// <summary>Returns what is not compared. A call between two applications is no blind spot, because its effects are compared.</summary>
+    public IEnumerable<SweepGap> List(AllowedResults allowed)
+    {
+        foreach (var (subject, blindness) in BlindFields.Find(allowed))
+        {
+            yield return new SweepGap(GapKind.Data, $"{subject}, which {blindness.Reason}")
+            {
+                Subjects = [subject],
+                Remedy = blindness.Remedy,
+            };
+        }
+
+        foreach (var row in allowed.IrregularRows.Select(row => row.Row).DistinctBy(row => row.Subject))
+        {
+            yield return new SweepGap(GapKind.IrregularWork, $"the rows of {row.Subject} that only some undisturbed runs have")
+            {
+                Table = row.Table.Name,
+                Subjects = [row.Subject],
+            };
+        }
+
+        foreach (var table in UnmovedReferences.Find(allowed.Controls).GroupBy(reference => reference.Table, reference => reference.Field))
+        {
+            var text = $"references to new rows of {table.Key} that have no foreign key, because its sequence was not moved";
+            yield return new SweepGap(GapKind.Data, text) { Subjects = [.. table.Distinct()] };
+        }
+
+        foreach (var (name, server) in _effects.OrderBy(effect => effect.Name, StringComparer.Ordinal))
+        {
+            yield return new SweepGap(GapKind.Data, $"{name} to {server}") { Subjects = [name] };
+        }
+
+        foreach (var call in _serviceCalls)
+        {
+            yield return new SweepGap(GapKind.Traffic, call);
+        }
+    }
+}

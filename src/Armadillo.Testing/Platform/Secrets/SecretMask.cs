@@ -198,14 +198,35 @@ internal sealed class SecretMask(string directory)
         JsonEncodedText.Encode(Encoding.UTF8.GetBytes(secret), JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value,
     ];
 
+    /// <summary>Returns a long secret as it appears in the name of a request, and in the group of a key, which is in lower case.</summary>
+    private static IEnumerable<string> SpellInNames(string secret)
+    {
+        if (IsShort(secret))
+        {
+            return [];
+        }
+
+        var general = GeneralText.Of(secret);
+        List<string> spellings = [general, general.ToLowerInvariant(), secret.ToLowerInvariant()];
+
+        // A group ends at the first colon. What has other characters before it is rather the name of a host or of a JSON field.
+        if (general.Split(':') is [var group, _, ..] && !IsShort(group) && group.IndexOfAny(['.', '"', ' ']) < 0)
+        {
+            spellings.Add(group.ToLowerInvariant());
+        }
+
+        return spellings.Where(spelling => spelling.Count(char.IsLetterOrDigit) >= MinLengthWithinWords);
+    }
+
     /// <summary>Learns values that are secrets.</summary>
     public void Add(IEnumerable<string> secrets)
     {
         var candidates = secrets.Where(secret => secret.Trim().Length >= MinLength).ToList();
         lock (_lock)
         {
-            if (candidates.Where(_knownValues.Add).SelectMany(Spell).ToList() is [_, ..] spellings)
+            if (candidates.Where(_knownValues.Add).SelectMany(Spell).Distinct().ToList() is [_, ..] written)
             {
+                var spellings = written.Concat(written.SelectMany(SpellInNames));
                 _spellings = [.. _spellings.Union(spellings, StringComparer.Ordinal).OrderByDescending(spelling => spelling.Length)];
             }
         }

@@ -12,6 +12,9 @@ internal abstract class EffectScheduler(EffectSetting setting) : Scheduler(setti
     /// <summary>The requests that may have an effect and have not ended, with the number that each gets if all of them have one.</summary>
     private readonly Dictionary<int, EffectId> _candidates = [];
 
+    /// <summary>The candidates that are calls or messages like those of the idle system.</summary>
+    private readonly HashSet<int> _idleCalls = [];
+
     private readonly HashSet<EffectId> _happened = [];
 
     /// <summary>The effects that came while the invariant was running. They may be its own, so they are no points.</summary>
@@ -52,7 +55,12 @@ internal abstract class EffectScheduler(EffectSetting setting) : Scheduler(setti
                 break;
             case SweepEvent.RequestArrived { Request: { IsSwept: true } request } when !IsChecking && MayCount(request):
                 _busyConnection = request.IsUnreadable ? request.Connection : _busyConnection;
-                var id = _candidates[request.Id] = GetFirstId(request, id => IsTaken(id) || _candidates.ContainsValue(id));
+                if (request.Content is not null && setting.Housekeeping.Resembles(request))
+                {
+                    _idleCalls.Add(request.Id);
+                }
+
+                var id = _candidates[request.Id] = GetFirstId(request, id => IsTaken(id) || IsReserved(id, request));
                 if (Holds(request, id))
                 {
                     Emit(new SweepCommand.Hold(request.Id));
@@ -145,6 +153,10 @@ internal abstract class EffectScheduler(EffectSetting setting) : Scheduler(setti
 
     private bool IsTaken(EffectId id) => _happened.Contains(id);
 
+    /// <summary>The number of an action's call must not depend on whether a poll with the same name is under way.</summary>
+    private bool IsReserved(EffectId id, WireRequest request) => _candidates.Any(
+        candidate => candidate.Value == id && (!_idleCalls.Contains(candidate.Key) || _idleCalls.Contains(request.Id)));
+
     private void End(WireRequest request, ProtocolResponse? response)
     {
         var wasAnnounced = _candidates.Remove(request.Id, out var announced);
@@ -164,7 +176,7 @@ internal abstract class EffectScheduler(EffectSetting setting) : Scheduler(setti
         {
             // Parallel requests with one name keep the numbers of their arrival. A poll that is under way will probably find nothing.
             var keepsPlaces = wasAnnounced && !setting.Housekeeping.Resembles(request);
-            var id = GetFirstId(request, id => IsTaken(id) || (keepsPlaces && _candidates.ContainsValue(id)));
+            var id = GetFirstId(request, id => IsTaken(id) || (keepsPlaces && IsReserved(id, request)));
             _happened.Add(id);
             Progress++;
             OnEffect(request, id, wasAnnounced);

@@ -115,7 +115,14 @@ internal sealed class RecordingScheduler(EffectSetting setting, IReadOnlyCollect
         _byRequest[request.Id] = effect;
     }
 
-    protected override void OnNoEffect(WireRequest request) => _emptyPolls.Add(request.Pattern);
+    protected override void OnNoEffect(WireRequest request)
+    {
+        // The content tells such a poll from an action's call with the same pattern, which must still be held.
+        if (request.Content is null || !Setting.Housekeeping.Resembles(request))
+        {
+            _emptyPolls.Add(request.Pattern);
+        }
+    }
 
     /// <summary>Many equal requests get points as a group, so their orders need not be tried one by one.</summary>
     private void ReleaseNewest()

@@ -40,6 +40,11 @@ internal sealed class Housekeeping
         }
 
         entry.AddSample(request.Text.Split(_separators));
+        if (request.Content is { } content)
+        {
+            entry.Calls.Add(content);
+        }
+
         entry.Outcomes.Add(GetOutcome(response));
         if (HasEffect(request, response) && !request.IsUnreadable)
         {
@@ -59,9 +64,24 @@ internal sealed class Housekeeping
     public static bool HasEffect(WireRequest request, ProtocolResponse? response) =>
         request.HasResponse ? response is { HasEffect: true } : request.MayHaveEffect;
 
-    /// <summary>Returns whether housekeeping sends requests like this one. A heartbeat must also have the same key.</summary>
-    public bool Resembles(WireRequest request) =>
-        _entries.TryGetValue(request.Pattern, out var entry) && (!entry.HasEffect || entry.Matches(request.Text.Split(_separators)));
+    /// <summary>
+    /// Returns whether housekeeping sends requests like this one. A heartbeat must also have the same key, and a call or a message must
+    /// have similar content.
+    /// </summary>
+    public bool Resembles(WireRequest request)
+    {
+        if (!_entries.TryGetValue(request.Pattern, out var entry))
+        {
+            return false;
+        }
+
+        if (request.Content is { } content && !entry.Calls.Matches(content))
+        {
+            return false;
+        }
+
+        return !entry.HasEffect || entry.Matches(request.Text.Split(_separators));
+    }
 
     /// <summary>
     /// Returns whether a request that has ended was housekeeping. A poll that finds work has another outcome, and is not.
@@ -84,6 +104,8 @@ internal sealed class Housekeeping
         private bool _differInLength;
 
         public HashSet<(string? Text, bool HasEffect)> Outcomes { get; } = [];
+
+        public IdleCalls Calls { get; } = new();
 
         public bool HasEffect { get; set; }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Sweeps;
@@ -78,6 +79,10 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
     public bool CommitsSeparately { get; init; }
 
     public RequestFootprint? Footprint { get; init; }
+
+    /// <summary>What an HTTP call or a message carries. It may be secret, so event logs lack it.</summary>
+    [JsonIgnore]
+    public CallContent? Content { get; init; }
 
     /// <summary>Whether it is a message or an HTTP call, whose receiver does the work.</summary>
     public bool IsOutgoing => !HasResponse || Route != RequestRoute.Store || (IsUnreadable && !IsTurn);

@@ -212,6 +212,7 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
             HasLockProbe = request.SessionId is not null && probedServers.Contains(pattern.Server),
             CommitsSeparately = request.CommitLength > 0,
             Footprint = request.Footprint,
+            Content = CallContent.Of(request),
         };
         if (!IsTurn(described))
         {

@@ -27,6 +27,7 @@ public sealed class SecretKeyTests(Stores stores) : IClassFixture<Stores>
 
         var summary = points.GetSweepSummary();
         AssertHidden([.. _lines, .. points, $"{summary}", .. summary.Accepted, .. summary.NotCovered]);
+        AssertHidden([.. summary.Compared, .. summary.Masked, .. summary.WrittenAgain]);
     }
 
     [Fact]

@@ -255,6 +255,9 @@ internal sealed class SweepSession : IAsyncDisposable
     public void Publish(SweepSummary summary, StringBuilder text)
     {
         summary.Text = Host.Mask(text.ToString().TrimStart());
+        summary.Compared = [.. summary.Compared.Select(Host.Mask)];
+        summary.Masked = [.. summary.Masked.Select(Host.Mask)];
+        summary.WrittenAgain = [.. summary.WrittenAgain.Select(Host.Mask)];
         summary.Accepted = [.. summary.Accepted.Select(Host.Mask)];
         summary.BlindSpots = [.. summary.BlindSpots
             .Select(spot => spot with { Subject = Host.Mask(spot.Subject), Description = Host.Mask(spot.Description) })];

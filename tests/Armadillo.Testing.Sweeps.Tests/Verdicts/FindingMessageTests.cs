@@ -1,3 +1,4 @@
+using Armadillo.Testing.Records;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Sweeps.Verdicts;
 using static Armadillo.Testing.Sweeps.Tests.Verdicts.Sample;
@@ -76,6 +77,40 @@ public sealed class FindingMessageTests
     }
 
     [Fact]
+    public void A_row_in_another_schema_is_shown_with_its_schema()
+    {
+        static RunResult Create(string schema) => Run([Added(new RecordTable("files", $"{schema}.files"), "'name': 'report'")]);
+
+        var message = Specification.Of(_ => Create("north")).Describe(Create("south"));
+
+        Assert.Matches(@"expected +written to north\.files .*\n.*but found +written to south\.files ", message);
+    }
+
+    [Fact]
+    public void Another_word_in_a_new_row_is_called_another_value_and_may_be_a_random_choice()
+    {
+        static RunResult Create(string variant) => Run([Added("signups", $"'variant': '{variant}'")]);
+
+        var message = Specification.Of(_ => Create("control")).Describe(Create("treatment"));
+
+        Assert.StartsWith("the caller got 200, but the action has left other values than", message, StringComparison.Ordinal);
+        Assert.EndsWith("at random: new SweepOptions { Ignore = [\"signups.variant\"] }", message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(30, false)]
+    public void A_time_that_is_only_set_to_now_before_the_work_can_be_ignored(int days, bool isOffered)
+    {
+        ResultRow[] Touch(int run) =>
+            Changed("users", $"'seen': '{Noon.AddDays(-1):O}'", $"'seen': '{Noon.AddDays(days).AddMilliseconds(-run):O}'");
+
+        var message = Specification.Of(run => Run([.. Touch(run), Added("notes", "'id': 1")])).Describe(Run(Touch(3), Told(500)));
+
+        Assert.Equal(isOffered, message.Contains("Ignore = [\"users.seen\"]", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Parents_come_first_and_many_children_do_not_hide_them()
     {
         ResultRow[] rows =
@@ -105,6 +140,7 @@ public sealed class FindingMessageTests
             """,
             message,
             StringComparison.Ordinal);
+        Assert.DoesNotContain("Allow", message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -150,7 +150,8 @@ public sealed class MaskTests
 
         Assert.Equal(Equal, specification.Decide(Create(40_001_237, parent: 0, first: 150)));
         Assert.Equal(Wrong, specification.Decide(Create(40_001_237, parent: 0, seat: 2)));
-        Assert.Equal(Wrong, specification.Decide(Create(40_001_237, parent: 0, first: 5000)));
+        Assert.Equal(Equal, specification.Decide(Create(40_001_237, parent: 0, first: 5000)));
+        Assert.Equal(Wrong, specification.Decide(Create(40_001_237, parent: 0, first: 15_000)));
         Assert.Equal(Wrong, specification.Decide(Create(40_001_237, parent: 0, first: -1)));
         Assert.True(specification.Judge(Create(40_001_237, parent: 1)).Differences[0].IsAboutReferences);
         Assert.Contains(
@@ -217,7 +218,7 @@ public sealed class MaskTests
         var specification = Specification.Of(run => run == 1 ? Create(first, $"{first}1") : Create(second, $"{second}1"));
 
         Assert.Equal(Equal, specification.Decide(Create(third, third)));
-        Assert.Contains("Masked: varying values in stats.a.", $"{specification.Summarize(Create(third, third))}", StringComparison.Ordinal);
+        Assert.Equal("stats.a", specification.ListBlindSpots());
     }
 
     [Fact]
@@ -281,7 +282,7 @@ public sealed class MaskTests
 
         Assert.Equal(Equal, specification.Decide(Create("'sit amet'")));
         Assert.Equal(Wrong, specification.Decide(Create("'sit amet'", title: "rice")));
-        Assert.Contains("Masked: all of options.text.", $"{specification.Summarize(Create("1"))}", StringComparison.Ordinal);
+        Assert.Equal("options.text", specification.ListBlindSpots());
     }
 
     [Fact]

@@ -59,7 +59,13 @@ internal static class Sample
         var logged = Request($"{method} {RequestNames.Generalize(path)}", "", "partner");
         return logged with
         {
-            Request = logged.Request with { Route = RequestRoute.Stub, Text = $"{method} {path}", Footprint = null },
+            Request = logged.Request with
+            {
+                Route = RequestRoute.Stub,
+                Kind = method == "GET" ? RequestKind.Read : RequestKind.Write,
+                Text = $"{method} {path}",
+                Footprint = null,
+            },
             Content = $"{target}\n{body.Replace('\'', '"')}",
             IdempotencyKey = key,
         };
@@ -76,7 +82,7 @@ internal static class Sample
         new([.. rows], outcomes.Length == 0 ? [Told(200)] : outcomes) { Start = Noon.AddSeconds(-1), End = Noon };
 
     public static RunResult With(this RunResult run, params LoggedRequest[] requests) =>
-        run with { Requests = requests, Rows = [.. SentRows.List(requests, ActionEnd), .. run.Rows] };
+        run with { Requests = requests, Rows = [.. SentRows.List(requests, ActionEnd), .. SentRows.ListSafeCalls(requests), .. run.Rows] };
 
     public static RunResult At(this RunResult run, DateTimeOffset end) => run with { Start = end.AddSeconds(-1), End = end };
 
@@ -93,7 +99,8 @@ internal sealed class Specification
 
     public VerdictRules Rules { get; init; } = new();
 
-    public HashSet<string> Housekeeping { get; init; } = [];
+    /// <summary>What the system changes without any action.</summary>
+    public ResultRow[] Housekeeping { get; init; } = [];
 
     public bool AreCopies { get; private init; }
 
@@ -151,12 +158,17 @@ internal sealed class Specification
         return text.ToString();
     }
 
+    /// <summary>Returns the subjects of the blind spots, separated by commas.</summary>
+    public string ListBlindSpots() => string.Join(", ", Summarize(_controls[^1].Result).BlindSpots.Select(spot => spot.Subject));
+
     /// <summary>Returns the summary of a sweep that has judged one run.</summary>
     public SweepSummary Summarize(RunResult seen)
     {
-        var (verdicts, summary, text) = (new VerdictSummary(new IgnoreList([])), new SweepSummary(), new StringBuilder());
+        var verdicts = new VerdictSummary(new IgnoreList(Rules.Ignore), new CallRules(Rules));
+        var (allowed, text) = (Allowed, new StringBuilder());
         verdicts.Add(Judge(seen).Accepted);
-        verdicts.AppendTo(text, Allowed, summary);
+        var summary = verdicts.Complete(allowed, []);
+        verdicts.AppendTo(text, allowed, summary);
         summary.Text = text.ToString();
         return summary;
     }

@@ -46,14 +46,18 @@ public sealed class ToleranceTests
     }
 
     [Fact]
-    public void A_copy_has_the_same_generated_values_and_at_most_a_new_time()
+    public void A_copy_is_equal_without_masks()
     {
         static LoggedRequest Create(Guid id, int second, int took = 1) =>
             Message($"{{ 'id': '{id}', 'at': '{Noon.AddSeconds(second):O}', 'took': {took} }}");
         var specification = Specification.Of(run => Run([]).With(Create(Guid.NewGuid(), run, took: 9 - run)));
         var id = Guid.NewGuid();
 
-        Assert.Equal("RepeatedMessage", specification.Decide(Run([]).With(Create(id, 3), Create(id, 4))));
+        Assert.Equal("RepeatedMessage", specification.Decide(Run([]).With(Create(id, 3), Create(id, 3))));
+        Assert.Contains(
+            "publish orders to broker was sent again with another at.",
+            specification.Describe(Run([]).With(Create(id, 3), Create(id, 4))),
+            StringComparison.Ordinal);
         Assert.Equal(Wrong, specification.Decide(Run([]).With(Create(id, 3), Create(Guid.NewGuid(), 3))));
         Assert.Equal(Wrong, specification.Decide(Run([]).With(Create(id, 3), Create(id, 3, took: 2))));
     }
@@ -172,14 +176,28 @@ public sealed class ToleranceTests
         var beat = Changed("nodes", $"'at': '{Noon.AddDays(-1):O}'", $"'at': '{Noon:O}'");
         var write = Request("INSERT", "nodes");
         var (node, counted) = (Added("nodes", "'name': 'new'"), Changed("nodes", $"'beats': 1, 'at': '{Noon:O}'", "'beats': 2, 'at': 1"));
-        var separate = new Specification { Housekeeping = ["nodes"] }.Add("A", _ => Run([_order]));
-        var shared = new Specification { Housekeeping = ["nodes"] }.Add("A", _ => Run([node]).With(write));
+        var separate = new Specification { Housekeeping = counted }.Add("A", _ => Run([_order]));
+        var shared = new Specification { Housekeeping = beat }.Add("A", _ => Run([node]).With(write));
 
         Assert.Equal("Housekeeping", separate.Decide(Run([_order, .. counted])));
         Assert.Equal(Wrong, separate.Decide(Run([_order, .. counted]).With(write)));
         Assert.Equal("Housekeeping", shared.Decide(Run([node, .. beat]).With(write)));
         Assert.Equal(Wrong, shared.Decide(Run([node, node])));
         Assert.Equal(Wrong, Specification.Of(_ => Run([_order])).Decide(Run([_order, .. beat])));
+    }
+
+    [Theory]
+    [InlineData(1, "seen", "Housekeeping")]
+    [InlineData(2, "seen", Wrong)]
+    [InlineData(1, "paid_until", Wrong)]
+    public void Housekeeping_covers_only_the_rows_and_fields_that_the_idle_system_was_seen_to_change(int id, string field, string verdict)
+    {
+        static ResultRow[] Touch(int id, string field) =>
+            Changed("plans", $"'id': {id}, '{field}': '{Noon.AddDays(-1):O}'", $"'id': {id}, '{field}': '{Noon:O}'");
+        var write = Request("UPDATE", "plans");
+        var specification = new Specification { Housekeeping = Touch(1, "seen") }.Add("A", _ => Run([_order]).With(write));
+
+        Assert.Equal(verdict, specification.Decide(Run([_order, .. Touch(id, field)]).With(write)));
     }
 
     [Fact]
@@ -253,6 +271,17 @@ public sealed class ToleranceTests
         Assert.StartsWith(
             "AssumedKey: bookings.seat counted", specification.Summarize(Create(3, 4, 3, 4)).Accepted[0], StringComparison.Ordinal);
         Assert.Equal(Wrong, specification.Decide(Create(1, 2, 1, 1)));
+    }
+
+    [Fact]
+    public void An_unmoved_key_is_tried_within_a_Location_and_a_number_that_only_equals_it_stays()
+    {
+        static RunResult Create(int id, int told) => Run(
+            [Added(Table("bookings", "id"), $"'id': {id}, 'guests': 1")], Told(201, location: $"/v1/shops/1/bookings/{told}"));
+        var specification = Specification.Of(_ => Create(1, told: 1));
+
+        Assert.Equal("AssumedKey", specification.Decide(Create(2, told: 2)));
+        Assert.Equal("WrongResponse", specification.Decide(Create(2, told: 3)));
     }
 
     [Theory]

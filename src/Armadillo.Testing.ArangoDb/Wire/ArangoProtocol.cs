@@ -21,7 +21,7 @@ internal sealed partial class ArangoProtocol : HttpWireProtocol
 
         if (!cursor.Success || Parse(body) is not { } json || json["query"] is not JsonValue text || !text.TryGetValue(out string? query))
         {
-            return request;
+            return body is null ? request : SchemaRequests.Describe(request);
         }
 
         var mayWrite = MayWrite().IsMatch(query);

@@ -70,7 +70,19 @@ internal sealed class MariaDbRecords(ServerContext server) : RecordReader
             graph.AddReference(key[1], key[4], cascades: key[5..].Any(rule => rule is not ("RESTRICT" or "NO ACTION")));
         }
 
+        await AddRoutinesAsync(session, graph, cancellationToken).ConfigureAwait(false);
         return graph;
+    }
+
+    /// <summary>A trigger cannot run DDL or dynamic SQL, and the server has no notifications, so only routines are read.</summary>
+    private static async Task AddRoutinesAsync(SqlSession session, TableGraph graph, CancellationToken cancellationToken)
+    {
+        var routines = await session.QueryAsync(
+            $"""
+            SELECT routine_name, coalesce(routine_definition, '') FROM information_schema.routines WHERE {IsOwn(session, "routine_schema")}
+            """,
+            cancellationToken).ConfigureAwait(false);
+        routines.ForEach(routine => graph.AddRoutine(routine[0], routine[1] is "" ? null : routine[1], hasBackslashEscapes: true));
     }
 
     /// <summary>The counter stays where it is if the table has large keys already, or if an open transaction uses it.</summary>

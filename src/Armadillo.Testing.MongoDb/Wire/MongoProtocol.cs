@@ -35,6 +35,9 @@ public sealed class MongoProtocol : IWireProtocol
     {
         private readonly List<string> _writes = [];
 
+        /// <summary>The effects without rows that the responses have confirmed.</summary>
+        public HashSet<string> RowlessEffects { get; } = [];
+
         public bool HasChanged { get; set; }
 
         public string Writes => string.Join(", ", _writes);

@@ -31,6 +31,13 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
 
     private static readonly string[] _schemaCommands = ["create", "createIndexes", "drop", "dropIndexes"];
 
+    private static readonly string[] _rowlessCommands =
+    [
+        .. _schemaCommands, "collMod", "convertToCapped", "dropDatabase", "renameCollection", "shardCollection", "createSearchIndexes",
+        "updateSearchIndex", "dropSearchIndex", "createUser", "updateUser", "dropUser", "grantRolesToUser", "revokeRolesFromUser",
+        "createRole", "updateRole", "dropRole",
+    ];
+
     /// <summary>
     /// NamespaceNotFound, IndexNotFound, NamespaceExists, IndexAlreadyExists, IndexOptionsConflict and IndexKeySpecsConflict.
     /// </summary>
@@ -246,11 +253,15 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
 
         var mayHaveEffect = kind == RequestKind.Write && transaction is null;
         var role = TransactionRole.None;
+
+        // The name of a collection or a user may be a value, such as a tenant.
+        string[] rowlessEffects = _rowlessCommands.Contains(command) ? [command] : [];
         if (transaction is not null && command == "commitTransaction")
         {
             role = TransactionRole.Commit;
             name = $"{command} ({transaction.Writes})";
             mayHaveEffect = transaction.HasChanged;
+            rowlessEffects = [.. transaction.RowlessEffects];
         }
         else if (transaction is not null && kind == RequestKind.Write && command != "abortTransaction")
         {
@@ -267,6 +278,8 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
             TransactionRole = role,
             Footprint = GetFootprint(command, target, kind, takesSnapshot: fields.ContainsKey("startTransaction")),
             MayHaveEffect = mayHaveEffect,
+            RowlessEffects = rowlessEffects,
+            ConfirmingResponses = rowlessEffects.Length > 0 ? ["ok"] : [],
             HasResponse = hasResponse,
             MayWait = command == "getMore" && fields.ContainsKey("maxTimeMS"),
             SessionId = _connectionId,
@@ -281,9 +294,13 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
         if (hasChanged && request.Transaction is { } transaction && !request.Name.StartsWith("commitTransaction", StringComparison.Ordinal))
         {
             transaction.HasChanged = true;
+            transaction.RowlessEffects.UnionWith(request.RowlessEffects);
         }
 
-        return new ProtocolResponse(Describe(fields, count)) { HasEffect = request.MayHaveEffect && hasChanged };
+        // Since MongoDB 7, it is no error to drop a collection that does not exist.
+        var text = Describe(fields, count);
+        var isMissing = text == "ok" && request.Name.Split(' ')[0] == "drop" && !fields.ContainsKey("nIndexesWas");
+        return new ProtocolResponse(isMissing ? "no such collection" : text) { HasEffect = request.MayHaveEffect && hasChanged };
     }
 
     private sealed class MongoRequest(RequestKind kind, string name) : ProtocolRequest(kind, name)

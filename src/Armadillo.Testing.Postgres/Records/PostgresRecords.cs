@@ -74,6 +74,7 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
             var (tables, references) = await ReadCatalogAsync(connection, cancellationToken).ConfigureAwait(false);
             tables.Values.ToList().ForEach(table => graph.AddTable(table.Name, table.IsPlain));
             references.ForEach(reference => graph.AddReference(reference.Child.Name, reference.Parent.Name, reference.Cascades));
+            await QueryAsync(connection, PostgresCode.Query, row => PostgresCode.Add(graph, row), cancellationToken).ConfigureAwait(false);
         }
 
         return graph;

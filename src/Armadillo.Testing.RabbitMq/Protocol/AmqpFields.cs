@@ -7,6 +7,8 @@ namespace Armadillo.Testing.RabbitMq.Protocol;
 /// <param name="bytes">The fields to read, in order.</param>
 internal sealed class AmqpFields(ReadOnlyMemory<byte> bytes)
 {
+    public bool IsEmpty => bytes.IsEmpty;
+
     public static byte[] Short(int value) => [(byte)(value >> 8), (byte)value];
 
     public static byte[] Long(int value) => [.. Short(value >> 16), .. Short(value)];
@@ -20,6 +22,9 @@ internal sealed class AmqpFields(ReadOnlyMemory<byte> bytes)
     public int ReadLong() => BinaryPrimitives.ReadInt32BigEndian(Read(4));
 
     public string ReadShortString() => Encoding.UTF8.GetString(Read(Read(1)[0]));
+
+    /// <summary>Reads a table or an array, whose length comes first.</summary>
+    public AmqpFields ReadNested() => new(Read(ReadLong()).ToArray());
 
     public ReadOnlySpan<byte> Read(int length)
     {

@@ -31,8 +31,8 @@ internal sealed class AmqpChannel
     /// <summary>The same with the whole names of the exchange and the routing key.</summary>
     public string Destination { get; set; } = "publish";
 
-    /// <summary>The properties of that message, as they are encoded.</summary>
-    public string Properties { get; set; } = "";
+    /// <summary>The properties of that message.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Properties { get; set; } = [];
 
     /// <summary>Its content so far.</summary>
     public ContentBuffer Body { get; set; } = new();
@@ -99,7 +99,7 @@ internal sealed class AmqpChannel
         HasResponse = false,
         Content = Body.ToString(),
         Destination = Destination,
-        Headers = [KeyValuePair.Create("properties", Properties)],
+        Headers = Properties,
     });
 
     public void BeginTransaction() => (_uncommitted, _uncommittedMessages) = ([], null);

@@ -18,14 +18,21 @@ internal sealed class AmqpReader : ProtocolReader
     private readonly ByteScanner _requests = new();
     private readonly ByteScanner _responses = new();
     private readonly Dictionary<ushort, AmqpChannel> _channels = [];
+    private readonly RoutingChanges _routing = new();
     private bool _hasStarted;
 
     /// <summary>The class in the upper half, and the method in the lower one.</summary>
     private enum Method
     {
         ChannelClose = (20 << 16) | 40,
+        ExchangeDelete = (40 << 16) | 20,
+        ExchangeBind = (40 << 16) | 30,
+        ExchangeUnbind = (40 << 16) | 40,
+        QueueDeclare = (50 << 16) | 10,
+        QueueBind = (50 << 16) | 20,
         QueuePurge = (50 << 16) | 30,
         QueueDelete = (50 << 16) | 40,
+        QueueUnbind = (50 << 16) | 50,
         Consume = (60 << 16) | 20,
         ConsumeOk = (60 << 16) | 21,
         Cancel = (60 << 16) | 30,
@@ -91,7 +98,7 @@ internal sealed class AmqpReader : ProtocolReader
 
     private static ProtocolRequest CreateEffect(string name) => new(RequestKind.Write, name) { MayHaveEffect = true, HasResponse = false };
 
-    private static ProtocolRequest? ReadMethod(Method method, ReadOnlySpan<byte> arguments, AmqpChannel channel)
+    private ProtocolRequest? ReadMethod(Method method, ReadOnlySpan<byte> arguments, AmqpChannel channel)
     {
         // Those methods that have names begin with a reserved number.
         var names = arguments[Math.Min(arguments.Length, sizeof(short))..];
@@ -115,7 +122,22 @@ internal sealed class AmqpReader : ProtocolReader
                 channel.QueueOfGet = removesMessage ? null : queue;
                 return removesMessage ? CreateEffect($"get {queue}") : null;
             case Method.QueuePurge or Method.QueueDelete:
-                return CreateEffect($"{(method == Method.QueuePurge ? "purge" : "delete")} {TakeName(ref names)}");
+                return _routing.RemoveMessages(method == Method.QueuePurge ? "purge" : "delete", TakeString(ref names));
+            case Method.QueueDeclare:
+                var declared = TakeString(ref names);
+                var isExclusive = (names[0] & 4) != 0;
+                if (isExclusive)
+                {
+                    _routing.AddExclusiveQueue(declared);
+                }
+
+                return null;
+            case Method.QueueBind or Method.QueueUnbind:
+                return _routing.ChangeBinding(method == Method.QueueBind ? "bind" : "unbind", TakeString(ref names));
+            case Method.ExchangeBind or Method.ExchangeUnbind:
+                return RoutingChanges.Change(method == Method.ExchangeBind ? "bind exchange" : "unbind exchange", TakeString(ref names));
+            case Method.ExchangeDelete:
+                return RoutingChanges.Change("delete exchange", TakeString(ref names));
             case Method.TxSelect or Method.TxRollback:
                 channel.BeginTransaction();
                 return null;
@@ -156,7 +178,8 @@ internal sealed class AmqpReader : ProtocolReader
                 return ReadMethod(GetMethod(frame), payload[sizeof(int)..], channel);
             case ContentHeaderFrame:
                 channel.MissingBytes = BinaryPrimitives.ReadInt64BigEndian(payload[4..]);
-                channel.Properties = NeedsDetails ? ContentBuffer.ToText(payload[(4 + sizeof(long))..]) : "";
+                var properties = payload[(4 + sizeof(long))..^(_requests.IsTruncated ? 0 : 1)];
+                channel.Properties = NeedsDetails ? MessageProperties.Read(properties) : [];
                 break;
             case BodyFrame:
                 channel.MissingBytes -= _requests.Length - HeaderLength - 1;

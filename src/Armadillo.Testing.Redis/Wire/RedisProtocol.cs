@@ -5,6 +5,8 @@ namespace Armadillo.Testing.Redis.Wire;
 /// <summary>Lets sweeps read the connections to a server of a <see cref="CallbackServerSpec"/>, as they do for this kit.</summary>
 public sealed class RedisProtocol : IWireProtocol
 {
+    private readonly PublishingScripts _scripts = new();
+
     /// <inheritdoc/>
-    public ProtocolReader CreateReader() => new RedisReader();
+    public ProtocolReader CreateReader() => new RedisReader(_scripts);
 }

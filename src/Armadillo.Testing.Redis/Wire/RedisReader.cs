@@ -3,13 +3,17 @@ using Armadillo.Testing.Protocols;
 namespace Armadillo.Testing.Redis.Wire;
 
 /// <summary>Reads one connection.</summary>
-internal sealed class RedisReader : ProtocolReader
+internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
 {
     private const int MaxNames = 6;
     private const int MaxShownLength = 40;
+    private const string ScriptEffect = "PUBLISH from a script";
 
     private readonly RespScanner _requests = new();
     private readonly RespScanner _responses = new();
+
+    /// <summary>The effects without rows since MULTI.</summary>
+    private readonly List<string> _queuedEffects = [];
 
     /// <summary>The writes since MULTI; null outside of a transaction.</summary>
     private List<string>? _queuedWrites;
@@ -50,7 +54,8 @@ internal sealed class RedisReader : ProtocolReader
                 : throw new InvalidDataException("it sends commands after a subscription");
         }
 
-        return ReadTransactionCommand(command, words) ?? CreateRequest(command, words);
+        var effect = FindRowlessEffect(command, words);
+        return ReadTransactionCommand(command, words, effect) ?? CreateRequest(command, words, effect);
     }
 
     public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
@@ -95,7 +100,7 @@ internal sealed class RedisReader : ProtocolReader
         return RequestNames.Cut(word, MaxShownLength).ReplaceLineEndings(" ");
     }
 
-    private static RedisRequest CreateRequest(string command, IReadOnlyList<string> words)
+    private static RedisRequest CreateRequest(string command, IReadOnlyList<string> words, string? effect)
     {
         var kind = CommandKinds.GetKind(command);
         if (kind == RequestKind.Session || (words.Count > 1 && words[1].StartsWith("__Booksleeve_", StringComparison.Ordinal)))
@@ -113,15 +118,29 @@ internal sealed class RedisReader : ProtocolReader
             Footprint = CommandKinds.GetFootprint(command, words),
             IsIndependent = !mayWait && !CommandKinds.UsesConnectionState(command),
             IsConditional = CommandKinds.IsConditional(command, words),
+            RowlessEffects = effect is null ? [] : [effect],
+        };
+    }
+
+    private string? FindRowlessEffect(string command, IReadOnlyList<string> words)
+    {
+        var sendsPublishingScript = _requests.Script is { } script && scripts.Add(script);
+        return command switch
+        {
+            "PUBLISH" or "SPUBLISH" or "FT.CREATE" or "FT.ALTER" or "FT.DROPINDEX" => GetName(command, words),
+            "EVAL" when sendsPublishingScript => ScriptEffect,
+            "EVALSHA" when words.Count > 1 && scripts.Contains(words[1]) => ScriptEffect,
+            _ => null,
         };
     }
 
     /// <returns>Null for a command outside of a transaction.</returns>
-    private RedisRequest? ReadTransactionCommand(string command, IReadOnlyList<string> words)
+    private RedisRequest? ReadTransactionCommand(string command, IReadOnlyList<string> words, string? effect)
     {
         if (command == "MULTI")
         {
             _queuedWrites = [];
+            _queuedEffects.Clear();
         }
 
         if (_queuedWrites is not { } writes)
@@ -136,9 +155,12 @@ internal sealed class RedisReader : ProtocolReader
 
         if (command == "EXEC")
         {
-            return writes.Count == 0
-                ? new RedisRequest(RequestKind.Read, command)
-                : new RedisRequest(RequestKind.Write, $"EXEC ({string.Join(", ", writes)})") { MayHaveEffect = true, IsConditional = true };
+            return writes.Count == 0 ? new RedisRequest(RequestKind.Read, command) : CreateCommit(writes);
+        }
+
+        if (effect is not null && _queuedEffects.Count < MaxNames && !_queuedEffects.Contains(effect))
+        {
+            _queuedEffects.Add(effect);
         }
 
         var name = GetName(command, words);
@@ -149,6 +171,13 @@ internal sealed class RedisReader : ProtocolReader
 
         return new RedisRequest(RequestKind.Session, command);
     }
+
+    private RedisRequest CreateCommit(List<string> writes) => new(RequestKind.Write, $"EXEC ({string.Join(", ", writes)})")
+    {
+        MayHaveEffect = true,
+        IsConditional = true,
+        RowlessEffects = [.. _queuedEffects],
+    };
 
     private ProtocolResponse CreateResponse(RedisRequest request)
     {

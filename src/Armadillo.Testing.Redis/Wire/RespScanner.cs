@@ -29,6 +29,9 @@ internal sealed class RespScanner
     /// <summary>The beginnings of its first bulk strings.</summary>
     public IReadOnlyList<string> Strings => _strings;
 
+    /// <summary>The text of the script, if the value is a command with one.</summary>
+    public byte[]? Script { get; private set; }
+
     public bool TryRead(ref ReadOnlySpan<byte> data)
     {
         do
@@ -46,6 +49,11 @@ internal sealed class RespScanner
                 }
 
                 _blockLength = null;
+                if (IsBeforeScript())
+                {
+                    Script = _scanner.Kept[..(int)Math.Min(length, _scanner.Kept.Length)].ToArray();
+                }
+
                 if (_strings.Count < MaxStrings)
                 {
                     _strings.Add(Encoding.UTF8.GetString(_scanner.Kept[..(int)Math.Min(length, MaxStringLength)]));
@@ -60,6 +68,13 @@ internal sealed class RespScanner
     private static long ParseLength(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out var length)
         ? length
         : throw new InvalidDataException("a value has an invalid length");
+
+    private bool IsBeforeScript() => _strings switch
+    {
+        [var command] => Ascii.EqualsIgnoreCase(command, "EVAL"),
+        [var command, var verb] => Ascii.EqualsIgnoreCase(command, "SCRIPT") && Ascii.EqualsIgnoreCase(verb, "LOAD"),
+        _ => false,
+    };
 
     private bool TryReadLine(ref ReadOnlySpan<byte> data)
     {
@@ -78,7 +93,7 @@ internal sealed class RespScanner
         var text = Encoding.UTF8.GetString(_scanner.Kept[1..Math.Min(_scanner.Kept.Length, MaxStringLength)]).TrimEnd();
         if (_missing == 0)
         {
-            (Type, Header, _missing) = (type, text, 1);
+            (Type, Header, Script, _missing) = (type, text, null, 1);
             _strings.Clear();
         }
 

@@ -70,6 +70,18 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// <summary>The headers or properties that go with <see cref="Content"/>. Reports never show their values. Default: none.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Headers { get; init; } = [];
 
+    /// <summary>
+    /// What it does that no stored record shows, in names without values, such as <c>CREATE SCHEMA</c>. A commit has those of its
+    /// transaction. A sweep names them as not compared, unless the response is an error or has no effect. Default: nothing.
+    /// </summary>
+    public IReadOnlyList<string> RowlessEffects { get; init; } = [];
+
+    /// <summary>The texts of the only responses after which <see cref="RowlessEffects"/> have happened. Default: none, for any.</summary>
+    public IReadOnlyList<string> ConfirmingResponses { get; init; } = [];
+
+    /// <summary>The calls and writes through which it may run the code of routines and triggers.</summary>
+    internal IReadOnlyList<SqlEntry> SqlEntries { get; init; } = [];
+
     /// <summary>The key with which the receiver of an HTTP request recognizes a copy.</summary>
     internal string? IdempotencyKey { get; init; }
 

@@ -15,6 +15,8 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private const int MaxTextLength = 2000;
     private const int MaxNames = 6;
 
+    private readonly SqlEffectReader _effectReader = new(hasBackslashEscapes);
+
     // The request that is being read.
     private readonly StringBuilder _text = new();
     private readonly StringBuilder _pattern = new();
@@ -62,9 +64,11 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <param name="shownText">The text with the values of the parameters, for reports.</param>
     public void AddBoundStatements(string? sql, bool isTruncated, string? shownText)
     {
-        foreach (var tokens in SqlTokens.Split(sql ?? "", hasBackslashEscapes))
+        foreach (var withStrings in SqlTokens.Split(sql ?? "", hasBackslashEscapes, keepsStrings: NeedsDetails))
         {
+            var tokens = NeedsDetails ? withStrings.ConvertAll(SqlTokens.HideString) : withStrings;
             var statement = SqlSummary.Of(tokens);
+            AddEffects(withStrings);
             AddFootprint(statement, tokens);
             AddImplicitCommit(statement, tokens);
             Add(statement);
@@ -112,6 +116,8 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             ShortText = _batch.ShortText ?? _batch.CommitName ?? Join(_names),
             TransactionRole = _batch.TransactionRole,
             Footprint = NeedsDetails ? _batch.Footprint.ToFootprint(_batch.TakesSnapshot) : null,
+            RowlessEffects = _effectReader.ListLasting(_batch.Footprint.Effects),
+            SqlEntries = [.. _batch.Footprint.Effects.Entries],
         };
         _unansweredCount++;
         _batch = new SqlBatch();
@@ -133,6 +139,8 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             MayHaveEffect = paused.MayHaveEffect,
             SessionId = paused.SessionId,
             Footprint = paused.Footprint,
+            RowlessEffects = paused.RowlessEffects,
+            SqlEntries = paused.SqlEntries,
         };
     }
 
@@ -251,6 +259,17 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         }
 
         return batch.RollsBack && !batch.MayCommit && !batch.MayCommitInside && !_hasWarning;
+    }
+
+    private void AddEffects(List<string> withStrings)
+    {
+        if (NeedsDetails)
+        {
+            var effects = new SqlEffects();
+            _effectReader.ReadStatement(withStrings, effects);
+            _batch.Footprint.Effects.Add(effects);
+            _transactionFootprint.Effects.Add(effects);
+        }
     }
 
     private void AddFootprint(SqlSummary statement, List<string> tokens)

@@ -16,6 +16,8 @@ internal sealed class SqlFootprint
 
     public bool IsComplete { get; set; } = true;
 
+    public SqlEffects Effects { get; } = new();
+
     public void Add(List<string> tokens, SqlRole role)
     {
         IsComplete &= role != SqlRole.Unknown && !SqlSummary.HasCall(tokens) && _reads.Count < MaxNames;
@@ -49,6 +51,7 @@ internal sealed class SqlFootprint
 
     public void Add(SqlFootprint other)
     {
+        Effects.Add(other.Effects);
         IsComplete &= other.IsComplete && _reads.Count < MaxNames;
         if (_reads.Count < MaxNames)
         {

@@ -8,13 +8,14 @@ internal static class SqlTokens
     /// <summary>Returns the tokens of each statement that has any. A quoted name keeps a leading double quote.</summary>
     /// <param name="sql">The text.</param>
     /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings and <c>#</c> comments.</param>
-    public static List<List<string>> Split(string sql, bool hasBackslashEscapes)
+    /// <param name="keepsStrings">Whether a string becomes a token for <see cref="GetText"/> instead.</param>
+    public static List<List<string>> Split(string sql, bool hasBackslashEscapes, bool keepsStrings = false)
     {
         List<List<string>> statements = [[]];
         var position = 0;
         while (position < sql.Length)
         {
-            var token = Read(sql, ref position, hasBackslashEscapes);
+            var token = Read(sql, ref position, hasBackslashEscapes, keepsStrings);
             if (token == ";")
             {
                 statements.Add([]);
@@ -31,13 +32,28 @@ internal static class SqlTokens
 
     public static bool IsName(string token) => token[0] == '"' || SqlLexer.IsWordCharacter(token[0]);
 
-    private static string? Read(string sql, ref int position, bool hasBackslashEscapes)
+    /// <summary>Returns the content of a string that was kept; null for another token.</summary>
+    public static string? GetText(string token) => token[0] == '\'' ? token[1..] : null;
+
+    public static string HideString(string token) => token[0] == '\'' ? Value : token;
+
+    private static string Unquote(string literal, bool isUnclosed)
+    {
+        var quoted = literal.TrimStart('E', 'e');
+        var quote = quoted[0] == '$' ? quoted[..(quoted.IndexOf('$', 1) + 1)] : quoted[..1];
+        var text = quoted[quote.Length..^(isUnclosed ? 0 : quote.Length)];
+        return quote.Length == 1 ? text.Replace(quote + quote, quote, StringComparison.Ordinal) : text;
+    }
+
+    private static string? Read(string sql, ref int position, bool hasBackslashEscapes, bool keepsStrings)
     {
         var start = position;
-        (var kind, position, _) = SqlLexer.Read(sql, start, hasBackslashEscapes ? SqlDialect.Backticks : SqlDialect.DollarQuotes);
+        var dialect = hasBackslashEscapes ? SqlDialect.Backticks : SqlDialect.DollarQuotes;
+        (var kind, position, var isUnclosed) = SqlLexer.Read(sql, start, dialect);
         return kind switch
         {
             SqlTokenKind.Comment or SqlTokenKind.VersionMark => null,
+            SqlTokenKind.String when keepsStrings => "'" + Unquote(sql[start..position], isUnclosed),
             SqlTokenKind.String or SqlTokenKind.Parameter => Value,
             SqlTokenKind.QuotedName => "\"" + sql[(start + 1)..position].TrimEnd(sql[start]),
             SqlTokenKind.Word when char.IsAsciiDigit(sql[start]) => Value,

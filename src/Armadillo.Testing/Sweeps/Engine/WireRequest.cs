@@ -79,6 +79,15 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
 
     public RequestFootprint? Footprint { get; init; }
 
+    /// <inheritdoc cref="ProtocolRequest.RowlessEffects"/>
+    public IReadOnlyList<string> RowlessEffects { get; init; } = [];
+
+    /// <inheritdoc cref="ProtocolRequest.ConfirmingResponses"/>
+    public IReadOnlyList<string> ConfirmingResponses { get; init; } = [];
+
+    /// <inheritdoc cref="ProtocolRequest.SqlEntries"/>
+    public IReadOnlyList<SqlEntry> SqlEntries { get; init; } = [];
+
     /// <summary>Whether it is a message or an HTTP call, whose receiver does the work.</summary>
     public bool IsOutgoing => !HasResponse || Route != RequestRoute.Store || (IsUnreadable && !IsTurn);
 }

@@ -213,11 +213,13 @@ internal sealed class SweepSession : IAsyncDisposable
     }
 
     /// <summary>Returns what has happened since the last reset, without the housekeeping.</summary>
-    public List<RunLogEntry> ListLog() => Wire.Invoke(Wire.Log.List);
+    public List<RunLogEntry> ListLog() =>
+        Wire.Invoke(Wire.Log.List).FindAll(entry => entry is not LoggedRequest { Request.Kind: RequestKind.Session });
 
     public List<LoggedRequest> ListRequests() => [.. ListLog().OfType<LoggedRequest>()];
 
-    public ObservedRun Observe() => new(ListRequests(), [.. Actions.Outcomes], Actions.IsRepeated);
+    /// <summary>The run includes the requests of the session that have an effect without rows.</summary>
+    public ObservedRun Observe() => new([.. Wire.Invoke(Wire.Log.List).OfType<LoggedRequest>()], [.. Actions.Outcomes], Actions.IsRepeated);
 
     /// <summary>Notes that the application was killed, so that what it sends from now on may be the work of its start.</summary>
     public void NoteKill()

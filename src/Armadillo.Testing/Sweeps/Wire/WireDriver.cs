@@ -133,6 +133,12 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
 
     void IWireGate.OnDelivered(WireExchange exchange)
     {
+        if (exchange.Request is { Kind: RequestKind.Session, HasResponse: false, RowlessEffects.Count: > 0 })
+        {
+            // The verdict must know of it, although no scheduler does.
+            Log.Add(Describe(exchange), exchange);
+        }
+
         if (!IsOfInterest(exchange))
         {
             return;
@@ -212,6 +218,9 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
             HasLockProbe = request.SessionId is not null && probedServers.Contains(pattern.Server),
             CommitsSeparately = request.CommitLength > 0,
             Footprint = request.Footprint,
+            RowlessEffects = [.. request.RowlessEffects.Select(name => Names.Apply(new RequestPattern(pattern.Server, name, name)).Name)],
+            ConfirmingResponses = request.ConfirmingResponses,
+            SqlEntries = request.SqlEntries,
         };
         if (!IsTurn(described))
         {

@@ -10,6 +10,7 @@ public sealed class TableGraph
     private readonly HashSet<string> _tables = [];
     private readonly HashSet<string> _opaque = [];
     private readonly HashSet<(string Child, string Parent, bool Cascades)> _references = [];
+    private readonly StoredCode _code = new();
 
     /// <summary>Adds a table.</summary>
     /// <param name="name">Its name.</param>
@@ -31,6 +32,36 @@ public sealed class TableGraph
         _references.Add((child.ToLowerInvariant(), parent.ToLowerInvariant(), cascades));
     }
 
+    /// <summary>Adds a function or a procedure, so that a sweep can name its effects without rows.</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="source">Its body; <see langword="null"/> when that is not SQL or cannot be read.</param>
+    /// <param name="hasBackslashEscapes">The dialect, as for <see cref="SqlConversation"/>.</param>
+    public void AddRoutine(string name, string? source, bool hasBackslashEscapes)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        _code.Add(new SqlEntry(SqlEntry.Call, name.ToLowerInvariant()), source, hasBackslashEscapes);
+    }
+
+    /// <summary>Adds code that a write to a table runs, so that a sweep can name its effects without rows.</summary>
+    /// <param name="table">The table.</param>
+    /// <param name="verb"><c>INSERT</c>, <c>UPDATE</c>, <c>DELETE</c> or <c>TRUNCATE</c>.</param>
+    /// <param name="source">The statements; <see langword="null"/> when they are not SQL or cannot be read.</param>
+    /// <param name="hasBackslashEscapes">The dialect, as for <see cref="SqlConversation"/>.</param>
+    public void AddTrigger(string table, string verb, string? source, bool hasBackslashEscapes)
+    {
+        ArgumentNullException.ThrowIfNull(table);
+        ArgumentNullException.ThrowIfNull(verb);
+        _code.Add(new SqlEntry(verb.ToUpperInvariant(), table.ToLowerInvariant()), source, hasBackslashEscapes);
+    }
+
+    /// <summary>Names the effects without rows that a call or a write may have, such as <c>NOTIFY jobs from enqueue()</c>.</summary>
+    internal IEnumerable<string> ListEffects(SqlEntry entry)
+    {
+        var name = RequestNames.Generalize(entry.Name);
+        var origin = entry.Verb == SqlEntry.Call ? $"{name}()" : $"a trigger of {name}";
+        return _code.ListEffects(entry, ListCascades).Select(effect => $"{effect} from {origin}");
+    }
+
     /// <summary>Returns everything that a request can reach; null when that cannot be proved.</summary>
     internal static RequestFootprint? Prove(RequestFootprint? named, TableGraph? schema)
     {
@@ -41,6 +72,11 @@ public sealed class TableGraph
 
         return named.DependsOnSchema ? schema?.Expand(named) : named;
     }
+
+    /// <summary>Keys are hardly ever updated, so only a deletion is followed. It deletes or updates the children.</summary>
+    private IEnumerable<SqlEntry> ListCascades(SqlEntry write) => _references
+        .Where(key => write.Verb == "DELETE" && key.Parent == write.Name && key.Cascades)
+        .SelectMany(key => new[] { new SqlEntry("DELETE", key.Child), new SqlEntry("UPDATE", key.Child) });
 
     private RequestFootprint? Expand(RequestFootprint named)
     {

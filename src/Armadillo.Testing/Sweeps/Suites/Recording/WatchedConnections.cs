@@ -1,5 +1,6 @@
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Links;
+using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Sweeps.Suites;
 
@@ -40,7 +41,7 @@ internal sealed class WatchedConnections : IAsyncDisposable
         // The test may have disposed its fixture meanwhile.
         Wire.Invoke(() =>
         {
-            entries.AddRange(Wire.Log.List());
+            entries.AddRange(Wire.Log.List().Where(entry => entry is not LoggedRequest { Request.Kind: RequestKind.Session }));
             Wire.Log.Clear();
         });
         var isHousekeeping = entries.OfType<LoggedRequest>().Where(logged => logged.Request.Route != RequestRoute.Entry)

@@ -82,7 +82,7 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
         return new RunResult(rows, [.. outcomes])
         {
             Requests = requests,
-            EffectsWithoutRows = [.. RowlessEffects.Find(requests)],
+            EffectsWithoutRows = [.. RowlessEffects.Find(requests, server => data.ListSchemas(server, getGroup))],
             Start = _startTime,
             End = TimeProvider.System.GetUtcNow(),
             KeyRanges = [.. _ranges.Starts],

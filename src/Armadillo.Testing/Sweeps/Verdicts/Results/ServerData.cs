@@ -106,6 +106,12 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
         return isNew;
     }
 
+    /// <summary>Returns the schemas of the servers that may hold the data of one.</summary>
+    /// <param name="server">The server that gets the requests.</param>
+    /// <param name="getGroup">Returns the same name for servers that may hold the same data.</param>
+    public IEnumerable<TableGraph> ListSchemas(string server, Func<string, string> getGroup) =>
+        _schemas.Where(schema => getGroup(schema.Key) == getGroup(server)).Select(schema => schema.Value);
+
     /// <summary>Notes a table that a trigger or a procedure writes.</summary>
     /// <returns>Whether that is news.</returns>
     public bool AddWritten(string table) => _written.Add(table.ToLowerInvariant());

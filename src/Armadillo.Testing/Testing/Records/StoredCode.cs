@@ -1,0 +1,53 @@
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Records;
+
+/// <summary>The routines and triggers of a server. Their source is read only when a request leads to it.</summary>
+internal sealed class StoredCode
+{
+    private readonly Dictionary<SqlEntry, List<Lazy<Body>>> _bodies = [];
+
+    /// <param name="entry">What runs the code.</param>
+    /// <param name="source">Null when it is not SQL.</param>
+    /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings.</param>
+    public void Add(SqlEntry entry, string? source, bool hasBackslashEscapes)
+    {
+        _bodies.TryAdd(entry, []);
+        _bodies[entry].Add(new Lazy<Body>(() => Read(source, hasBackslashEscapes)));
+    }
+
+    /// <summary>Returns the effects without rows of all code that an entry leads to.</summary>
+    /// <param name="first">A call or a write of a request.</param>
+    /// <param name="listCascades">Returns the writes that foreign keys add to one.</param>
+    public SortedSet<string> ListEffects(SqlEntry first, Func<SqlEntry, IEnumerable<SqlEntry>> listCascades)
+    {
+        var effects = new SortedSet<string>(StringComparer.Ordinal);
+        HashSet<SqlEntry> seen = [first];
+        var pending = new Queue<SqlEntry>(seen);
+        while (pending.TryDequeue(out var entry))
+        {
+            var bodies = _bodies.GetValueOrDefault(entry, []).ConvertAll(body => body.Value);
+            effects.UnionWith(bodies.SelectMany(body => body.Effects));
+            foreach (var next in bodies.SelectMany(body => body.Entries).Concat(listCascades(entry)).Where(seen.Add))
+            {
+                pending.Enqueue(next);
+            }
+        }
+
+        return effects;
+    }
+
+    private static Body Read(string? source, bool hasBackslashEscapes)
+    {
+        if (source is null)
+        {
+            return new Body(["unreadable code"], []);
+        }
+
+        var reader = new SqlEffectReader(hasBackslashEscapes);
+        var effects = reader.ReadRoutine(source);
+        return new Body(reader.ListLasting(effects), effects.Entries);
+    }
+
+    private sealed record Body(List<string> Effects, IReadOnlyCollection<SqlEntry> Entries);
+}

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Sweeps.Tests.Readers;
+using Armadillo.Testing.Sweeps.Tests.Verdicts;
 using MySqlConnector;
 
 namespace Armadillo.Testing.Sweeps.Tests;
@@ -11,6 +12,34 @@ public sealed class MariaDbTests(Maria maria) : IClassFixture<Maria>
 
     [Fact]
     public Task A_race_sweep_finds_a_lost_update_and_sees_the_lock_that_prevents_it() => new LedgerChecks(maria).RaceAsync();
+
+    [Fact]
+    public async Task DDL_is_an_effect_without_rows_also_in_a_procedure()
+    {
+        await using var setUp = new MySqlConnection(maria["db"].Access["connectionString"]);
+        await setUp.OpenAsync();
+        await RunAsync(setUp, "CREATE PROCEDURE archive() BEGIN IF true THEN CREATE TABLE old (id int); END IF; END");
+        await RunAsync(setUp, "CREATE PROCEDURE pay() BEGIN CREATE TEMPORARY TABLE t (id int); DELETE FROM accounts; DROP TABLE t; END");
+        var schema = await RowlessEffectTests.ReadSchemaAsync(maria);
+        using var transcript = new Transcript(maria["db"]);
+        await using var connection = new MySqlConnection(transcript.ConnectionString);
+        await connection.OpenAsync();
+
+        await RunAsync(connection, "CALL pay()");
+        await RunAsync(connection, "CALL archive");
+        await Assert.ThrowsAsync<MySqlException>(() => RunAsync(connection, "DROP TABLE missing"));
+        await RunAsync(connection, "BEGIN");
+        await RunAsync(connection, "RENAME TABLE old TO older");
+        await RunAsync(connection, "ROLLBACK");
+
+        Assert.Equal(["CREATE TABLE from archive()", "RENAME TABLE"], transcript.ListRowlessEffects(schema));
+
+        static async Task RunAsync(MySqlConnection connection, string sql)
+        {
+            await using var command = new MySqlCommand(sql, connection);
+            await command.ExecuteNonQueryAsync();
+        }
+    }
 }
 
 public sealed class MySqlTests

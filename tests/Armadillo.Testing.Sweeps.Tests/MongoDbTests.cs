@@ -50,6 +50,31 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
 
     [Fact]
     [Needs("mongod")]
+    public async Task A_command_that_changes_the_schema_is_an_effect_without_rows()
+    {
+        using var transcript = new Transcript(mongo["db"]);
+        using var client = new MongoClient($"mongodb://127.0.0.1:{transcript.Port}/?directConnection=true");
+        var accounts = GetAccounts(client);
+        await accounts.InsertOneAsync(new("_id", 1));
+        await accounts.Indexes.CreateOneAsync(new CreateIndexModel<BsonDocument>("{ name: 1 }"));
+        await accounts.Indexes.CreateOneAsync(new CreateIndexModel<BsonDocument>("{ name: 1 }"));
+        await accounts.Database.RenameCollectionAsync("accounts", "old");
+        await Assert.ThrowsAsync<MongoCommandException>(() => accounts.Database.RenameCollectionAsync("accounts", "older"));
+        await accounts.Database.DropCollectionAsync("old");
+        await accounts.Database.DropCollectionAsync("old");
+        using var session = await client.StartSessionAsync();
+        foreach (var commits in new[] { false, true })
+        {
+            session.StartTransaction();
+            await accounts.Database.CreateCollectionAsync(session, "tenant");
+            await (commits ? session.CommitTransactionAsync() : session.AbortTransactionAsync());
+        }
+
+        Assert.Equal(["createIndexes", "renameCollection", "drop", "create"], transcript.ListRowlessEffects());
+    }
+
+    [Fact]
+    [Needs("mongod")]
     public async Task A_command_that_creates_nothing_is_no_effect()
     {
         using var transcript = new Transcript(mongo["db"]);

@@ -36,6 +36,82 @@ public sealed class BrokerReaderTests(RabbitMqServer broker) : IClassFixture<Rab
     }
 
     [Fact]
+    public async Task Changes_of_lasting_queues_and_bindings_are_effects_without_rows()
+    {
+        using var transcript = new Transcript(broker.Instance);
+        await using var connection = await new ConnectionFactory { Uri = new Uri(transcript.ConnectionString) }.CreateConnectionAsync();
+        await using var channel = await connection.CreateChannelAsync();
+        await channel.ExchangeDeclareAsync("events", ExchangeType.Fanout);
+        await channel.QueueDeclareAsync("mails.17", durable: true, exclusive: false, autoDelete: false);
+        foreach (var queue in new[] { "mails.17", await channel.QueueDeclareAsync(), await channel.QueueDeclareAsync("replies") })
+        {
+            await channel.QueueBindAsync(queue, "events", "");
+            await channel.QueueUnbindAsync(queue, "events", "");
+            await channel.QueuePurgeAsync(queue);
+            await channel.QueueDeleteAsync(queue);
+        }
+
+        await channel.ExchangeBindAsync("events", "amq.topic", "");
+        await channel.ExchangeUnbindAsync("events", "amq.topic", "");
+        await channel.ExchangeDeleteAsync("events");
+
+        Assert.Equal(
+            [
+                "bind mails.*", "unbind mails.*", "purge mails.*", "delete mails.*", "bind exchange events", "unbind exchange events",
+                "delete exchange events",
+            ],
+            transcript.ListRowlessEffects());
+        Assert.DoesNotContain(transcript.Read(), line => line.Contains("bind", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Each_property_of_a_message_is_a_header()
+    {
+        using var transcript = new Transcript(broker.Instance);
+        await using var connection = await new ConnectionFactory { Uri = new Uri(transcript.ConnectionString) }.CreateConnectionAsync();
+        await using var channel = await connection.CreateChannelAsync();
+        var properties = new BasicProperties
+        {
+            ContentType = "text/plain",
+            Persistent = true,
+            CorrelationId = "order-7",
+            MessageId = "größe",
+            Timestamp = new AmqpTimestamp(1_700_000_000),
+            AppId = "shop",
+            Headers = new Dictionary<string, object?>
+            {
+                ["tenant"] = "acme",
+                ["numbers"] = new object[] { (sbyte)-1, (byte)2, (short)-3, (ushort)4, -5, 6u, -7L, 0.5f, 1.5, -1.25m },
+                ["nested"] = new Dictionary<string, object?> { ["b"] = null, ["a"] = true, ["at"] = new AmqpTimestamp(9) },
+                ["bytes"] = new BinaryTableValue("raw"u8.ToArray()),
+            },
+        };
+
+        await channel.BasicPublishAsync("", "nowhere", mandatory: false, properties, "body"u8.ToArray());
+        await channel.BasicPublishAsync("", "nowhere", "plain"u8.ToArray());
+        await channel.CloseAsync();
+
+        var messages = transcript.ListRequests().FindAll(request => request.Content is not null);
+        Assert.Equal(
+            [
+                "properties.content-type=text/plain", "properties.headers.bytes=raw", "properties.headers.nested={a: true, at: 9, b: null}",
+                "properties.headers.numbers=[-1, 2, -3, 4, -5, 6, -7, 0.5, 1.5, -1.25]", "properties.headers.tenant=acme",
+                "properties.delivery-mode=2", "properties.correlation-id=order-7", "properties.message-id=größe",
+                "properties.timestamp=1700000000", "properties.app-id=shop",
+            ],
+            messages[0].Headers.Select(header => $"{header.Key}={header.Value}"));
+        Assert.Empty(messages[1].Headers);
+    }
+
+    [Theory]
+    [InlineData("00800561")]
+    [InlineData("20000000000301613F")]
+    [InlineData("2000FFFFFFFF")]
+    [InlineData("000061")]
+    public void Properties_that_cannot_be_decoded_stay_one_header(string encoded) =>
+        Assert.Equal("properties", Assert.Single(MessageProperties.Read(Convert.FromHexString(encoded))).Key);
+
+    [Fact]
     public void The_RabbitMQ_reader_keeps_the_whole_content_of_a_message_with_long_frames()
     {
         var body = string.Concat(Enumerable.Range(0, 30_000).Select(number => $"{number},"));

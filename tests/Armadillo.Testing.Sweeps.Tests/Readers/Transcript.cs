@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Records;
+using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Tests.Readers;
 
@@ -19,6 +21,8 @@ internal sealed class Transcript : IDisposable
         _listener.Start();
         _ = AcceptAsync();
     }
+
+    private delegate void OnEnded(ProtocolRequest request, ProtocolResponse? response);
 
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
@@ -60,9 +64,47 @@ internal sealed class Transcript : IDisposable
         }
     }
 
+    public List<ProtocolRequest> ListRequests()
+    {
+        var requests = new List<ProtocolRequest>();
+        lock (_chunks)
+        {
+            Read(_server.Plan.Spec.CreateProtocol!(), _chunks, () => int.MaxValue, (request, _) => requests.Add(request));
+        }
+
+        return requests;
+    }
+
+    /// <summary>Returns the effects without rows that a sweep would find in the conversation.</summary>
+    public List<string> ListRowlessEffects(TableGraph? schema = null)
+    {
+        var log = new List<LoggedRequest>();
+        lock (_chunks)
+        {
+            Read(_server.Plan.Spec.CreateProtocol!(), _chunks, () => int.MaxValue, (request, response) => log.Add(Log(request, response)));
+        }
+
+        return [.. RowlessEffects.Find(log, _ => schema is null ? [] : [schema]).Select(effect => effect.Name)];
+    }
+
+    /// <summary>Returns a request that has reached a store, as the log of a run has it.</summary>
+    public static LoggedRequest Log(ProtocolRequest request, ProtocolResponse? response)
+    {
+        var described = new WireRequest(1, 1, new RequestPattern("db", request.Name, request.Pattern), request.Kind)
+        {
+            MayHaveEffect = request.MayHaveEffect,
+            HasResponse = request.HasResponse,
+            RowlessEffects = request.RowlessEffects,
+            ConfirmingResponses = request.ConfirmingResponses,
+            SqlEntries = request.SqlEntries,
+        };
+        return new LoggedRequest(described, response, RequestFate.Completed);
+    }
+
     public void Dispose() => _listener.Dispose();
 
-    private static List<string> Read(IWireProtocol protocol, List<(int Connection, bool IsRequest, byte[] Bytes)> chunks, Func<int> getSize)
+    private static List<string> Read(
+        IWireProtocol protocol, List<(int Connection, bool IsRequest, byte[] Bytes)> chunks, Func<int> getSize, OnEnded? onEnded = null)
     {
         var lines = new List<string>();
         var connections = new Dictionary<int, (ProtocolReader Reader, Queue<ProtocolRequest> Pending)>();
@@ -80,7 +122,9 @@ internal sealed class Transcript : IDisposable
                 while (!slice.IsEmpty)
                 {
                     var (reader, pending) = state;
-                    var line = isRequest ? ReadRequest(reader, pending, ref slice) : ReadResponse(reader, pending, ref slice);
+                    var line = isRequest
+                        ? ReadRequest(reader, pending, ref slice, onEnded)
+                        : ReadResponse(reader, pending, ref slice, onEnded);
                     lines.AddRange(line is null ? [] : [line]);
                 }
             }
@@ -89,18 +133,24 @@ internal sealed class Transcript : IDisposable
         return lines;
     }
 
-    private static string? ReadRequest(ProtocolReader reader, Queue<ProtocolRequest> pending, ref ReadOnlySpan<byte> slice)
+    private static string? ReadRequest(
+        ProtocolReader reader, Queue<ProtocolRequest> pending, ref ReadOnlySpan<byte> slice, OnEnded? onEnded)
     {
         var request = reader.ReadRequest(ref slice);
         if (request is { HasResponse: true })
         {
             pending.Enqueue(request);
         }
+        else if (request is not null)
+        {
+            onEnded?.Invoke(request, response: null);
+        }
 
         return request is { HasResponse: false, MayHaveEffect: true } ? $"! {request.Name}" : null;
     }
 
-    private static string? ReadResponse(ProtocolReader reader, Queue<ProtocolRequest> pending, ref ReadOnlySpan<byte> slice)
+    private static string? ReadResponse(
+        ProtocolReader reader, Queue<ProtocolRequest> pending, ref ReadOnlySpan<byte> slice, OnEnded? onEnded)
     {
         if (reader.ReadResponse(ref slice, pending.FirstOrDefault()) is not { } response)
         {
@@ -109,6 +159,7 @@ internal sealed class Transcript : IDisposable
 
         // A sweep can hold only a request that has announced its effect.
         var request = pending.Dequeue();
+        onEnded?.Invoke(request, response);
         var remark = response.HasEffect && !request.MayHaveEffect ? ", unannounced" : "";
         return request.Kind == RequestKind.Session ? null : $"{(response.HasEffect ? "! " : "")}{request.Name}: {response.Text}{remark}";
     }

@@ -32,7 +32,7 @@ internal static partial class SchemaRequests
             MayHaveEffect = request.MayHaveEffect,
             Content = request.Content,
             Headers = request.Headers,
-            RowlessEffects = [$"{verb} {(kind == "gharial" ? "graph" : kind)}"],
+            EffectsWithoutRows = [$"{verb} {(kind == "gharial" ? "graph" : kind)}"],
             ConfirmingResponses = isEnsured ? ["201"] : ["200", "201", "202"],
         };
     }

@@ -36,7 +36,7 @@ public sealed class MongoProtocol : IWireProtocol
         private readonly List<string> _writes = [];
 
         /// <summary>The effects without rows that the responses have confirmed.</summary>
-        public HashSet<string> RowlessEffects { get; } = [];
+        public HashSet<string> EffectsWithoutRows { get; } = [];
 
         public bool HasChanged { get; set; }
 

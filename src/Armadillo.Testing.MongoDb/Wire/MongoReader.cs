@@ -261,7 +261,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
             role = TransactionRole.Commit;
             name = $"{command} ({transaction.Writes})";
             mayHaveEffect = transaction.HasChanged;
-            rowlessEffects = [.. transaction.RowlessEffects];
+            rowlessEffects = [.. transaction.EffectsWithoutRows];
         }
         else if (transaction is not null && kind == RequestKind.Write && command != "abortTransaction")
         {
@@ -278,7 +278,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
             TransactionRole = role,
             Footprint = GetFootprint(command, target, kind, takesSnapshot: fields.ContainsKey("startTransaction")),
             MayHaveEffect = mayHaveEffect,
-            RowlessEffects = rowlessEffects,
+            EffectsWithoutRows = rowlessEffects,
             ConfirmingResponses = rowlessEffects.Length > 0 ? ["ok"] : [],
             HasResponse = hasResponse,
             MayWait = command == "getMore" && fields.ContainsKey("maxTimeMS"),
@@ -294,7 +294,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
         if (hasChanged && request.Transaction is { } transaction && !request.Name.StartsWith("commitTransaction", StringComparison.Ordinal))
         {
             transaction.HasChanged = true;
-            transaction.RowlessEffects.UnionWith(request.RowlessEffects);
+            transaction.EffectsWithoutRows.UnionWith(request.EffectsWithoutRows);
         }
 
         // Since MongoDB 7, it is no error to drop a collection that does not exist.

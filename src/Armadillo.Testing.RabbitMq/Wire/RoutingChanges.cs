@@ -13,7 +13,7 @@ internal sealed class RoutingChanges
     public static ProtocolRequest Change(string verb, string target)
     {
         var name = $"{verb} {RequestNames.Generalize(target)}";
-        return new ProtocolRequest(RequestKind.Session, name) { HasResponse = false, RowlessEffects = [name] };
+        return new ProtocolRequest(RequestKind.Session, name) { HasResponse = false, EffectsWithoutRows = [name] };
     }
 
     public void AddExclusiveQueue(string queue)
@@ -34,7 +34,7 @@ internal sealed class RoutingChanges
         {
             MayHaveEffect = true,
             HasResponse = false,
-            RowlessEffects = Lasts(queue) ? [name] : [],
+            EffectsWithoutRows = Lasts(queue) ? [name] : [],
         };
     }
 

@@ -118,7 +118,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
             Footprint = CommandKinds.GetFootprint(command, words),
             IsIndependent = !mayWait && !CommandKinds.UsesConnectionState(command),
             IsConditional = CommandKinds.IsConditional(command, words),
-            RowlessEffects = effect is null ? [] : [effect],
+            EffectsWithoutRows = effect is null ? [] : [effect],
         };
     }
 
@@ -176,7 +176,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
     {
         MayHaveEffect = true,
         IsConditional = true,
-        RowlessEffects = [.. _queuedEffects],
+        EffectsWithoutRows = [.. _queuedEffects],
     };
 
     private ProtocolResponse CreateResponse(RedisRequest request)

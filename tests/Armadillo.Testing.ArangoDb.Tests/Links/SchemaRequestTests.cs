@@ -22,6 +22,6 @@ public sealed class SchemaRequestTests
         var request = new ArangoProtocol().CreateReader().ReadRequest(ref data)!;
 
         var statuses = string.Join(' ', request.ConfirmingResponses);
-        Assert.Equal(expected, string.Concat(request.RowlessEffects.Select(effect => $"{effect} after {statuses}")));
+        Assert.Equal(expected, string.Concat(request.EffectsWithoutRows.Select(effect => $"{effect} after {statuses}")));
     }
 }

@@ -94,7 +94,7 @@ internal sealed class Transcript : IDisposable
         {
             MayHaveEffect = request.MayHaveEffect,
             HasResponse = request.HasResponse,
-            RowlessEffects = request.RowlessEffects,
+            EffectsWithoutRows = request.EffectsWithoutRows,
             ConfirmingResponses = request.ConfirmingResponses,
             SqlEntries = request.SqlEntries,
         };

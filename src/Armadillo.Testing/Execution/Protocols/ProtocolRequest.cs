@@ -74,9 +74,9 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// What it does that no stored record shows, in names without values, such as <c>CREATE SCHEMA</c>. A commit has those of its
     /// transaction. A sweep names them as not compared, unless the response is an error or has no effect. Default: nothing.
     /// </summary>
-    public IReadOnlyList<string> RowlessEffects { get; init; } = [];
+    public IReadOnlyList<string> EffectsWithoutRows { get; init; } = [];
 
-    /// <summary>The texts of the only responses after which <see cref="RowlessEffects"/> have happened. Default: none, for any.</summary>
+    /// <summary>The texts of the only responses that confirm <see cref="EffectsWithoutRows"/>. Default: none, so any does.</summary>
     public IReadOnlyList<string> ConfirmingResponses { get; init; } = [];
 
     /// <summary>The calls and writes through which it may run the code of routines and triggers.</summary>

@@ -116,7 +116,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             ShortText = _batch.ShortText ?? _batch.CommitName ?? Join(_names),
             TransactionRole = _batch.TransactionRole,
             Footprint = NeedsDetails ? _batch.Footprint.ToFootprint(_batch.TakesSnapshot) : null,
-            RowlessEffects = _effectReader.ListLasting(_batch.Footprint.Effects),
+            EffectsWithoutRows = _effectReader.ListLasting(_batch.Footprint.Effects),
             SqlEntries = [.. _batch.Footprint.Effects.Entries],
         };
         _unansweredCount++;
@@ -139,7 +139,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             MayHaveEffect = paused.MayHaveEffect,
             SessionId = paused.SessionId,
             Footprint = paused.Footprint,
-            RowlessEffects = paused.RowlessEffects,
+            EffectsWithoutRows = paused.EffectsWithoutRows,
             SqlEntries = paused.SqlEntries,
         };
     }

@@ -79,8 +79,8 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
 
     public RequestFootprint? Footprint { get; init; }
 
-    /// <inheritdoc cref="ProtocolRequest.RowlessEffects"/>
-    public IReadOnlyList<string> RowlessEffects { get; init; } = [];
+    /// <inheritdoc cref="ProtocolRequest.EffectsWithoutRows"/>
+    public IReadOnlyList<string> EffectsWithoutRows { get; init; } = [];
 
     /// <inheritdoc cref="ProtocolRequest.ConfirmingResponses"/>
     public IReadOnlyList<string> ConfirmingResponses { get; init; } = [];

@@ -133,7 +133,7 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
 
     void IWireGate.OnDelivered(WireExchange exchange)
     {
-        if (exchange.Request is { Kind: RequestKind.Session, HasResponse: false, RowlessEffects.Count: > 0 })
+        if (exchange.Request is { Kind: RequestKind.Session, HasResponse: false, EffectsWithoutRows.Count: > 0 })
         {
             // The verdict must know of it, although no scheduler does.
             Log.Add(Describe(exchange), exchange);
@@ -218,7 +218,8 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
             HasLockProbe = request.SessionId is not null && probedServers.Contains(pattern.Server),
             CommitsSeparately = request.CommitLength > 0,
             Footprint = request.Footprint,
-            RowlessEffects = [.. request.RowlessEffects.Select(name => Names.Apply(new RequestPattern(pattern.Server, name, name)).Name)],
+            EffectsWithoutRows =
+                [.. request.EffectsWithoutRows.Select(name => Names.Apply(new RequestPattern(pattern.Server, name, name)).Name)],
             ConfirmingResponses = request.ConfirmingResponses,
             SqlEntries = request.SqlEntries,
         };

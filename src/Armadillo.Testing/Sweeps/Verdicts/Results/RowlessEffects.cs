@@ -19,7 +19,7 @@ internal static class RowlessEffects
         {
             var request = logged.Request;
             var ofStoredCode = listSchemas(request.Pattern.Server).SelectMany(schema => request.SqlEntries.SelectMany(schema.ListEffects));
-            foreach (var name in request.RowlessEffects.Union(ofStoredCode))
+            foreach (var name in request.EffectsWithoutRows.Union(ofStoredCode))
             {
                 yield return new RowlessEffect(name, request.Pattern.Server);
             }

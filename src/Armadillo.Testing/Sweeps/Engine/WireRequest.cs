@@ -84,6 +84,15 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
     [JsonIgnore]
     public CallContent? Content { get; init; }
 
+    /// <inheritdoc cref="ProtocolRequest.EffectsWithoutRows"/>
+    public IReadOnlyList<string> EffectsWithoutRows { get; init; } = [];
+
+    /// <inheritdoc cref="ProtocolRequest.ConfirmingResponses"/>
+    public IReadOnlyList<string> ConfirmingResponses { get; init; } = [];
+
+    /// <inheritdoc cref="ProtocolRequest.SqlEntries"/>
+    public IReadOnlyList<SqlEntry> SqlEntries { get; init; } = [];
+
     /// <summary>Whether it is a message or an HTTP call, whose receiver does the work.</summary>
     public bool IsOutgoing => !HasResponse || Route != RequestRoute.Store || (IsUnreadable && !IsTurn);
 }

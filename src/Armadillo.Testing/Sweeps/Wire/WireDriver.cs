@@ -133,6 +133,12 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
 
     void IWireGate.OnDelivered(WireExchange exchange)
     {
+        if (exchange.Request is { Kind: RequestKind.Session, HasResponse: false, EffectsWithoutRows.Count: > 0 })
+        {
+            // The verdict must know of it, although no scheduler does.
+            Log.Add(Describe(exchange), exchange);
+        }
+
         if (!IsOfInterest(exchange))
         {
             return;
@@ -213,6 +219,10 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
             CommitsSeparately = request.CommitLength > 0,
             Footprint = request.Footprint,
             Content = CallContent.Of(request),
+            EffectsWithoutRows =
+                [.. request.EffectsWithoutRows.Select(name => Names.Apply(new RequestPattern(pattern.Server, name, name)).Name)],
+            ConfirmingResponses = request.ConfirmingResponses,
+            SqlEntries = request.SqlEntries,
         };
         if (!IsTurn(described))
         {

@@ -6,6 +6,9 @@ namespace Armadillo.Testing.Redis.Wire;
 /// <summary>What the commands of Redis do. One that is missing here counts as a write.</summary>
 internal static class CommandKinds
 {
+    /// <summary>Is below the length at which a name is cut without a mark, so that a secret is masked even if it is cut.</summary>
+    private const int MaxGroupLength = 79;
+
     private static readonly FrozenSet<string> _connectionState = Split("""
         ASKING AUTH CLIENT DISCARD HELLO MULTI QUIT READONLY READWRITE RESET SELECT UNWATCH
         """);
@@ -44,7 +47,8 @@ internal static class CommandKinds
         """);
 
     /// <summary>Returns the name under which sweeps treat a key like a row of a table: its part before the first colon.</summary>
-    public static string GetGroup(string key) => RequestNames.Generalize(key.Split(':')[0]).ToLowerInvariant();
+    public static string GetGroup(string key) =>
+        RequestNames.Cut(RequestNames.Generalize(key.Split(':')[0]), MaxGroupLength).ToLowerInvariant();
 
     /// <summary>Returns null for a command that may use further keys.</summary>
     public static RequestFootprint? GetFootprint(string command, IReadOnlyList<string> words)

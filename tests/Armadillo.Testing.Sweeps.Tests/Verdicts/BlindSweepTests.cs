@@ -44,7 +44,7 @@ public sealed class BlindSweepTests(Stores stores, TestDatabase database) : ICla
 
         var summary = points.GetSweepSummary();
         Assert.Equal(count, summary.BlindSpots.Count(spot => spot.Subject.StartsWith("NOTIFY", StringComparison.Ordinal)));
-        Assert.Equal(count == 1, $"{summary}".Split('\n')[0].Contains("blind spot (NOTIFY", StringComparison.Ordinal));
+        Assert.Equal(count == 1, $"{summary}".Split('\n')[0].Contains("NOTIFY orders", StringComparison.Ordinal));
     }
 
     [Theory]

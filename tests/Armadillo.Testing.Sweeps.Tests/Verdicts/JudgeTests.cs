@@ -233,10 +233,11 @@ public sealed class JudgeTests
 
     [Theory]
     [InlineData(200, "3599", 10, true)]
-    [InlineData(200, "'never'", 10, false)]
+    [InlineData(200, "'never'", 10, true)]
+    [InlineData(200, "'no such key'", 10, false)]
     [InlineData(201, "3600", 10, false)]
     [InlineData(200, "3600", 9, false)]
-    public void A_number_in_a_response_deserves_many_controls_and_a_lost_update_does_not(
+    public void A_single_word_in_a_response_deserves_many_controls_and_a_lost_update_does_not(
         int status, string left, int total, bool mayBeChance)
     {
         static RunResult Create(int status, string left, int total) =>

@@ -187,7 +187,7 @@ public sealed class MaskTests
         ]);
         var specification = Specification.Of(_ => Create(1, 2, parent: 1));
 
-        Assert.Equal(Equal, specification.Decide(Create(7, 3, parent: 7)));
+        Assert.Equal(Equal, specification.Decide(Create(7, 9, parent: 7)));
         Assert.Equal(Wrong, specification.Decide(Create(1, 2, parent: 2)));
         Assert.Contains("orders (id=90", specification.Describe(Run([])), StringComparison.Ordinal);
     }

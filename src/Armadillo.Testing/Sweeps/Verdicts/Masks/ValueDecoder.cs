@@ -59,7 +59,7 @@ internal sealed partial class ValueDecoder
     }
 
     private static string Unescape(Match escape) =>
-        escape.Value[0] == '&' ? WebUtility.HtmlDecode(escape.Value) : Regex.Unescape(escape.Value);
+        escape.Value[0] == '&' ? WebUtility.HtmlDecode(escape.Value) : Regex.Unescape($"\\{escape.Value.TrimStart('\\')}");
 
     private IEnumerable<string> ListEncodedWords(FieldUse use) =>
         from piece in Decode(use.Field.Value ?? "")
@@ -120,8 +120,8 @@ internal sealed partial class ValueDecoder
         pieces.Add(new DecodedPiece(text[position..]));
     }
 
-    /// <summary>An escape of JSON or HTML. Both escape the plus sign of Base64.</summary>
-    [GeneratedRegex(@"\\(u[0-9A-Fa-f]{4}|/)|&(#[0-9]{1,4}|#x[0-9A-Fa-f]{1,4}|amp|quot);", RegexOptions.ExplicitCapture)]
+    /// <summary>An escape of JSON, perhaps within JSON, or of HTML. Both escape the plus sign of Base64.</summary>
+    [GeneratedRegex(@"\\{1,8}(u[0-9A-Fa-f]{4}|/)|&(#[0-9]{1,4}|#x[0-9A-Fa-f]{1,4}|amp|quot);", RegexOptions.ExplicitCapture)]
     private static partial Regex EscapedCharacter();
 
     /// <summary>A parameter of a form or a query string.</summary>

@@ -37,6 +37,9 @@ internal readonly partial record struct ValuePart(PartShape Shape, string Text)
     /// <summary>Whether a number at either end may be stable, unlike in a duration such as <c>00:00:01.25</c>.</summary>
     public bool MayHaveNumberAsAffix => Text.Length >= MinLengthWithNumberAsAffix && Text.Any(char.IsLetter);
 
+    /// <summary>A UUID that begins with the time has the same first digits for a minute.</summary>
+    private bool HasAffixes => Shape == PartShape.Word && !Guid.TryParseExact(Text, "D", out _);
+
     public static List<ValuePart> Split(IEnumerable<DecodedPiece> pieces, NewKeys keys)
     {
         var parts = new List<ValuePart>();
@@ -58,7 +61,7 @@ internal readonly partial record struct ValuePart(PartShape Shape, string Text)
     /// <summary>Returns the beginnings of a word that end with punctuation, such as <c>/orders/</c>, the longest first.</summary>
     public IEnumerable<string> ListPrefixes()
     {
-        for (var length = Math.Min(Text.Length - 1, MaxAffixLength); Shape == PartShape.Word && length >= MinPrefixLength; length--)
+        for (var length = Math.Min(Text.Length - 1, MaxAffixLength); HasAffixes && length >= MinPrefixLength; length--)
         {
             if (IsBoundary(Text[length - 1]))
             {
@@ -70,7 +73,7 @@ internal readonly partial record struct ValuePart(PartShape Shape, string Text)
     /// <summary>Returns the ends of a word that begin with punctuation, such as <c>.png</c>, the longest first.</summary>
     public IEnumerable<string> ListSuffixes()
     {
-        for (var start = Math.Max(1, Text.Length - MaxAffixLength); Shape == PartShape.Word && start < Text.Length - 1; start++)
+        for (var start = Math.Max(1, Text.Length - MaxAffixLength); HasAffixes && start < Text.Length - 1; start++)
         {
             if (IsBoundary(Text[start]))
             {

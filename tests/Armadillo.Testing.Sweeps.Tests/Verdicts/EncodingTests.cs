@@ -13,12 +13,16 @@ public sealed class EncodingTests
 {
     private const int Rounds = 25;
 
-    private static readonly string[] _stableValues = ["ann", "Bob Birch", "120", "7", "9 Oak Lane", "tea+milk", "in", "ann@example.org", "Zürich"];
+    private static readonly string[] _stableValues =
+        ["ann", "Bob Birch", "120", "7", "9 Oak Lane", "tea+milk", "in", "ann@example.org", "Zürich"];
     private static readonly string[] _places = ["record", "changed record", "body", "query", "header", "response"];
 
     /// <summary>The encodings that are decoded, so that a change is never only a blind spot.</summary>
     private static readonly string[] _readable =
-        ["text", "json", "json in json", "form", "link", "html", "base64", "base64url", "hex", "bytea", "gzip", "jwt", "form in base64", "set"];
+    [
+        "text", "json", "json in json", "form", "link", "html", "base64", "base64url", "hex", "bytea", "gzip", "jwt", "form in base64",
+        "set",
+    ];
 
     private static readonly string[] _opaque = ["binary", "path", "encrypted"];
 
@@ -104,7 +108,7 @@ public sealed class EncodingTests
             "jwt" => $"Bearer {WebToken(json, Generate(3, random))}",
             "form in base64" => $"data={Uri.EscapeDataString(Convert.ToBase64String(Encoding.UTF8.GetBytes(form)))}",
             "set" => JsonSerializer.Serialize(values.OrderBy(_ => random.Next()).Append("x").OrderBy(_ => random.Next())),
-            "binary" => Convert.ToBase64String([.. named.SelectMany(pair => (byte[])[1, .. Encoding.UTF8.GetBytes(pair.Key + pair.Value)])]),
+            "binary" => Convert.ToBase64String(Encoding.UTF8.GetBytes(string.Concat(named.Select(pair => $"\u0001{pair}")))),
             "path" => $"/files/{string.Join('/', values.Select(Uri.EscapeDataString))}/{Generate(1, random)}",
             _ => string.Concat(Enumerable.Range(0, 5).Select(_ => Generate(2, random))),
         };
@@ -129,7 +133,8 @@ public sealed class EncodingTests
         return place switch
         {
             "record" => Run([written]),
-            "changed record" => Run([written with { Counterpart = note.Fields }, note with { Kind = RowKind.Removed, Counterpart = written.Fields }]),
+            "changed record" =>
+                Run([written with { Counterpart = note.Fields }, note with { Kind = RowKind.Removed, Counterpart = written.Fields }]),
             "body" => Run([]).With(call with { Content = $"/mails\n{value}" }),
             "query" => Run([]).With(call with { Content = $"/mails?q={Uri.EscapeDataString(value)}\n" }),
             "header" => Run([]).With(call with { Headers = [new("X-Context", value)] }),

@@ -60,7 +60,8 @@ public sealed class OrderTests
         RunResult Create(int first, int second)
         {
             Guid Generate(int seconds) => version == 7 ? Guid.CreateVersion7(Noon.AddSeconds(seconds)) : Guid.NewGuid();
-            return Run([Added("log", $"'id': '{Generate(first)}', 'text': 'in'"), Added("log", $"'id': '{Generate(second)}', 'text': 'out'")]);
+            return Run(
+                [Added("log", $"'id': '{Generate(first)}', 'text': 'in'"), Added("log", $"'id': '{Generate(second)}', 'text': 'out'")]);
         }
 
         Assert.Equal(verdict, Specification.Of(_ => Create(1, 2)).Decide(Create(2, 1)));

@@ -67,7 +67,7 @@ internal sealed partial class BlindFields
             .ToLookup(GetKey);
     }
 
-    /// <summary>Returns one entry for each field. A random token may look like anything once, so all controls of an order must agree.</summary>
+    /// <summary>Returns each field once. A token may look like anything by chance, so all controls of an order must agree.</summary>
     public static List<BlindField> Find(AllowedResults allowed)
     {
         var found = new List<BlindField>();
@@ -145,7 +145,8 @@ internal sealed partial class BlindFields
 
         // A token has nothing in common with that of another run.
         var isWord = !IsNumber(part.Text) && ClockTime.Parse(part.Text) is null;
-        return (isWord ? TokenContent.ListTraces(part.Text) : []).Select(trace => new BlindField(subject, Blindness.Opaque) { Evidence = trace });
+        var traces = isWord ? TokenContent.ListTraces(part.Text) : [];
+        return traces.Select(trace => new BlindField(subject, Blindness.Opaque) { Evidence = trace });
     }
 
     /// <returns>Null for a new id, time or token.</returns>
@@ -191,7 +192,8 @@ internal sealed partial class BlindFields
 
     /// <summary>A name or a state, as test data and random choices have them, or a number with a unit.</summary>
     [GeneratedRegex(
-        @"\A([A-Z]?[a-z]{2,}([._-]?[A-Z][a-z]{2,}|[._-][a-z]{2,})*|[A-Z]{2,}(_[A-Z]{2,})+|[0-9.:]+[a-z]{1,2})\z", RegexOptions.ExplicitCapture)]
+        @"\A([A-Z]?[a-z]{2,}([._-]?[A-Z][a-z]{2,}|[._-][a-z]{2,})*|[A-Z]{2,}(_[A-Z]{2,})+|[0-9.:]+[a-z]{1,2})\z",
+        RegexOptions.ExplicitCapture)]
     private static partial Regex PlainWord();
 
     /// <summary>Where a masked value stands.</summary>

@@ -25,7 +25,8 @@ internal sealed class BackgroundRows(IEnumerable<ResultRow> idleRows, SweepToler
         }
 
         // The key of a heartbeat may be new in each run or process, and its first beat after a reset adds the row.
-        return idleRows.Any(idle => IsSameChange(row, idle) || (HasSameKey(row, idle) && (row.Counterpart is null || idle.Counterpart is null)));
+        return idleRows.Any(idle =>
+            IsSameChange(row, idle) || (HasSameKey(row, idle) && (row.Counterpart is null || idle.Counterpart is null)));
     }
 
     /// <summary>Returns the test of whether a row of a result is the work of the actions. A call that only reads is none.</summary>

@@ -3,7 +3,7 @@ using Armadillo.Testing.Kits;
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>Removes what the option <c>Ignore</c> names from results, and remembers which of its patterns have matched.</summary>
-/// <param name="patterns">Tables, servers, keys, calls, fields as in <c>outbox.attempts</c>, and rows as in <c>options[name=cron]</c>.</param>
+/// <param name="patterns">Tables, servers, keys, calls, fields, and rows as in <c>options[name=cron]</c>.</param>
 internal sealed class IgnoreList(IReadOnlyList<string> patterns)
 {
     private readonly List<(string Text, ResetExclusions Pattern)> _patterns =

@@ -1,4 +1,3 @@
-using System.Text;
 using Armadillo.Testing.FailurePoints;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;

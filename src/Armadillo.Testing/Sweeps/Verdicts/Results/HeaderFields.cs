@@ -8,6 +8,9 @@ internal static class HeaderFields
     {
         "Connection", "Content-Length", "Date", "Expect", "Host", "Keep-Alive", "Location", "Transfer-Encoding",
         "Age", "Server-Timing", "X-Response-Time", "X-Response-Time-Ms", "X-Runtime",
+
+        // The .NET client of RabbitMQ numbers the messages of a channel to match their confirmations.
+        "properties.headers.x-dotnet-pub-seq-no",
     };
 
     public static List<Field> Select(IEnumerable<KeyValuePair<string, string>> headers) =>

@@ -16,6 +16,11 @@ public sealed class BlindSpotTests
     [InlineData("7312459823412345856", "7312459823498345123", "")]
     [InlineData("2031-05-01T10:00:00Z", "2029-02-11T08:30:00Z", "")]
     [InlineData("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01", "")]
+    [InlineData("Paid on 3/1/2026 11:59:58 AM", "Paid on 3/1/2026 11:59:59 AM", "")]
+    [InlineData("export_20260301_115958.csv", "export_20260301_115959.csv", "")]
+    [InlineData("$123.45", "$246.90", "notes.text")]
+    [InlineData("2027-03-04", "2029-11-17", "notes.text")]
+    [InlineData("080710f4031a10a93c5e71b2d84f60", "080710f4031a1017e0c2ab95d3467b", "notes.text")]
     [InlineData("48151", "62342", "notes.text")]
     [InlineData("12.50", "99.95", "notes.text")]
     [InlineData("control", "treatment", "notes.text")]
@@ -55,6 +60,7 @@ public sealed class BlindSpotTests
     [Theory]
     [InlineData("kept", "sessions.value")]
     [InlineData("returned", "")]
+    [InlineData("logged", "sessions.value")]
     [InlineData("first", "")]
     [InlineData("uuid", "")]
     public void A_generated_value_that_replaces_another_is_a_blind_spot_unless_it_is_handed_out(string kind, string expected)
@@ -63,7 +69,9 @@ public sealed class BlindSpotTests
         var specification = Specification.Of(_ =>
         {
             var (before, after) = (kind == "first" ? "null" : $"'{Generate()}'", Generate());
-            return Run(Changed("sessions", $"'value': {before}", $"'value': '{after}'"), Told(200, kind == "returned" ? after : ""));
+            var history = Added("history", $"'value': '{(kind == "logged" ? after : "")}'");
+            return Run(
+                [history, .. Changed("sessions", $"'value': {before}", $"'value': '{after}'")], Told(200, kind == "returned" ? after : ""));
         });
 
         Assert.Equal(expected, specification.ListBlindSpots());

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Postgres;
+using Npgsql;
 
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
@@ -30,6 +31,38 @@ public sealed class BlindSweepTests(Stores stores, TestDatabase database) : ICla
             await database.ExecuteAsync(
                 $"UPDATE accounts SET balance = {balance + amount} WHERE id = 1; INSERT INTO charges VALUES ('top-up')",
                 cancellationToken: token);
+        }
+    }
+
+    [Fact]
+    public async Task A_reference_to_the_wrong_one_of_two_rows_whose_ids_Arrange_generates_is_found()
+    {
+        const string Arrange = "INSERT INTO bookings (guest, seat_id) SELECT gen_random_uuid(), seat FROM generate_series(1, 2) seat";
+        var options = new SweepOptions
+        {
+            RecoveryTimeout = TimeSpan.Zero,
+            Arrange = token => database.ExecuteAsync(Arrange, cancellationToken: token),
+        };
+
+        var failure =
+            await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(token => ChargeAsync(2, token), options));
+        var correct = await stores.SweepLostResponsesAsync(token => ChargeAsync(1, token), options);
+
+        Assert.Matches(@"but found +written to charges \(key=\*1 \(from bookings #", failure.Message);
+        Assert.Empty(correct.GetSweepSummary().BlindSpots);
+
+        async Task ChargeAsync(int seatOfRetry, CancellationToken token)
+        {
+            const string Charge = "DELETE FROM charges; INSERT INTO charges SELECT guest FROM bookings WHERE seat_id = ";
+            try
+            {
+                await using var command = database.DataSource.CreateCommand($"{Charge} 1");
+                await command.ExecuteNonQueryAsync(token);
+            }
+            catch (NpgsqlException)
+            {
+                await database.ExecuteAsync($"{Charge} {seatOfRetry}", cancellationToken: token);
+            }
         }
     }
 

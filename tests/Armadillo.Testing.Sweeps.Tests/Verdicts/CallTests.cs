@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Armadillo.Testing.Sweeps.Verdicts;
 using static Armadillo.Testing.Sweeps.Tests.Verdicts.Sample;
 
@@ -36,6 +38,41 @@ public sealed class CallTests
             "was sent again, with another value in the header properties.headers.span;",
             Assert.Single(specification.Summarize(Run([]).With(Publish(id, 1), Publish(id, 2))).Accepted),
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_retry_may_have_a_new_multipart_boundary_and_one_with_a_new_time_gets_advice()
+    {
+        static LoggedRequest Upload(int second)
+        {
+            var boundary = Guid.NewGuid();
+            return Call("POST", "/files", $"--{boundary}\r\n\r\n{Noon.AddSeconds(-second):O}\r\n--{boundary}--", key: "k1") with
+            {
+                Headers = [new("Content-Type", $"multipart/form-data; boundary=\"{boundary}\"")],
+            };
+        }
+
+        var specification = Specification.Of(run => Run([]).With(Upload(run)));
+
+        Assert.Equal("IdempotencyKey", specification.Decide(Run([]).With(Upload(3), Upload(3))));
+        Assert.Contains("SafeToRepeat", specification.Describe(Run([]).With(Upload(3), Upload(4))), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("client_secret=Zebra%2FHunter+horse%26Stable99&nonce={0}", false)]
+    [InlineData("{{\"password\":\"Zebra Hunter Stable99\",\"id\":\"{0}\"}}", true)]
+    public void Decoding_does_not_uncover_a_secret(string format, bool isBase64)
+    {
+        LoggedRequest Send()
+        {
+            var body = string.Format(CultureInfo.InvariantCulture, format, Guid.NewGuid());
+            return Call("POST", "/token", isBase64 ? Convert.ToBase64String(Encoding.UTF8.GetBytes(body)) : body);
+        }
+
+        var message = Specification.Of(_ => Run([]).With(Send())).Describe(Run([]).With(Send(), Send()));
+
+        Assert.Contains("POST /token", message, StringComparison.Ordinal);
+        Assert.DoesNotMatch("Zebra|Stable99", message);
     }
 
     [Theory]

@@ -86,6 +86,27 @@ public sealed class MaskTests
     }
 
     [Fact]
+    public void A_lifetime_with_jitter_must_still_have_the_magnitude_of_those_of_the_controls()
+    {
+        var specification = Specification.Of(run => Note($"{Noon.AddMinutes(60 + (20 * run)):O}"));
+
+        Assert.Equal(Equal, specification.Decide(Note($"{Noon.AddMinutes(119):O}")));
+        Assert.Equal(Wrong, specification.Decide(Note($"{Noon.AddDays(365):O}")));
+    }
+
+    [Theory]
+    [InlineData("q-Zx_81kPw7Hn2mmVaTb4", "7Hn-2mmVa_Rr9uWe3KdLs", "TbooLs-RrXuWe_KdQZpVaHn")]
+    [InlineData("li_3fa9c1d0e2b4", "li_b7720c4f9a1e", "li_0c1d2e3f4a5b")]
+    public void A_token_as_the_name_of_a_member_is_masked_like_a_value(string first, string second, string seen)
+    {
+        static RunResult Create(string token, string device = "phone") => Run([Added("sessions", $"'value': {{ '{token}': '{device}' }}")]);
+        var specification = Specification.Of(run => Create(run == 1 ? first : second));
+
+        Assert.Equal((Equal, ""), (specification.Decide(Create(seen)), specification.ListBlindSpots()));
+        Assert.Equal(Wrong, specification.Decide(Create(seen, "laptop")));
+    }
+
+    [Fact]
     public void A_time_of_the_run_is_masked_although_two_controls_of_one_order_fell_into_one_second()
     {
         RunResult Create(int second, params ActionOutcome?[] outcomes) =>

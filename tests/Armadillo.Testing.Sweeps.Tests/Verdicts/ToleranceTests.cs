@@ -200,6 +200,16 @@ public sealed class ToleranceTests
         Assert.Equal(verdict, specification.Decide(Run([_order, .. Touch(id, field)]).With(write)));
     }
 
+    [Theory]
+    [InlineData("tick", "Housekeeping")]
+    [InlineData("charge", Wrong)]
+    public void A_new_row_is_housekeeping_only_if_it_has_the_words_of_one_that_the_idle_system_has_added(string kind, string verdict)
+    {
+        var specification = new Specification { Housekeeping = [Added("ledger", "'id': 1, 'kind': 'tick'")] }.Add("A", _ => Run([_order]));
+
+        Assert.Equal(verdict, specification.Decide(Run([_order, Added("ledger", $"'id': 1, 'kind': '{kind}'")])));
+    }
+
     [Fact]
     public void Rows_that_only_some_controls_have_are_left_out_and_named()
     {

@@ -28,6 +28,7 @@ internal sealed class DerivedVerdict
         (_host, Reader, _coverage, _rules) = (host, reader, coverage, rules);
         _ignored = new IgnoreList(rules.Ignore);
         _calls = new CallRules(rules);
+        reader.KeepsExistingRecords = host.Arrange is not null;
         Summary = new VerdictSummary(_ignored, _calls);
     }
 
@@ -149,6 +150,7 @@ internal sealed class DerivedVerdict
             throw new SweepException(_host.Mask(refusal.Text), [], cause) { Observation = _host.Mask(refusal.Observation) };
         }
 
+        Reader.KeepsExistingRecords = !allowed.Masks.Origins.IsEmpty;
         if (outcomes.Exists(outcome => outcome is { Value: not null, Body: null }))
         {
             const string Text = "what the actions return, because the response was disposed or the value cannot be serialized";

@@ -13,11 +13,12 @@ internal sealed record Blindness(string Reason, string Remedy)
 
     public static Blindness Omitted { get; } = new("only some undisturbed runs have", FixedData);
 
-    public static Blindness Varying { get; } = new("has another value in each run, and is no id, time or token", FixedData);
+    public static Blindness Varying { get; } =
+        new("has another value in each run, and is not known to be an id, a time or a token", FixedData);
 
     public static Blindness UnknownChange { get; } = new("changes by another amount in each run", FixedData);
 
-    public static Blindness Replaced { get; } = new("is replaced by a generated value that appears nowhere else", SweepGap.UseInvariant);
+    public static Blindness Replaced { get; } = new("is replaced by a generated value that is not sent or returned", SweepGap.UseInvariant);
 
     public static Blindness Opaque { get; } = new("has content that cannot be decoded", SweepGap.UseInvariant);
 }
@@ -90,6 +91,14 @@ internal sealed partial class BlindFields
 
     private static bool IsNumber(string? text) => decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
 
+    /// <summary>Without its hyphens, only its version and variant tell a UUID from a hash.</summary>
+    private static bool IsUuid(string text) => Guid.TryParseExact(text, "D", out _)
+        || (Guid.TryParseExact(text, "N", out var id) && id is { Version: 4 or 7, Variant: >= 8 and <= 11 });
+
+    /// <summary>ASP.NET Core's cookies and links have tokens of its Data Protection. In a record, such a value is rather data.</summary>
+    private static bool IsProtectedToken(string text, Place place) =>
+        place.Row.Row.Kind != RowKind.Added && text.StartsWith("CfDJ8", StringComparison.Ordinal);
+
     private IEnumerable<MaskedRow> ListWritten(AllowedResults allowed)
     {
         var isOwn = allowed.Background.GetFilter(_control.Result);
@@ -133,7 +142,7 @@ internal sealed partial class BlindFields
             return [new BlindField(subject, Blindness.Varying)];
         }
 
-        if (isHarmless || _ids.Contains(part.Text) || Guid.TryParseExact(part.Text, "D", out _))
+        if (isHarmless || _ids.Contains(part.Text) || IsUuid(part.Text) || IsProtectedToken(part.Text, place))
         {
             return [];
         }
@@ -174,7 +183,7 @@ internal sealed partial class BlindFields
             return isId ? null : Blindness.Varying;
         }
 
-        if (part.Length < FieldVariation.MinIdentifierLength || PlainWord().IsMatch(part))
+        if (part.Length < FieldVariation.MinIdentifierLength || !part.Any(char.IsLetter) || PlainWord().IsMatch(part))
         {
             return Blindness.Varying;
         }
@@ -187,12 +196,14 @@ internal sealed partial class BlindFields
         // A new token that replaces another cannot be told from encrypted data that has changed, unless it is also handed out.
         var isReplaced = place.OldValue is { } old && 2 * old.Length >= part.Length && !value.Contains(old, StringComparison.Ordinal)
             && !old.Contains(part, StringComparison.Ordinal);
-        return isReplaced && _users[part].Count() == 1 ? Blindness.Replaced : null;
+        var isHandedOut = _users[part].Any(row => row.Row.Kind is RowKind.Sent or RowKind.Response);
+        return isReplaced && !isHandedOut ? Blindness.Replaced : null;
     }
 
     /// <summary>A name or a state, as test data and random choices have them, or a number with a unit.</summary>
     [GeneratedRegex(
-        @"\A([A-Z]?[a-z]{2,}([._-]?[A-Z][a-z]{2,}|[._-][a-z]{2,})*|[A-Z]{2,}(_[A-Z]{2,})+|[0-9.:]+[a-z]{1,2})\z",
+        @"\A([A-Z]?[a-z]{2,}([._-]?[A-Z][a-z]{2,}|[._-][a-z]{2,})*|[A-Z]{2,}(_[A-Z]{2,})+"
+            + @"|[0-9.:]+[a-z]{1,2}|([A-Z]{3})?[0-9]+\.[0-9]{2}([A-Z]{3})?)\z",
         RegexOptions.ExplicitCapture)]
     private static partial Regex PlainWord();
 

@@ -13,6 +13,9 @@ internal static partial class TokenContent
 
     private const int TailLength = 3;
 
+    /// <summary>An id that begins with the time has fewer bytes in common with that of another run.</summary>
+    private const int HeadLength = 6;
+
     /// <summary>Returns the pieces of a word that another run has too only if they are not random.</summary>
     public static IEnumerable<string> ListTraces(string word)
     {
@@ -26,6 +29,11 @@ internal static partial class TokenContent
         }
 
         traces.Add($"tail {Convert.ToHexString(bytes.AsSpan(^TailLength))}");
+        if (bytes.Length > HeadLength && !KnownHead().IsMatch(word))
+        {
+            traces.Add($"head {Convert.ToHexString(bytes.AsSpan(0, HeadLength))}");
+        }
+
         foreach (Match text in ReadableText().Matches(Encoding.Latin1.GetString(bytes)))
         {
             traces.UnionWith(Enumerable.Range(0, text.Length - TraceLength + 1).Select(start => text.Value.Substring(start, TraceLength)));
@@ -33,6 +41,10 @@ internal static partial class TokenContent
 
         return traces;
     }
+
+    /// <summary>An ObjectId, a ULID, or a password hash of ASP.NET Core Identity.</summary>
+    [GeneratedRegex(@"\A([0-9a-f]{24}|0[1-3][0-9A-Z]{24}|AQAAAA.{78})\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex KnownHead();
 
     [GeneratedRegex(@"[\W_]")]
     private static partial Regex Punctuation();

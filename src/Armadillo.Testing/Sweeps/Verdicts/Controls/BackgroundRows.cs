@@ -26,7 +26,7 @@ internal sealed class BackgroundRows(IEnumerable<ResultRow> idleRows, SweepToler
 
         // The key of a heartbeat may be new in each run or process, and its first beat after a reset adds the row.
         return idleRows.Any(idle =>
-            IsSameChange(row, idle) || (HasSameKey(row, idle) && (row.Counterpart is null || idle.Counterpart is null)));
+            IsSameChange(row, idle) || (HasSameKey(row, idle) && (row.Counterpart is null) != (idle.Counterpart is null)));
     }
 
     /// <summary>Returns the test of whether a row of a result is the work of the actions. A call that only reads is none.</summary>
@@ -46,7 +46,9 @@ internal sealed class BackgroundRows(IEnumerable<ResultRow> idleRows, SweepToler
     {
         if (row.Counterpart is null || idle.Counterpart is null)
         {
-            return row.Counterpart == idle.Counterpart && row.Kind == idle.Kind;
+            // A trigger may add the work of an action to the table in which the idle system logs.
+            var words = idle.Fields.Where(field => field.Value?.All(char.IsLetter) == true);
+            return row.Counterpart == idle.Counterpart && row.Kind == idle.Kind && !words.Except(row.Fields).Any();
         }
 
         return !row.ListChangedFields().Select(Field.ToColumn).Except(idle.ListChangedFields().Select(Field.ToColumn)).Any();

@@ -11,7 +11,8 @@ internal static class Suspicions
         var isUpkeep = differences.TrueForAll(difference => !difference.IsExpected && difference.Row.Kind != RowKind.Response
             && !known.Contains(difference.Row.Source));
         return differences.Count > 0
-            && (isUpkeep || differences[0].IsAboutReferences || DifferInSingleWords(differences) || DifferInPositions(differences));
+            && (isUpkeep || differences[0].IsAboutReferences || DifferInSingleWords(differences) || DifferInOrigins(differences)
+                || DifferingFields.AreOnlyPositions(differences));
     }
 
     /// <summary>Returns the effects of a run that not all controls have, and that background work may have caused.</summary>
@@ -38,15 +39,12 @@ internal static class Suspicions
         static IEnumerable<KeyValuePair<string, int>> CountEffects(Control run) => run.Result.Effects.CountBy(logged => logged.Name);
     }
 
-    /// <summary>An array that is sorted by random ids has the same order in two controls now and then.</summary>
-    private static bool DifferInPositions(List<RowDifference> differences)
+    /// <summary>A flag that <c>Arrange</c> sets at random is the same in a few controls now and then.</summary>
+    private static bool DifferInOrigins(List<RowDifference> differences)
     {
-        var sides = differences.ToLookup(difference => difference.IsExpected, difference => difference.Masked);
-        return Multisets.FindUnequal([ListCells(sides[true]), ListCells(sides[false])]).Count == 0
-            && differences.Exists(difference => UnorderedArrays.ListArrays(difference.Masked).Any());
-
-        static IEnumerable<(string, string)> ListCells(IEnumerable<MaskedRow> rows) =>
-            rows.SelectMany(row => row.Cells).Select(cell => (cell.Field.Column, cell.Text));
+        var fields = DifferingFields.Find(differences);
+        return 2 * differences.Count(difference => difference.IsExpected) == differences.Count
+            && differences.Exists(difference => difference.Masked.Cells.Any(cell => cell.HasOrigin && fields.Contains(cell.Name)));
     }
 
     /// <summary>A duration or a random choice is in a response or a new row, and a lost update is in a changed one.</summary>

@@ -29,12 +29,16 @@ internal static class BinaryText
         return Convert.TryFromBase64String(padded, bytes, out var count) ? bytes[..count] : null;
     }
 
-    /// <summary>Returns the text that bytes hold, perhaps compressed with gzip; null when they hold none.</summary>
+    /// <summary>Returns the text that bytes hold, perhaps compressed with gzip or zlib; null when they hold none.</summary>
     public static string? ToText(byte[]? bytes)
     {
         if (bytes is [0x1F, 0x8B, ..])
         {
-            bytes = Inflate(bytes);
+            bytes = Inflate(new GZipStream(new MemoryStream(bytes), CompressionMode.Decompress));
+        }
+        else if (bytes is [0x78, 0x01 or 0x9C or 0xDA, ..])
+        {
+            bytes = Inflate(new ZLibStream(new MemoryStream(bytes), CompressionMode.Decompress));
         }
 
         if (bytes is null || !Utf8.IsValid(bytes) || Array.Exists(bytes, IsControlCharacter))
@@ -47,21 +51,21 @@ internal static class BinaryText
 
     private static bool IsControlCharacter(byte value) => value is (< 0x20 and not (0x09 or 0x0A or 0x0D)) or 0x7F;
 
-    private static byte[]? Inflate(byte[] compressed)
+    private static byte[]? Inflate(Stream decompressor)
     {
         try
         {
-            using var gzip = new GZipStream(new MemoryStream(compressed), CompressionMode.Decompress);
+            using var source = decompressor;
             using var inflated = new MemoryStream();
             var block = new byte[4096];
-            while (inflated.Length <= MaxInflatedLength && gzip.Read(block) is > 0 and var count)
+            while (inflated.Length <= MaxInflatedLength && source.Read(block) is > 0 and var count)
             {
                 inflated.Write(block, 0, count);
             }
 
             return inflated.Length is > 0 and <= MaxInflatedLength ? inflated.ToArray() : null;
         }
-        catch (InvalidDataException)
+        catch (Exception e) when (e is InvalidDataException or IOException)
         {
             return null;
         }

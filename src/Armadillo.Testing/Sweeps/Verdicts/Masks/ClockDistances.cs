@@ -8,6 +8,9 @@ internal sealed class ClockDistances
     /// <summary>Distances that differ by less, beyond the duration of the run, are equal.</summary>
     public static readonly TimeSpan Resolution = TimeSpan.FromMinutes(1);
 
+    /// <summary>A random distance is hardly ever so many times the longest of a few others.</summary>
+    private const int MaxSpread = 20;
+
     /// <summary>In ascending order.</summary>
     private readonly List<TimeSpan> _known = [TimeSpan.Zero];
 
@@ -24,6 +27,13 @@ internal sealed class ClockDistances
     {
         var distance = FindNearest(time, run) ?? (time - run.End);
         return Math.Round(distance.TotalMinutes) == 0 ? "now" : $"now {Format(distance)}";
+    }
+
+    /// <summary>Returns whether a time is much farther from its run than any of the controls, whose distances are random.</summary>
+    public bool IsFar(DateTimeOffset time, RunResult run)
+    {
+        var farthest = Math.Max(Resolution.Ticks, Math.Max(-_known[0].Ticks, _known[^1].Ticks));
+        return (time - run.End).Duration().Ticks / MaxSpread > farthest;
     }
 
     /// <summary>Returns a text such as <c>+ 30 d</c> for a distance of at least a minute.</summary>

@@ -6,12 +6,21 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <summary>Reads the usual formats of times. One without a time zone counts as UTC, which only shifts its distance from the run.</summary>
 internal static partial class ClockTime
 {
-    /// <summary>ISO 8601, the dates of HTTP, <c>20240131120000</c>, Unix time from 2017 to 2049, and the ticks of .NET.</summary>
+    /// <summary>
+    /// ISO 8601, the dates of HTTP, <c>1/31/2024 12:00:00 PM</c>, <c>31.01.2024 12:00:00</c>, <c>20240131120000</c> with or without a
+    /// separator, Unix time from 2017 to 2049, and the ticks of .NET.
+    /// </summary>
     public const string Pattern = @"[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-][0-9]{2}(:?[0-9]{2})?)?"
         + @"|[A-Z][a-z]{2}, [0-9]{2} [A-Z][a-z]{2} [0-9]{4} [0-9]{2}:[0-9]{2}:[0-9]{2} GMT"
+        + @"|(?<![0-9])[0-9]{1,2}[/.][0-9]{1,2}[/.]20[0-9]{2} [0-9]{1,2}:[0-9]{2}:[0-9]{2}([ \u202F][AP]M)?"
+        + @"|(?<![0-9A-Za-z])20[0-9]{6}[T_-][0-9]{6}Z?(?![0-9A-Za-z])"
         + @"|(?<![0-9A-Za-z.])(20[0-9]{12}|(1[5-9]|2[0-4])[0-9]{8}([0-9]{3}|[0-9]{6}|\.[0-9]+)?|6[34][0-9]{16})(?![0-9A-Za-z])";
 
     private const DateTimeStyles Utc = DateTimeStyles.AssumeUniversal;
+
+    /// <summary>A day that is taken for a month only shifts the distance of a time from the run.</summary>
+    private static readonly string[] _otherFormats =
+        ["M/d/yyyy H:mm:ss", "d/M/yyyy H:mm:ss", "d.M.yyyy H:mm:ss", "yyyyMMddTHHmmssK", "yyyyMMdd_HHmmss", "yyyyMMdd-HHmmss"];
 
     /// <summary>Returns the time that a whole value is; null for any other value.</summary>
     public static DateTimeOffset? Parse(string? text)
@@ -26,7 +35,9 @@ internal static partial class ClockTime
             return ParseNumber(text, number);
         }
 
-        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, Utc, out var time) ? time : null;
+        var isTime = DateTimeOffset.TryParseExact(text, _otherFormats, CultureInfo.InvariantCulture, Utc, out var time)
+            || DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, Utc, out time);
+        return isTime ? time : null;
     }
 
     /// <summary>Returns whether a time has a resolution below a second, so that writing it again changes it.</summary>

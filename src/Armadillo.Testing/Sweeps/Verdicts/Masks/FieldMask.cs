@@ -136,7 +136,7 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
         {
             AddWord(part, cell);
         }
-        else if (KeepsDistances)
+        else if (KeepsDistances || (Variation.HasTimes && Variation.Distances.IsFar(ClockTime.Parse(part.Text)!.Value, run)))
         {
             cell.AddUnlinked(MaskKind.Time, part.Text, $"({Variation.Distances.Describe(ClockTime.Parse(part.Text)!.Value, run)})");
         }

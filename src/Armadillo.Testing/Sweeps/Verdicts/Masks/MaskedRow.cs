@@ -31,6 +31,9 @@ internal sealed record MaskedCell(Field Field, string Text, IReadOnlyList<string
     /// <summary>The element of a set to which it belongs, such as <c>lines[2]</c>; null outside of sets.</summary>
     public string? SetElement { get; init; }
 
+    /// <summary>Whether the text names the records from which a generated part was copied.</summary>
+    public bool HasOrigin { get; init; }
+
     /// <summary>Whether the text says by how much the value has changed.</summary>
     public bool KeepsChange { get; init; }
 }

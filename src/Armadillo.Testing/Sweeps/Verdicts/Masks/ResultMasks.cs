@@ -32,8 +32,17 @@ internal sealed class ResultMasks
             _masks[column] = _masks[column] with { CounterScope = $"{scope}" };
         }
 
-        Sets = UnorderedArrays.Learn(runs.ConvertAll(group => group.ConvertAll(run => Apply(run.Result))));
+        if (runs.SelectMany(group => group).All(run => run.Result.Existing.Tables.Any()))
+        {
+            Origins = new ValueOrigins(MaskControls());
+        }
+
+        Sets = UnorderedArrays.Learn(MaskControls());
+
+        List<List<MaskedResult>> MaskControls() => runs.ConvertAll(group => group.ConvertAll(run => Apply(run.Result)));
     }
+
+    public ValueOrigins Origins { get; } = new([]);
 
     public UnorderedArrays Sets { get; } = new([]);
 
@@ -87,7 +96,7 @@ internal sealed class ResultMasks
         var column = use.Column;
         if (_masks.TryGetValue(column, out var mask))
         {
-            return mask.Apply(use);
+            return mask.Apply(use) is { } masked ? Origins.Apply(masked, use.Run.Result.Existing) : null;
         }
 
         if (assumedKeys?.Contains(column) == true && _assumptions[column].Apply(use) is { } cell)

@@ -24,21 +24,21 @@ internal sealed partial class ValueDecoder
 
     private const int MinBase64Length = 8;
 
-    /// <summary>The encoded words that do not vary. They may be secrets, which reports recognize only as they are.</summary>
-    private readonly HashSet<string> _constantWords = [];
+    /// <summary>The parameters and encoded words that do not vary. They may be secrets, which reports recognize only as they are.</summary>
+    private readonly HashSet<string> _constants = [];
 
     /// <summary>A random word is valid text now and then, so words are decoded only where all controls have such a one.</summary>
     private readonly bool _decodesWords;
 
     public ValueDecoder(List<FieldSeries> samples)
     {
-        var words = samples.ConvertAll(series => series.Runs.ConvertAll(run => run.SelectMany(ListEncodedWords).ToHashSet()));
-        foreach (var runs in words)
+        var words = Collect(samples, ListEncodedWords);
+        foreach (var runs in words.Concat(Collect(samples, ListParameterValues)))
         {
-            _constantWords.UnionWith(runs[0].Where(word => runs.TrueForAll(run => run.Contains(word))));
+            _constants.UnionWith(runs[0].Where(text => runs.TrueForAll(run => run.Contains(text))));
         }
 
-        _decodesWords = words.Exists(runs => runs.TrueForAll(run => !run.IsSubsetOf(_constantWords)));
+        _decodesWords = words.Exists(runs => runs.TrueForAll(run => !run.IsSubsetOf(_constants)));
     }
 
     public List<DecodedPiece> Decode(string value)
@@ -50,6 +50,12 @@ internal sealed partial class ValueDecoder
         return pieces;
     }
 
+    private static List<List<HashSet<string>>> Collect(List<FieldSeries> samples, Func<FieldUse, IEnumerable<string>> list) =>
+        samples.ConvertAll(series => series.Runs.ConvertAll(run => run.SelectMany(list).ToHashSet()));
+
+    private static IEnumerable<string> ListParameterValues(FieldUse use) =>
+        Parameter().Matches(use.Field.Value ?? "").Select(parameter => parameter.Groups["value"].Value);
+
     private static string DecodeParameter(string value)
     {
         // Applications often put Base64 into a link without escaping it.
@@ -57,6 +63,8 @@ internal sealed partial class ValueDecoder
             && (value.EndsWith('=') || value.Count('+') * MaxCharactersPerSpace <= value.Length);
         return Uri.UnescapeDataString(isBase64 ? value : value.Replace('+', ' '));
     }
+
+    private static bool IsDecodable(Match token) => token.Groups["json"].Captures.All(json => Base64Url.IsValid(json.Value));
 
     private static string Unescape(Match escape) =>
         escape.Value[0] == '&' ? WebUtility.HtmlDecode(escape.Value) : Regex.Unescape($"\\{escape.Value.TrimStart('\\')}");
@@ -81,7 +89,15 @@ internal sealed partial class ValueDecoder
         foreach (var value in Parameter().Matches(text).Select(parameter => parameter.Groups["value"]))
         {
             AddWithTokens(Uri.UnescapeDataString(text[position..value.Index]), depth, pieces);
-            AddEscaped(DecodeParameter(value.Value), depth + 1, pieces);
+            if (_constants.Contains(value.Value))
+            {
+                pieces.Add(new DecodedPiece(value.Value));
+            }
+            else
+            {
+                AddEscaped(DecodeParameter(value.Value), depth + 1, pieces);
+            }
+
             position = value.Index + value.Length;
         }
 
@@ -91,12 +107,12 @@ internal sealed partial class ValueDecoder
     private void AddWithTokens(string text, int depth, List<DecodedPiece> pieces)
     {
         var position = 0;
-        foreach (var token in WebToken().Matches(text).Where(token => Base64Url.IsValid(token.Groups["claims"].ValueSpan)))
+        foreach (var token in WebToken().Matches(text).Where(IsDecodable))
         {
-            // The claims are compared, so that a token for the wrong user is noticed.
-            var claims = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(token.Groups["claims"].ValueSpan));
+            // The claims and the header are compared, so that a token for the wrong user or with the wrong key is noticed.
+            var documents = token.Groups["json"].Captures.Reverse().Select(json => Base64Url.DecodeFromChars(json.ValueSpan));
             AddWithEncodedWords(text[position..token.Index], depth, pieces);
-            AddEscaped($"token {claims} ", depth + 1, pieces);
+            AddEscaped($"token {string.Join(' ', documents.Select(Encoding.UTF8.GetString))} ", depth + 1, pieces);
             pieces.Add(new DecodedPiece(token.Value, IsSignature: true));
             position = token.Index + token.Length;
         }
@@ -107,7 +123,7 @@ internal sealed partial class ValueDecoder
     private void AddWithEncodedWords(string text, int depth, List<DecodedPiece> pieces)
     {
         var position = 0;
-        foreach (var word in _decodesWords ? EncodedWord().Matches(text).Where(word => !_constantWords.Contains(word.Value)) : [])
+        foreach (var word in _decodesWords ? EncodedWord().Matches(text).Where(word => !_constants.Contains(word.Value)) : [])
         {
             if (BinaryText.ToText(BinaryText.ToBytes(word.Value)) is { } content)
             {
@@ -128,7 +144,7 @@ internal sealed partial class ValueDecoder
     [GeneratedRegex(@"(\A|[?&])[\w.%\[\]-]{1,64}=(?!=)(?<value>[^&;\s""<>#]+)", RegexOptions.ExplicitCapture)]
     private static partial Regex Parameter();
 
-    [GeneratedRegex(@"(?<![\w-])eyJ[\w-]+\.(?<claims>eyJ[\w-]+)\.[\w-]*", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"(?<![\w-])((?<json>eyJ[\w-]+)\.){2}[\w-]*", RegexOptions.ExplicitCapture)]
     private static partial Regex WebToken();
 
     [GeneratedRegex("[A-Za-z0-9+/_-]{16,}={0,2}")]

@@ -26,8 +26,8 @@ internal sealed class CallAdvice
     /// <param name="options">The name of the type of the options.</param>
     public IEnumerable<string> ListAdvice(string options)
     {
-        // A call with a key changes something, and a new key is the bug.
-        if (_surplus.Count == 0 || _surplus.Exists(row => row.Find(SentRows.IdempotencyKeyField) is not null))
+        // A new key for the same call is the bug.
+        if (_surplus.Count == 0 || _repetitions.Exists(repetition => repetition.OtherFields.Exists(IdempotencyKey.IsKeyName)))
         {
             yield break;
         }
@@ -43,7 +43,7 @@ internal sealed class CallAdvice
 
             yield return $"If sending it twice does no harm: new {options} {{ {nameof(SweepOptions.SafeToRepeat)} = [{names}] }}";
         }
-        else if (_surplus.TrueForAll(row => row.Row.Delivery!.Method == "POST"))
+        else if (_surplus.TrueForAll(row => row.Row.Delivery!.Method == "POST" && !row.Row.Fields.Any(IdempotencyKey.HasKey)))
         {
             yield return $"If it is a query that changes nothing: new {options} {{ {nameof(SweepOptions.Ignore)} = [{names}] }}";
         }

@@ -115,7 +115,8 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
         var important = cells.OrderBy(cell => !IsImportant(cell)).Take(MaxFields).ToHashSet();
         var texts = cells.Where(important.Contains).Select(cell =>
         {
-            var other = opposite.Select(candidate => candidate.Find(cell.Name)).FirstOrDefault(found => found is not null);
+            var other = opposite.Select(candidate => candidate.Find(cell.Name)).OfType<MaskedCell>()
+                .MaxBy(found => found.Text == cell.Text ? -1 : cell.Text.AsSpan().CommonPrefixLength(found.Text));
             return Format(cell, other, row.IsExpected);
         });
         return $"{Describe(row.Row)} ({string.Join(", ", texts)}{(cells.Count > MaxFields ? ", …" : "")})";

@@ -55,6 +55,10 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
         {
             yield return $"If the action chooses that at random: new {Options} {{ {IgnoreAdvice.Format([choice])} }}";
         }
+        else if (judgement.Level == SweepFindings.WrongData && DifferingFields.AreOnlyPositions(judgement.Differences))
+        {
+            yield return "Only the order of a list differs. If that does not matter, sweep with an invariant that checks its elements.";
+        }
         else if (judgement.Level != SweepFindings.WrongData && !isDangling)
         {
             var option = $"{nameof(SweepOptions.Allow)} = {nameof(SweepFindings)}.{judgement.Level}";

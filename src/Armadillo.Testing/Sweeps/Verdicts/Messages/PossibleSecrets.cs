@@ -53,7 +53,8 @@ internal static partial class PossibleSecrets
     private static partial Regex NameOrCall();
 
     /// <summary>A value of a form, a connection string, XML or JSON, or that of an authorization header.</summary>
-    [GeneratedRegex("(?<=" + SecretName + @"[""']?\s?[=:>]\s?[""']?|\bBearer )[^&\s""'<>;,]{8,}", AnyCase)]
+    [GeneratedRegex(
+        "(?<=" + SecretName + @"""\s?:\s?"")[^""]{8,}|(?<=" + SecretName + @"[""']?\s?[=:>]\s?[""']?|\bBearer )[^&\s""'<>;,]{8,}", AnyCase)]
     private static partial Regex NamedSecret();
 
     /// <summary>A long word in which letters and digits alternate, as they do in no name.</summary>

@@ -7,6 +7,9 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 internal static partial class FieldParser
 {
     private const int MaxDepth = 200;
+    private const int MinTokenLength = 12;
+    private const int MinLengthForRandomCase = 16;
+    private const int MinDigitBoundaries = 3;
 
     /// <summary>Returns the fields of a JSON text, or any other text as one field.</summary>
     /// <param name="name">The name of a value that is not an object.</param>
@@ -63,7 +66,7 @@ internal static partial class FieldParser
         var entries = new List<JsonProperty>();
         foreach (var member in value.EnumerateObject())
         {
-            if (DictionaryKey().IsMatch(member.Name))
+            if (MayBeGenerated(member.Name))
             {
                 entries.Add(member);
             }
@@ -82,6 +85,19 @@ internal static partial class FieldParser
         }
     }
 
+    /// <summary>A token changes between letters and digits, or between upper and lower case, more often than a name does.</summary>
+    private static bool MayBeGenerated(string name)
+    {
+        if (name.Length < MinTokenLength || name.Contains(' ', StringComparison.Ordinal))
+        {
+            return DictionaryKey().IsMatch(name);
+        }
+
+        var (upper, lower) = (name.Count(char.IsAsciiLetterUpper), name.Count(char.IsAsciiLetterLower));
+        var hasRandomCase = name.Length >= MinLengthForRandomCase && 3 * upper >= name.Length && 6 * lower >= name.Length;
+        return hasRandomCase || DigitBoundary().Count(name) >= MinDigitBoundaries || DictionaryKey().IsMatch(name);
+    }
+
     private static string Join(string path, string name)
     {
         if (path.Length == 0 || name.Length == 0)
@@ -91,6 +107,9 @@ internal static partial class FieldParser
 
         return $"{path}.{name}";
     }
+
+    [GeneratedRegex("[A-Za-z](?=[0-9])|[0-9](?=[A-Za-z])")]
+    private static partial Regex DigitBoundary();
 
     /// <summary>A name with a long number, a UUID, or a long word with a digit.</summary>
     [GeneratedRegex(@"\d{6}|[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-|^(?=[A-Za-z]*\d)[A-Za-z0-9]{20,}$", RegexOptions.ExplicitCapture)]

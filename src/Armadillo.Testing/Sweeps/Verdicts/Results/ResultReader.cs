@@ -19,6 +19,9 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
     /// <summary>Whether each run begins by moving the sequences to ranges of their own.</summary>
     public bool MovesSequences { get; set; }
 
+    /// <summary>Whether a result gets the records before its run, which costs a further read.</summary>
+    public bool KeepsExistingRecords { get; set; }
+
     /// <summary>Whether a sequence was moved for the current run.</summary>
     public bool HasMovedSequences => _ranges.Starts.Count > 0;
 
@@ -46,6 +49,7 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
     public async Task<RunResult?> ReadAsync(List<LoggedRequest> requests, IReadOnlyList<ActionOutcome?> outcomes)
     {
         HasMissedData |= await data.WatchAsync(requests, getGroup).ConfigureAwait(false);
+        data.NoteReads(KeepsExistingRecords ? requests : [], getGroup);
         if (HasMissedData)
         {
             return null;
@@ -82,10 +86,17 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
         return new RunResult(rows, [.. outcomes])
         {
             Requests = requests,
+            Existing = KeepsExistingRecords ? await ReadExistingAsync().ConfigureAwait(false) : ExistingRecords.None,
             EffectsWithoutRows = [.. RowlessEffects.Find(requests, server => data.ListSchemas(server, getGroup))],
             Start = _startTime,
             End = TimeProvider.System.GetUtcNow(),
             KeyRanges = [.. _ranges.Starts],
         };
+    }
+
+    private async Task<ExistingRecords> ReadExistingAsync()
+    {
+        var tables = _start.Values.Concat(await data.ReadUnwrittenAsync().ConfigureAwait(false));
+        return new ExistingRecords([.. tables.Where(table => table.Records.Count <= ExistingRecords.MaxRecords)]);
     }
 }

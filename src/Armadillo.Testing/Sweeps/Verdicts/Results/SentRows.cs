@@ -1,3 +1,4 @@
+using System.Net.Http.Headers;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Records;
 
@@ -12,6 +13,8 @@ internal static class SentRows
 
     /// <summary>Consumers recognize a copy by it, so it is compared as a field.</summary>
     private const string MessageIdHeader = "properties.message-id";
+
+    private const string Boundary = "boundary";
 
     /// <summary>Marks the call that decides what a resource holds in the end.</summary>
     private const string LastField = "last to its address";
@@ -59,6 +62,7 @@ internal static class SentRows
     /// <summary>The content of a call begins with a line that has its path and query.</summary>
     private static ResultRow ReadCall(LoggedRequest logged)
     {
+        logged = WithPlainBoundary(logged);
         var lines = logged.Content!.Split('\n', 2);
         var target = lines[0].Split('?', 2);
         var method = logged.Request.Text.Split(' ')[0];
@@ -75,6 +79,24 @@ internal static class SentRows
 
         var delivery = new Delivery(logged.Request.Pattern.Name, method) { IsSafe = IsSafeCall(logged) };
         return Create(logged, delivery, fields, body: lines[^1]);
+    }
+
+    /// <summary>The boundary of a multipart body belongs to the transfer, and a client makes a new one for each attempt.</summary>
+    private static LoggedRequest WithPlainBoundary(LoggedRequest call)
+    {
+        var type = call.Headers.FirstOrDefault(header => header.Key.Equals("Content-Type", StringComparison.OrdinalIgnoreCase));
+        if (!MediaTypeHeaderValue.TryParse(type.Value, out var parsed)
+            || parsed.Parameters.FirstOrDefault(parameter => parameter.Name == Boundary)?.Value?.Trim('"') is not { Length: > 0 } boundary)
+        {
+            return call;
+        }
+
+        var plainType = KeyValuePair.Create(type.Key, parsed.MediaType!);
+        return call with
+        {
+            Content = call.Content!.Replace($"--{boundary}", $"--{Boundary}", StringComparison.Ordinal),
+            Headers = [.. call.Headers.Select(header => header.Key == type.Key ? plainType : header)],
+        };
     }
 
     private static ResultRow Create(LoggedRequest logged, Delivery delivery, List<Field> fields, string body)

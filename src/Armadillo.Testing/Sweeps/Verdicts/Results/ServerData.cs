@@ -27,6 +27,12 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
     /// <summary>The servers that have got a write whose tables are unknown.</summary>
     private readonly HashSet<string> _writtenAnywhere = [];
 
+
+    /// <summary>For each server, the tables that requests read or refer to.</summary>
+    private readonly Dictionary<string, HashSet<string>> _read = [];
+
+    /// <summary>Those of them that have turned out to be too large to be read in each run.</summary>
+    private readonly HashSet<string> _large = [];
     private bool _hasReadSchemas;
     private int _discoveryCount;
 
@@ -133,6 +139,40 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
         }
 
         return tables;
+    }
+
+    /// <summary>Returns the small tables that requests read, and that they do not write.</summary>
+    public async Task<List<RecordTable>> ReadUnwrittenAsync()
+    {
+        var tables = new List<RecordTable>();
+        foreach (var (server, names) in _read)
+        {
+            var wanted = _watched.TryGetValue(server, out var watched) ? names.Except(watched ?? names) : names;
+            if (wanted.Except(_large).ToHashSet() is { Count: > 0 } unwritten)
+            {
+                var records = new RecordSet(unwritten);
+                await CallAsync(server, Callback.WithResult(token => _readers[server].ReadAsync(records, token))).ConfigureAwait(false);
+                tables.AddRange(records.Tables.Values);
+            }
+        }
+
+        _large.UnionWith(
+            tables.Where(table => table.Records.Count > ExistingRecords.MaxRecords).Select(table => table.Name.ToLowerInvariant()));
+        return tables;
+    }
+
+    /// <summary>Notes the tables that requests read or refer to, for <see cref="ReadUnwrittenAsync"/>.</summary>
+    public void NoteReads(IEnumerable<LoggedRequest> requests, Func<string, string> getGroup)
+    {
+        foreach (var request in requests.Where(logged => !logged.WasDuringCheck).Select(logged => logged.Request))
+        {
+            foreach (var holder in _readers.Keys.Where(other => getGroup(other) == getGroup(request.Pattern.Server)))
+            {
+                var footprint = TableGraph.Prove(request.Footprint, _schemas.GetValueOrDefault(holder)) ?? request.Footprint;
+                _read.TryAdd(holder, []);
+                _read[holder].UnionWith(footprint?.Reads ?? []);
+            }
+        }
     }
 
     private void ReportGaps(string server, RecordSet records)

@@ -32,14 +32,16 @@ internal sealed partial class IdempotencyKey() : RowTolerance(SweepTolerances.Id
             + "the receiver must honor it");
     }
 
-    private static bool HasKey(Field field)
+    public static bool IsKeyName(string name) => KeyName().IsMatch(name);
+
+    public static bool HasKey(Field field)
     {
         if (string.IsNullOrWhiteSpace(field.Value))
         {
             return false;
         }
 
-        if (KeyName().IsMatch(field.Name))
+        if (IsKeyName(field.Name))
         {
             return field.Value is not ("null" or "undefined" or "{}" or "[]") && field.Value != $"{Guid.Empty}";
         }

@@ -14,10 +14,14 @@ public sealed class BlindSpotTests
     [InlineData("sk_live_4eC39HqLyjWDarjtT1zdp7dc", "sk_live_9aB11KkPzzQEbsmuU2yfq8eh", "")]
     [InlineData("01KDQ3ZJ8N5V7XQ2M4T6W9RYAB", "01KDQ3ZJ9P1C3HE5G7K8N2SZDF", "")]
     [InlineData("7312459823412345856", "7312459823498345123", "")]
-    [InlineData("2031-05-01T10:00:00Z", "2029-02-11T08:30:00Z", "")]
+    [InlineData("2031-05-01T10:00:00Z", "2029-02-11T08:30:00Z", "notes.text")]
     [InlineData("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01", "")]
     [InlineData("Paid on 3/1/2026 11:59:58 AM", "Paid on 3/1/2026 11:59:59 AM", "")]
     [InlineData("export_20260301_115958.csv", "export_20260301_115959.csv", "")]
+    [InlineData(
+        "AQAAAAIAAYagAAAAEHq0mJ3v1dWcT8uXoR2kLz9Yb4nE6sGfP7aV5iCjDtMwK0xZrNe3yUhB8gQlS1oFvA==",
+        "AQAAAAIAAYagAAAAEKp7Wd2sX9cLf4TnYb1uGz6eR3mHvJ8qA5iOoD0yCtNkBx7wZrE2gUa9jPlM4hVsIQ==",
+        "")]
     [InlineData("$123.45", "$246.90", "notes.text")]
     [InlineData("2027-03-04", "2029-11-17", "notes.text")]
     [InlineData("080710f4031a10a93c5e71b2d84f60", "080710f4031a1017e0c2ab95d3467b", "notes.text")]
@@ -75,6 +79,19 @@ public sealed class BlindSpotTests
         });
 
         Assert.Equal(expected, specification.ListBlindSpots());
+    }
+
+    [Fact]
+    public void A_lifetime_with_jitter_and_a_new_token_before_the_others_of_a_list_are_no_blind_spots()
+    {
+        static RunResult Create(int run)
+        {
+            var (old, fresh) = (RandomNumberGenerator.GetHexString(40), RandomNumberGenerator.GetHexString(40));
+            var entry = Added(Keys("price"), $"'key': 'price:1', 'expires': '{Noon.AddMinutes(50 * run):O}'");
+            return Run([entry, .. Changed("users", $"'tokens': ['{old}']", $"'tokens': ['{fresh}', '{old}']")]);
+        }
+
+        Assert.Empty(Specification.Of(Create).ListBlindSpots());
     }
 
     [Fact]

@@ -44,6 +44,8 @@ internal sealed partial class BlindFields
     /// <summary>A number with so many digits is an id that a generator has made, and no amount.</summary>
     private const int MinIdDigits = 10;
 
+    private const string ExpiryField = "expires";
+
     private readonly Control _control;
     private readonly MaskedResult _result;
 
@@ -117,6 +119,7 @@ internal sealed partial class BlindFields
         foreach (var row in ListWritten(allowed))
         {
             var before = new OtherState(row.Row.Counterpart ?? _earlierRecords[GetKey(row.Row)].FirstOrDefault()?.Fields ?? []);
+            var after = new OtherState(row.Row.Fields);
             foreach (var (cell, isHeader) in row.Cells.Select(cell => (cell, false)).Concat(row.Headers.Select(cell => (cell, true))))
             {
                 if (cell.Generated.Count == 0 || cell.KeepsChange || before.Has(cell.Field))
@@ -124,7 +127,9 @@ internal sealed partial class BlindFields
                     continue;
                 }
 
-                var place = new Place(row, cell, before.GetValue(cell.Field.Name), isHeader || row.Row.Kind == RowKind.Response);
+                // A new element of an array has only taken the position of another.
+                var old = cell.Field with { Value = before.GetValue(cell.Field.Name) };
+                var place = new Place(row, cell, after.Has(old) ? null : old.Value, isHeader || row.Row.Kind == RowKind.Response);
                 foreach (var field in cell.Generated.SelectMany(part => Examine(part, place)))
                 {
                     yield return field;
@@ -169,7 +174,13 @@ internal sealed partial class BlindFields
 
         if (ClockTime.Parse(part) is not null)
         {
-            return ClockTime.Parse(place.OldValue) is null ? null : Blindness.UnknownChange;
+            // Its distance from the run is random. A cache does that on purpose, and elsewhere it is test data.
+            if (place.Row.Row.Table.CacheKeyField is not null && place.Cell.Name == ExpiryField)
+            {
+                return null;
+            }
+
+            return ClockTime.Parse(place.OldValue) is null ? Blindness.Varying : Blindness.UnknownChange;
         }
 
         if (IsNumber(part))

@@ -43,7 +43,7 @@ internal static partial class TokenContent
     }
 
     /// <summary>An ObjectId, a ULID, or a password hash of ASP.NET Core Identity.</summary>
-    [GeneratedRegex(@"\A([0-9a-f]{24}|0[1-3][0-9A-Z]{24}|AQAAAA.{78})\z", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"\A([0-9a-f]{24}|0[1-3][0-9A-Z]{24}|AQAAAA.{76,78})\z", RegexOptions.ExplicitCapture)]
     private static partial Regex KnownHead();
 
     [GeneratedRegex(@"[\W_]")]

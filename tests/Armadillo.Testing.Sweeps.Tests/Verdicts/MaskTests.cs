@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using Armadillo.Testing.Sweeps.Verdicts;
 using static Armadillo.Testing.Sweeps.Tests.Verdicts.Sample;
 
@@ -83,6 +84,30 @@ public sealed class MaskTests
 
         Assert.Equal(Equal, specification.Decide(Note($"born {Noon.AddYears(-3):O}")));
         Assert.Equal(Wrong, specification.Decide(Note($"died {Noon.AddYears(-3):O}")));
+    }
+
+    [Fact]
+    public void A_token_that_was_there_before_the_run_stands_for_its_record_whatever_its_characters()
+    {
+        var random = new Random(1);
+        RunResult Create(int owner)
+        {
+            var (table, tokens) = (Keys("tokens"), new List<string>());
+            foreach (var name in (string[])["ann", "bob"])
+            {
+                tokens.Add($"{new string(random.GetItems<char>("abcXYZ123+/", 22))}Q1");
+                table.Add(JsonSerializer.Serialize(new { name, token = tokens[^1], visits = random.Next() }));
+            }
+
+            var sent = owner < tokens.Count ? tokens[owner] : "q8Zx81kPwVa7Hn2mmTb45ooL";
+            return Run([Added("links", $"'token': '{sent}'")]) with { Existing = new ExistingRecords([table]) };
+        }
+
+        var specification = Specification.Of(_ => Create(owner: 0));
+
+        Assert.All(Enumerable.Range(0, 20), _ => Assert.Equal(Equal, specification.Decide(Create(owner: 0))));
+        Assert.Equal(Wrong, specification.Decide(Create(owner: 1)));
+        Assert.Equal(Wrong, specification.Decide(Create(owner: 2)));
     }
 
     [Fact]

@@ -96,7 +96,7 @@ internal sealed class ResultMasks
         var column = use.Column;
         if (_masks.TryGetValue(column, out var mask))
         {
-            return mask.Apply(use) is { } masked ? Origins.Apply(masked, use.Run.Result.Existing) : null;
+            return mask.Apply(use) is { } masked ? Origins.Apply(masked, use) : null;
         }
 
         if (assumedKeys?.Contains(column) == true && _assumptions[column].Apply(use) is { } cell)

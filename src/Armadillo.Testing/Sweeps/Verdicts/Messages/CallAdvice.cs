@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 internal sealed class CallAdvice
 {
     private readonly List<MaskedRow> _surplus;
-    private readonly List<Repetition> _repetitions = [];
+    private readonly List<ResentCall> _repetitions = [];
 
     /// <param name="judgement">The judgement.</param>
     /// <param name="seen">The result of the run.</param>
@@ -15,7 +15,7 @@ internal sealed class CallAdvice
         var isAboutCalls = judgement.Differences.TrueForAll(row => row is { IsExpected: false, Row.Kind: RowKind.Sent });
         _surplus = isAboutCalls ? judgement.Differences.ConvertAll(row => row.Masked) : [];
         var texts = _surplus.Select(row => row.Text).ToHashSet();
-        _repetitions.AddRange(Repetition.FindAll(seen).Values.Where(repetition => texts.Contains(repetition.Again.Text)));
+        _repetitions.AddRange(ResentCall.FindAll(seen).Values.Where(repetition => texts.Contains(repetition.Again.Text)));
     }
 
     /// <summary>Says why a repetition is no copy, which the masked rows do not show.</summary>
@@ -50,7 +50,7 @@ internal sealed class CallAdvice
     }
 
     /// <summary>Returns the headers of a copy that have the same generated value as those of its original.</summary>
-    private static IEnumerable<string> ListPossibleKeys(Repetition repetition) =>
+    private static IEnumerable<string> ListPossibleKeys(ResentCall repetition) =>
         from header in repetition.Again.Headers
         where repetition.IsCopy && header.Symbols.Count > 0 && repetition.First.Row.Headers.Contains(header.Field)
         where header.Name is not ("authorization" or "cookie" or "content-type" or "traceparent")

@@ -44,14 +44,14 @@ internal sealed class Comparison(AllowedResult expected, MaskedResult seen, Allo
 
     public ILookup<string?, RowKind> ExpectedKeys => field ??= expected.Masked.Rows.ToLookup(CacheEvidence.GetKey, row => row.Row.Kind);
 
-    private Dictionary<MaskedRow, Repetition> Repetitions => field ??= Repetition.FindAll(seen);
+    private Dictionary<MaskedRow, ResentCall> Repetitions => field ??= ResentCall.FindAll(seen);
 
     /// <summary>Returns how a surplus call or message repeats an earlier one; null for any other difference.</summary>
-    public Repetition? FindRepetition(RowDifference difference) =>
+    public ResentCall? FindRepetition(RowDifference difference) =>
         difference.IsExpected ? null : Repetitions.GetValueOrDefault(difference.Masked);
 
     /// <summary>Returns the exact copy that a difference is, if it was sent after a failure.</summary>
-    public Repetition? FindCopyAfterFailure(RowDifference difference) =>
+    public ResentCall? FindCopyAfterFailure(RowDifference difference) =>
         IsAfterFailure && FindRepetition(difference) is { IsCopy: true } copy ? copy : null;
 
     /// <summary>Names an action in a sentence.</summary>

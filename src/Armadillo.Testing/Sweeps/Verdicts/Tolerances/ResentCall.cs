@@ -3,7 +3,7 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <summary>A call or message that equals an earlier one of its run, at least apart from generated values.</summary>
 /// <param name="First">The earlier one.</param>
 /// <param name="Again">The later one.</param>
-internal sealed record Repetition(MaskedRow First, MaskedRow Again)
+internal sealed record ResentCall(MaskedRow First, MaskedRow Again)
 {
     /// <summary>The fields in which they differ without masks.</summary>
     public List<string> OtherFields => ListDifferences(First.Row.Fields, Again.Row.Fields);
@@ -12,9 +12,9 @@ internal sealed record Repetition(MaskedRow First, MaskedRow Again)
     public bool IsCopy => OtherFields.Count == 0;
 
     /// <summary>Returns the repetitions of a run by their later rows. Each has its exact original, if there is one.</summary>
-    public static Dictionary<MaskedRow, Repetition> FindAll(MaskedResult result)
+    public static Dictionary<MaskedRow, ResentCall> FindAll(MaskedResult result)
     {
-        var repetitions = new Dictionary<MaskedRow, Repetition>();
+        var repetitions = new Dictionary<MaskedRow, ResentCall>();
         foreach (var similar in result.Rows.Where(row => row.Row.Kind == RowKind.Sent).GroupBy(row => row.Text))
         {
             var originals = new Dictionary<string, MaskedRow>();
@@ -23,7 +23,7 @@ internal sealed record Repetition(MaskedRow First, MaskedRow Again)
                 var exact = string.Join('\n', row.Row.Fields.Select(field => (field, field.Value is null)));
                 if (index > 0)
                 {
-                    repetitions[row] = new Repetition(originals.GetValueOrDefault(exact) ?? similar.First(), row);
+                    repetitions[row] = new ResentCall(originals.GetValueOrDefault(exact) ?? similar.First(), row);
                 }
 
                 originals.TryAdd(exact, row);

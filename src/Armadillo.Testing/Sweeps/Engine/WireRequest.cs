@@ -84,6 +84,10 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
     [JsonIgnore]
     public CallContent? Content { get; init; }
 
+    /// <summary>The lines that have sent it; null when they are not known. No scheduler may depend on them.</summary>
+    [JsonIgnore]
+    public CallSite? Site { get; init; }
+
     /// <inheritdoc cref="ProtocolRequest.EffectsWithoutRows"/>
     public IReadOnlyList<string> EffectsWithoutRows { get; init; } = [];
 

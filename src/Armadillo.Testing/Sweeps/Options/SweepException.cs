@@ -20,6 +20,15 @@ public sealed class SweepException : Exception, IExplainedFailure
     /// <summary>What is wrong with each failed run.</summary>
     internal IReadOnlyList<Exception> Failures { get; init; } = [];
 
+    /// <summary>Is equal for findings that one change of the code fixes, also on other routes; null when nothing shows that.</summary>
+    internal string? Cause { get; init; }
+
+    /// <summary>The kind of bug and what it is about, such as <c>lost update of scores.points</c>; null for no known kind.</summary>
+    internal string? Title { get; init; }
+
+    /// <summary>The same findings with one exception for each cause, the worst first. Each has its own message and diagrams.</summary>
+    internal IReadOnlyList<SweepException> Parts { get => field ?? [this]; init; }
+
     /// <summary>Draws the failed runs as sequence diagrams in HTML, without secrets.</summary>
     internal Func<string>? DrawRuns { get; init; }
 

@@ -93,7 +93,8 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
             var row = secrets.Hide(ToRow(step));
             var request = Shorten(mask.Apply(namesServer ? $"{row.To}: {row.Text}" : row.Text), secrets.Hide(step.Pattern!.Name), mask);
             var outcome = row.Outcome.Length > 0 ? $" [{row.Outcome}]" : "";
-            yield return (step.Actor, $"{(marked.Contains(index) ? "► " : "")}{request}{outcome}");
+            var site = row.Site.Length > 0 ? $"{row.Site}  " : "";
+            yield return (step.Actor, $"{(marked.Contains(index) ? "► " : "")}{site}{request}{outcome}");
         }
 
         bool IsShown(int index) => marked.Contains(index) || _steps[index].Request is { HasWaited: true } or { Request.IsOutgoing: true }

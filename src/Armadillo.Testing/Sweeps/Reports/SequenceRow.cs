@@ -31,6 +31,9 @@ internal sealed record SequenceRow(string From, string? To, string Text, string 
     /// <summary>What a short report shows instead of <see cref="Text"/>.</summary>
     public string ShortText { get => field ?? Text; init; }
 
+    /// <summary>The lines that have sent the request; empty when they are not known.</summary>
+    public string Site { get; init; } = "";
+
     public static SequenceRow Remark(string about, string text, RowStyle style = RowStyle.Remark) => new(about, To: null, text, "", style);
 
     /// <summary>Returns the rows of a run, without the requests of the invariant.</summary>
@@ -64,6 +67,10 @@ internal sealed record SequenceRow(string From, string? To, string Text, string 
             _ => (response?.Text ?? "", Housekeeping.HasEffect(request, response) ? RowStyle.Effect : RowStyle.Plain),
         };
         var isCommit = name.StartsWith("COMMIT", StringComparison.Ordinal) && request.Text.Length < name.Length;
-        return new SequenceRow(from, server, isCommit ? name : request.Text, outcome, style) { ShortText = request.ShortText };
+        return new SequenceRow(from, server, isCommit ? name : request.Text, outcome, style)
+        {
+            ShortText = request.ShortText,
+            Site = request.Site?.Label ?? "",
+        };
     }
 }

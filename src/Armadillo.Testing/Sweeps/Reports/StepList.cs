@@ -21,6 +21,7 @@ internal static class StepList
         var first = Math.Clamp(rows.FindIndex(row => row.Style == RowStyle.Failure) - (MaxLines / 2), 0, rows.Count);
         var shown = rows.Skip(first).Take(MaxLines).ToList();
         var width = shown.Select(row => row.To is null ? 0 : GetRoute(row).Length).DefaultIfEmpty().Max();
+        var siteWidth = shown.Select(row => row.Site.Length > 0 ? row.Site.Length + 2 : 0).DefaultIfEmpty().Max();
         if (first > 0)
         {
             text.Append("\n    … ").Append(SweepText.Count(first, "earlier line"));
@@ -35,7 +36,7 @@ internal static class StepList
                 continue;
             }
 
-            text.Append(GetRoute(row).PadRight(width + 2)).Append(mask.Shorten(row.Text, MaxTextLength));
+            text.Append(GetRoute(row).PadRight(width + 2)).Append(row.Site.PadRight(siteWidth)).Append(mask.Shorten(row.Text, MaxTextLength));
             if (row.Outcome.Length > 0)
             {
                 text.Append("  [").Append(row.Outcome).Append(']');

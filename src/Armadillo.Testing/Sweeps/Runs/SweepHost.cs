@@ -38,6 +38,12 @@ internal sealed class SweepHost(
     /// <summary>Whether messages say which options replay or accept a finding. The sweep of a suite has other means for that.</summary>
     public bool NamesOptions { get; init; } = true;
 
+    /// <summary>Names the actions in a finding, as a route does; null when they have no name.</summary>
+    public string? ActionName { get; init; }
+
+    /// <summary>The name of the application in the test process that sends all requests; null when the test may send some.</summary>
+    public string? ApplicationName { get; init; }
+
     /// <summary>What the sweep is doing, as its last line of progress says.</summary>
     public string Step { get; private set; } = "the start of the sweep";
 

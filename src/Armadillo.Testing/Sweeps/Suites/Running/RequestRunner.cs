@@ -95,6 +95,8 @@ internal sealed class RequestRunner(AcceptedFindings accepted, Func<bool> isOutO
             Invariant = null,
             Arrange = null,
             NamesOptions = false,
+            ActionName = string.Join(" and ", requests.Select(request => request.Route)),
+            ApplicationName = requests.Select(request => request.Host.Name).Distinct().ToList() is [var name] ? name : "the application",
         };
     }
 

@@ -1,33 +1,21 @@
-using System.Globalization;
 using System.Text;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps;
 
-/// <summary>The result of a run that has reached its point.</summary>
-/// <param name="Failure">What is wrong; null for nothing.</param>
-/// <param name="Rows">What has happened in a run with a wrong result.</param>
-internal sealed record PointOutcome(Exception? Failure, List<SequenceRow> Rows)
-{
-    /// <summary>Whether the application got less time to recover than the test allows.</summary>
-    public bool HadShortTimeout { get; init; }
-
-    public string Events { get; init; } = "";
-}
-
 /// <summary>Collects the outcomes of a sweep of effects, and reports them.</summary>
 internal sealed class EffectReport(SweepSession session, SweepOptions options, bool isCrash)
 {
-    /// <summary>The message lists the steps of so many points; the failure bundle has all.</summary>
-    private const int MaxDetailedPoints = 3;
-
     private const string Invisible = "files and memory, and work that a timer starts after the system has become idle";
 
     private readonly List<string> _tried = [];
     private readonly List<string> _unreached = [];
     private readonly List<string> _unrecognized = [];
-    private readonly List<(string Point, PointOutcome Outcome)> _broken = [];
+    private readonly List<BrokenPoint> _broken = [];
+
+    /// <summary>The effects of an undisturbed run.</summary>
+    public IReadOnlyList<RecordedEffect> Effects { get; set; } = [];
 
     public bool HasFailed => _broken.Count > 0;
 
@@ -39,7 +27,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
 
     private SweepHost Host => session.Host;
 
-    private string Subject => session.Application?.Name ?? "the test process";
+    private string Subject => session.Application?.Name ?? Host.ApplicationName ?? "the test process";
 
     private string Failure => isCrash ? $"a crash of {Subject}" : $"a lost response to {Subject}";
 
@@ -54,7 +42,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         {
             // Wrong data and broken invariants come first.
             var position = IsMinor(outcome) ? -1 : _broken.FindIndex(entry => IsMinor(entry.Outcome));
-            _broken.Insert(position < 0 ? _broken.Count : position, (point.Id, outcome));
+            _broken.Insert(position < 0 ? _broken.Count : position, new BrokenPoint(point.Id, outcome));
         }
     }
 
@@ -119,71 +107,28 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
 
     private static bool IsMinor(PointOutcome outcome) => FindingException.IsMinor(outcome.Failure!);
 
-    /// <summary>A request without an effect is shown after the failure if it is the retry of a lost one, or has got an error.</summary>
-    private static List<SequenceRow> SelectRows(List<SequenceRow> rows)
-    {
-        var failure = rows.FindIndex(row => row.Style == RowStyle.Failure);
-        var lost = rows.Where(row => row.Style == RowStyle.Lost).Select(row => (row.To, row.ShortText)).ToHashSet();
-        return [.. rows.Where((row, index) => row.Style != RowStyle.Plain || (index > failure && ExplainsOutcome(row)))];
-
-        bool ExplainsOutcome(SequenceRow row) =>
-            lost.Contains((row.To, row.ShortText)) || row.Outcome is "0 rows" || row.Outcome.StartsWith("error", StringComparison.Ordinal);
-    }
-
-    private static string GetReplay(string point) =>
-        $"new {nameof(SweepOptions)} {{ {nameof(SweepOptions.Only)} = {SweepText.Quote(point)} }}";
-
     private SweepException CreateFailure(int total)
     {
-        var text = new StringBuilder(FindingException.Introduce(_broken[0].Outcome.Failure!));
-        text.Append(CultureInfo.InvariantCulture, $" {Failure} at {_broken.Count} of {SweepText.Count(total, "point")}.");
-        if (_tried.Count + _unreached.Count + _unrecognized.Count < total)
-        {
-            text.Append(" The sweep stopped there.");
-        }
-
-        var secrets = new ReportSecrets();
-        _broken.ForEach(entry => secrets.Learn(entry.Outcome.Failure!, entry.Outcome.Rows, entry.Outcome.Events));
-        var runs = _broken.ConvertAll(entry => secrets.Hide(
-            new FailedRun(entry.Point, entry.Outcome.Rows, Host.Describe(entry.Outcome.Failure!), GetReplay(entry.Point))
-            {
-                Edges = (WireClients.Tests, null),
-                Events = entry.Outcome.Events,
-            }));
-        foreach (var (index, run) in runs.Index())
-        {
-            text.Append("\n\n").Append(run.Title).Append(": ").Append(run.Verdict);
-            if (index < MaxDetailedPoints)
-            {
-                AppendDetails(text, _broken[index].Outcome with { Rows = [.. run.Rows] });
-            }
-
-            if (Host.NamesOptions)
-            {
-                text.Append("\n  Replay: ").Append(run.Replay);
-            }
-        }
-
+        var remarks = new StringBuilder();
         if (Host.NamesOptions && _broken.Exists(entry => entry.Outcome.HadShortTimeout))
         {
-            text.Append("\n\nAfter the first broken point, the application got only ").Append(SweepTiming.Format(Host.Timing.Silence))
+            remarks.Append("\n\nAfter the first broken point, the application got only ").Append(SweepTiming.Format(Host.Timing.Silence))
                 .Append(" to recover. Replay a later point to give it the whole RecoveryTimeout.");
         }
 
-        AppendAdviceOnWaiting(text);
+        AppendAdviceOnWaiting(remarks);
         if (_unreached.Count > 0)
         {
-            text.AppendList("\nThese points were recorded, but not reached again:", _unreached);
+            remarks.AppendList("\nThese points were recorded, but not reached again:", _unreached);
         }
 
-        SequenceDiagram.AddToBundle(Host, runs);
-        var message = secrets.Hide(Host.Mask(text.ToString()));
-        return new SweepException(message, _broken.ConvertAll(entry => entry.Point), _broken[0].Outcome.Failure)
+        var findings = new EffectFindings(Host, _broken, Effects)
         {
-            Findings = _broken.Aggregate(SweepFindings.None, (all, entry) => all | FindingException.GetLevel(entry.Outcome.Failure!)),
-            Failures = _broken.ConvertAll(entry => entry.Outcome.Failure!),
-            DrawRuns = () => SequenceDiagram.DrawAll(runs, Host.GetMask(), showsReplay: false),
+            FailureName = Failure,
+            PointCount = total,
+            HasStoppedEarly = _tried.Count + _unreached.Count + _unrecognized.Count < total,
         };
+        return findings.ToException(remarks.ToString());
     }
 
     /// <summary>Only the user can rule out a repair. After a silent wait, the next may still have one that depends on a file.</summary>
@@ -195,22 +140,6 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         {
             text.Append("\n\nThe sweep waited ").Append(SweepTiming.Format(wait))
                 .Append(" for a repair, and saw no request. If no job repairs data later, RecoveryTimeout = TimeSpan.Zero fails sooner.");
-        }
-    }
-
-    private void AppendDetails(StringBuilder text, PointOutcome outcome)
-    {
-        var rows = SelectRows(outcome.Rows);
-        StepList.Append(text, rows, Host.GetMask());
-        if (!rows.SkipWhile(row => row.Style != RowStyle.Failure).Any(row => row.Style == RowStyle.Effect))
-        {
-            text.Append("\n    no further effect");
-        }
-
-        (outcome.Failure as FindingException)?.AppendDetails(text);
-        foreach (var line in (outcome.Failure as ApplicationExitException)?.Lines ?? [])
-        {
-            text.Append("\n  | ").Append(line);
         }
     }
 }

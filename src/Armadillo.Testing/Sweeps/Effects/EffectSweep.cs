@@ -48,7 +48,7 @@ internal sealed class EffectSweep
     private async Task<IReadOnlyList<string>> RunAsync()
     {
         var recorder = new EffectRecorder(_session, _setting, _options.RecoveryTimeout);
-        _effects = await recorder.RecordAsync().ConfigureAwait(false);
+        _report.Effects = _effects = await recorder.RecordAsync().ConfigureAwait(false);
         foreach (var (server, reason) in _session.Wire.Invoke(_session.Wire.Unreadable.ToList))
         {
             if (_effects.Exists(effect => effect.IsUnreadable && effect.Id.Server == server))
@@ -219,6 +219,8 @@ internal sealed class EffectSweep
 
         return new PointOutcome(failure, SequenceRow.Of(_session.ListLog()))
         {
+            Log = _session.ListLog(),
+            Told = _session.Actions.Outcomes[0],
             HadShortTimeout = isHasty,
             Events = _session.Wire.Invoke(_session.Wire.Log.FormatEvents),
         };

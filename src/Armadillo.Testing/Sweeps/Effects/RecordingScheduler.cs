@@ -102,6 +102,7 @@ internal sealed class RecordingScheduler(EffectSetting setting, IReadOnlyCollect
     {
         var effect = new RecordedEffect(id, request.Pattern)
         {
+            Request = request,
             FollowsResponse = _hasResponded,
             IsOvertaken = _overtaken.Contains(request.Id),
             IsInBackground = HasActionEnded || _overtaken.Contains(request.Id),

@@ -17,6 +17,9 @@ internal sealed record EffectId(string Server, string Name, int Number)
 /// <summary>An effect as a recording has seen it.</summary>
 internal sealed record RecordedEffect(EffectId Id, RequestPattern Pattern)
 {
+    /// <summary>Its request in one of the recordings; null for a failure point.</summary>
+    public WireRequest? Request { get; init; }
+
     /// <summary>The effects that can happen before or after it.</summary>
     public HashSet<EffectId> Overlaps { get; } = [];
 

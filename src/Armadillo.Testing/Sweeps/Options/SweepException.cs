@@ -1,4 +1,5 @@
 using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.ContinuousIntegration;
 
 namespace Armadillo.Testing.FailurePoints;
 
@@ -25,6 +26,9 @@ public sealed class SweepException : Exception, IExplainedFailure
 
     /// <summary>The kind of bug and what it is about, such as <c>lost update of scores.points</c>; null for no known kind.</summary>
     internal string? Title { get; init; }
+
+    /// <summary>The line of the application at which the bug does its harm; null when it is not known.</summary>
+    internal SourceLocation? Location { get; init; }
 
     /// <summary>The same findings with one exception for each cause, the worst first. Each has its own message and diagrams.</summary>
     internal IReadOnlyList<SweepException> Parts { get => field ?? [this]; init; }

@@ -1,5 +1,6 @@
 using System.Text;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Sweeps.Diagnoses;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Races;
@@ -17,6 +18,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
     private readonly SortedDictionary<char, string> _exceptions = [];
     private readonly SortedSet<string> _heldPolls = new(StringComparer.Ordinal);
     private readonly ReportSecrets _secrets = new();
+    private readonly RaceTraces _traces = new(session.Actions.Count);
     private int _freeRunCount;
 
     /// <summary>The number of plans that have used the budget.</summary>
@@ -39,6 +41,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
             _tried.Add(order);
         }
 
+        _traces.AddIfSerial(run.Steps);
         _heldPolls.UnionWith(heldPolls.Select(poll => poll.Pattern.Name));
         if (run.Traffic.HasReleasedJobs)
         {
@@ -119,6 +122,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         var text = new StringBuilder($"{FindingException.Introduce(failure)} {title}: {failed.Verdict}\n");
         table.AppendTo(text, thrown, Host.GetMask(), _secrets);
         AppendFinding(text, failure);
+        var diagnosis = _traces.Diagnose(steps, run.Outcomes, failure);
+        diagnosis?.AddTo(text, Host.ActionName);
         ListUnreadable().ForEach(gap => text.Append("\n\nNot shown: ").Append(gap));
         if (Host.NamesOptions)
         {
@@ -130,7 +135,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
             text.Append("\nThe result was correct when this order was repeated, so the failure also depends on something else.");
         }
 
-        return CreateException(text, failed, RaceStep.Format(steps), failure);
+        return CreateException(text, failed, RaceStep.Format(steps), failure, new Lead(diagnosis, table.FindLastWrite()));
     }
 
     /// <summary>Reports a run in which nothing was scheduled, so that its requests cannot be told apart by their actions.</summary>
@@ -151,7 +156,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
             text.Append("\nTry again: ").Append(failed.Replay);
         }
 
-        return CreateException(text, failed, replay ?? RaceOptions.FreeRunsName, failure);
+        return CreateException(text, failed, replay ?? RaceOptions.FreeRunsName, failure, Lead.None);
     }
 
     /// <summary>Writes the summary of a sweep that has found no wrong result.</summary>
@@ -243,13 +248,16 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
 
     private List<string> ListUnreadable() => session.Wire.Invoke(session.Wire.ListOrderGaps);
 
-    private SweepException CreateException(StringBuilder text, FailedRun run, string point, Exception failure)
+    private SweepException CreateException(StringBuilder text, FailedRun run, string point, Exception failure, Lead lead)
     {
         SequenceDiagram.AddToBundle(Host, [_secrets.Hide(run)]);
         return new SweepException(_secrets.Hide(Host.Mask(text.ToString())), [point], failure)
         {
             Findings = FindingException.GetLevel(failure),
             Failures = [failure],
+            Title = lead.Diagnosis is null ? null : _secrets.Hide(Host.Mask(lead.Diagnosis.Title)),
+            Cause = lead.Diagnosis?.Cause,
+            Location = lead.Location,
         };
     }
 

@@ -27,6 +27,13 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
 
     public List<SequenceRow> ListRows() => _steps.ConvertAll(ToRow);
 
+    /// <summary>Returns the last write to a wrong table, or else the last write, among those whose line is known.</summary>
+    public WireRequest? FindLastWrite()
+    {
+        var writes = _steps.Select(step => step.Request!.Request).Where(request => request is { Kind: RequestKind.Write, Site: not null });
+        return writes.Reverse().MinBy(request => request.Footprint?.Writes.Any(wrongTables.Contains) != true);
+    }
+
     public void AppendTo(StringBuilder text, IEnumerable<SequenceRow> remarks, SecretMask mask, ReportSecrets secrets)
     {
         var actors = _steps.Select(step => step.Actor).Concat(remarks.Select(remark => remark.From)).Distinct()

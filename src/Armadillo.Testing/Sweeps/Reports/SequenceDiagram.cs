@@ -43,6 +43,7 @@ internal static class SequenceDiagram
           .request { position: relative; margin: 6px 0 4px; padding: 0 12px 2px; border-bottom: 1px solid; color: var(--soft);
             overflow-wrap: anywhere; }
           .request span { background: var(--panel); } .request b { font-weight: 600; white-space: nowrap; }
+          .request i { margin-right: 6px; color: var(--text); font-style: normal; }
           .request::after { content: ""; position: absolute; bottom: -6px; right: 0; border: 5px solid transparent;
             border-right-width: 0; border-left: 9px solid; }
           .left { text-align: right; } .left::after { right: auto; left: 0; transform: scaleX(-1); }
@@ -127,7 +128,7 @@ internal static class SequenceDiagram
         foreach (var (index, row) in run.Rows.Index())
         {
             var from = GetLine(row.From);
-            var text = Encode(row.Text);
+            var text = row.Site.Length > 0 ? $"<i>{Encode(row.Site)}</i> {Encode(row.Text)}" : Encode(row.Text);
             if (row.To is null || row.To == row.From)
             {
                 Add(row.To is null ? row.Style.ToString() : "Remark", (index + 2, index + 3), GetColumnsAround(from), text);

@@ -24,7 +24,7 @@ internal sealed class SweepSession : IAsyncDisposable
     {
         (Host, _links, Application) = (host, links, subject.Application);
         _isKnownToBeQuiet = subject.IsKnownToBeQuiet;
-        Clients = new WireClients(host.Servers, subject.Application);
+        Clients = new WireClients(host.Servers, subject.Application) { NameOfTestProcess = host.ApplicationName };
         Locks = new LockWaits(host.Servers, host.Timing);
         Wire = new WireDriver(links, Clients, Locks.Servers) { AllowsOvertaking = subject.Actions.Count > 1 };
         Wire.Names.HideSecrets = host.GetMask().ForRewritten(RequestNames.Generalize, RequestNames.MaxLength);

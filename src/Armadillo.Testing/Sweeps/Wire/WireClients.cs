@@ -30,7 +30,10 @@ internal sealed class WireClients
     }
 
     /// <summary>The name of the swept application in reports.</summary>
-    public string Subject => _swept ?? Tests;
+    public string Subject => _swept ?? NameOfTestProcess ?? Tests;
+
+    /// <summary>The application in the test process, if it sends all requests of that process.</summary>
+    public string? NameOfTestProcess { get; init; }
 
     /// <summary>A connection pooler has the address of its server, and is no application.</summary>
     public static bool IsApplication(Topology topology, Instance instance) =>

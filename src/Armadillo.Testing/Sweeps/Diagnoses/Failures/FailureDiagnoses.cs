@@ -1,0 +1,143 @@
+using Armadillo.Testing.FailurePoints;
+
+namespace Armadillo.Testing.Sweeps.Diagnoses;
+
+/// <summary>Finds the kind of bug in a run with a crash or a lost response, by the effects that it lacks or has twice.</summary>
+internal static class FailureDiagnoses
+{
+    /// <returns>Null when the run fits no kind.</returns>
+    public static Diagnosis? Find(FailureEvidence evidence)
+    {
+        if (evidence.Usual.Any(effect => effect.Request.IsUnreadable) || evidence.Done.Count == 0)
+        {
+            return null;
+        }
+
+        if (evidence.Finding is { Level: not SweepFindings.WrongData })
+        {
+            return FindErrorAfterCommit(evidence);
+        }
+
+        if (evidence.Missing.Count > 0)
+        {
+            return FindStaleCache(evidence) ?? FindSeparateWrites(evidence);
+        }
+
+        return FindRepeatedWrite(evidence) ?? (evidence.Finding is null ? FindErrorAfterCommit(evidence) : null);
+    }
+
+    private static Diagnosis? FindErrorAfterCommit(FailureEvidence evidence)
+    {
+        if (evidence.Missing.Count > 0 || !evidence.Outcome.IsRefusal || evidence.Finding is { Judgement.Nearest.Order.Length: 0 })
+        {
+            return null;
+        }
+
+        var commit = (evidence.EffectsBeforeFailure.LastOrDefault() ?? evidence.Effects[^1]).Request;
+        var diagnosis = new Diagnosis(BugKind.ErrorAfterCommit, "error after the commit", commit)
+        {
+            Outcome = $"the caller got {evidence.Outcome.Status}, although {commit.Pattern.Name} has happened",
+            Explanation = "The server had committed the write, and only its response was lost. The caller was told that it was refused.",
+            IsSql = FailureEvidence.IsSql(commit),
+            Cause = SharedCauses.Of(BugKind.ErrorAfterCommit, "", evidence.Outcome),
+        };
+        if (evidence.Finding?.Seen.HasRetried() != true)
+        {
+            return diagnosis;
+        }
+
+        return diagnosis with { Explanation = $"{diagnosis.Explanation} A retry had met the first attempt's own write.", Cause = null };
+    }
+
+    private static Diagnosis? FindRepeatedWrite(FailureEvidence evidence)
+    {
+        var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete ?? []);
+        var repeated = evidence.Effects.Skip(evidence.EffectsBeforeFailure.Count).Select(effect => effect.Request)
+            .Where(request => IsRepetition(evidence, request))
+            .Where(request => request.Route == RequestRoute.Service || FailureEvidence.ListTables(request).Exists(wrong.MayInclude))
+            .MinBy(request => !request.HasResponse);
+        if (repeated is null || (wrong.HasData && !wrong.HasSurplus))
+        {
+            return null;
+        }
+
+        var tables = FailureEvidence.ListTables(repeated);
+        var table = tables.Find(wrong.MayInclude) ?? tables[0];
+        return new Diagnosis(BugKind.RepeatedWrite, $"write to {table} that a retry repeats", repeated)
+        {
+            Outcome = wrong.Describe(table) ?? $"{repeated.Pattern.Name} happened twice",
+            Explanation = "The first attempt had taken effect, but its sender did not learn that. The second attempt took effect too.",
+            IsSql = FailureEvidence.IsSql(repeated),
+        };
+    }
+
+    /// <summary>In a loop, only the same text shows that an effect is the same one. An acknowledgement is no write.</summary>
+    private static bool IsRepetition(FailureEvidence evidence, WireRequest request)
+    {
+        var name = FailureEvidence.GetName(request);
+        var usualCount = evidence.Usual.Count(effect => FailureEvidence.GetName(effect.Request) == name);
+        var isSurplus = evidence.Effects.Count(effect => FailureEvidence.GetName(effect.Request) == name) > usualCount;
+        return isSurplus && (request.HasResponse || request.Content is not null) && evidence.EffectsBeforeFailure.Exists(first =>
+            FailureEvidence.GetName(first.Request) == name && (usualCount == 1 || first.Request.Text == request.Text));
+    }
+
+    /// <summary>A lock or a one-time token is read or set before it is deleted, so its server takes part before the failure.</summary>
+    private static Diagnosis? FindStaleCache(FailureEvidence evidence)
+    {
+        var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete ?? []);
+        var change = evidence.Effects[^1].Request;
+        if (!evidence.Missing.TrueForAll(effect => IsInvalidation(effect.Request)))
+        {
+            return null;
+        }
+
+        var invalidation = evidence.Missing[0].Request;
+        var tables = string.Join(" and ", FailureEvidence.ListTables(change));
+        return new Diagnosis(BugKind.StaleCache, $"stale cache of {tables}", change)
+        {
+            Outcome = $"{change.Pattern.Name} happened without {invalidation.Pattern.Name}",
+            Explanation = "The failure came between the change and the eviction or refresh of its key, so the key keeps the old value.",
+            IsSql = FailureEvidence.IsSql(change),
+        };
+
+        bool IsInvalidation(WireRequest request)
+        {
+            if (request.Footprint is not { DependsOnSchema: false } || RequestUses.List(request) is not [var use])
+            {
+                return false;
+            }
+
+            var wasUsed = evidence.Requests.Exists(logged => logged.HasArrived && logged.Request.Pattern.Server == request.Pattern.Server
+                && logged.Request.Footprint?.Reads.Contains(use.Table) != false);
+            return !wasUsed && (use.Kind == UseKind.Delete || wrong.IsWrong(use.Table, TableUse.ValueColumn));
+        }
+    }
+
+    /// <summary>
+    /// The work that a request leaves to the background is meant to be separate from it, and a consumer's server is not that of its
+    /// queue. What is missing there has another cause.
+    /// </summary>
+    private static Diagnosis? FindSeparateWrites(FailureEvidence evidence)
+    {
+        var (done, missing) = (evidence.Done[^1], evidence.Missing[0]);
+        var hasOneServer = done.Request.Pattern.Server == missing.Request.Pattern.Server;
+        var areOneJob = done.IsInBackground && missing.IsInBackground && hasOneServer && !done.Request.IsOutgoing;
+        if (!areOneJob && (done.IsInBackground || missing.IsInBackground))
+        {
+            return null;
+        }
+
+        // Each point of the action has the same title, whichever writes it separates.
+        var writes = evidence.Usual.Where(effect => effect.IsInBackground == areOneJob).Select(effect => effect.Request).ToList();
+        var tables = writes.SelectMany(FailureEvidence.ListTables).Distinct().ToList();
+        var subject = tables.Count > 3 ? $"{tables[0]} and {tables.Count - 1} others" : string.Join(" and ", tables);
+        var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete ?? []);
+        var step = evidence.Effects.FindLast(effect => FailureEvidence.GetName(effect.Request) == FailureEvidence.GetName(done.Request))!;
+        return new Diagnosis(BugKind.SeparateWrites, $"writes to {subject} without one transaction", step.Request)
+        {
+            Outcome = wrong.Describe(FailureEvidence.ListTables(missing.Request)[0]) ?? $"{missing.Request.Pattern.Name} is missing",
+            Explanation = $"The failure came after {done.Request.Pattern.Name} had taken effect, and before {missing.Request.Pattern.Name} had.",
+            IsSql = hasOneServer && FailureEvidence.IsSql(done.Request),
+        };
+    }
+}

@@ -1,0 +1,72 @@
+using Armadillo.Testing.Sweeps.Verdicts;
+
+namespace Armadillo.Testing.Sweeps.Diagnoses;
+
+/// <summary>An effect that the action has in every undisturbed run.</summary>
+/// <param name="Request">Its request in one of them.</param>
+/// <param name="IsInBackground">Whether it is the work of a consumer, a relay or a job, and no part of the request.</param>
+internal sealed record UsualEffect(WireRequest Request, bool IsInBackground);
+
+/// <summary>The effects of a run with a crash or a lost response, beside those of an undisturbed run.</summary>
+internal sealed class FailureEvidence
+{
+    /// <param name="usual">The effects of an undisturbed run, in their order.</param>
+    /// <param name="log">What has happened in the failed run.</param>
+    /// <param name="outcome">What its caller was told.</param>
+    /// <param name="failure">What is wrong with it.</param>
+    public FailureEvidence(IReadOnlyList<UsualEffect> usual, IReadOnlyList<RunLogEntry> log, ActionOutcome outcome, Exception failure)
+    {
+        (Usual, Outcome, Finding) = (usual, outcome, failure as FindingException);
+        var beforeFailure = log.TakeWhile(entry => entry is not LoggedRemark { IsFailure: true }).ToList();
+        Requests = ListOwnRequests(log);
+        Effects = Requests.FindAll(HasEffect);
+        EffectsBeforeFailure = ListOwnRequests(beforeFailure).FindAll(HasEffect);
+        var unmatched = Effects.ConvertAll(effect => GetName(effect.Request));
+        foreach (var effect in usual)
+        {
+            (unmatched.Remove(GetName(effect.Request)) ? Done : Missing).Add(effect);
+        }
+    }
+
+    public IReadOnlyList<UsualEffect> Usual { get; }
+
+    /// <summary>The usual effects that the failed run has had.</summary>
+    public List<UsualEffect> Done { get; } = [];
+
+    public List<UsualEffect> Missing { get; } = [];
+
+    /// <summary>The requests of the swept application.</summary>
+    public List<LoggedRequest> Requests { get; }
+
+    public List<LoggedRequest> Effects { get; }
+
+    public List<LoggedRequest> EffectsBeforeFailure { get; }
+
+    public ActionOutcome Outcome { get; }
+
+    /// <summary>Null for a broken invariant.</summary>
+    public FindingException? Finding { get; }
+
+    /// <summary>Is equal for the same effect in different runs.</summary>
+    public static string GetName(WireRequest request) => $"{request.Pattern.Server} {request.Pattern.Name}";
+
+    /// <summary>Returns the tables that an effect writes as its name spells them, or else its server.</summary>
+    public static List<string> ListTables(WireRequest request)
+    {
+        var words = request.Pattern.Name.Split(' ', ',', '(', ')');
+        var tables = (request.Footprint?.Writes ?? []).Where(table => table[0] != '(')
+            .Select(table => Array.Find(words, word => word.Equals(table, StringComparison.OrdinalIgnoreCase)) ?? table);
+        return [.. tables.Order(StringComparer.Ordinal).DefaultIfEmpty(request.Pattern.Server)];
+    }
+
+    /// <summary>The commit of a transaction is SQL too, although its text names no table.</summary>
+    public static bool IsSql(WireRequest request) =>
+        request.Pattern.Name.StartsWith("COMMIT", StringComparison.Ordinal) || RequestUses.List(request).Exists(use => use.IsSql);
+
+    private static List<LoggedRequest> ListOwnRequests(IEnumerable<RunLogEntry> log) =>
+        [.. log.OfType<LoggedRequest>().Where(logged => logged is { WasDuringCheck: false, Request.IsSwept: true })];
+
+    /// <summary>A call to another application counts, because the recording lists it too.</summary>
+    private static bool HasEffect(LoggedRequest logged) => logged is { HasArrived: true, Request.Route: not RequestRoute.Entry }
+        && (logged.Response is null ? logged.Request.MayHaveEffect : Housekeeping.HasEffect(logged.Request, logged.Response));
+}

@@ -1,0 +1,55 @@
+namespace Armadillo.Testing.Sweeps.Diagnoses;
+
+/// <summary>A kind of bug, and its usual fix.</summary>
+/// <param name="Section">The anchor of its section in the manual.</param>
+/// <param name="SqlFix">The fix where the data is in an SQL database.</param>
+/// <param name="OtherFix">The fix for other servers, and for writes to several servers.</param>
+internal sealed record BugKind(string Section, string SqlFix, string OtherFix)
+{
+    public const string Page = "docs/fixes.md";
+
+    public static BugKind LostUpdate { get; } = new(
+        "lost-update",
+        "let the database compute the value (ExecuteUpdate), write only the columns that change, or add a concurrency token",
+        "let the server compute the value, or write only if a version is unchanged");
+
+    public static BugKind CheckBeforeInsert { get; } = new(
+        "check-before-an-insert",
+        "enforce the rule with a unique index or another constraint and handle its violation, or lock a common row before the check",
+        "enforce the rule with a unique key and handle the duplicate, or take a lock before the check");
+
+    public static BugKind CheckBeforeUpdate { get; } = new(
+        "check-before-an-update",
+        "repeat the check in the WHERE clause and go on only if a row was changed, or add a concurrency token",
+        "make the check a condition of the write, and go on only if that has changed something");
+
+    public static BugKind WriteSkew { get; } = new(
+        "write-skew",
+        "lock a common row before the read (FOR UPDATE), or use a serializable transaction and retry it",
+        "take a common lock before the read");
+
+    public static BugKind StaleCache { get; } = new(
+        "stale-cache",
+        "put the version of the row into the key, or let the entry expire as soon as a stale value would do harm",
+        "put the version of the data into the key, or let the entry expire as soon as a stale value would do harm");
+
+    public static BugKind RepeatedWrite { get; } = new(
+        "repeated-write",
+        "choose an id before the first attempt, and store it under a unique index in the transaction of the write",
+        "choose an id before the first attempt, and have the receiver ignore a second write with that id");
+
+    public static BugKind SeparateWrites { get; } = new(
+        "writes-without-one-transaction",
+        "make the writes in one transaction (one SaveChanges, or BeginTransaction)",
+        "make the writes in one transaction, or store the later ones in an outbox that a job delivers");
+
+    public static BugKind ErrorAfterCommit { get; } = new(
+        "error-after-the-commit",
+        "respond with a 5xx when the outcome is unknown, as after a broken connection; look for a catch or a filter that is too wide",
+        "respond with a 5xx when the outcome is unknown, as after a broken connection; look for a catch or a filter that is too wide");
+
+    public static BugKind UnhandledConflict { get; } = new(
+        "unhandled-conflict",
+        "detect the conflict (DbUpdateException, the error code or the number of rows), and then retry, or respond with 409 or 404",
+        "detect the conflict by its error code or its count, and then retry, or respond with 409 or 404");
+}

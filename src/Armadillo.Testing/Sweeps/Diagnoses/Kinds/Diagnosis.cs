@@ -1,0 +1,51 @@
+using System.Text;
+using Armadillo.Testing.ContinuousIntegration;
+
+namespace Armadillo.Testing.Sweeps.Diagnoses;
+
+/// <summary>The kind of bug that a failed run shows. It is advice, and changes no verdict.</summary>
+/// <param name="Kind">The kind.</param>
+/// <param name="Title">The kind and what it is about, such as <c>lost update of scores.points</c>.</param>
+/// <param name="Step">The request at which the bug does its harm.</param>
+internal sealed record Diagnosis(BugKind Kind, string Title, WireRequest Step)
+{
+    /// <summary>What is wrong, in a few words and with the value that differs.</summary>
+    public required string Outcome { get; init; }
+
+    /// <summary>How the steps have led to it, in one sentence.</summary>
+    public required string Explanation { get; init; }
+
+    /// <summary>Whether all requests that take part go to one SQL database.</summary>
+    public required bool IsSql { get; init; }
+
+    /// <summary>
+    /// Is equal for findings that one change of the code fixes. By default these are the same statement from the same line, so without
+    /// a line it is null.
+    /// </summary>
+    public string? Cause
+    {
+        get => field ?? (Step.Site is { } site ? $"{Title}\n{site.Sender}\n{Step.Pattern.Pattern}" : null);
+        init;
+    }
+
+    /// <summary>Puts the kind before the message of a finding as its first line, and the explanation and the fix after it.</summary>
+    /// <param name="message">The steps and the differences.</param>
+    /// <param name="actionName">The route or the routes; null when the actions have no name.</param>
+    public void AddTo(StringBuilder message, string? actionName)
+    {
+        var place = actionName is null ? "" : $" in {actionName}";
+        message.Insert(0, $"{char.ToUpperInvariant(Title[0])}{Title[1..]}{place}: {Outcome}\n");
+        message.Append("\n\n").Append(Explanation).Append("\nFix: ").Append(IsSql ? Kind.SqlFix : Kind.OtherFix)
+            .Append(". See ").Append(BugKind.Page).Append('#').Append(Kind.Section).Append('.');
+    }
+}
+
+/// <summary>Where the reader of a finding begins.</summary>
+/// <param name="Diagnosis">Its kind; null for none.</param>
+/// <param name="Step">The request that stands for a finding without a kind.</param>
+internal sealed record Lead(Diagnosis? Diagnosis, WireRequest? Step)
+{
+    public static Lead None { get; } = new(Diagnosis: null, Step: null);
+
+    public SourceLocation? Location => (Diagnosis?.Step.Site ?? Step?.Site)?.Main;
+}

@@ -1,0 +1,37 @@
+namespace Armadillo.Testing.Sweeps.Diagnoses;
+
+/// <summary>A key on one server has kept a value that the data on another server no longer has.</summary>
+internal static class CacheRules
+{
+    /// <summary>An action has set a key after another has evicted or set it, although it had used the data before the other.</summary>
+    public static Diagnosis? FindLateFill(RaceEvidence evidence)
+    {
+        var uses = evidence.Run.Uses;
+        foreach (var fill in Enumerable.Reverse(uses).Where(use => use is { Use.Kind: UseKind.Overwrite, IsLasting: true }))
+        {
+            var sources = uses.FindAll(use => use.Action == fill.Action && use.Server != fill.Server && use.Position < fill.Position);
+            var invalidations = uses.Where(use => use.Action != fill.Action && use.Position < fill.Position && use.MayMeet(fill)
+                && use.Use.Kind is UseKind.Delete or UseKind.Overwrite).Select(use => use.Action).ToHashSet();
+            var change = uses.Find(change => invalidations.Contains(change.Action) && sources.Exists(change.IsHiddenFrom));
+            if (change is null || !evidence.Wrong.MayInclude(fill.Use.Table) || IsSourceWrong(evidence, change))
+            {
+                continue;
+            }
+
+            var (filler, changer) = (evidence.Name(fill.Action), evidence.Name(change.Action));
+            return new Diagnosis(BugKind.StaleCache, $"stale cache of {change.Use.Table}", fill.Request)
+            {
+                Outcome = evidence.Wrong.Describe(fill.Use.Table) ?? $"{fill.Request.Pattern.Name} stored an old value",
+                Explanation = $"The value that {filler} stored is from before {changer}'s change of {change.Use.Table}, "
+                    + $"and {changer} had already evicted or set the key.",
+                IsSql = change.Use.IsSql,
+            };
+        }
+
+        return null;
+    }
+
+    /// <summary>Then the cache only repeats another bug.</summary>
+    private static bool IsSourceWrong(RaceEvidence evidence, TracedUse change) =>
+        StaleValueRules.FindLostUpdate(evidence) is { } lost && lost.Step.Pattern.Server == change.Server;
+}

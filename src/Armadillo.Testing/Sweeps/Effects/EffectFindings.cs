@@ -1,0 +1,163 @@
+using System.Globalization;
+using System.Text;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Sweeps.Diagnoses;
+using Armadillo.Testing.Sweeps.Verdicts;
+
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>The result of a run that has reached its point.</summary>
+/// <param name="Failure">What is wrong; null for nothing.</param>
+/// <param name="Rows">What has happened in a run with a wrong result.</param>
+internal sealed record PointOutcome(Exception? Failure, List<SequenceRow> Rows)
+{
+    /// <summary>The requests behind <see cref="Rows"/>.</summary>
+    public IReadOnlyList<RunLogEntry> Log { get; init; } = [];
+
+    /// <summary>What the caller was told; null when the application has exited.</summary>
+    public ActionOutcome? Told { get; init; }
+
+    /// <summary>Whether the application got less time to recover than the test allows.</summary>
+    public bool HadShortTimeout { get; init; }
+
+    public string Events { get; init; } = "";
+}
+
+/// <summary>A point whose run has a wrong result.</summary>
+internal sealed record BrokenPoint(string Name, PointOutcome Outcome)
+{
+    public Exception Failure => Outcome.Failure!;
+}
+
+/// <summary>Writes the message of a sweep of effects that has failed, with one section for each bug that its points show.</summary>
+/// <param name="host">The fixtures.</param>
+/// <param name="broken">The points, the worst first.</param>
+/// <param name="effects">The effects of an undisturbed run.</param>
+internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> broken, IReadOnlyList<RecordedEffect> effects)
+{
+    /// <summary>A section lists the steps of so many points; the failure bundle has all.</summary>
+    private const int MaxDetailedPoints = 3;
+
+    private readonly ReportSecrets _secrets = new();
+
+    /// <summary>For example <c>a crash of web</c>.</summary>
+    public required string FailureName { get; init; }
+
+    /// <summary>The number of points that were planned.</summary>
+    public required int PointCount { get; init; }
+
+    public required bool HasStoppedEarly { get; init; }
+
+    /// <param name="remarks">What follows the sections.</param>
+    public SweepException ToException(string remarks)
+    {
+        foreach (var point in broken)
+        {
+            _secrets.Learn(point.Failure, point.Outcome.Rows, point.Outcome.Events);
+        }
+
+        SequenceDiagram.AddToBundle(host, [.. broken.Select(ToRun)]);
+        var bugs = broken.Select(point => (Point: point, Lead: FindLead(point.Outcome))).GroupBy(entry => entry.Lead.Diagnosis?.Title);
+        var parts = bugs.Select(bug => CreatePart([.. bug.Select(entry => entry.Point)], bug.First().Lead)).ToList();
+        var message = string.Join("\n\n", parts.Select(part => part.Message)) + Hide(remarks);
+        return new SweepException(message, [.. broken.Select(point => point.Name)], broken[0].Failure)
+        {
+            Findings = parts.Aggregate(SweepFindings.None, (all, part) => all | part.Findings),
+            Failures = [.. broken.Select(point => point.Failure)],
+            Parts = parts,
+        };
+    }
+
+    /// <summary>A request without an effect is shown after the failure if it is the retry of a lost one, or has got an error.</summary>
+    private static List<SequenceRow> SelectRows(IReadOnlyList<SequenceRow> rows)
+    {
+        var failure = rows.TakeWhile(row => row.Style != RowStyle.Failure).Count();
+        var lost = rows.Where(row => row.Style == RowStyle.Lost).Select(row => (row.To, row.ShortText)).ToHashSet();
+        return [.. rows.Where((row, index) => row.Style != RowStyle.Plain || (IsAfterFailure(index) && ExplainsOutcome(row)))];
+
+        bool IsAfterFailure(int index) => index > failure || failure == rows.Count;
+
+        bool ExplainsOutcome(SequenceRow row) =>
+            lost.Contains((row.To, row.ShortText)) || row.Outcome is "0 rows" || row.Outcome.StartsWith("error", StringComparison.Ordinal);
+    }
+
+    /// <summary>A client does not wait for a message, but one that it sends before it responds is still the work of the request.</summary>
+    private static UsualEffect ToUsual(RecordedEffect effect) =>
+        new(effect.Request!, effect.IsInBackground && (effect.Request!.HasResponse || effect.FollowsResponse));
+
+    private Lead FindLead(PointOutcome outcome)
+    {
+        if (outcome.Told is not { } told)
+        {
+            return Lead.None;
+        }
+
+        var usual = effects.Where(effect => effect is { Request: not null, Id.IsUncommitted: false }).Select(ToUsual).ToList();
+        var evidence = new FailureEvidence(usual, outcome.Log, told, outcome.Failure!);
+        return new Lead(FailureDiagnoses.Find(evidence), evidence.Requests.Find(logged => logged.Fate != RequestFate.Completed)?.Request);
+    }
+
+    private FailedRun ToRun(BrokenPoint point)
+    {
+        var replay = $"new {nameof(SweepOptions)} {{ {nameof(SweepOptions.Only)} = {SweepText.Quote(point.Name)} }}";
+        return _secrets.Hide(new FailedRun(point.Name, point.Outcome.Rows, host.Describe(point.Failure), replay)
+        {
+            Edges = (WireClients.Tests, null),
+            Events = point.Outcome.Events,
+        });
+    }
+
+    private SweepException CreatePart(List<BrokenPoint> points, Lead lead)
+    {
+        var text = new StringBuilder(FindingException.Introduce(points[0].Failure));
+        text.Append(CultureInfo.InvariantCulture, $" {FailureName} at {points.Count} of {SweepText.Count(PointCount, "point")}.");
+        if (HasStoppedEarly)
+        {
+            text.Append(" The sweep stopped there.");
+        }
+
+        var runs = points.ConvertAll(ToRun);
+        foreach (var (index, run) in runs.Index())
+        {
+            text.Append("\n\n").Append(run.Title).Append(": ").Append(run.Verdict);
+            if (index < MaxDetailedPoints)
+            {
+                AppendDetails(text, run, points[index].Failure);
+            }
+
+            if (host.NamesOptions)
+            {
+                text.Append("\n  Replay: ").Append(run.Replay);
+            }
+        }
+
+        lead.Diagnosis?.AddTo(text, host.ActionName);
+        return new SweepException(Hide(text.ToString()), points.ConvertAll(point => point.Name), points[0].Failure)
+        {
+            Findings = points.Aggregate(SweepFindings.None, (all, point) => all | FindingException.GetLevel(point.Failure)),
+            Failures = points.ConvertAll(point => point.Failure),
+            DrawRuns = () => SequenceDiagram.DrawAll(runs, host.GetMask(), showsReplay: false),
+            Title = lead.Diagnosis is null ? null : Hide(lead.Diagnosis.Title),
+            Cause = lead.Diagnosis?.Cause,
+            Location = lead.Location,
+        };
+    }
+
+    private void AppendDetails(StringBuilder text, FailedRun run, Exception failure)
+    {
+        var rows = SelectRows(run.Rows);
+        StepList.Append(text, rows, host.GetMask());
+        if (!rows.SkipWhile(row => row.Style != RowStyle.Failure).Any(row => row.Style == RowStyle.Effect))
+        {
+            text.Append("\n    no further effect");
+        }
+
+        (failure as FindingException)?.AppendDetails(text);
+        foreach (var line in (failure as ApplicationExitException)?.Lines ?? [])
+        {
+            text.Append("\n  | ").Append(line);
+        }
+    }
+
+    private string Hide(string text) => _secrets.Hide(host.Mask(text));
+}

@@ -72,6 +72,8 @@
       href: class-set-up.md
     - name: Details of the reset
       href: reset-details.md
+    - name: Kinds of bugs, and their fixes
+      href: fixes.md
     - name: How a sweep judges
       href: verdicts.md
     - name: Details of sweeps

@@ -8,7 +8,7 @@ public sealed class RunningExampleTests
     public static TheoryData<string> Pages =>
     [
         "README.md", "docs/tutorial.md", .. Page.KitNames,
-        "docs/arangodb.md", "docs/cluster.md", "docs/agency.md", "docs/applications.md", "docs/recipes.md",
+        "docs/arangodb.md", "docs/cluster.md", "docs/agency.md", "docs/applications.md", "docs/recipes.md", "docs/fixes.md",
     ];
 
     [Theory]

@@ -30,8 +30,8 @@ internal sealed record BugKind(string Section, string SqlFix, string OtherFix)
 
     public static BugKind StaleCache { get; } = new(
         "stale-cache",
-        "put the version of the row into the key, or let the entry expire as soon as a stale value would do harm",
-        "put the version of the data into the key, or let the entry expire as soon as a stale value would do harm");
+        "put the version of the row into the key instead of evicting; an expiry only limits how long the value is stale",
+        "put the version of the data into the key instead of evicting; an expiry only limits how long the value is stale");
 
     public static BugKind RepeatedWrite { get; } = new(
         "repeated-write",

@@ -50,7 +50,8 @@ internal static class FixtureSweeps
 
         if (isObserved && !options.Throw && !(spec.ObservesActivities && NamesActivity(options.Only)))
         {
-            return EffectSweep.RunAsync(host, new SweepSubject([action], application, rules), options, isCrash: true);
+            var sweep = EffectSweep.RunAsync(host, new SweepSubject([action], application, rules), options, isCrash: true);
+            return NoteFindingsAsync(fixture, sweep);
         }
 
         if (invariant is null || options.CallerRepeats)
@@ -82,7 +83,8 @@ internal static class FixtureSweeps
         var rules = GetRules(invariant, ToRules(options), nameof(options));
         var host = CreateHost(
             fixture, options.OtherFixtures, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
-        return EffectSweep.RunAsync(host, new SweepSubject([action], application, rules), options, isCrash: false);
+        var sweep = EffectSweep.RunAsync(host, new SweepSubject([action], application, rules), options, isCrash: false);
+        return NoteFindingsAsync(fixture, sweep);
     }
 
     public static Task<RaceSweepResult> RaceAsync<TSpec>(
@@ -104,7 +106,25 @@ internal static class FixtureSweeps
         var rules = GetRules(invariant, ToRules(options), nameof(options));
         var host = CreateHost(
             fixture, options.OtherFixtures, Combine(invariant, options.Invariant), options.Arrange, options.Output, cancellationToken);
-        return RaceSweep.RunAsync(host, new SweepSubject([.. actions], Application: null, rules), options);
+        return NoteFindingsAsync(fixture, RaceSweep.RunAsync(host, new SweepSubject([.. actions], Application: null, rules), options));
+    }
+
+    /// <summary>Tells the CI report the lines of the findings with which a sweep fails.</summary>
+    private static async Task<T> NoteFindingsAsync<T>(ITopologyFixture fixture, Task<T> sweep)
+    {
+        try
+        {
+            return await sweep.ConfigureAwait(false);
+        }
+        catch (SweepException failure)
+        {
+            foreach (var part in failure.Parts.Where(part => part.Location is not null))
+            {
+                fixture.AssemblyRun?.CiReport.AddThrownFinding(part.Message, part.Location!);
+            }
+
+            throw;
+        }
     }
 
     private static VerdictRules ToRules(SweepOptions options) => new()

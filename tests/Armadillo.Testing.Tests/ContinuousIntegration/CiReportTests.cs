@@ -36,6 +36,30 @@ public sealed class CiReportTests : IDisposable
     }
 
     [Fact]
+    public void A_finding_annotates_its_line_of_the_application_once()
+    {
+        var report = Create("GITHUB_ACTIONS");
+        report.AnnotateFinding("Lost update of a.b: 1, not 2\nThe steps", new SourceLocation("/_/src/Votes.cs", 47));
+        report.AnnotateFinding("Lost update of a.b: 1, not 2\nOther steps", new SourceLocation("/_/src/Votes.cs", 47));
+
+        Assert.Equal(
+            "::error file=src/Votes.cs,line=47,title=Lost update of a.b%3A 1%2C not 2::Lost update of a.b: 1, not 2%0AThe steps",
+            Assert.Single(_lines));
+    }
+
+    [Fact]
+    public void A_thrown_finding_is_annotated_only_if_a_test_fails_with_it()
+    {
+        var report = Create("GITHUB_ACTIONS");
+        report.AddThrownFinding("Expected by its test", new SourceLocation("/_/Votes.cs", 1));
+        report.AddThrownFinding("Write skew\nThe steps", new SourceLocation("/_/Duty.cs", 2));
+
+        report.AnnotateThrownFindings(new AggregateException(new InvalidOperationException("Write skew\nThe steps")));
+
+        Assert.StartsWith("::error file=Duty.cs,line=2,title=Write skew::", Assert.Single(_lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void GitHub_gets_a_summary_with_the_slowest_starts_first()
     {
         var report = Create("GITHUB_ACTIONS");

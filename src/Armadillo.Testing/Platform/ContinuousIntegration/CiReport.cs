@@ -5,8 +5,8 @@ using System.Text;
 namespace Armadillo.Testing.ContinuousIntegration;
 
 /// <summary>
-/// What a run tells the CI service that it runs in, on GitHub Actions and GitLab: annotations for failed starts and crashes, and the slowest starts.
-/// GitLab shows no annotations from the log of a job.
+/// What a run tells the CI service that it runs in, on GitHub Actions and GitLab: annotations for failed starts, crashes and findings,
+/// and the slowest starts. GitLab shows no annotations from the log of a job.
 /// </summary>
 internal sealed class CiReport(Func<string, string?> getVariable, Action<string> writeLine, TimeProvider time)
 {
@@ -16,6 +16,7 @@ internal sealed class CiReport(Func<string, string?> getVariable, Action<string>
     private readonly bool _isGitLab = getVariable("GITLAB_CI") == "true";
     private readonly ConcurrentQueue<(string Topology, string Server, TimeSpan Duration)> _starts = new();
     private readonly ConcurrentDictionary<string, bool> _annotated = new();
+    private readonly ConcurrentDictionary<string, SourceLocation> _findings = new();
 
     private string? _testAssembly;
 
@@ -43,6 +44,39 @@ internal sealed class CiReport(Func<string, string?> getVariable, Action<string>
         {
             var location = SourceLocation.Find(seen ?? failure, testClass) ?? SourceLocation.Find(testClass, method);
             writeLine(GitHubText.ComposeError(title, failure.Message, location?.GetPathBelow(getVariable("GITHUB_WORKSPACE")), location?.Line));
+        }
+    }
+
+    /// <summary>Writes an annotation at a line of the application. Findings with the same line and title get one.</summary>
+    /// <param name="message">The finding, whose first line becomes the title.</param>
+    /// <param name="location">The line.</param>
+    public void AnnotateFinding(string message, SourceLocation location)
+    {
+        var title = message.Split('\n')[0];
+        if (_isGitHub && _annotated.TryAdd($"{location} {title}", true))
+        {
+            writeLine(GitHubText.ComposeError(title, message, location.GetPathBelow(getVariable("GITHUB_WORKSPACE")), location.Line));
+        }
+    }
+
+    /// <summary>Remembers a finding that was thrown into a test. The test may expect it, so it is annotated only if it fails.</summary>
+    public void AddThrownFinding(string message, SourceLocation location)
+    {
+        if (_isGitHub)
+        {
+            _findings[message] = location;
+        }
+    }
+
+    /// <summary>Annotates the findings with which a test has failed. Some frameworks pass on only the text of an exception.</summary>
+    public void AnnotateThrownFindings(Exception failure)
+    {
+        foreach (var (message, location) in _findings)
+        {
+            if (failure.ToString().Contains(message, StringComparison.Ordinal) && _findings.TryRemove(message, out _))
+            {
+                AnnotateFinding(message, location);
+            }
         }
     }
 

@@ -94,7 +94,8 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
 
         var usual = effects.Where(effect => effect is { Request: not null, Id.IsUncommitted: false }).Select(ToUsual).ToList();
         var evidence = new FailureEvidence(usual, outcome.Log, told, outcome.Failure!);
-        return new Lead(FailureDiagnoses.Find(evidence), evidence.Requests.Find(logged => logged.Fate != RequestFate.Completed)?.Request);
+        var cutOff = evidence.Requests.Find(logged => logged.Fate != RequestFate.Completed);
+        return new Lead(Diagnosis.TryFind(() => FailureDiagnoses.Find(evidence)), cutOff?.Request);
     }
 
     private FailedRun ToRun(BrokenPoint point)

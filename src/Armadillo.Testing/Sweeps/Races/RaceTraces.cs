@@ -19,8 +19,8 @@ internal sealed class RaceTraces(int actionCount)
     }
 
     /// <returns>Null when the order fits no kind of bug.</returns>
-    public Diagnosis? Diagnose(List<RaceStep> order, IReadOnlyList<ActionOutcome?> outcomes, Exception failure) =>
-        RaceDiagnoses.Find(new RaceEvidence(ToTrace(order), _serialOrders.ConvertAll(ToTrace), outcomes, WrongRows.Of(failure)));
+    public Diagnosis? Diagnose(List<RaceStep> order, IReadOnlyList<ActionOutcome?> outcomes, Exception failure) => Diagnosis.TryFind(() =>
+        RaceDiagnoses.Find(new RaceEvidence(ToTrace(order), _serialOrders.ConvertAll(ToTrace), outcomes, WrongRows.Of(failure))));
 
     /// <summary>A request that has waited for a lock was carried out in the step in which it went on.</summary>
     private static RunTrace ToTrace(List<RaceStep> order)

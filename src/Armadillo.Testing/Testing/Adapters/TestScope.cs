@@ -163,6 +163,11 @@ public sealed class TestScope
             _assemblyRun.CiReport.Annotate("A server crashed", crash, failure, _fixtures.TestClass, _run.Test.MethodName);
         }
 
+        if (failure is not null)
+        {
+            _assemblyRun.CiReport.AnnotateThrownFindings(failure);
+        }
+
         return end.Problems.All;
     }
 

@@ -28,6 +28,19 @@ internal sealed record Diagnosis(BugKind Kind, string Title, WireRequest Step)
         init;
     }
 
+    /// <summary>Runs the search for a kind. A finding must reach its reader even if its requests are too odd for the rules.</summary>
+    public static Diagnosis? TryFind(Func<Diagnosis?> find)
+    {
+        try
+        {
+            return find();
+        }
+        catch (Exception e) when (e is ArgumentException or InvalidOperationException or IndexOutOfRangeException or KeyNotFoundException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Puts the kind before the message of a finding as its first line, and the explanation and the fix after it.</summary>
     /// <param name="message">The steps and the differences.</param>
     /// <param name="actionName">The route or the routes; null when the actions have no name.</param>

@@ -64,7 +64,8 @@ public sealed partial class ClubServers() : SystemFixture(
         return Comment().Replace(block, "").Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }
 
-    private async Task<HttpStatusCode> RunAsync(IEnumerable<string> statements, (string Name, object Value)[] values, CancellationToken token)
+    private async Task<HttpStatusCode> RunAsync(
+        IEnumerable<string> statements, (string Name, object Value)[] values, CancellationToken token)
     {
         await using var connection = new NpgsqlConnection(this["db"].Access["connectionString"]);
         await connection.OpenAsync(token);

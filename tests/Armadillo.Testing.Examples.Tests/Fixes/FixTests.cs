@@ -53,7 +53,9 @@ public sealed class FixTests(ClubServers servers) : IClassFixture<ClubServers>
     {
         const string Section = "Lost update";
         await AssertFindingAsync(
-            servers.SweepRacesAsync(With(db => AddPointAsync(db, 1)), _race), "Lost update of members.points: it is 11 instead of 12", Section);
+            servers.SweepRacesAsync(With(db => AddPointAsync(db, 1)), _race),
+            "Lost update of members.points: it is 11 instead of 12",
+            Section);
 
         await servers.SweepRacesAsync(With(db => AddPointInDatabaseAsync(db, 1)), _race);
         await servers.SweepRacesAsync(token => servers.RunSqlAsync(Section, token, ("id", 1)), _race);

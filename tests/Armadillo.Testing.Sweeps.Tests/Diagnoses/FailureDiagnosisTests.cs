@@ -18,8 +18,8 @@ public sealed class FailureDiagnosisTests
     [InlineData(Order, Order, "", 500, null)]
     [InlineData(Order, "", "", 200, null)]
     [InlineData(Order + "\n" + Job, Order, "", 200, null)]
-    public void The_missing_and_the_surplus_effects_tell_the_kind(string usual, string before, string after, int status, string? expected) =>
-        Assert.Equal(expected, Find(usual, before, after, status)?.Title);
+    public void The_missing_and_the_surplus_effects_tell_the_kind(string usual, string before, string after, int status, string? title) =>
+        Assert.Equal(title, Find(usual, before, after, status)?.Title);
 
     [Fact]
     public void A_lock_that_is_not_released_is_no_stale_cache()
@@ -47,7 +47,8 @@ public sealed class FailureDiagnosisTests
     }
 
     [Fact]
-    public void Without_a_line_nothing_shows_that_two_repeated_writes_have_one_cause() => Assert.Null(Find(Order, Order, Order, 200)!.Cause);
+    public void Without_a_line_nothing_shows_that_two_repeated_writes_have_one_cause() =>
+        Assert.Null(Find(Order, Order, Order, 200)!.Cause);
 
     private static Diagnosis? Find(string usual, string before, string after, int status)
     {

@@ -50,11 +50,12 @@ public sealed class RaceDiagnosisTests
     [Fact]
     public void An_insert_after_a_read_is_guarded_only_if_a_serial_order_leaves_it_out()
     {
-        const string Race = "A: SELECT count(*) FROM t\nB: SELECT count(*) FROM t\nB: INSERT INTO t VALUES (1)\nA: INSERT INTO t VALUES (1)";
-        const string First = "A: SELECT count(*) FROM t\nA: INSERT INTO t VALUES (1)\nB: SELECT count(*) FROM t";
+        const string Insert = "INSERT INTO t VALUES (1)";
+        const string Race = $"A: {Read}\nB: {Read}\nB: {Insert}\nA: {Insert}";
+        const string First = $"A: {Read}\nA: {Insert}\nB: {Read}";
 
         Assert.Equal("check before an insert into t", Diagnose(Race, First));
-        Assert.Null(Diagnose(Race, $"{First}\nB: INSERT INTO t VALUES (1)"));
+        Assert.Null(Diagnose(Race, $"{First}\nB: {Insert}"));
     }
 
     [Fact]

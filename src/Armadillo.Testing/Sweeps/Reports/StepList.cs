@@ -36,7 +36,8 @@ internal static class StepList
                 continue;
             }
 
-            text.Append(GetRoute(row).PadRight(width + 2)).Append(row.Site.PadRight(siteWidth)).Append(mask.Shorten(row.Text, MaxTextLength));
+            text.Append(GetRoute(row).PadRight(width + 2)).Append(row.Site.PadRight(siteWidth))
+                .Append(mask.Shorten(row.Text, MaxTextLength));
             if (row.Outcome.Length > 0)
             {
                 text.Append("  [").Append(row.Outcome).Append(']');

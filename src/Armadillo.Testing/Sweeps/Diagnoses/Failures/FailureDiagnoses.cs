@@ -136,7 +136,7 @@ internal static class FailureDiagnoses
         return new Diagnosis(BugKind.SeparateWrites, $"writes to {subject} without one transaction", step.Request)
         {
             Outcome = wrong.Describe(FailureEvidence.ListTables(missing.Request)[0]) ?? $"{missing.Request.Pattern.Name} is missing",
-            Explanation = $"The failure came after {done.Request.Pattern.Name} had taken effect, and before {missing.Request.Pattern.Name} had.",
+            Explanation = $"The failure came between {done.Request.Pattern.Name} and {missing.Request.Pattern.Name}.",
             IsSql = hasOneServer && FailureEvidence.IsSql(done.Request),
         };
     }

@@ -89,8 +89,8 @@ internal static class ConflictRules
     /// <summary>A foreign key lets a write to another table cause an error.</summary>
     private static TracedUse? FindRival(RaceEvidence evidence, TracedUse write)
     {
-        var earlier = evidence.Run.Uses
-            .FindAll(other => other.IsWrite && other.Action != write.Action && other.Server == write.Server && other.Position < write.Position);
+        var earlier = evidence.Run.Uses.FindAll(other =>
+            other.IsWrite && other.Action != write.Action && other.Server == write.Server && other.Position < write.Position);
         return earlier.FindLast(other => other.MayMeet(write)) ?? (write.HasError ? earlier.LastOrDefault() : null);
     }
 
@@ -104,7 +104,8 @@ internal static class ConflictRules
         return new Diagnosis(BugKind.SeparateWrites, $"writes to {tables} without one transaction", write.Request)
         {
             Outcome = evidence.Wrong.Describe(committed.Use.Table)!,
-            Explanation = $"{write.Action} had committed {committed.Request.Pattern.Name} when a conflict made {write.Request.Pattern.Name} fail.",
+            Explanation = $"{write.Action} had committed {committed.Request.Pattern.Name} "
+                + $"when a conflict made {write.Request.Pattern.Name} fail.",
             IsSql = write.Use.IsSql && committed.Server == write.Server,
         };
     }

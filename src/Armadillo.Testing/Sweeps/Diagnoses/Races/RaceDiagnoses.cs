@@ -16,5 +16,6 @@ internal static class RaceDiagnoses
     ];
 
     /// <returns>Null when the order fits no kind.</returns>
-    public static Diagnosis? Find(RaceEvidence evidence) => _rules.Select(rule => rule(evidence)).FirstOrDefault(found => found is not null);
+    public static Diagnosis? Find(RaceEvidence evidence) =>
+        _rules.Select(rule => rule(evidence)).FirstOrDefault(found => found is not null);
 }

@@ -49,8 +49,7 @@ internal sealed class RaceEvidence(
             return null;
         }
 
-        return serialRuns.FirstOrDefault(serial => serial.Actions.FindAll(action => action == first || action == second) is [var earlier, ..]
-            && earlier == first);
+        return serialRuns.FirstOrDefault(serial => serial.Actions.Find(action => action == first || action == second) == first);
     }
 
     private TracedUse? FindCounterpart(TracedUse write, RunTrace serial) =>

@@ -18,9 +18,14 @@ internal static class StaleValueRules
             var (writer, other) = (evidence.Name(write.Action), evidence.Name(missed.Action));
             var subject = write.Use.Kind == UseKind.Overwrite ? write.Use.Table : $"{write.Use.Table}.{column}";
             var outcome = evidence.Wrong.Describe(write.Use.Table, column) ?? $"{writer} overwrote the change of {other}";
+            if (outcome.StartsWith($"{subject} ", StringComparison.OrdinalIgnoreCase))
+            {
+                outcome = $"it{outcome[subject.Length..]}";
+            }
+
             return new Diagnosis(BugKind.LostUpdate, $"lost update of {subject}", write.Request)
             {
-                Outcome = outcome.StartsWith($"{subject} ", StringComparison.OrdinalIgnoreCase) ? $"it{outcome[subject.Length..]}" : outcome,
+                Outcome = outcome,
                 Explanation = $"The value that {writer} wrote comes from a read before {other}'s change, and so undid that change.",
                 IsSql = write.Use.IsSql,
             };

@@ -74,13 +74,14 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
 
     public Task WaitForNextSecondAsync() => Task.CompletedTask;
 
-    public Task<RouteSweep> SweepAsync(string kind, RecordedRequest origin, IReadOnlyList<RecordedRequest> requests)
+    public Task<IReadOnlyList<RouteSweep>> SweepAsync(string kind, RecordedRequest origin, IReadOnlyList<RecordedRequest> requests)
     {
         var sweep = new RouteSweep([.. requests.Select(request => request.Route)], kind, RouteVerdict.Passed, "");
         Swept.Add(sweep.Name);
         if (kind == SweepKinds.Races && HasRace(_sent[origin].Before, _sent[requests[0]].Call, _sent[requests[^1]].Call))
         {
-            return Task.FromResult(sweep with { Verdict = RouteVerdict.WrongData, Findings = [new(sweep.Name, kind, "WrongData")] });
+            return Task.FromResult<IReadOnlyList<RouteSweep>>(
+                [sweep with { Verdict = RouteVerdict.WrongData, Findings = [new(sweep.Name, kind, "WrongData")] }]);
         }
 
         var summary = new SweepSummary
@@ -88,7 +89,7 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
             RegularEffects = requests.SelectMany(request => request.Original.Effects).Select(effect => effect.Shape).ToHashSet(),
             Gaps = sweep.Routes.Contains(Plan) ? [new SweepGap(GapKind.Data, UnreadColumn)] : [],
         };
-        return Task.FromResult(AfterPass(sweep with { Summary = summary }));
+        return Task.FromResult<IReadOnlyList<RouteSweep>>([AfterPass(sweep with { Summary = summary })]);
     }
 
     public string HideSecrets(string text) => text;

@@ -98,8 +98,8 @@ public sealed class SuiteReportTests : IDisposable
 
         var report = new SuiteReport(_run.Ledger, Load("POST /fixed", "POST /gone", "POST /partial", "POST /untested", "POST /versioned"));
 
-        Assert.Equal(["POST /fixed", "POST /gone"], report.Obsolete.Select(entry => entry.Route));
-        Assert.Equal(["POST /partial", "POST /untested", "POST /versioned"], report.Unchecked.Select(entry => entry.Route));
+        Assert.Equal(["POST /fixed", "POST /gone"], report.Entries.Obsolete.Select(entry => entry.Route));
+        Assert.Equal(["POST /partial", "POST /untested", "POST /versioned"], report.Entries.Unchecked.Select(entry => entry.Route));
     }
 
     [Fact]

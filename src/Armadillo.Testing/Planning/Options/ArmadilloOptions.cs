@@ -78,6 +78,12 @@ public sealed class ArmadilloOptions
     /// </summary>
     public string? SweepAcceptedFile { get; set; }
 
+    /// <summary>
+    /// Whether <see cref="Sweep"/> adds an entry for each new finding to <see cref="SweepAcceptedFile"/>. Such an entry accepts nothing
+    /// until somebody gives it a reason. Default: false.
+    /// </summary>
+    public bool SweepWriteEntries { get; set; }
+
     internal bool SweepsSuite => SweepKinds.Parse(Sweep).Count > 0;
 
     /// <summary>What timeouts are multiplied by.</summary>

@@ -19,6 +19,7 @@ internal sealed class EffectSweep
     private readonly SweepOptions _options;
     private readonly EffectSetting _setting;
     private readonly EffectReport _report;
+    private readonly CollectedFindings? _collected;
 
     /// <summary>The unreadable requests that a complete run has shown with another size than the recording.</summary>
     private readonly HashSet<EffectId> _variableSizes = [];
@@ -28,9 +29,9 @@ internal sealed class EffectSweep
     /// <summary>Whether the last run has missed its point, but has filled a connection pool or has shown which sizes vary.</summary>
     private bool _wasRehearsal;
 
-    private EffectSweep(SweepSession session, SweepOptions options, bool isCrash)
+    private EffectSweep(SweepSession session, SweepOptions options, bool isCrash, CollectedFindings? collected)
     {
-        (_session, _options) = (session, options);
+        (_session, _options, _collected) = (session, options, collected);
         _setting = new EffectSetting(Host.Timing, session.Housekeeping, session.Application?.Name, isCrash);
         _report = new EffectReport(session, options, isCrash);
     }
@@ -42,7 +43,7 @@ internal sealed class EffectSweep
     {
         var session = await SweepSession.BeginAsync(host, subject).ConfigureAwait(false);
         await using var endsSession = session.ConfigureAwait(false);
-        return await new EffectSweep(session, options, isCrash).RunAsync().ConfigureAwait(false);
+        return await new EffectSweep(session, options, isCrash, subject.Collected).RunAsync().ConfigureAwait(false);
     }
 
     private async Task<IReadOnlyList<string>> RunAsync()
@@ -78,7 +79,8 @@ internal sealed class EffectSweep
 
         foreach (var (index, point) in points.Index())
         {
-            var outcome = await TryAndExplainAsync(point, $"point {index + 1} of {points.Count}, {point.Id}").ConfigureAwait(false);
+            var step = $"point {index + 1} of {points.Count}, {point.Id}";
+            var outcome = await TryAndExplainAsync(point, step).ConfigureAwait(false);
             if (outcome is null && _effects.Exists(effect => effect.Id == point.Effect && effect.Outline is { IsOnNewConnection: true }))
             {
                 _report.AddUnrecognized(point);
@@ -86,13 +88,43 @@ internal sealed class EffectSweep
             }
 
             _report.Add(point, outcome);
+            await LookBehindAsync(point, step, outcome).ConfigureAwait(false);
             if (_report.HasFailed && _options.StopAtFirstFailure)
             {
                 break;
             }
         }
 
+        _collected?.AddGaps(_session.Coverage);
         return _report.Finish(points.Count);
+    }
+
+    /// <summary>
+    /// Tries a broken point again as if its finding were accepted. The run then goes on to a late retry, which may do other harm.
+    /// </summary>
+    private async Task LookBehindAsync(SweepPoint point, string step, PointOutcome? outcome)
+    {
+        if (_collected is null)
+        {
+            return;
+        }
+
+        if (outcome is null)
+        {
+            _collected.Gaps.Add(new SweepGap(GapKind.Points, $"the point '{point.Id}', which was recorded, but not reached again"));
+        }
+
+        while (outcome?.Failure is FindingException finding && _collected.Skip(finding))
+        {
+            outcome = await TryAndExplainAsync(point, step).ConfigureAwait(false);
+            if (outcome?.Failure is FindingException hidden && !_collected.IsKnown(hidden))
+            {
+                _report.Add(point, outcome);
+            }
+        }
+
+        // The report counts every point that has such a finding.
+        _collected.SkipNone();
     }
 
     /// <summary>Tries a point, and has further controls made if its result is wrong.</summary>
@@ -199,16 +231,23 @@ internal sealed class EffectSweep
         var timeout = isHasty ? Host.Timing.Silence / Host.Timing.Multiplier : _options.RecoveryTimeout;
         var waitStart = Stopwatch.GetTimestamp();
         var failure = await _session.JudgeAsync(timeout).ConfigureAwait(false);
+        if (isHasty && failure is FindingException finding && _collected?.IsKnown(finding) == false)
+        {
+            // A new finding must be the one that a run with the earlier ones accepted would show.
+            (isHasty, timeout) = (false, _options.RecoveryTimeout);
+            failure = await _session.JudgeAsync(timeout).ConfigureAwait(false);
+        }
+
         _report.HasSeenRequestInWait |= _session.ListRequests().Exists(logged => logged.Timestamp > waitStart);
         _report.HasWaitedInVain |= failure is not null && !isHasty;
-        if (failure is null && !_report.HasFailed)
+        if (failure is null && (!_report.HasFailed || _collected is not null))
         {
             var effectCount = _session.EffectCount;
             run.Send(new SweepEvent.InvariantHeld());
             await run.ContinueAsync().ConfigureAwait(false);
             if (_session.EffectCount != effectCount || _session.Wire.Invoke(() => scheduler.HasSeenLateRetry))
             {
-                failure = await _session.JudgeAsync(timeout).ConfigureAwait(false);
+                failure = await _session.JudgeAsync(_options.RecoveryTimeout).ConfigureAwait(false);
             }
         }
 

@@ -23,13 +23,14 @@ internal sealed class RaceSweep
     private readonly RaceConflicts _conflicts;
     private readonly RaceOrders _orders;
     private readonly RaceReport _report;
+    private readonly CollectedFindings? _collected;
 
     /// <summary>The worst finding so far whose data is right. The search goes on, because another order may leave wrong data.</summary>
     private (SweepFindings Level, Func<SweepException> Report)? _minorFinding;
 
-    private RaceSweep(SweepSession session, RaceOptions options, RaceConflicts conflicts)
+    private RaceSweep(SweepSession session, RaceOptions options, RaceConflicts conflicts, CollectedFindings? collected)
     {
-        (_session, _options, _conflicts) = (session, options, conflicts);
+        (_session, _options, _conflicts, _collected) = (session, options, conflicts, collected);
         _knowledge = new RaceKnowledge(Host.Timing, session.Housekeeping, session.Actions.Count);
         _undisturbed = new UndisturbedRuns(session, _knowledge, options.RecoveryTimeout);
         _orders = new RaceOrders(options.MaxPreemptions, conflicts);
@@ -45,7 +46,9 @@ internal sealed class RaceSweep
         await session.PrepareAsync().ConfigureAwait(false);
         await session.LearnHousekeepingAsync().ConfigureAwait(false);
         var conflicts = new RaceConflicts(session.Clients.GetGroup, session.Data.Schemas);
-        return await new RaceSweep(session, options, conflicts).RunAsync().ConfigureAwait(false);
+        var result = await new RaceSweep(session, options, conflicts, subject.Collected).RunAsync().ConfigureAwait(false);
+        subject.Collected?.AddGaps(session.Coverage);
+        return result;
     }
 
     private async Task<RaceSweepResult> RunAsync()
@@ -137,12 +140,20 @@ internal sealed class RaceSweep
         var budget = Host.Deadlines.Scale(_options.TimeBudget ?? RaceOptions.DefaultTimeBudget);
         var longBudget = _options.TimeBudget is null ? RaceOptions.DefaultBudgetFactor * budget : budget;
         var clock = Stopwatch.StartNew();
-        while (_report.PlanCount < _options.MaxOrders && clock.Elapsed < longBudget
-            && _orders.TakeNext(preemptionLimit: clock.Elapsed < budget ? int.MaxValue : 1) is { } plan)
+        var reportingTime = TimeSpan.Zero;
+        while (_report.PlanCount < _options.MaxOrders && clock.Elapsed - reportingTime < longBudget
+            && _orders.TakeNext(preemptionLimit: clock.Elapsed - reportingTime < budget ? int.MaxValue : 1) is { } plan)
         {
+            var (start, findingCount) = (clock.Elapsed, _collected?.Reports.Count);
             if (await TryAsync(plan).ConfigureAwait(false) is { } order)
             {
                 _orders.AddBranches(plan, order, isFirst: false);
+            }
+
+            // A run in which the finding is accepted saves this time, and must not get further than this one.
+            if (_collected?.Reports.Count > findingCount)
+            {
+                reportingTime += clock.Elapsed - start;
             }
         }
 
@@ -231,6 +242,16 @@ internal sealed class RaceSweep
 
     private void Report(Exception failure, Func<SweepException> createReport)
     {
+        if (_collected is not null && failure is FindingException finding)
+        {
+            if (_collected.Skip(finding))
+            {
+                _collected.Reports.Add(createReport());
+            }
+
+            return;
+        }
+
         if (!FindingException.IsMinor(failure))
         {
             throw createReport();

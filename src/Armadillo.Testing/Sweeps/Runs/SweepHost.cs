@@ -41,6 +41,9 @@ internal sealed class SweepHost(
     /// <summary>Names the actions in a finding, as a route does; null when they have no name.</summary>
     public string? ActionName { get; init; }
 
+    /// <summary>Says in a line of progress how far the sweep of a suite has come; null for other sweeps.</summary>
+    public string? CountSoFar { get; init; }
+
     /// <summary>The name of the application in the test process that sends all requests; null when the test may send some.</summary>
     public string? ApplicationName { get; init; }
 
@@ -133,7 +136,7 @@ internal sealed class SweepHost(
         else if (Stopwatch.GetElapsedTime(_lastProgress) >= _progressInterval)
         {
             _lastProgress = Stopwatch.GetTimestamp();
-            ConsoleLine.Write($"[{Topology.Name}] {line}");
+            ConsoleLine.Write(CountSoFar is null ? $"[{Topology.Name}] {line}" : Mask($"Sweeping {ActionName}, {line} ({CountSoFar})"));
         }
     }
 

@@ -345,4 +345,7 @@ internal sealed record SweepSubject(IReadOnlyList<Func<CancellationToken, Task>>
 
     /// <inheritdoc cref="DerivedVerdict.IsAccepted"/>
     public Func<FindingException, bool>? IsAccepted { get; init; }
+
+    /// <summary>Gets the findings of a sweep that goes on after each; null for one that reports only the worst.</summary>
+    public CollectedFindings? Collected { get; init; }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Adapters;
@@ -11,6 +10,7 @@ using Armadillo.Testing.Sweeps.Suites;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 [assembly: SuiteSweep(typeof(SuiteSweeper))]
 
@@ -26,7 +26,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     private readonly AssemblyRun _run;
     private readonly TimeSpan? _timeLimit;
     private readonly SweepSelection _selection;
-    private readonly Lazy<AcceptedFindings> _accepted;
+    private readonly SuitePublisher _publisher;
     private readonly IDisposable _watch;
     private readonly ConcurrentDictionary<TestScope, TestSweep> _tests = [];
 
@@ -42,14 +42,13 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     /// <summary>Sweeps decide by timers too, so those of parallel tests must not compete for the CPU.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
-    private readonly Stopwatch _clock = new();
-    private int _failedTestCount;
-
     public SuiteSweeper(AssemblyRun run, ArmadilloOptions options)
     {
         (_run, _timeLimit) = (run, options.SweepTimeLimit);
-        _selection = new SweepSelection(new SuiteLedger(options));
-        _accepted = new Lazy<AcceptedFindings>(() => AcceptedFindings.Load(options.SweepAcceptedFile));
+        var ledger = new SuiteLedger(options);
+        _publisher = new SuitePublisher(ledger, options, run.Services.GetRequiredService<IOptions<TestOptions>>());
+        _selection = new SweepSelection(ledger) { Publisher = _publisher };
+        _publisher.Begin();
         _watch = HostStartup.Watch(this);
     }
 
@@ -60,7 +59,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     public void BeginTest(TestScope scope, TestIdentity test)
     {
         // A file of accepted findings that cannot be used fails the tests before any time is spent.
-        var runner = new RequestRunner(_accepted.Value, () => _clock.Elapsed >= _timeLimit);
+        var runner = new RequestRunner(_publisher, () => _publisher.Clock.Elapsed >= _timeLimit);
         var requests = new TestRequests(scope, test, Ledger, ListFixtures);
         _tests[scope] = new TestSweep(test.Id, requests, new TestSelection(_selection, test, runner), runner);
     }
@@ -74,7 +73,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
 
         if (hasFailed)
         {
-            Interlocked.Increment(ref _failedTestCount);
+            _publisher.AddFailedTest();
         }
 
         try
@@ -95,7 +94,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
         if (_findings.TryGetValue(test.Id, out var findings))
         {
             // Elsewhere, test runners hide the console of the test process.
-            var message = SuiteText.DescribeForTest(findings, _accepted.Value, isConsoleShown: HostPlatform.IsLinux);
+            var message = SuiteText.DescribeForTest(findings, _publisher.Accepted, isConsoleShown: HostPlatform.IsLinux, _publisher.Writer);
             problems.Add(new SweepException(message, [.. findings.Select(sweep => sweep.Name).Distinct()]));
         }
     }
@@ -103,8 +102,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     public void EndRun(Problems problems)
     {
         _watch.Dispose();
-        var report = new SuiteReport(Ledger, _accepted.Value) { Elapsed = _clock.Elapsed, FailedTestCount = _failedTestCount };
-        if (report.Publish(_run) is { } failure)
+        if (_publisher.End(_run.CiReport.AppendSummary) is { } failure)
         {
             problems.Add(new SweepException(failure, []));
         }
@@ -217,14 +215,14 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
         }
 
         await _turn.WaitAsync().ConfigureAwait(false);
-        _clock.Start();
+        _publisher.Clock.Start();
         try
         {
             await test.SweepAsync(requests, _selection, restoresPresent).ConfigureAwait(false);
         }
         finally
         {
-            _clock.Stop();
+            _publisher.Clock.Stop();
             _turn.Release();
         }
     }

@@ -1,84 +1,92 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 
 namespace Armadillo.Testing.Sweeps.Suites;
-
-/// <summary>One entry of the file of accepted findings.</summary>
-/// <param name="Route">The route, or two routes joined by <c> + </c>.</param>
-/// <param name="Sweep"><c>races</c> or <c>lost-responses</c>.</param>
-/// <param name="Finding">What <see cref="FindingSignature"/> says about it.</param>
-/// <param name="Reason">Why the team accepts it.</param>
-internal sealed record AcceptedFinding(string Route, string Sweep, string Finding, string Reason = "")
-{
-    /// <summary>Returns whether it is about a route or a pair. An entry without a variant is about all variants of its pattern.</summary>
-    public bool Names(string route) => Route == route || Route == RouteNames.RemoveVariants(route);
-}
 
 /// <summary>The findings that a team has reviewed, and that do not fail the sweep of its suite.</summary>
 internal sealed class AcceptedFindings
 {
     public const string FileName = "accepted-findings.json";
 
-    private static readonly JsonSerializerOptions _json = new(JsonSerializerDefaults.Web)
+    private readonly Dictionary<AcceptedFinding, EntryRoute> _routes;
+
+    /// <summary>The routes and pairs on which each entry has accepted a finding.</summary>
+    private readonly Dictionary<AcceptedFinding, SortedSet<string>> _covered = [];
+
+    public AcceptedFindings(string path, IReadOnlyList<AcceptedFinding> entries)
     {
-        AllowDuplicateProperties = false,
-        AllowTrailingCommas = true,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        ReadCommentHandling = JsonCommentHandling.Skip,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-    };
-
-    private readonly HashSet<AcceptedFinding> _used = [];
-
-    private AcceptedFindings(string path, List<AcceptedFinding> entries) => (FilePath, Entries) = (path, entries);
+        (FilePath, Entries) = (path, entries);
+        _routes = entries.Distinct().ToDictionary(entry => entry, entry => new EntryRoute(entry.Route));
+    }
 
     public string FilePath { get; }
 
+    /// <summary>The entries in the order of the file. Those without a reason accept nothing.</summary>
     public IReadOnlyList<AcceptedFinding> Entries { get; }
 
-    public IEnumerable<AcceptedFinding> Unused => Entries.Where(entry => !_used.Contains(entry));
+    public IEnumerable<AcceptedFinding> Unused => Entries.Where(entry => entry.HasReason && !_covered.ContainsKey(entry));
 
     /// <param name="configuredPath">The file; null for the one in the folder of the test project, which need not exist.</param>
-    /// <exception cref="ConfigurationException">The file cannot be read, or an entry has no reason.</exception>
-    public static AcceptedFindings Load(string? configuredPath)
+    /// <param name="mayBeMissing">Whether the run creates the configured file.</param>
+    /// <exception cref="ConfigurationException">The file cannot be read, or an entry has an unknown sweep.</exception>
+    public static AcceptedFindings Load(string? configuredPath, bool mayBeMissing = false)
     {
         var path = configuredPath ?? Path.Combine(FindProjectDirectory(), FileName);
-        if (configuredPath is null && !File.Exists(path))
+        if ((configuredPath is null || mayBeMissing) && !File.Exists(path))
         {
             return new AcceptedFindings(path, []);
         }
 
+        var entries = Read(path);
+        var problems = entries.Index().Where(entry => entry.Item.Sweep is not (SweepKinds.Races or SweepKinds.LostResponses))
+            .Select(entry => $"Entry {entry.Index + 1} of {path} has the sweep '{entry.Item.Sweep}'; "
+                + $"it must be {SweepKinds.Races} or {SweepKinds.LostResponses}.")
+            .ToList();
+        if (problems.Count > 0)
+        {
+            throw new ConfigurationException(problems);
+        }
+
+        return new AcceptedFindings(path, entries);
+    }
+
+    /// <summary>Returns the text to paste into the file.</summary>
+    public static string Format(AcceptedFinding entry) => AcceptedFile.Format(entry);
+
+    public EntryRoute GetRoute(AcceptedFinding entry) => _routes[entry];
+
+    /// <summary>Returns the routes and pairs on which an entry has accepted a finding.</summary>
+    public IReadOnlyCollection<string> ListCovered(AcceptedFinding entry) => _covered.GetValueOrDefault(entry) ?? [];
+
+    /// <summary>Returns whether the file has an entry for a finding, with or without a reason.</summary>
+    public bool Contains(AcceptedFinding finding) => Find(finding, alsoDescribes: null).Any();
+
+    /// <summary>Returns the entry that accepts a finding, and notes that it is needed; null for none.</summary>
+    /// <param name="finding">The finding.</param>
+    /// <param name="alsoDescribes">Returns whether a text in the words of an earlier release describes it.</param>
+    public AcceptedFinding? Use(AcceptedFinding finding, Predicate<string>? alsoDescribes = null)
+    {
+        var matching = Find(finding, alsoDescribes).Where(entry => entry.HasReason).ToList();
+        foreach (var entry in matching)
+        {
+            _covered.TryAdd(entry, new SortedSet<string>(StringComparer.Ordinal));
+            _covered[entry].Add(finding.Route);
+        }
+
+        // The reason that was given for this very route says more than one for many.
+        return matching.MinBy(entry => _routes[entry].HasWildcard);
+    }
+
+    private static List<AcceptedFinding> Read(string path)
+    {
         try
         {
-            var text = File.ReadAllText(path);
-            var entries = string.IsNullOrWhiteSpace(text) ? [] : JsonSerializer.Deserialize<List<AcceptedFinding?>>(text, _json) ?? [];
-            if (entries.FindIndex(entry => string.IsNullOrWhiteSpace(entry?.Reason)) is >= 0 and var index)
-            {
-                throw new ConfigurationException([$"Entry {index + 1} of {path} has no reason. Say why the finding is acceptable."]);
-            }
-
-            return new AcceptedFindings(path, entries!);
+            return new AcceptedFile(File.ReadAllBytes(path)).ReadEntries();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {
             throw new ConfigurationException(
                 [$"{path} must be a JSON array of objects with route, sweep, finding and reason. It cannot be read: {e.Message}"]);
         }
-    }
-
-    /// <summary>Returns the text to paste into the file.</summary>
-    public static string Format(AcceptedFinding entry) => JsonSerializer.Serialize(entry, _json);
-
-    /// <summary>Returns the entry that accepts a finding, and notes that it is needed; null for none.</summary>
-    public AcceptedFinding? Use(AcceptedFinding finding)
-    {
-        var matching = Entries
-            .Where(entry => entry.Names(finding.Route) && entry.Sweep == finding.Sweep && entry.Finding == finding.Finding).ToList();
-        _used.UnionWith(matching);
-        return matching.FirstOrDefault();
     }
 
     private static string FindProjectDirectory()
@@ -93,4 +101,9 @@ internal sealed class AcceptedFindings
 
         return AppContext.BaseDirectory;
     }
+
+    private IEnumerable<AcceptedFinding> Find(AcceptedFinding finding, Predicate<string>? alsoDescribes) =>
+        Entries.Where(entry => entry.Sweep == finding.Sweep && _routes[entry].Names(finding.Route))
+            .Where(entry => entry.Finding.Equals(finding.Finding.Trim(), StringComparison.OrdinalIgnoreCase)
+                || alsoDescribes?.Invoke(entry.Finding) == true);
 }

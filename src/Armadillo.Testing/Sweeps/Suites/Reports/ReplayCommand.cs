@@ -8,7 +8,7 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="References">The assemblies that its executable references. With VSTest, that is the test host, except in xUnit v3.</param>
 internal sealed record ReplayCommand(IReadOnlyList<string> Arguments, IReadOnlyList<string> References)
 {
-    public static ReplayCommand ForThisProcess => new(
+    public static ReplayCommand ForThisProcess { get; } = new(
         Environment.GetCommandLineArgs(), [.. Assembly.GetEntryAssembly()?.GetReferencedAssemblies().Select(name => name.Name!) ?? []])
     {
         IsForWindows = HostPlatform.IsWindows,

@@ -29,7 +29,7 @@ internal sealed record RouteRow(string Name, IReadOnlyList<RouteSweep> Sweeps, I
         {
             IEnumerable<string>[] groups =
             [
-                Sweeps.Where(sweep => sweep.IsFinding).Select(sweep => sweep.Description),
+                Sweeps.Where(sweep => sweep.IsFinding).Select(sweep => sweep.Remark),
                 Sweeps.SelectMany(sweep => sweep.Accepted, (sweep, entry) => $"{sweep.Description} accepted: {entry.Reason}"),
                 Sweeps.SelectMany(sweep => sweep.Gaps, Describe),
                 Sweeps.Where(sweep => sweep.Summary is { Tolerances: not 0 }).Select(sweep => $"tolerated {sweep.Summary!.Tolerances}"),

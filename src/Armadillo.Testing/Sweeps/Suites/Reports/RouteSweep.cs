@@ -16,7 +16,7 @@ internal enum RouteVerdict
     NotSwept,
 }
 
-/// <summary>One sweep of a request or a pair of requests, or the reason why there was none.</summary>
+/// <summary>One sweep of a request or a pair of requests, one of its findings, or the reason why there was none.</summary>
 /// <param name="Routes">The route of each request.</param>
 /// <param name="Sweep"><c>races</c> or <c>lost-responses</c>; empty when the reason holds for both.</param>
 /// <param name="Verdict">How it has ended.</param>
@@ -33,6 +33,12 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
 
     /// <summary>The test that has sent the request; null for a route that none has.</summary>
     public TestIdentity? Test { get; init; }
+
+    /// <inheritdoc cref="SweepException.Cause"/>
+    public string? Cause { get; init; }
+
+    /// <inheritdoc cref="SweepException.Title"/>
+    public string? Title { get; init; }
 
     /// <summary>The entries that would accept its findings.</summary>
     public IReadOnlyList<AcceptedFinding> Findings { get; init; } = [];
@@ -60,6 +66,9 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
         (SweepKinds.LostResponses, _) => "lost response",
         _ => "",
     };
+
+    /// <summary>For example <c>race with its copy: lost update of scores.points</c>.</summary>
+    public string Remark => Title is null ? Description : $"{Description}: {Title}";
 
     /// <summary>The arguments of a theory may be secrets, so a test is named by its method.</summary>
     public string TestName => Test?.MethodName is { } method ? $"{Test.ClassName}.{method}" : Test?.DisplayName ?? "";

@@ -50,6 +50,8 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
 
     public RequestCounts Counts { get; private set; } = new();
 
+    public bool IncludesAllRoutes => _selectedRoutes.IsEmpty;
+
     public bool Includes(string route) => _selectedRoutes.IsEmpty || _selectedRoutes.Contains(route, RouteNames.RemoveVariants(route));
 
     /// <summary>Adds handlers that an application has declared, and whose methods may write.</summary>
@@ -128,12 +130,17 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     }
 
     /// <summary>Returns a row for each endpoint, each other route that has written, and each pair, with wrong data first.</summary>
-    public List<RouteRow> ListRows()
+    /// <param name="listsUnreached">False for no rows of the endpoints that have not been reached.</param>
+    public List<RouteRow> ListRows(bool listsUnreached = true)
     {
         lock (_lock)
         {
-            List<RouteSweep> sweeps = [.. ListDistinctSweeps(), .. _omissions.Values];
-            sweeps.AddRange(ListUnreached([.. sweeps.Where(sweep => sweep.Routes.Count == 1).Select(sweep => sweep.Name)]));
+            List<RouteSweep> sweeps = [.. _sweeps, .. _omissions.Values];
+            if (listsUnreached)
+            {
+                sweeps.AddRange(ListUnreached([.. sweeps.Where(sweep => sweep.Routes.Count == 1).Select(sweep => sweep.Name)]));
+            }
+
             return
             [
                 .. sweeps.GroupBy(sweep => sweep.Name).Select(CreateRow).OrderBy(row => row.Verdict)
@@ -177,13 +184,6 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
 
     private RouteRow CreateRow(IGrouping<string, RouteSweep> sweeps) =>
         new(sweeps.Key, [.. sweeps.OrderBy(sweep => sweep.Verdict)], sweeps.First().Routes.Count == 1 ? Sweeps : [SweepKinds.Races]);
-
-    /// <summary>Requests of different kinds often meet the same bug.</summary>
-    private List<RouteSweep> ListDistinctSweeps()
-    {
-        var known = new HashSet<AcceptedFinding>();
-        return _sweeps.FindAll(sweep => sweep.Findings.Count == 0 || sweep.Accepted.Count + sweep.Findings.Count(known.Add) > 0);
-    }
 
     private SweepGap Explain(string endpoint) =>
         Describe(_calls.Where(call => RouteNames.Reaches(call.Key, endpoint)).Select(call => call.Value).DefaultIfEmpty(Call.None).Max());

@@ -32,45 +32,69 @@ internal static class SuitePage
     public static string Compose(SuiteReport report)
     {
         var page = new StringBuilder(Head);
+        var legend = $"{DescribeRun(report)}\n{SuiteText.DescribeLimits(report)}";
         page.Append(Element("h1", SuiteText.Summarize(report))).Append("<p class=\"legend\">")
-            .Append(Encode(SuiteText.DescribeLimits(report)).Replace("\n", "<br>", StringComparison.Ordinal))
-            .Append("</p>\n");
-        page.Append("<table>\n<tr><th>Verdict<th>Route<th>Remarks\n");
-        var sweeps =
-            report.Findings.Concat(report.Rows.SelectMany(row => row.Sweeps).Where(sweep => !sweep.IsFinding && sweep.Test is not null))
-            .ToList();
-        foreach (var row in report.Rows)
+            .Append(Encode(legend).Replace("\n", "<br>", StringComparison.Ordinal)).Append("</p>\n");
+        var others = report.Rows.SelectMany(row => row.Sweeps).Where(sweep => !sweep.IsFinding && sweep.Test is not null).ToList();
+        AppendTable(page, report.Rows, [.. report.Findings.Select(finding => finding.Sweeps), .. others.Select(sweep => new[] { sweep })]);
+        report.ListEntryRemarks().ForEach(remark => page.Append(Element("pre", remark)));
+        foreach (var (index, finding) in report.Findings.Index())
         {
-            var route = $"<code>{Encode(row.Name)}</code>";
-            var link = sweeps.IndexOf(row.Sweeps[0]) is >= 0 and var index ? $"<a href=\"#sweep-{index}\">{route}</a>" : route;
-            page.Append(CultureInfo.InvariantCulture, $"<tr><td class=\"{row.Verdict}\">{RouteSweep.Describe(row.Verdict)}")
-                .Append(CultureInfo.InvariantCulture, $"<td>{link}<td>{Encode(row.Remarks)}\n");
+            var title = $"{RouteSweep.Describe(finding.Shown.Verdict)}, {FindingText.GetTitle(finding)}";
+            AppendSection(page, index, Element("h2", title) + Element("pre", report.Describe(finding)) + finding.Shown.Diagrams);
         }
 
-        page.Append("</table>\n");
-        SuiteText.ListEntryRemarks(report).ForEach(remark => page.Append(Element("pre", remark)));
-        foreach (var (index, sweep) in sweeps.Index())
+        if (others.Count > 0)
         {
-            if (index == report.Findings.Count)
-            {
-                page.Append(Element("h2", "What the other sweeps have covered"));
-            }
+            page.Append(Element("h2", "What the other sweeps have covered"));
+        }
 
-            page.Append(CultureInfo.InvariantCulture, $"<section id=\"sweep-{index}\">\n").Append(Describe(sweep, report))
-                .Append("</section>\n");
+        foreach (var (index, sweep) in others.Index())
+        {
+            AppendSection(page, report.Findings.Count + index, Describe(sweep));
         }
 
         return page.Append("</html>\n").ToString();
     }
 
-    private static string Describe(RouteSweep sweep, SuiteReport report)
+    private static string DescribeRun(SuiteReport report)
     {
-        var title = $"{RouteSweep.Describe(sweep.Verdict)}, {(sweep.Sweep.Length == 0 ? sweep.Name : SuiteText.GetTitle(sweep))}";
-        if (sweep.IsFinding)
+        var start = string.Create(CultureInfo.InvariantCulture, $"The run began on {report.StartTime:yyyy-MM-dd HH:mm:ss} UTC.");
+        return report.IsPartial ? $"{start} Routes that it had not reached are missing, and those below may get further sweeps." : start;
+    }
+
+    /// <param name="page">The page.</param>
+    /// <param name="rows">The rows.</param>
+    /// <param name="sections">The sweeps that each section of the page stands for.</param>
+    private static void AppendTable(StringBuilder page, List<RouteRow> rows, List<IReadOnlyList<RouteSweep>> sections)
+    {
+        var targets = new Dictionary<RouteSweep, int>(ReferenceEqualityComparer.Instance);
+        foreach (var (index, sweeps) in sections.Index())
         {
-            return Element("h2", title) + Element("pre", SuiteText.Describe(sweep, report.Accepted)) + sweep.Diagrams;
+            foreach (var sweep in sweeps)
+            {
+                targets[sweep] = index;
+            }
         }
 
+        page.Append("<table>\n<tr><th>Verdict<th>Route<th>Remarks\n");
+        foreach (var row in rows)
+        {
+            var route = $"<code>{Encode(row.Name)}</code>";
+            var link = targets.TryGetValue(row.Sweeps[0], out var index) ? $"<a href=\"#sweep-{index}\">{route}</a>" : route;
+            page.Append(CultureInfo.InvariantCulture, $"<tr><td class=\"{row.Verdict}\">{RouteSweep.Describe(row.Verdict)}")
+                .Append(CultureInfo.InvariantCulture, $"<td>{link}<td>{Encode(row.Remarks)}\n");
+        }
+
+        page.Append("</table>\n");
+    }
+
+    private static void AppendSection(StringBuilder page, int index, string html) =>
+        page.Append(CultureInfo.InvariantCulture, $"<section id=\"sweep-{index}\">\n").Append(html).Append("</section>\n");
+
+    private static string Describe(RouteSweep sweep)
+    {
+        var title = $"{RouteSweep.Describe(sweep.Verdict)}, {(sweep.Sweep.Length == 0 ? sweep.Name : FindingText.GetTitle(sweep))}";
         return $"<details>{Element("summary", title)}{Element("pre", $"{sweep.Text}\n\nReached by: {sweep.TestName}")}</details>\n";
     }
 

@@ -33,15 +33,18 @@ internal static class SuiteText
 
     public static string Summarize(SuiteReport report)
     {
+        if (report.IsPartial)
+        {
+            return $"This report is partial: the run had not ended when it was saved. So far, it has {Count(report)}.";
+        }
+
         if (report.SweptCount == 0)
         {
             return "The sweep of the suite has swept nothing. It needs a test that sends a writing request to an application in the test "
                 + "process, whose servers come from a fixture that resets its data.";
         }
 
-        var findings = report.Findings.Count == 0 ? "no new finding" : SweepText.Count(report.Findings.Count, "finding");
-        var seconds = report.Elapsed.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
-        return $"The sweep of the suite has {findings} on {SweepText.Count(report.SweptCount, "route")} ({report.Sweeps}, {seconds} s).";
+        return $"The sweep of the suite has {Count(report)}.";
     }
 
     public static string Compose(SuiteReport report)
@@ -55,10 +58,10 @@ internal static class SuiteText
 
         foreach (var (index, finding) in report.Findings.Index())
         {
-            text.Append(CultureInfo.InvariantCulture, $"\n\n{index + 1}. {GetTitle(finding)}\n\n{Describe(finding, report.Accepted)}");
+            text.Append(CultureInfo.InvariantCulture, $"\n\n{index + 1}. {FindingText.GetTitle(finding)}\n\n{report.Describe(finding)}");
         }
 
-        ListEntryRemarks(report).ForEach(remark => text.Append("\n\n").Append(remark));
+        report.ListEntryRemarks().ForEach(remark => text.Append("\n\n").Append(remark));
         return text.Append('\n').ToString();
     }
 
@@ -75,54 +78,46 @@ internal static class SuiteText
 
         foreach (var finding in report.Findings)
         {
-            text.Append("\n#### ").Append(GitHubText.EscapeCell(GetTitle(finding))).Append("\n\n")
-                .Append(Indent(Describe(finding, report.Accepted)));
+            text.Append("\n#### ").Append(GitHubText.EscapeCell(FindingText.GetTitle(finding))).Append("\n\n")
+                .Append(Indent(report.Describe(finding)));
         }
 
-        ListEntryRemarks(report).ForEach(remark => text.Append("\n---\n\n").Append(Indent(remark)));
+        report.ListEntryRemarks().ForEach(remark => text.Append("\n---\n\n").Append(Indent(remark)));
         return text.Append('\n').ToString();
 
         // An indented block has no fence that the application's text could end.
         static string Indent(string block) => string.Concat(block.ReplaceLineEndings("\n").Split('\n').Select(line => $"    {line}\n"));
     }
 
-    public static string GetTitle(RouteSweep sweep) => sweep.Routes is [var first, var second]
-        ? $"{sweep.Description}: A is {first}, and B is {second}"
-        : $"{sweep.Description}: {sweep.Name}";
-
-    /// <summary>Returns the message of a finding, the test that has reached it, and how to replay and accept it.</summary>
-    public static string Describe(RouteSweep finding, AcceptedFindings accepted)
-    {
-        var entries = finding.Findings.Select(entry => $"\n  {AcceptedFindings.Format(entry)}");
-        return $"{finding.Text}\n\nReached by: {finding.TestName}\nReplay: {finding.Replay}\n"
-            + $"To accept it, add this with a reason to {accepted.FilePath}:{string.Concat(entries)}";
-    }
-
     /// <summary>Returns the message with which a test fails.</summary>
     /// <param name="findings">The findings that it has reached.</param>
     /// <param name="accepted">The file of accepted findings.</param>
     /// <param name="isConsoleShown">Whether the user sees the report on the console. Otherwise the message has the details.</param>
-    public static string DescribeForTest(IReadOnlyList<RouteSweep> findings, AcceptedFindings accepted, bool isConsoleShown)
+    /// <param name="writer">Has added entries to the file; null when the run writes none.</param>
+    public static string DescribeForTest(
+        IReadOnlyList<RouteSweep> findings, AcceptedFindings accepted, bool isConsoleShown, EntryWriter? writer = null)
     {
-        var lines = findings.Select(sweep => $"\n  {RouteSweep.Describe(sweep.Verdict)}: {sweep.Name}, {sweep.Description}").Distinct();
+        var lines = findings.Select(sweep => $"\n  {RouteSweep.Describe(sweep.Verdict)}: {sweep.Name}, {sweep.Remark}").Distinct();
         var details = isConsoleShown
-            ? "The report at the end of the run has the details."
-            : string.Concat(findings.Select(finding => $"\n{Describe(finding, accepted)}\n"))
+            ? $"The report at the end of the run has the details. So has {SuitePage.FileName}, beside the failure bundles."
+            : string.Concat(FindingGroup.Of(findings).Select(finding => $"\n{FindingText.Describe(finding, accepted, writer)}\n"))
                 + $"\nThe whole report is {SuitePage.FileName}, beside the failure bundles.";
-        return $"The sweep of this test's requests has found:{string.Concat(lines)}\n{details}";
+        var unreviewed = findings.SelectMany(sweep => sweep.Findings).Any(accepted.Contains)
+            ? $"\nAn entry of {accepted.FilePath} describes that, but has no reason."
+            : "";
+        return $"The sweep of this test's requests has found:{string.Concat(lines)}{unreviewed}\n{details}";
     }
 
-    public static List<string> ListEntryRemarks(SuiteReport report)
+    private static string Count(SuiteReport report)
     {
-        (string Heading, IEnumerable<AcceptedFinding> Entries)[] lists =
-        [
-            ($"These entries of {report.Accepted.FilePath} are no longer needed:", report.Obsolete),
-            ($"These entries of {report.Accepted.FilePath} were not checked, because their sweeps were incomplete:", report.Unchecked),
-        ];
-        return
-        [
-            .. lists.Where(list => list.Entries.Any())
-                .Select(list => list.Heading + string.Concat(list.Entries.Select(entry => $"\n  {AcceptedFindings.Format(entry)}"))),
-        ];
+        var seconds = report.Elapsed.TotalSeconds.ToString("0", CultureInfo.InvariantCulture);
+        var (routes, run) = (SweepText.Count(report.SweptCount, "route"), $"({report.Sweeps}, {seconds} s)");
+        if (report.Findings.Count == 0)
+        {
+            return $"no new finding on {routes} {run}";
+        }
+
+        var affected = report.AffectedCount == 1 ? "1 is" : $"{report.AffectedCount} are";
+        return $"{SweepText.Count(report.Findings.Count, "finding")} on {routes} swept, of which {affected} affected {run}";
     }
 }

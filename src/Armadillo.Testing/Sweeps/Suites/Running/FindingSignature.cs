@@ -10,14 +10,40 @@ internal static class FindingSignature
 {
     /// <param name="finding">The finding.</param>
     /// <param name="areCopies">Whether the callers can be exchanged.</param>
-    public static string Of(FindingException finding, bool areCopies)
+    public static string Of(FindingException finding, bool areCopies) => Compose(finding, areCopies, DescribeBriefly);
+
+    /// <summary>Returns the signature of earlier releases, which lists every differing member of a response.</summary>
+    public static string WithAllMembers(FindingException finding, bool areCopies) => Compose(finding, areCopies, Describe);
+
+    /// <summary>
+    /// Returns whether an entry of an earlier release is about a response with another status, as a signature is. Its members have
+    /// differed only because of that status.
+    /// </summary>
+    public static bool IsSameWithoutMembers(string entry, string signature)
+    {
+        if (!signature.EndsWith($"; {ResponseRows.TableName} {ResponseSignature.OtherStatus}", StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        var start = $"{signature[..^ResponseSignature.OtherStatus.Length]}differs in ";
+        return entry.StartsWith(start, StringComparison.OrdinalIgnoreCase)
+            && entry[start.Length..].Split(", ").Contains(ResponseRows.StatusField, StringComparer.OrdinalIgnoreCase);
+    }
+
+    private static string Compose(FindingException finding, bool areCopies, Func<string, List<RowDifference>, string> describe)
     {
         var statuses = finding.Seen.Outcomes.Select(outcome => outcome!.Status);
         var tables = finding.Judgement.Differences.GroupBy(difference => difference.Row.Subject)
-            .Select(rows => Describe(rows.Key, [.. rows]));
+            .Select(rows => describe(rows.Key, [.. rows]));
         var told = string.Join(" and ", areCopies ? statuses.Order(StringComparer.Ordinal) : statuses);
         return string.Join("; ", tables.Order(StringComparer.Ordinal).Prepend($"{finding.Level} with {told}"));
     }
+
+    private static string DescribeBriefly(string subject, List<RowDifference> rows) =>
+        rows[0] is { Row.Kind: RowKind.Response, IsAboutReferences: false }
+            ? $"{subject} {ResponseSignature.Describe(rows)}"
+            : Describe(subject, rows);
 
     private static string Describe(string subject, List<RowDifference> rows)
     {

@@ -5,11 +5,12 @@ using Armadillo.Testing.TestLifetime;
 namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>Sends and sweeps the copies of one test's requests, each with all the fixtures that its application uses.</summary>
-/// <param name="accepted">The findings that do not end a sweep.</param>
+/// <param name="publisher">Has the accepted findings, and the count for the lines of progress.</param>
 /// <param name="isOutOfTime">Returns whether the setting <c>SweepTimeLimit</c> has passed.</param>
-internal sealed class RequestRunner(AcceptedFindings accepted, Func<bool> isOutOfTime) : ISweepRunner
+internal sealed class RequestRunner(SuitePublisher publisher, Func<bool> isOutOfTime) : ISweepRunner
 {
     private readonly List<LiveRequest> _requests = [];
+    private readonly AcceptedFindings _accepted = publisher.Accepted;
     private SecretMask? _mask;
 
     public bool IsOutOfTime => isOutOfTime();
@@ -29,14 +30,14 @@ internal sealed class RequestRunner(AcceptedFindings accepted, Func<bool> isOutO
 
     public Task WaitForNextSecondAsync() => Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System);
 
-    public Task<RouteSweep> SweepAsync(string kind, RecordedRequest origin, IReadOnlyList<RecordedRequest> requests)
+    public Task<IReadOnlyList<RouteSweep>> SweepAsync(string kind, RecordedRequest origin, IReadOnlyList<RecordedRequest> requests)
     {
         var (first, swept) = ((LiveRequest)origin, requests.Cast<LiveRequest>().ToList());
-        var host = CreateHost(first, swept);
+        var host = CreateHost(first, swept, publisher.CountSoFar);
 
         // A row may hold the secret of any request before. The topology keeps them, so only those of a test that is swept are added.
         host.Topology.Parts.Secrets.Add(ListSecrets());
-        return new RequestSweep(host, first.State.IsQuiet, accepted).RunAsync(kind, swept);
+        return new RequestSweep(host, first.State.IsQuiet, _accepted).RunAsync(kind, swept);
     }
 
     public string HideSecrets(string text)
@@ -82,7 +83,7 @@ internal sealed class RequestRunner(AcceptedFindings accepted, Func<bool> isOutO
         }
     }
 
-    private static SweepHost CreateHost(LiveRequest origin, List<LiveRequest> requests)
+    private static SweepHost CreateHost(LiveRequest origin, List<LiveRequest> requests, string? countSoFar = null)
     {
         var states = requests.Append(origin).Select(request => request.State).ToList();
         var leases = origin.State.Leases.Where(lease => states.Exists(state => state.Used.Contains(lease))).ToList();
@@ -95,6 +96,7 @@ internal sealed class RequestRunner(AcceptedFindings accepted, Func<bool> isOutO
             Invariant = null,
             Arrange = null,
             NamesOptions = false,
+            CountSoFar = countSoFar,
             ActionName = string.Join(" and ", requests.Select(request => request.Route)),
             ApplicationName = requests.Select(request => request.Host.Name).Distinct().ToList() is [var name] ? name : "the application",
         };

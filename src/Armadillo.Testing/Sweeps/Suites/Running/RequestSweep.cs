@@ -19,41 +19,42 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
 
     /// <param name="kind">One of <see cref="SweepKinds"/>.</param>
     /// <param name="requests">One request, which races against its copy, or two.</param>
-    public async Task<RouteSweep> RunAsync(string kind, List<LiveRequest> requests)
+    /// <returns>One result for each finding, or else one for the whole sweep.</returns>
+    public async Task<IReadOnlyList<RouteSweep>> RunAsync(string kind, List<LiveRequest> requests)
     {
         var sweep = new RouteSweep([.. requests.Select(request => request.Route)], kind, RouteVerdict.Passed, "");
+        var collected = new CollectedFindings(finding => ToEntry(sweep, finding).Finding);
         var subject = new SweepSubject(requests.ConvertAll(CreateAction), Application: null, new VerdictRules())
         {
             IsKnownToBeQuiet = isQuiet,
-            IsAccepted = finding => IsAccepted(ToEntry(sweep, finding)),
+            IsAccepted = finding => IsAccepted(sweep, finding) || collected.IsSkipped(finding),
+            Collected = collected,
         };
         try
         {
             var summary = await (kind == SweepKinds.Races ? RaceAsync(subject) : LoseResponsesAsync(subject)).ConfigureAwait(false);
-            return sweep with
+            if (collected.Reports.Count == 0)
             {
-                Verdict = _used.Count > 0 ? RouteVerdict.Accepted : RouteVerdict.Passed,
-                Text = $"{summary}",
-                Summary = summary,
-                Accepted = [.. _used],
-                WasThrottled = _wasThrottled,
-            };
+                return [ToPass(sweep, summary)];
+            }
         }
         catch (SweepException e) when (e.Findings != SweepFindings.None)
         {
-            return sweep with
-            {
-                Verdict = ToVerdict(e.Findings),
-                Text = e.Message,
-                Findings = [.. e.Failures.OfType<FindingException>().Select(finding => ToEntry(sweep, finding)).Distinct()],
-                Accepted = [.. _used],
-                Diagrams = e.DrawRuns?.Invoke() ?? "",
-            };
+            collected.Reports.Add(e);
+        }
+        catch (Exception e) when (collected.Reports.Count > 0)
+        {
+            // What has ended the sweep does not make its findings less true.
+            var reason = (e as SweepException)?.Observation ?? e.Message.ReplaceLineEndings("\n").Split('\n')[0];
+            collected.Gaps.Add(new SweepGap(GapKind.Orders, $"the rest of the sweep: {reason}"));
         }
         catch (SweepException e)
         {
-            return RouteSweep.LeftOut(sweep.Routes, new SweepGap(GapKind.Request, host.Mask(e.Observation))) with { Sweep = kind };
+            return [RouteSweep.LeftOut(sweep.Routes, new SweepGap(GapKind.Request, host.Mask(e.Observation))) with { Sweep = kind }];
         }
+
+        var gaps = collected.Gaps.ConvertAll(gap => new SweepGap(gap.Kind, host.Mask(gap.Observation)));
+        return [.. collected.Reports.SelectMany(report => report.Parts).Select(part => ToFinding(sweep with { Gaps = gaps }, part))];
     }
 
     private static RouteVerdict ToVerdict(SweepFindings findings)
@@ -92,12 +93,36 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
         return (await EffectSweep.RunAsync(host, subject, options, isCrash: false).ConfigureAwait(false)).GetSweepSummary();
     }
 
+    private RouteSweep ToPass(RouteSweep sweep, SweepSummary summary) => sweep with
+    {
+        Verdict = _used.Count > 0 ? RouteVerdict.Accepted : RouteVerdict.Passed,
+        Text = $"{summary}",
+        Summary = summary,
+        Accepted = [.. _used],
+        WasThrottled = _wasThrottled,
+    };
+
+    private RouteSweep ToFinding(RouteSweep sweep, SweepException report) => sweep with
+    {
+        Verdict = ToVerdict(report.Findings),
+        Text = report.Message,
+        Cause = report.Cause,
+        Title = report.Title is { } title ? host.Mask(title) : null,
+        Findings = [.. report.Failures.OfType<FindingException>().Select(finding => ToEntry(sweep, finding)).Distinct()],
+        Accepted = [.. _used],
+        Diagrams = report.DrawRuns?.Invoke() ?? "",
+    };
+
     private AcceptedFinding ToEntry(RouteSweep sweep, FindingException finding) =>
         new(sweep.Name, sweep.Sweep, host.Mask(FindingSignature.Of(finding, areCopies: sweep.Routes.Count == 1)));
 
-    private bool IsAccepted(AcceptedFinding finding)
+    private bool IsAccepted(RouteSweep sweep, FindingException finding)
     {
-        if (accepted.Use(finding) is not { } entry)
+        var current = ToEntry(sweep, finding);
+        var released = host.Mask(FindingSignature.WithAllMembers(finding, areCopies: sweep.Routes.Count == 1)).Trim();
+        var entry = accepted.Use(current, text =>
+            text.Equals(released, StringComparison.OrdinalIgnoreCase) || FindingSignature.IsSameWithoutMembers(text, current.Finding));
+        if (entry is null)
         {
             return false;
         }

@@ -19,7 +19,8 @@ internal interface ISweepRunner
     /// <param name="kind">One of <see cref="SweepKinds"/>.</param>
     /// <param name="origin">The request whose data each run begins with.</param>
     /// <param name="requests">One request, or the two of a race.</param>
-    Task<RouteSweep> SweepAsync(string kind, RecordedRequest origin, IReadOnlyList<RecordedRequest> requests);
+    /// <returns>One result for each finding, or else one for the whole sweep.</returns>
+    Task<IReadOnlyList<RouteSweep>> SweepAsync(string kind, RecordedRequest origin, IReadOnlyList<RecordedRequest> requests);
 
     /// <summary>Returns a text without the secrets of the servers and the requests.</summary>
     string HideSecrets(string text);

@@ -15,6 +15,9 @@ internal sealed class SweepSelection(SuiteLedger ledger)
 
     public SuiteLedger Ledger => ledger;
 
+    /// <summary>Shows and saves each sweep; null when nothing is published.</summary>
+    public SuitePublisher? Publisher { get; init; }
+
     /// <summary>The routes with a copy that has never responded. Each further one would cost another timeout.</summary>
     public HashSet<string> SilentRoutes { get; } = [];
 

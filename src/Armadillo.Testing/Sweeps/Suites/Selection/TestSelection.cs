@@ -216,24 +216,21 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     {
         var recorded = requests.Select(examined => examined.Request).ToList();
         var hasVerdict = true;
+        selection.Publisher?.ShowProgress(recorded.Select(request => request.Route));
         foreach (var kind in kinds)
         {
-            var sweep = await runner.SweepAsync(kind, origin, recorded).ConfigureAwait(false);
-            if (sweep.HasPassed)
+            var sweeps = await runner.SweepAsync(kind, origin, recorded).ConfigureAwait(false);
+            if (sweeps is [{ HasPassed: true } pass])
             {
                 var after = (await runner.SendAsync(origin, [recorded[0]]).ConfigureAwait(false))[0];
-                sweep = PassEvidence.Check(sweep, requests, before, after);
-                sweep = sweep with { Gaps = [.. sweep.Gaps.Select(HideSecrets)] };
+                sweeps = [PassEvidence.Check(pass, requests, before, after)];
             }
 
-            sweep = sweep with { Test = test };
-            Ledger.Add(sweep);
-            if (sweep.IsFinding)
-            {
-                Findings.Add(sweep);
-            }
-
-            hasVerdict &= sweep.Verdict != RouteVerdict.NotSwept;
+            var results = sweeps.Select(sweep => sweep with { Test = test, Gaps = [.. sweep.Gaps.Select(HideSecrets)] }).ToList();
+            results.ForEach(Ledger.Add);
+            Findings.AddRange(results.Where(sweep => sweep.IsFinding));
+            hasVerdict &= results.TrueForAll(sweep => sweep.Verdict != RouteVerdict.NotSwept);
+            await (selection.Publisher?.SaveAsync(results) ?? Task.CompletedTask).ConfigureAwait(false);
         }
 
         return hasVerdict;

@@ -1,0 +1,114 @@
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>Says what a run that has ended shows about the entries of the file of accepted findings.</summary>
+/// <param name="ledger">The endpoints and sweeps.</param>
+/// <param name="rows">The rows of the report.</param>
+/// <param name="accepted">The entries.</param>
+internal sealed class EntryReview(SuiteLedger ledger, List<RouteRow> rows, AcceptedFindings accepted)
+{
+    /// <summary>The entries whose routes have passed this kind of sweep without them, or no longer exist.</summary>
+    public List<AcceptedFinding> Obsolete => field ??= [.. accepted.Unused.Where(entry => WasSweptWithout(entry) || IsGone(entry))];
+
+    /// <summary>The entries about which this run says nothing.</summary>
+    public IEnumerable<AcceptedFinding> Unchecked => accepted.Unused.Except(Obsolete);
+
+    /// <summary>In upper case, because the case of an entry does not matter.</summary>
+    private List<string> KnownRoutes =>
+        field ??= ledger.ListRoutes().ConvertAll(route => RouteNames.RemoveVariants(route).ToUpperInvariant());
+
+    /// <summary>Returns one sentence and one entry for each entry that fails the run.</summary>
+    public List<string> ListProblems()
+    {
+        var problems = new List<string>();
+        foreach (var (index, entry) in accepted.Entries.Index())
+        {
+            var (name, text) = ($"Entry {index + 1} of {accepted.FilePath}", AcceptedFindings.Format(entry));
+            if (!entry.HasReason)
+            {
+                problems.Add($"{name} has no reason, so it accepts nothing. Say why the finding is acceptable, or remove it:\n  {text}");
+            }
+            else if (ListUnintended(entry) is [_, ..] others)
+            {
+                problems.Add($"{name} is the name of a route, but its * has also accepted a finding on {string.Join(", ", others)}. "
+                    + $"Write {EntryRoute.LiteralStar} for that route alone, or ** for any text:\n  {text}");
+            }
+        }
+
+        return problems;
+    }
+
+    /// <summary>Returns the paragraphs for the end of the report.</summary>
+    public List<string> ListRemarks()
+    {
+        var wildcards = accepted.Entries.Distinct()
+            .Where(entry => accepted.GetRoute(entry).HasWildcard && accepted.ListCovered(entry).Count > 0);
+        var file = accepted.FilePath;
+        List<string> remarks =
+        [
+            string.Join('\n', ListProblems()),
+            List($"These entries of {file} have a * in their route:", wildcards.Select(DescribeCoverage)),
+            List($"These entries of {file} are no longer needed:", Obsolete.Select(AcceptedFindings.Format)),
+            List(
+                $"These entries of {file} were not checked, because their sweeps were incomplete or have other findings:",
+                Unchecked.Select(AcceptedFindings.Format)),
+        ];
+        return remarks.FindAll(remark => remark.Length > 0);
+
+        static string List(string heading, IEnumerable<string> lines) =>
+            string.Concat(lines.Select(line => $"\n  {line}")) is [_, ..] items ? heading + items : "";
+    }
+
+    private string DescribeCoverage(AcceptedFinding entry)
+    {
+        var names = accepted.ListCovered(entry);
+        var routeCount = names.SelectMany(name => name.Split(RouteNames.PairSeparator)).Distinct().Count();
+        return $"{AcceptedFindings.Format(entry)}\n    covers {SweepText.Count(names.Count, "finding")} on "
+            + $"{SweepText.Count(routeCount, "route")}: {string.Join(", ", names)}";
+    }
+
+    /// <summary>A route without an endpoint has a star for each id, and earlier releases have printed its entry with that star.</summary>
+    private List<string> ListUnintended(AcceptedFinding entry)
+    {
+        var route = accepted.GetRoute(entry);
+        if (!route.HasWildcard || !rows.Exists(row => route.IsNameOf(row.Name)))
+        {
+            return [];
+        }
+
+        return [.. accepted.ListCovered(entry).Where(name => !route.IsNameOf(name))];
+    }
+
+    private bool WasSweptWithout(AcceptedFinding entry)
+    {
+        // The routes that the setting excludes have no rows.
+        var route = accepted.GetRoute(entry);
+        if (route.HasWildcard && !ledger.IncludesAllRoutes)
+        {
+            return false;
+        }
+
+        var sweeps = rows.Where(row => row.RequiredSweeps.Contains(entry.Sweep) && route.Names(row.Name)).SelectMany(row => row.Sweeps)
+            .Where(sweep => sweep.Sweep == entry.Sweep || sweep.Sweep.Length == 0).ToList();
+        return sweeps.Count > 0 && sweeps.TrueForAll(sweep => sweep is { HasPassed: true, Gaps.Count: 0 });
+    }
+
+    private bool IsGone(AcceptedFinding entry) =>
+        KnownRoutes.Count > 0 && accepted.GetRoute(entry).Routes.Any(route => IsGone(RouteNames.RemoveVariants(route).ToUpperInvariant()));
+
+    private bool IsGone(string route)
+    {
+        // Only routes whose methods may write are known without a request.
+        var (pattern, method) = (new EntryRoute(route), route.Split(' ')[0]);
+        if (method == "GET" || (pattern.HasWildcard && method.Contains('*', StringComparison.Ordinal)))
+        {
+            return false;
+        }
+
+        if (pattern.HasWildcard)
+        {
+            return !KnownRoutes.Exists(declared => pattern.Names(declared.StartsWith('*') ? method + declared[1..] : declared));
+        }
+
+        return !KnownRoutes.Exists(declared => RouteNames.Reaches(EntryRoute.Unescape(route), declared));
+    }
+}

@@ -1,0 +1,64 @@
+using System.Text;
+
+namespace Armadillo.Testing.Sweeps.Suites;
+
+/// <summary>Writes one finding of the report: its routes, its message, and how to replay and accept it.</summary>
+internal static class FindingText
+{
+    /// <summary>Fewer entries than this are short enough, and accept nothing that was not reviewed.</summary>
+    private const int MinEntriesForWildcard = 3;
+
+    public static string GetTitle(RouteSweep sweep) => sweep.Routes is [var first, var second]
+        ? $"{sweep.Description}: A is {first}, and B is {second}"
+        : $"{sweep.Description}: {sweep.Name}";
+
+    public static string GetTitle(FindingGroup group)
+    {
+        if (group.Names.Count == 1)
+        {
+            return GetTitle(group.Shown);
+        }
+
+        var routes = SweepText.Count(group.Sweeps.SelectMany(sweep => sweep.Routes).Distinct().Count(), "route");
+        return $"one cause on {routes}{(group.Shown.Title is { } title ? $": {title}" : "")}";
+    }
+
+    /// <param name="group">The finding.</param>
+    /// <param name="accepted">The file of accepted findings.</param>
+    /// <param name="writer">Has added entries to it; null when the run writes none.</param>
+    public static string Describe(FindingGroup group, AcceptedFindings accepted, EntryWriter? writer)
+    {
+        var (text, shown, findings) = (new StringBuilder(), group.Shown, group.Findings);
+        if (group.Names.Count > 1)
+        {
+            var places = group.Sweeps.Select(sweep => $"{sweep.Name} ({sweep.Description}, {RouteSweep.Describe(sweep.Verdict)})");
+            text.Append("Found on:").AppendJoin("", places.Distinct().Select(place => $"\n  - {place}"));
+            text.Append("\n\nFor example, ").Append(GetTitle(shown)).Append("\n\n");
+        }
+
+        text.Append(shown.Text).Append("\n\nReached by: ").Append(shown.TestName).Append("\nReplay: ").Append(shown.Replay);
+        var byPresence = findings.ToLookup(finding => writer?.HasSaved(finding) == true || accepted.Contains(finding));
+        AppendEntries(text, [.. byPresence[false]], these => $"To accept it, add {these} with a reason to {accepted.FilePath}:");
+        AppendEntries(text, [.. byPresence[true]], these => $"To accept it, give {these} a reason in {accepted.FilePath}:");
+        foreach (var alike in findings.GroupBy(finding => finding with { Route = EntryRoute.Everything }))
+        {
+            if (alike.Count() >= MinEntriesForWildcard)
+            {
+                text.Append("\nOne entry can replace ").Append(alike.Count())
+                    .Append(" of them, but it also accepts such a finding on every other route, including those that are added later:\n  ")
+                    .Append(AcceptedFindings.Format(alike.Key));
+            }
+        }
+
+        return text.ToString();
+    }
+
+    private static void AppendEntries(StringBuilder text, List<AcceptedFinding> findings, Func<string, string> introduce)
+    {
+        if (findings.Count > 0)
+        {
+            text.Append('\n').Append(introduce(findings.Count == 1 ? "this" : "these"));
+            findings.ForEach(finding => text.Append("\n  ").Append(AcceptedFindings.Format(finding.ToEntry())));
+        }
+    }
+}

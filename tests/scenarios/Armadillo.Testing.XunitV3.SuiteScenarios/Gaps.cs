@@ -32,6 +32,7 @@ public sealed class Gaps(Counters counters) : IClassFixture<Counters>, IAsyncLif
         builder.WebHost.UseTestServer();
         _app = builder.Build();
         _app.MapPost("/gap/count", CountAsync);
+        _app.MapPost("/gap/either", CountTwiceAsync);
         _app.MapPost("/gap/gift", async () =>
         {
             await RunAsync("INSERT INTO audit VALUES ('gift')");
@@ -68,6 +69,9 @@ public sealed class Gaps(Counters counters) : IClassFixture<Counters>, IAsyncLif
     }
 
     [Fact]
+    public Task Has_one_bug_behind_another() => Client.PostAsync("/gap/either", null);
+
+    [Fact]
     public Task Takes_a_gift_that_no_copy_gets() => Client.PostAsync("/gap/gift", null);
 
     [Fact]
@@ -98,6 +102,14 @@ public sealed class Gaps(Counters counters) : IClassFixture<Counters>, IAsyncLif
         var next = await RunAsync($"SELECT a + 1 FROM counters WHERE id = {id}");
         var value = restarts ? await RunAsync("SELECT max(id) FROM counters") : next;
         await RunAsync($"UPDATE counters SET a = {value} WHERE id = {id}");
+    }
+
+    /// <summary>Loses the update of either column. It never loses both, which only a free run would show, and only by chance.</summary>
+    private async Task CountTwiceAsync()
+    {
+        await RunAsync($"UPDATE counters SET a = {await RunAsync("SELECT a + 1 FROM counters WHERE id = 3")} WHERE id = 3");
+        var next = await RunAsync("SELECT b + 1 FROM counters WHERE id = 3");
+        await RunAsync($"UPDATE counters SET b = CASE a WHEN 2 THEN {next} ELSE b + 1 END WHERE id = 3");
     }
 
     private async Task<object?> RunAsync(string sql)

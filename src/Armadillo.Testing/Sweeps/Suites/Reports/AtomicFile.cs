@@ -1,3 +1,5 @@
+using Armadillo.Testing.Native;
+
 namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>Replaces a file so that a reader, or a run that is cut off, finds either its old or its new content.</summary>
@@ -16,7 +18,7 @@ internal static class AtomicFile
         try
         {
             File.WriteAllBytes(unfinished, content);
-            if (!OperatingSystem.IsWindows() && File.Exists(path))
+            if (!HostPlatform.IsWindows && File.Exists(path))
             {
                 File.SetUnixFileMode(unfinished, File.GetUnixFileMode(path));
             }

@@ -99,7 +99,7 @@ internal static class SuiteText
     {
         var lines = findings.Select(sweep => $"\n  {RouteSweep.Describe(sweep.Verdict)}: {sweep.Name}, {sweep.Remark}").Distinct();
         var details = isConsoleShown
-            ? $"The report at the end of the run has the details. So has {SuitePage.FileName}, beside the failure bundles."
+            ? $"The report at the end of the run has the details, as does {SuitePage.FileName} beside the failure bundles."
             : string.Concat(FindingGroup.Of(findings).Select(finding => $"\n{FindingText.Describe(finding, accepted, writer)}\n"))
                 + $"\nThe whole report is {SuitePage.FileName}, beside the failure bundles.";
         var unreviewed = findings.SelectMany(sweep => sweep.Findings).Any(accepted.Contains)

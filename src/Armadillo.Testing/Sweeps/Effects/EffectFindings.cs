@@ -111,7 +111,8 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
     private SweepException CreatePart(List<BrokenPoint> points, Lead lead)
     {
         var text = new StringBuilder(FindingException.Introduce(points[0].Failure));
-        text.Append(CultureInfo.InvariantCulture, $" {FailureName} at {points.Count} of {SweepText.Count(PointCount, "point")}.");
+        var count = points.DistinctBy(point => point.Name).Count();
+        text.Append(CultureInfo.InvariantCulture, $" {FailureName} at {count} of {SweepText.Count(PointCount, "point")}.");
         if (HasStoppedEarly)
         {
             text.Append(" The sweep stopped there.");

@@ -46,7 +46,10 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     {
         (_run, _timeLimit) = (run, options.SweepTimeLimit);
         var ledger = new SuiteLedger(options);
-        _publisher = new SuitePublisher(ledger, options, run.Services.GetRequiredService<IOptions<TestOptions>>());
+        _publisher = new SuitePublisher(ledger, options, run.Services.GetRequiredService<IOptions<TestOptions>>())
+        {
+            Annotate = run.CiReport.AnnotateFinding,
+        };
         _selection = new SweepSelection(ledger) { Publisher = _publisher };
         _publisher.Begin();
         _watch = HostStartup.Watch(this);

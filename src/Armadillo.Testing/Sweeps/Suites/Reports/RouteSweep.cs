@@ -1,3 +1,4 @@
+using Armadillo.Testing.ContinuousIntegration;
 using Armadillo.Testing.FailurePoints;
 
 namespace Armadillo.Testing.Sweeps.Suites;
@@ -39,6 +40,9 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
 
     /// <inheritdoc cref="SweepException.Title"/>
     public string? Title { get; init; }
+
+    /// <inheritdoc cref="SweepException.Location"/>
+    public SourceLocation? Location { get; init; }
 
     /// <summary>The entries that would accept its findings.</summary>
     public IReadOnlyList<AcceptedFinding> Findings { get; init; } = [];

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Armadillo.Testing.Bundles;
+using Armadillo.Testing.ContinuousIntegration;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Microsoft.Extensions.Options;
@@ -35,6 +36,9 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
 
     public Action<string> WriteReport { get; init; } = ConsoleLine.WriteAlways;
 
+    /// <summary>Gets the message and the line of each finding, for a CI service.</summary>
+    public Action<string, SourceLocation> Annotate { get; init; } = static (_, _) => { };
+
     public void AddFailedTest() => Interlocked.Increment(ref _failedTestCount);
 
     /// <summary>Replaces the page of an earlier run, also if the file of accepted findings cannot be used.</summary>
@@ -66,6 +70,14 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
         var text = $"{SuiteText.Compose(report)}\nReport: {path}";
         WriteReport($"\n{text}");
         appendSummary(SuiteText.ComposeMarkdown(report));
+        foreach (var finding in report.Findings)
+        {
+            if (finding.Sweeps.FirstOrDefault(sweep => sweep.Location is not null) is { } located)
+            {
+                Annotate(located.Text, located.Location!);
+            }
+        }
+
         if (report.SweptCount == 0)
         {
             // Elsewhere, test runners hide the console of the test process.

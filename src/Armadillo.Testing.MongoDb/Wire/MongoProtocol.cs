@@ -11,6 +11,15 @@ public sealed class MongoProtocol : IWireProtocol
 
     private readonly Dictionary<string, MongoTransaction> _transactions = [];
 
+    /// <summary>The driver also traces operations and transactions, whose activities the application would see.</summary>
+    DriverTracing IWireProtocol.Tracing => new()
+    {
+        SourceName = "MongoDB.Driver",
+        PortTags = ["server.port"],
+        SessionIdTags = ["db.mongodb.server_connection_id"],
+        NeedsActivity = static (_, tags) => tags.Any(tag => tag.Key == "db.command.name"),
+    };
+
     /// <inheritdoc/>
     public ProtocolReader CreateReader() => new MongoReader(this);
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Protocols;
+using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Wire;
 
@@ -7,6 +8,16 @@ public sealed class PostgresProtocol : IWireProtocol
 {
     /// <inheritdoc/>
     string IWireProtocol.PlainTextSettings => "SSL Mode=Disable";
+
+    /// <summary>Npgsql 10 has renamed the tags, and also traces how it opens a connection. No version traces a commit.</summary>
+    DriverTracing IWireProtocol.Tracing => new()
+    {
+        SourceName = "Npgsql",
+        PortTags = ["server.port", "net.peer.port"],
+        SessionIdTags = ["db.npgsql.connection_id", "db.connection_id"],
+        NeedsActivity = static (name, _) => !name.StartsWith("CONNECT ", StringComparison.Ordinal),
+        Identify = static connection => connection is NpgsqlConnection open ? new DriverConnection(open.Port, open.ProcessID) : null,
+    };
 
     /// <inheritdoc/>
     public ProtocolReader CreateReader() => new PostgresReader();

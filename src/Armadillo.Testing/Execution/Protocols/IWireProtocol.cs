@@ -9,6 +9,9 @@ public interface IWireProtocol
     /// </summary>
     string? PlainTextSettings => null;
 
+    /// <summary>How the server's usual driver traces its commands, so that findings show their lines. Default: none.</summary>
+    DriverTracing? Tracing => null;
+
     /// <summary>Creates the reader for a new connection. All readers of a server run on one thread, so they may share state.</summary>
     ProtocolReader CreateReader();
 }

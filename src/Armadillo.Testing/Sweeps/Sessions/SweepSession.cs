@@ -15,6 +15,7 @@ internal sealed class SweepSession : IAsyncDisposable
     private const int MaxChecks = 3;
 
     private readonly LinkGroup _links;
+    private readonly CallSiteTracker _callSites;
     private readonly OutsideWrites _outsideWrites;
     private readonly bool _isKnownToBeQuiet;
     private IDisposable? _visit;
@@ -26,7 +27,8 @@ internal sealed class SweepSession : IAsyncDisposable
         _isKnownToBeQuiet = subject.IsKnownToBeQuiet;
         Clients = new WireClients(host.Servers, subject.Application);
         Locks = new LockWaits(host.Servers, host.Timing);
-        Wire = new WireDriver(links, Clients, Locks.Servers) { AllowsOvertaking = subject.Actions.Count > 1 };
+        _callSites = new CallSiteTracker();
+        Wire = new WireDriver(links, Clients, Locks.Servers) { AllowsOvertaking = subject.Actions.Count > 1, CallSites = _callSites };
         Wire.Names.HideSecrets = host.GetMask().ForRewritten(RequestNames.Generalize, RequestNames.MaxLength);
         Actions = new SweepActions(host, subject.Actions, Coverage, needsBodies: subject.Rules is not null)
         {
@@ -114,6 +116,7 @@ internal sealed class SweepSession : IAsyncDisposable
             throw new InvalidOperationException("Another sweep is running on these servers. Await one sweep before you start the next.");
         }
 
+        session._callSites.Listen([.. links.Members.SelectMany(member => member.Callers.Endpoints).SelectMany(own => own.Targets)]);
         return session;
     }
 
@@ -286,6 +289,7 @@ internal sealed class SweepSession : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _callSites.Dispose();
         await _links.RemoveGateAsync().ConfigureAwait(false);
         _visit?.Dispose();
         Wire.Dispose();

@@ -36,6 +36,9 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
 
     public bool AllowsOvertaking { get; init; }
 
+    /// <summary>Null when the lines that send requests are not wanted.</summary>
+    public CallSiteTracker? CallSites { get; init; }
+
     public WireActivity Activity { get; } = new();
 
     public RunLog Log => field ??= new RunLog(Activity.Housekeeping);
@@ -114,6 +117,7 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
 
     bool IWireGate.HoldsRequest(WireExchange exchange)
     {
+        CallSites?.Note(exchange);
         if (_isApplicationFrozen && clients.IsSwept(exchange.Connection))
         {
             Freeze(exchange.Connection);
@@ -125,6 +129,7 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
 
     void IWireGate.OnQueued(WireExchange exchange)
     {
+        CallSites?.Note(exchange);
         if (IsOfInterest(exchange))
         {
             Dispatch(new SweepEvent.RequestQueued(Describe(exchange)), exchange);
@@ -219,6 +224,7 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
             CommitsSeparately = request.CommitLength > 0,
             Footprint = request.Footprint,
             Content = CallContent.Of(request),
+            Site = clients.GetRoute(connection) == RequestRoute.Entry ? null : CallSites?.Find(exchange),
             EffectsWithoutRows =
                 [.. request.EffectsWithoutRows.Select(name => Names.Apply(new RequestPattern(pattern.Server, name, name)).Name)],
             ConfirmingResponses = request.ConfirmingResponses,

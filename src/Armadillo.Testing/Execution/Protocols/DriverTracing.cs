@@ -1,0 +1,36 @@
+using System.Data.Common;
+
+namespace Armadillo.Testing.Protocols;
+
+/// <summary>One connection, as both its client and its reader know it.</summary>
+/// <param name="Port">The port that the client has connected to.</param>
+/// <param name="SessionId">The <see cref="ProtocolRequest.SessionId"/> of its requests.</param>
+public readonly record struct DriverConnection(int Port, long SessionId);
+
+/// <summary>
+/// How a driver traces its commands. A sweep takes the stack when the driver is about to start an activity, and shows the line of the
+/// application beside the requests that the connection in the tags then carries.
+/// </summary>
+public sealed class DriverTracing
+{
+    /// <summary>The name of the driver's <see cref="System.Diagnostics.ActivitySource"/>.</summary>
+    public required string SourceName { get; init; }
+
+    /// <summary>The names that versions of the driver give the tag with <see cref="DriverConnection.Port"/>.</summary>
+    public required IReadOnlyList<string> PortTags { get; init; }
+
+    /// <summary>The names that versions of the driver give the tag with <see cref="DriverConnection.SessionId"/>.</summary>
+    public required IReadOnlyList<string> SessionIdTags { get; init; }
+
+    /// <summary>
+    /// Gets the name and the first tags of an activity, and returns whether it is a command whose connection only later tags name. A sweep
+    /// makes such an activity exist, so the driver must not send its trace context. Default: the first tags name the connection.
+    /// </summary>
+    public Func<string, IEnumerable<KeyValuePair<string, object?>>, bool>? NeedsActivity { get; init; }
+
+    /// <summary>
+    /// Identifies an open connection of this driver, and returns null for those of others. Only a driver that does not trace its commits
+    /// needs it. Default: none.
+    /// </summary>
+    public Func<DbConnection, DriverConnection?>? Identify { get; init; }
+}

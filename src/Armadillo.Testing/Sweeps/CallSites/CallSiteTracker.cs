@@ -1,0 +1,72 @@
+using System.Runtime.CompilerServices;
+using Armadillo.Testing.Links;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>Ties the requests on the links to the lines in the test process that have sent them, until it is disposed.</summary>
+internal sealed class CallSiteTracker : IDisposable
+{
+    private readonly SiteSource _sites = new();
+    private readonly ConditionalWeakTable<WireExchange, CallSite?> _noted = [];
+    private DriverCommands? _commands;
+    private MapperTransactions? _transactions;
+    private HttpClientCalls? _calls;
+
+    /// <summary>Starts to listen to the clients that these ports may have.</summary>
+    public void Listen(IReadOnlyList<LinkTarget> targets)
+    {
+        _sites.WarmUp();
+        var drivers = targets.Select(target => target.Protocol?.Tracing).OfType<DriverTracing>()
+            .DistinctBy(driver => driver.SourceName).ToList();
+        if (drivers.Count > 0)
+        {
+            _commands = new DriverCommands(_sites, drivers, targets.Select(target => target.Port).ToHashSet());
+            _transactions = new MapperTransactions(_sites, drivers);
+        }
+
+        if (targets.Where(MayGetHttpCalls).Select(target => target.Port).ToHashSet() is { Count: > 0 } ports)
+        {
+            _calls = new HttpClientCalls(_sites, ports);
+        }
+    }
+
+    /// <summary>
+    /// Finds the sender of a request that has just arrived, while its client waits for the response. It must see every request, also
+    /// one that no report shows, or the next would get its line.
+    /// </summary>
+    public void Note(WireExchange exchange)
+    {
+        if (exchange.Request.HasResponse && !_noted.TryGetValue(exchange, out _))
+        {
+            SiteSource.Shield(() => _noted.Add(exchange, ListCandidates(exchange).Distinct().ToList() is [var site] ? site : null));
+        }
+    }
+
+    /// <returns>Null when the lines are not known.</returns>
+    public CallSite? Find(WireExchange exchange) => _noted.TryGetValue(exchange, out var site) ? site : null;
+
+    public void Dispose()
+    {
+        _calls?.Dispose();
+        _transactions?.Dispose();
+        _commands?.Dispose();
+        _sites.Dispose();
+    }
+
+    /// <summary>Other processes get other ports, so a call of theirs is never taken for one of the test process.</summary>
+    private static bool MayGetHttpCalls(LinkTarget target) => target is { IsForTests: true, Protocol: null or HttpWireProtocol };
+
+    private List<CallSite?> ListCandidates(WireExchange exchange)
+    {
+        var target = exchange.Connection.Target;
+        if (exchange.Request.SessionId is not { } session)
+        {
+            return _calls?.List(target.Port, exchange.Request.Text) ?? [];
+        }
+
+        // An interceptor may run commands of its own while a transaction ends.
+        var connection = new DriverConnection(target.Port, session);
+        return _commands?.Claim(connection) is { Count: > 0 } commands ? commands : _transactions?.List(connection) ?? [];
+    }
+}

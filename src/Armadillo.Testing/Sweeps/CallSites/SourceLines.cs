@@ -1,0 +1,106 @@
+using System.Reflection;
+using System.Reflection.Metadata;
+using System.Reflection.Metadata.Ecma335;
+using System.Reflection.PortableExecutable;
+using Armadillo.Testing.ContinuousIntegration;
+
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>What the symbols say about a frame.</summary>
+/// <param name="Location">The statement that has begun last; null when it is not known.</param>
+/// <param name="IsHidden">Whether the compiler has added the code, as it does after an await and at the end of a using block.</param>
+/// <param name="IsGenerated">Whether a tool has written the source.</param>
+internal readonly record struct FrameLine(SourceLocation? Location, bool IsHidden, bool IsGenerated);
+
+/// <summary>
+/// Reads lines from portable symbols. A stack trace would read those of every frame each time, and gives hidden code the line of the
+/// statement before it without saying so.
+/// </summary>
+internal sealed class SourceLines : IDisposable
+{
+    private static readonly string[] _generatedEndings = [".g.cs", ".g.i.cs", ".generated.cs", ".designer.cs"];
+
+    private readonly Dictionary<Assembly, MetadataReaderProvider?> _symbols = [];
+    private readonly Dictionary<CallFrame, FrameLine> _lines = [];
+    private readonly Lock _lock = new();
+    private bool _isDisposed;
+
+    public FrameLine Get(CallFrame frame)
+    {
+        lock (_lock)
+        {
+            if (!_lines.TryGetValue(frame, out var line) && !_isDisposed)
+            {
+                line = _lines[frame] = Read(frame);
+            }
+
+            return line;
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _isDisposed = true;
+            foreach (var symbols in _symbols.Values)
+            {
+                symbols?.Dispose();
+            }
+        }
+    }
+
+    private static MetadataReaderProvider? Open(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return null;
+        }
+
+        // This also finds embedded symbols, and refuses those of another build.
+        using var image = new PEReader(File.OpenRead(path));
+        image.TryOpenAssociatedPortablePdb(path, file => File.Exists(file) ? File.OpenRead(file) : null, out var symbols, out _);
+        return symbols;
+    }
+
+    private static bool IsGeneratedFile(string file) => file.Replace('\\', '/').Contains("/obj/", StringComparison.Ordinal)
+        || _generatedEndings.Any(ending => file.EndsWith(ending, StringComparison.OrdinalIgnoreCase));
+
+    private FrameLine Read(CallFrame frame)
+    {
+        var method = frame.Method.Definition!;
+        var assembly = method.Module.Assembly;
+        if (!_symbols.TryGetValue(assembly, out var symbols))
+        {
+            symbols = _symbols[assembly] = Open(assembly.Location);
+        }
+
+        if (symbols is null)
+        {
+            return default;
+        }
+
+        var reader = symbols.GetMetadataReader();
+        var points = reader.GetMethodDebugInformation(MetadataTokens.MethodDefinitionHandle(method.MetadataToken)).GetSequencePoints();
+        if (!points.Any())
+        {
+            // The compiler has written the whole method, such as the one that starts a state machine.
+            return new FrameLine(Location: null, IsHidden: true, IsGenerated: true);
+        }
+
+        var line = default(FrameLine);
+        foreach (var point in points.TakeWhile(point => point.Offset <= frame.Offset))
+        {
+            if (point.IsHidden)
+            {
+                line = line with { IsHidden = true };
+                continue;
+            }
+
+            var file = reader.GetString(reader.GetDocument(point.Document).Name);
+            line = new FrameLine(new SourceLocation(file, point.StartLine), IsHidden: false, IsGeneratedFile(file));
+        }
+
+        return line;
+    }
+}

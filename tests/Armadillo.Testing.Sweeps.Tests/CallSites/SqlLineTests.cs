@@ -1,0 +1,241 @@
+using System.Data.Common;
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using MySqlConnector;
+using Npgsql;
+
+namespace Armadillo.Testing.Sweeps.Tests.CallSites;
+
+/// <summary>What holds for each SQL driver. Each test has a new data source, so its first statement opens a connection.</summary>
+public abstract class SqlLineTests : IDisposable
+{
+    protected const string Read = "SELECT balance FROM accounts WHERE id = 1";
+    protected const string Write = "UPDATE accounts SET balance = balance + 1 WHERE id = 1";
+
+    private readonly SystemFixture _system;
+
+    protected SqlLineTests(SystemFixture system, Func<string, DbDataSource> createSource) =>
+        (_system, Lines, Source) = (system, new SentLines(system), createSource(system["db"].Access["connectionString"]));
+
+    private protected SentLines Lines { get; }
+
+    protected DbDataSource Source { get; }
+
+    public void Dispose()
+    {
+        Source.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    [Fact]
+    public Task The_same_statement_gets_each_of_its_lines_although_opening_awaits() => Lines.AssertSendersAsync(async () =>
+    {
+        await using var command = Source.CreateCommand(Read);
+        await command.ExecuteScalarAsync(Lines.Here());
+        await command.ExecuteScalarAsync(Lines.Here());
+        Lines.Here(command).ExecuteScalar();
+    });
+
+    [Fact]
+    public async Task Statements_that_run_at_once_keep_their_lines()
+    {
+        var store = new Statements(Source);
+
+        var requests = await Lines.RecordAsync(() => Task.WhenAll(Enumerable.Range(0, 5).Select(_ => store.ReadTwiceAtOnceAsync())));
+
+        Assert.Equal(10, requests.Count);
+        Assert.All(requests, request => Assert.Contains($"'{request.Site?.Handler?.Line}'", request.Text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Code_that_completes_a_task_is_not_the_caller_of_its_continuation()
+    {
+        var store = new Statements(Source);
+
+        var requests = await Lines.RecordAsync(store.ResumeInlineAsync);
+
+        Assert.Equal(2, requests.Count);
+        Assert.NotNull(requests[0].Site?.Handler);
+        Assert.NotNull(requests[1].Site);
+        Assert.Null(requests[1].Site!.Handler);
+    }
+
+    [Fact]
+    public async Task A_second_call_of_a_method_does_not_get_the_caller_of_the_first()
+    {
+        var store = new Statements(Source);
+
+        var requests = await Lines.RecordAsync(store.ReadAgainAfterPauseAsync);
+
+        Assert.NotNull(requests[0].Site?.Handler);
+        Assert.Null(requests[1].Site!.Handler);
+    }
+
+    [Fact]
+    public Task Generated_code_passes_its_line_to_its_caller() => Lines.AssertSendersAsync(async () =>
+    {
+        await using var command = Source.CreateCommand(Read);
+        await GeneratedCode.RunAsync(command, Lines.Here());
+    });
+
+    [Fact]
+    public Task The_rollback_at_the_end_of_a_using_block_has_no_line() => Lines.AssertSendersAsync(async () =>
+    {
+        await using var connection = await Source.OpenConnectionAsync();
+        await using var transaction = await connection.BeginTransactionAsync();
+        await using var command = connection.CreateCommand();
+        (command.CommandText, command.Transaction) = (Write, transaction);
+        await command.ExecuteNonQueryAsync(Lines.Here());
+        Lines.Expected.Add(SentLines.Unknown);
+    });
+
+    [Fact]
+    public async Task The_retry_after_a_lost_response_has_its_own_line()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => _system.SweepLostResponsesAsync(
+            async _ =>
+            {
+                await using var command = Source.CreateCommand(Write);
+                try
+                {
+                    await command.ExecuteNonQueryAsync(Lines.Here());
+                }
+                catch (DbException)
+                {
+                    await command.ExecuteNonQueryAsync(Lines.Here());
+                }
+            },
+            new SweepOptions { RecoveryTimeout = TimeSpan.Zero }));
+
+        Assert.Equal(2, Lines.Expected.Distinct().Count());
+        Assert.All(Lines.Expected, line => Assert.Contains($"{line}  UPDATE", failure.Message, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public Task The_application_sees_no_activity_and_a_listener_of_its_own_keeps_its_decision() => Lines.AssertSendersAsync(async () =>
+    {
+        await using var command = Source.CreateCommand(Read);
+        await using (await command.ExecuteReaderAsync(Lines.Here()))
+        {
+            Assert.Null(Activity.Current);
+        }
+
+        using var root = new Activity("test").Start();
+        var (recorded, sampling) = (0, ActivitySamplingResult.None);
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == Source.GetType().Namespace,
+            Sample = (ref options) => options.TraceId == root.TraceId ? sampling : ActivitySamplingResult.None,
+            ActivityStopped = activity => recorded += activity.Parent == root && activity.Recorded ? 1 : 0,
+        };
+        ActivitySource.AddActivityListener(listener);
+        await command.ExecuteScalarAsync(Lines.Here());
+        Assert.Equal(0, recorded);
+
+        sampling = ActivitySamplingResult.AllDataAndRecorded;
+        await command.ExecuteScalarAsync(Lines.Here());
+        Assert.NotEqual(0, recorded);
+        Assert.Same(root, Activity.Current);
+    });
+}
+
+public sealed class MariaDbLineTests(Maria maria) : SqlLineTests(maria, text => new MySqlDataSource(text)), IClassFixture<Maria>
+{
+    [Fact]
+    public Task A_commit_has_its_line() => Lines.AssertSendersAsync(async () =>
+    {
+        await using var connection = await Source.OpenConnectionAsync();
+        await using var transaction = await connection.BeginTransactionAsync();
+        await using var command = new MySqlCommand(Write, (MySqlConnection)connection, (MySqlTransaction)transaction);
+        await command.ExecuteNonQueryAsync(Lines.Here());
+        await transaction.CommitAsync(Lines.Here());
+    });
+
+    [Fact]
+    public async Task A_command_that_is_never_sent_leaves_its_line_to_no_other()
+    {
+        var requests = await Lines.RecordAsync(async () =>
+        {
+            await using var connection = await Source.OpenConnectionAsync();
+            await using var transaction = await connection.BeginTransactionAsync();
+            await using var command = new MySqlCommand(Write, (MySqlConnection)connection, (MySqlTransaction)transaction);
+            await transaction.SaveAsync("start");
+            await command.ExecuteNonQueryAsync();
+            command.CommandText = "SELECT @missing";
+            await Assert.ThrowsAsync<MySqlException>(command.ExecuteScalarAsync);
+
+            // The driver does not trace this.
+            await transaction.RollbackAsync("start");
+        });
+
+        Assert.Equal([Write], requests.Where(request => request.Site is not null).Select(request => request.Text));
+    }
+
+    [Fact]
+    public Task No_activity_exists_whose_context_the_driver_could_send() => Lines.AssertSendersAsync(async () =>
+    {
+        using var root = new Activity("test").Start();
+        var started = 0;
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == "MySqlConnector",
+            ActivityStarted = activity => started += activity.Parent == root ? 1 : 0,
+        };
+        ActivitySource.AddActivityListener(listener);
+        await using var command = Source.CreateCommand(Read);
+        await command.ExecuteScalarAsync(Lines.Here());
+        Assert.Equal(0, started);
+    });
+}
+
+public sealed class PostgresLineTests(QueueStub system)
+    : SqlLineTests(system, text => NpgsqlDataSource.Create(text)), IClassFixture<QueueStub>
+{
+    [Fact]
+    public async Task A_race_shows_the_lines_of_both_actions_and_none_of_the_invariant()
+    {
+        var invariant = "";
+        var failure = await Assert.ThrowsAsync<SweepException>(() => system.SweepRacesAsync(
+            async _ =>
+            {
+                await using var read = Source.CreateCommand(Read);
+                await using var write = Source.CreateCommand($"UPDATE accounts SET balance = {await read.ExecuteScalarAsync(Mark())} + 1");
+                await write.ExecuteNonQueryAsync(Mark());
+            },
+            async _ =>
+            {
+                await using var read = Source.CreateCommand(Read);
+                await using var write = Source.CreateCommand($"UPDATE accounts SET balance = {await read.ExecuteScalarAsync(Mark())} + 1");
+                await write.ExecuteNonQueryAsync(Mark());
+            },
+            async token =>
+            {
+                await using var read = Source.CreateCommand(Read);
+                (invariant, var balance) = (SentLines.Label(), await read.ExecuteScalarAsync(token));
+                Assert.Equal(102, balance);
+            }));
+
+        Assert.Equal(4, Lines.Expected.Distinct().Count());
+        Assert.All(Lines.Expected, line => Assert.Contains(line, failure.Message, StringComparison.Ordinal));
+        Assert.DoesNotContain(invariant, failure.Message, StringComparison.Ordinal);
+
+        CancellationToken Mark([CallerLineNumber] int line = 0)
+        {
+            lock (Lines)
+            {
+                return Lines.Here(line: line);
+            }
+        }
+    }
+
+    [Fact]
+    public Task A_call_to_a_stub_has_its_line_and_gets_no_header() => Lines.AssertSendersAsync(async () =>
+    {
+        using var client = new HttpClient { BaseAddress = new Uri(system["queue"].Access["url"]) };
+        using var first = new HttpRequestMessage(HttpMethod.Post, "/mail?to=1");
+        using var second = new HttpRequestMessage(HttpMethod.Post, "/mail");
+        (await client.SendAsync(first, Lines.Here())).Dispose();
+        client.Send(second, Lines.Here()).Dispose();
+        Assert.Empty(first.Headers);
+    });
+}

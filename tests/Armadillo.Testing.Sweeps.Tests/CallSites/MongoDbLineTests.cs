@@ -14,11 +14,13 @@ public sealed class MongoDbLineTests(Mongo mongo) : IClassFixture<Mongo>
     {
         using var client = new MongoClient(mongo["db"].Access["connectionString"]);
         var accounts = client.GetDatabase("bank").GetCollection<BsonDocument>("accounts");
-        await accounts.InsertOneAsync(new("_id", 1), options: null, _lines.Here());
+
+        // An asynchronous first call would await the discovery of the server, and so have no line.
+        accounts.InsertOne(new("_id", 1), options: null, _lines.Here());
         await accounts.Find("{}").ToListAsync(_lines.Here());
         using var session = await client.StartSessionAsync();
         session.StartTransaction();
-        accounts.InsertOne(session, new("_id", 2), options: null, _lines.Here());
+        await accounts.InsertOneAsync(session, new("_id", 2), options: null, _lines.Here());
         Assert.Null(Activity.Current);
         await session.CommitTransactionAsync(_lines.Here());
     });

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Armadillo.Testing.Protocols;
+using System.Runtime.ExceptionServices;
 
 namespace Armadillo.Testing.Sweeps.Tests.CallSites;
 
@@ -36,8 +36,14 @@ internal sealed class SentLines(SystemFixture system)
             Arrange = null,
         };
         await using var session = await SweepSession.BeginAsync(host, new SweepSubject([_ => action()], Application: null, Rules: null));
-        Assert.Null((await session.Actions.RunAsync(0)).Exception);
-        return [.. session.ListRequests().Select(logged => logged.Request).Where(request => request.Kind != RequestKind.Session)];
+        if ((await session.Actions.RunAsync(0)).Exception is { } failure)
+        {
+            ExceptionDispatchInfo.Throw(failure);
+        }
+
+        // Npgsql reads the types of the server on its first connection.
+        return [.. session.ListRequests().Select(logged => logged.Request)
+            .Where(request => !request.Text.Contains("version()", StringComparison.Ordinal))];
     }
 
     public async Task AssertSendersAsync(Func<Task> action)

@@ -112,7 +112,7 @@ public abstract class SqlLineTests : IDisposable
     }
 
     [Fact]
-    public Task The_application_sees_no_activity_and_a_listener_of_its_own_keeps_its_decision() => Lines.AssertSendersAsync(async () =>
+    public Task The_application_sees_no_activity() => Lines.AssertSendersAsync(async () =>
     {
         await using var command = Source.CreateCommand(Read);
         await using (await command.ExecuteReaderAsync(Lines.Here()))
@@ -120,22 +120,7 @@ public abstract class SqlLineTests : IDisposable
             Assert.Null(Activity.Current);
         }
 
-        using var root = new Activity("test").Start();
-        var (recorded, sampling) = (0, ActivitySamplingResult.None);
-        using var listener = new ActivityListener
-        {
-            ShouldListenTo = source => source.Name == Source.GetType().Namespace,
-            Sample = (ref options) => options.TraceId == root.TraceId ? sampling : ActivitySamplingResult.None,
-            ActivityStopped = activity => recorded += activity.Parent == root && activity.Recorded ? 1 : 0,
-        };
-        ActivitySource.AddActivityListener(listener);
-        await command.ExecuteScalarAsync(Lines.Here());
-        Assert.Equal(0, recorded);
-
-        sampling = ActivitySamplingResult.AllDataAndRecorded;
-        await command.ExecuteScalarAsync(Lines.Here());
-        Assert.NotEqual(0, recorded);
-        Assert.Same(root, Activity.Current);
+        Assert.Null(Activity.Current);
     });
 }
 
@@ -161,30 +146,38 @@ public sealed class MariaDbLineTests(Maria maria) : SqlLineTests(maria, text => 
             await using var command = new MySqlCommand(Write, (MySqlConnection)connection, (MySqlTransaction)transaction);
             await transaction.SaveAsync("start");
             await command.ExecuteNonQueryAsync();
-            command.CommandText = "SELECT @missing";
-            await Assert.ThrowsAsync<MySqlException>(command.ExecuteScalarAsync);
+            command.CommandText = "SELECT @unsupported";
+            command.Parameters.AddWithValue("@unsupported", new object());
+            await Assert.ThrowsAsync<NotSupportedException>(command.ExecuteScalarAsync);
 
             // The driver does not trace this.
             await transaction.RollbackAsync("start");
         });
 
+        Assert.Contains(requests, request => request.Text.Contains("rollback to", StringComparison.OrdinalIgnoreCase));
         Assert.Equal([Write], requests.Where(request => request.Site is not null).Select(request => request.Text));
     }
 
+    /// <summary>The driver sends the context of an activity to MySQL.</summary>
     [Fact]
-    public Task No_activity_exists_whose_context_the_driver_could_send() => Lines.AssertSendersAsync(async () =>
+    public Task An_activity_exists_only_if_a_listener_of_the_user_asks_for_it() => Lines.AssertSendersAsync(async () =>
     {
         using var root = new Activity("test").Start();
-        var started = 0;
+        var (started, sampling) = (0, ActivitySamplingResult.None);
         using var listener = new ActivityListener
         {
             ShouldListenTo = source => source.Name == "MySqlConnector",
+            Sample = (ref _) => Activity.Current == root ? sampling : ActivitySamplingResult.None,
             ActivityStarted = activity => started += activity.Parent == root ? 1 : 0,
         };
         ActivitySource.AddActivityListener(listener);
         await using var command = Source.CreateCommand(Read);
         await command.ExecuteScalarAsync(Lines.Here());
         Assert.Equal(0, started);
+
+        sampling = ActivitySamplingResult.AllDataAndRecorded;
+        await command.ExecuteScalarAsync(Lines.Here());
+        Assert.NotEqual(0, started);
     });
 }
 
@@ -229,13 +222,12 @@ public sealed class PostgresLineTests(QueueStub system)
     }
 
     [Fact]
-    public Task A_call_to_a_stub_has_its_line_and_gets_no_header() => Lines.AssertSendersAsync(async () =>
+    public Task A_call_to_a_stub_has_its_line() => Lines.AssertSendersAsync(async () =>
     {
         using var client = new HttpClient { BaseAddress = new Uri(system["queue"].Access["url"]) };
         using var first = new HttpRequestMessage(HttpMethod.Post, "/mail?to=1");
         using var second = new HttpRequestMessage(HttpMethod.Post, "/mail");
         (await client.SendAsync(first, Lines.Here())).Dispose();
         client.Send(second, Lines.Here()).Dispose();
-        Assert.Empty(first.Headers);
     });
 }

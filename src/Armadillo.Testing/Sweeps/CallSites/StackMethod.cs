@@ -97,9 +97,14 @@ internal sealed class StackMethod
 
     public bool IsLambdaIn(StackMethod other) => IsLambda && _sourceType == other._sourceType && _sourceName == other._sourceName;
 
-    /// <summary>Of the runtime's code for tasks, only that which starts an async method runs on behalf of its caller.</summary>
+    /// <summary>Of the runtime's code for tasks, only that which starts or enumerates runs on behalf of its caller.</summary>
     private static bool IsSchedulingCode(MethodBase method, Type type)
     {
+        if (method.Name is nameof(IAsyncEnumerator<>.MoveNextAsync) or nameof(IAsyncDisposable.DisposeAsync) or nameof(Task.WhenAll))
+        {
+            return false;
+        }
+
         if (type.Namespace == typeof(IAsyncStateMachine).Namespace)
         {
             var isBuilder = !type.IsNested && type.Name.Contains("MethodBuilder", StringComparison.Ordinal);

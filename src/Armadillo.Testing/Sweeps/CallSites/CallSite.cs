@@ -4,7 +4,7 @@ using Armadillo.Testing.ContinuousIntegration;
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>Where the application's own code was when it sent a request.</summary>
-/// <param name="Sender">The line that has called the driver or the mapper.</param>
+/// <param name="Sender">The line that has called the driver or the mapper; the handler's when only that is known.</param>
 /// <param name="Handler">The line of the handler that has led there; null when that is the same line, or is not known.</param>
 internal sealed record CallSite(SourceLocation Sender, SourceLocation? Handler = null)
 {

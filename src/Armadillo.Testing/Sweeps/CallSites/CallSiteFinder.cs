@@ -8,12 +8,17 @@ internal sealed class CallSiteFinder(SourceLines lines)
     public CallSite? Find(CallFrame[] frames)
     {
         var sender = FindSender(frames);
-        if (sender < 0 || Locate(frames, sender) is not { } location)
+        if (sender < 0)
         {
             return null;
         }
 
         var handler = Locate(frames, FindHandler(frames, sender));
+        if ((Locate(frames, sender) ?? handler) is not { } location)
+        {
+            return null;
+        }
+
         return new CallSite(location, handler == location ? null : handler);
     }
 
@@ -78,7 +83,7 @@ internal sealed class CallSiteFinder(SourceLines lines)
     private static bool IsDispatcher(StackMethod method) =>
         method.IsPipeline || method is { Owner: not AssemblyOwner.Application, IsWrapper: false };
 
-    /// <summary>A frame without symbols counts, so that the line of its caller does not take its place.</summary>
+    /// <summary>A frame without symbols counts, so that the line of the test does not take its place.</summary>
     private bool IsOwn(CallFrame frame) => frame.Method.Owner == AssemblyOwner.Application && !lines.Get(frame).IsGenerated;
 
     private SourceLocation? Locate(CallFrame[] frames, int index)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Reflection;
 using System.Reflection.Metadata;
 using System.Reflection.Metadata.Ecma335;
@@ -66,6 +67,33 @@ internal sealed class SourceLines : IDisposable
     private static bool IsGeneratedFile(string file) => file.Replace('\\', '/').Contains("/obj/", StringComparison.Ordinal)
         || _generatedEndings.Any(ending => file.EndsWith(ending, StringComparison.OrdinalIgnoreCase));
 
+    /// <summary>
+    /// In a Release build, the offset of a frame may be that of an earlier statement: the runtime only notes those that begin with an
+    /// empty evaluation stack, and it merges equal calls. Neither reaches across an await.
+    /// </summary>
+    private static bool IsExact(CallFrame frame, List<SequencePoint> points)
+    {
+        var index = points.FindLastIndex(point => point.Offset <= frame.Offset);
+        if (index < 0 || points[index].IsHidden)
+        {
+            return false;
+        }
+
+        if (points.Count(point => !point.IsHidden) == 1)
+        {
+            return true;
+        }
+
+        if (!frame.Method.IsAsync || index + 1 == points.Count || points[index + 1] is not { IsHidden: true } next)
+        {
+            return false;
+        }
+
+        // An await begins with hidden code that asks the awaiter whether it has completed.
+        var code = frame.Method.Definition!.GetMethodBody()!.GetILAsByteArray().AsSpan(next.Offset);
+        return code is [(byte)ILOpCode.Ldloca_s, _, (byte)ILOpCode.Call, ..];
+    }
+
     private FrameLine Read(CallFrame frame)
     {
         var method = frame.Method.Definition!;
@@ -101,6 +129,7 @@ internal sealed class SourceLines : IDisposable
             line = new FrameLine(new SourceLocation(file, point.StartLine), IsHidden: false, IsGeneratedFile(file));
         }
 
-        return line;
+        var isOptimized = assembly.GetCustomAttribute<DebuggableAttribute>() is not { IsJITOptimizerDisabled: true };
+        return isOptimized && !IsExact(frame, [.. points]) ? line with { Location = null } : line;
     }
 }

@@ -222,6 +222,23 @@ public sealed class PostgresLineTests(QueueStub system)
     }
 
     [Fact]
+    public Task A_failed_statement_leaves_its_line_to_no_other() => Lines.AssertSendersAsync(async () =>
+    {
+        await using var connection = await Source.OpenConnectionAsync();
+        await using var transaction = await connection.BeginTransactionAsync();
+        await using var command = new NpgsqlCommand("SELECT 1 / (2 - id) FROM accounts ORDER BY id", (NpgsqlConnection)connection);
+        try
+        {
+            await command.ExecuteNonQueryAsync(Lines.Here());
+        }
+        catch (PostgresException)
+        {
+            Lines.Expected.Add(SentLines.Unknown);
+            await transaction.RollbackAsync();
+        }
+    });
+
+    [Fact]
     public Task A_call_to_a_stub_has_its_line() => Lines.AssertSendersAsync(async () =>
     {
         using var client = new HttpClient { BaseAddress = new Uri(system["queue"].Access["url"]) };

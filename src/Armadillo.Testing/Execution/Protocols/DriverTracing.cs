@@ -2,11 +2,6 @@ using System.Data.Common;
 
 namespace Armadillo.Testing.Protocols;
 
-/// <summary>One connection, as both its client and its reader know it.</summary>
-/// <param name="Port">The port that the client has connected to.</param>
-/// <param name="SessionId">The <see cref="ProtocolRequest.SessionId"/> of its requests.</param>
-public readonly record struct DriverConnection(int Port, long SessionId);
-
 /// <summary>
 /// How a driver traces its commands. A sweep takes the stack when the driver is about to start an activity, and shows the line of the
 /// application beside the requests that the connection in the tags then carries.

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Commands;
+
 namespace Armadillo.Testing.SuiteSweeps.Tests;
 
 public sealed class SampleRun() : SweptRun(Sample, "races,lost-responses")
@@ -21,9 +23,9 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
         Assert.True(run.ExitCode == 1, run.Output);
         Assert.Equal(
             [
-                "wrong data | PUT /members/{id}/name + PUT /members/{id}/newsletter | race of two requests",
-                "wrong data | POST /orders | lost response",
-                "wrong data | POST /vouchers/{code}/redeem | race with its copy",
+                "wrong data | PUT /members/{id}/name + PUT /members/{id}/newsletter | race of two requests: lost update of members.name",
+                "wrong data | POST /orders | lost response: write to orders that a retry repeats",
+                "wrong data | POST /vouchers/{code}/redeem | race with its copy: check before an update of vouchers",
                 "passed | POST /courses/{id}/bookings",
                 "passed | POST /courses/{id}/bookings + POST /courses/{id}/bookings",
                 "passed | POST /courses/{id}/bookings + POST /members",
@@ -39,8 +41,28 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
                 "partly swept | POST /members + POST /vouchers/{code}/redeem | not covered: references to new rows",
                 "not swept | DELETE /members/{id} | each request to it got an error and wrote nothing",
             ],
-            run.Rows.Select(row => row.Split(" of credits ")[0]));
+            run.Rows.Select(row => RemoveChance(row).Split(" of credits ")[0]));
+
+        // In a free run, two members may get their ids and their times in opposite orders.
+        static string RemoveChance(string row) => row.Replace(" | tolerated KeyOrder", "", StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("Lost update of members.name in PUT", "Members.cs", "UPDATE members SET name = $2, wants_newsletter")]
+    [InlineData("Check before an update of vouchers in POST", "Sales.cs", "db.QueryAsync(Redeem")]
+    [InlineData("Write to orders that a retry repeats in POST", "Sales.cs", "row = await db.QueryAsync(Insert")]
+    public void A_finding_shows_and_annotates_the_line_that_does_the_harm(string headline, string file, string code)
+    {
+        var source = File.ReadAllLines(Path.Combine(Checkout.Root, "samples/SuiteSweep/Club.Web", file));
+        var line = Array.FindLastIndex(source, text => text.Contains(code, StringComparison.Ordinal)) + 1;
+
+        Assert.Matches($@"(?m)^::error file=\S*Club\.Web/{file},line={line},title={headline}", run.Output);
+        Assert.Matches($@"(?s)\n{headline}((?!Fix: ).)*{file}:{line} › Database\.cs:\d+ ", run.Output);
+    }
+
+    [Fact]
+    public void A_diagram_calls_the_application_by_its_name() =>
+        Assert.Matches(@"(?s)Club\.Web loses its connection.*class=""name""[^>]*>Club\.Web<", run.Page);
 
     [Fact]
     public void Only_the_tests_that_have_reached_a_finding_fail() =>

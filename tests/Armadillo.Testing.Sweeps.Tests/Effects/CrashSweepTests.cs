@@ -16,13 +16,14 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
 
         Assert.Equal(["after INSERT orders"], failure.BrokenPoints);
         Assert.StartsWith(
-            "The invariant is broken by a crash of web at 1 of 3 points. The sweep stopped there.\n\n"
+            "Writes to orders and add_line() without one transaction: SELECT add_line() is missing\n"
+            + "The invariant is broken by a crash of web at 1 of 3 points. The sweep stopped there.\n\n"
             + "after INSERT orders: 1 orders, 0 lines\n",
             failure.Message,
             StringComparison.Ordinal);
         Assert.Matches(
             @"web → db +INSERT orders  \[1 row, response lost\]\n  ✖ web is killed\n    web restarts\n(.*\n)*    no further effect\n"
-            + "  Replay: new SweepOptions { Only = \"after INSERT orders\" }$",
+            + "  Replay: new SweepOptions { Only = \"after INSERT orders\" }\n\n.*\nFix: .*#writes-without-one-transaction.$",
             failure.Message);
         Assert.Equal("sweep: point 2 of 3, after INSERT orders", _output[^1]);
         var files = shop.Topology.Parts.BundleFiles.ToDictionary(file => Path.GetExtension(file.Key), file => file.Value.Path);

@@ -16,18 +16,26 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClas
             () => SweepAsync(DepositAsync, new() { Only = "A first; B before A's UPDATE accounts" }));
 
         Assert.Equal(
-            """
+            $$"""
+            Lost update of accounts.balance: A overwrote the change of B
             The invariant is broken by order ABBA, with 1 preemption: the balance is 110
 
-              A                                                              │ B
-              SELECT balance FROM accounts WHERE id = 1 [1 row]              │
-                                                                             │ SELECT balance FROM accounts WHERE id = 1 [1 row]
-                                                                             │ UPDATE accounts SET balance = 110 WHERE id = 1 [1 row]
-              UPDATE accounts SET balance = 110 WHERE id = 1 [1 row]         │
+              A                                                                │ B
+              RaceSweepTests.cs:___                                            │
+                SELECT balance FROM accounts WHERE id = 1 [1 row]              │
+                                                                               │ RaceSweepTests.cs:___
+                                                                               │   SELECT balance FROM accounts WHERE id = 1 [1 row]
+                                                                               │ RaceSweepTests.cs:___
+                                                                               │   UPDATE accounts SET balance = 110 WHERE id = 1 [1 row]
+              RaceSweepTests.cs:___                                            │
+                UPDATE accounts SET balance = 110 WHERE id = 1 [1 row]         │
+
+            The value that A wrote comes from a read before B's change, and so undid that change.
+            Fix: {{Sweeps.Diagnoses.BugKind.LostUpdate.SqlFix}}. See docs/fixes.md#lost-update.
 
             Replay: new RaceOptions { Only = "A first; B before A's UPDATE accounts" }
             """,
-            failure.Message);
+            System.Text.RegularExpressions.Regex.Replace(failure.Message, @"(?<=\.cs:)\d{3}", "___"));
         Assert.Equal(failure.Message, replayed.Message);
         Assert.Equal(failure.Message, named.Message);
         Assert.Equal(6, stores.Topology.Parts.BundleFiles.Count);

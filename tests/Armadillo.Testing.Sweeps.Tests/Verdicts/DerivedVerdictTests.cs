@@ -15,14 +15,17 @@ public sealed class DerivedVerdictTests(Stores stores, TestDatabase database) : 
         var accepted = await stores.SweepRacesAsync(DepositAsync, _options with { Allow = SweepFindings.WrongData });
 
         Assert.Equal(SweepFindings.WrongData, failure.Findings);
-        Assert.StartsWith("Wrong data after order ABBA, with 1 preemption: ", failure.Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Lost update of accounts.balance: it is 110 instead of 120\nWrong data after order ABBA, with 1 preemption: ",
+            failure.Message,
+            StringComparison.Ordinal);
         Assert.Contains(
             """
               Compared with A, then B:
                 expected   written to accounts (id=1, balance=120)
                 but found  written to accounts (id=1, balance=110)
 
-            Replay:
+            The value that A wrote
             """,
             failure.Message,
             StringComparison.Ordinal);

@@ -15,6 +15,7 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
     private const int TotalWidth = 124;
     private const int MinColumnWidth = 30;
     private const int MaxRequestLength = 156;
+    private const string Indent = "  ";
 
     /// <summary>An order with more steps is folded.</summary>
     private const int MaxPlainSteps = 12;
@@ -39,17 +40,26 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
         var actors = _steps.Select(step => step.Actor).Concat(remarks.Select(remark => remark.From)).Distinct()
             .Order(StringComparer.Ordinal).ToList();
         var width = Math.Max(MinColumnWidth, TotalWidth / Math.Max(2, actors.Count));
+        var cells = ListCells(mask, secrets).Concat(remarks.Select(remark => new Cell(remark.From, remark.Text))).ToList();
+
+        // Unless each request fits beside its line of code, all are indented below theirs.
+        var isStacked = cells.Exists(cell => cell.Site.Length > 0 && cell.SiteAndText.Length > width);
+        var columnWidth = isStacked ? Math.Max(width + Indent.Length, cells.Max(cell => cell.Site.Length)) : width;
         AppendLine(actors.ConvertAll(actor => actor[0] == RaceKnowledge.JobLetter ? $"{actor}, a background job" : Explain(actor)));
-        foreach (var (actor, cell) in ListCells(mask, secrets).Concat(remarks.Select(remark => (remark.From, remark.Text))))
+        foreach (var cell in cells)
         {
-            foreach (var line in mask.Wrap(cell, width))
+            foreach (var line in ListLines(cell))
             {
-                AppendLine(actors.ConvertAll(other => other == actor ? line : ""));
+                AppendLine(actors.ConvertAll(other => other == cell.Actor ? line : ""));
             }
         }
 
-        void AppendLine(List<string> cells) =>
-            text.Append("\n  ").Append(string.Join(" │ ", cells.Select(cell => cell.PadRight(width))).TrimEnd());
+        IEnumerable<string> ListLines(Cell cell) => isStacked && cell.Site.Length > 0
+            ? mask.Wrap(cell.Text, width).Select(line => Indent + line).Prepend(cell.Site)
+            : mask.Wrap(cell.SiteAndText, width);
+
+        void AppendLine(List<string> texts) =>
+            text.Append("\n  ").Append(string.Join(" │ ", texts.Select(cell => cell.PadRight(columnWidth))).TrimEnd());
 
         static string Explain(string actor) => actor.Length == 1 ? actor : $"{actor}, started by {actor[0]}";
     }
@@ -76,7 +86,7 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
         return mask.Shorten(abridged, MaxRequestLength) + (isCutBatch ? $" ({name})" : "");
     }
 
-    private IEnumerable<(string Actor, string Cell)> ListCells(SecretMask mask, ReportSecrets secrets)
+    private IEnumerable<Cell> ListCells(SecretMask mask, ReportSecrets secrets)
     {
         var namesServer = _steps.Select(step => step.Pattern!.Server).Distinct().Count() > 1;
         var marked = _steps.Count > MaxPlainSteps ? FindConflictingSteps() : [];
@@ -93,15 +103,14 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
             if (foldedCount > 1)
             {
                 index += foldedCount - 1;
-                yield return (step.Actor, $"… {foldedCount} other steps");
+                yield return new Cell(step.Actor, $"… {foldedCount} other steps");
                 continue;
             }
 
             var row = secrets.Hide(ToRow(step));
             var request = Shorten(mask.Apply(namesServer ? $"{row.To}: {row.Text}" : row.Text), secrets.Hide(step.Pattern!.Name), mask);
             var outcome = row.Outcome.Length > 0 ? $" [{row.Outcome}]" : "";
-            var site = row.Site.Length > 0 ? $"{row.Site}  " : "";
-            yield return (step.Actor, $"{(marked.Contains(index) ? "► " : "")}{site}{request}{outcome}");
+            yield return new Cell(step.Actor, $"{(marked.Contains(index) ? "► " : "")}{request}{outcome}", row.Site);
         }
 
         bool IsShown(int index) => marked.Contains(index) || _steps[index].Request is { HasWaited: true } or { Request.IsOutgoing: true }
@@ -161,4 +170,9 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
 
     [GeneratedRegex(@"\b(SELECT|SET) (?:(?!\b(?:SELECT|FROM|WHERE)\b).){60,}? (FROM|WHERE)\b", RegexOptions.IgnoreCase)]
     private static partial Regex ColumnList();
+
+    private sealed record Cell(string Actor, string Text, string Site = "")
+    {
+        public string SiteAndText => Site.Length == 0 ? Text : $"{Site}  {Text}";
+    }
 }

@@ -57,7 +57,7 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
         var line = Array.FindLastIndex(source, text => text.Contains(code, StringComparison.Ordinal)) + 1;
 
         Assert.Matches($@"(?m)^::error file=\S*Club\.Web/{file},line={line},title={headline}", run.Output);
-        Assert.Matches($@"(?s)\n{headline}((?!Fix: ).)*{file}:{line} › Database\.cs:\d+ ", run.Output);
+        Assert.Matches($@"(?s)\n{headline}((?!Fix: ).)*{file}:{line} › Database\.cs:\d+\s", run.Output);
     }
 
     [Fact]

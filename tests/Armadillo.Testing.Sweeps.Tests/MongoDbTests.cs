@@ -116,7 +116,7 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
         Assert.Contains("update accounts { } { \"$inc\" : { \"balance\" : 10 } }", failure.Message, StringComparison.Ordinal);
 
         var derived = await Assert.ThrowsAsync<SweepException>(() => mongo.SweepRacesAsync(DepositAsync, options));
-        Assert.Matches(@"but found +written to accounts \(.*balance=110", derived.Message);
+        Assert.Matches(@"(?s)\ALost update of accounts\.balance: .*but found +written to accounts \(.*balance=110", derived.Message);
 
         Task IncrementAsync(CancellationToken token) =>
             accounts.UpdateOneAsync("{}", "{ $inc: { balance: 10 } }", cancellationToken: token);

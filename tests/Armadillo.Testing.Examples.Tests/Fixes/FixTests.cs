@@ -193,7 +193,7 @@ public sealed class FixTests(ClubServers servers) : IClassFixture<ClubServers>
         const string Section = "Unhandled conflict";
         await AssertFindingAsync(
             servers.SweepRacesAsync(With(db => LeaveAsync(db, 1)), _race),
-            "Unhandled conflict on members: [AB] got DbUpdateConcurrencyException after 0 rows",
+            "Unhandled conflict on members: [AB] got DbUpdateConcurrencyException when its write matched no row",
             Section);
 
         await servers.SweepRacesAsync(With(db => LeaveOnceAsync(db, 1)), _race);

@@ -29,9 +29,9 @@ public sealed class DriverCommandsTests : IDisposable
         var (line, swept) = (SentLines.Label(), _source.StartActivity(ActivityKind.Client, tags: GetTags(SweptPort)));
         using var other = _source.StartActivity(ActivityKind.Client, tags: GetTags(OtherPort));
 
-        Assert.Equal(line, Assert.Single(commands.Claim(new DriverConnection(SweptPort, Session)))?.Label);
+        Assert.Equal(line, Assert.Single(commands.Claim(new DriverConnection(SweptPort, Session), isCommand: true))?.Label);
         swept?.Dispose();
-        Assert.Empty(commands.Claim(new DriverConnection(SweptPort, Session)));
+        Assert.Empty(commands.Claim(new DriverConnection(SweptPort, Session), isCommand: true));
     }
 
     [Fact]

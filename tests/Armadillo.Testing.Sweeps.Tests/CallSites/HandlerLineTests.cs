@@ -89,6 +89,16 @@ public sealed class HandlerLineTests(QueueStub system) : IClassFixture<QueueStub
         Assert.All(requests, request => Assert.Matches(@"^Ledger\.cs:\d+$", request.Site?.Label));
     }
 
+    [Fact]
+    public async Task The_handler_that_has_started_a_worker_is_not_behind_its_later_jobs()
+    {
+        await using var ledger = CreateLedger();
+
+        var requests = await _lines.RecordAsync(new WorkerStarter(new UnitOfWork(ledger)).HandleAsync);
+
+        Assert.All(requests.TakeLast(3), request => Assert.Matches(@"^Ledger\.cs:\d+$", request.Site?.Label));
+    }
+
     private async Task AssertHandlersAsync(Func<Task> action)
     {
         var requests = await _lines.RecordAsync(action);
@@ -112,6 +122,21 @@ public sealed class HandlerLineTests(QueueStub system) : IClassFixture<QueueStub
     private sealed class DepositHandler(UnitOfWork work, SentLines lines) : IDepositHandler
     {
         public async Task HandleAsync() => await work.DepositAsync(lines.Here(3));
+    }
+
+    private sealed class WorkerStarter(UnitOfWork work) : IDepositHandler
+    {
+        public async Task HandleAsync()
+        {
+            var worker = WorkAsync();
+            await worker;
+        }
+
+        private async Task WorkAsync()
+        {
+            await work.DepositAsync(CancellationToken.None);
+            await work.DepositAsync(CancellationToken.None);
+        }
     }
 
     private sealed class Decorator(IDepositHandler inner) : IDepositHandler

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Armadillo.Testing.Sweeps.Diagnoses;
 using Armadillo.Testing.Sweeps.Tests.Verdicts;
 
@@ -67,6 +68,18 @@ public sealed class RaceDiagnosisTests
         Assert.Null(Diagnose($"A: {Check}\nB: {Check}\nB: {Insert}\nA: {Insert} => 0", $"A: {Check}\nA: {Insert}\nB: {Check}"));
     }
 
+    [Fact]
+    public void A_log_that_is_searched_for_other_entries_is_not_what_was_checked()
+    {
+        const string Checks = $"A: SELECT 1 FROM log WHERE kind = 'embargo'\nA: {Read}";
+        const string Log = "INSERT INTO log (kind) VALUES ('closed')";
+        var other = Checks.Replace("A:", "B:", StringComparison.Ordinal);
+
+        Assert.Equal(
+            "check before an update of t",
+            Diagnose($"{Checks}\n{other}\nB: {Set(1)}\nB: {Log}\nA: {Set(1)}\nA: {Log}", $"{Checks}\nA: {Set(1)}\nA: {Log}\n{other}"));
+    }
+
     [Theory]
     [InlineData("id = 1", "id = 2", "write skew on t")]
     [InlineData("id = 1", "id = 1", "check before an update of t")]
@@ -79,6 +92,19 @@ public sealed class RaceDiagnosisTests
         Assert.Equal(
             expected,
             Diagnose($"A: {Count}\nB: {Count}\n{b}\n{a}", $"A: {Count}\n{a}\nB: {Count}", $"B: {Count}\n{b}\nA: {Count}"));
+    }
+
+    [Fact]
+    public void A_token_that_is_rotated_twice_is_a_check_before_an_update_although_its_reuse_revokes_others()
+    {
+        const string Check = "SELECT 1 FROM t JOIN users ON true WHERE token = 'a'";
+        const string Rotate = "UPDATE t SET n = 1 WHERE id = 1; INSERT INTO t (token) VALUES ('b')";
+
+        Assert.Equal(
+            "check before an update of t",
+            Diagnose(
+                $"A: {Check}\nB: {Check}\nB: {Rotate}\nA: {Rotate}",
+                $"A: {Check}\nA: {Rotate}\nB: {Check}\nB: UPDATE t SET n = 1 WHERE owner = 7"));
     }
 
     [Fact]
@@ -115,6 +141,85 @@ public sealed class RaceDiagnosisTests
     }
 
     [Fact]
+    public void A_conflict_after_a_committed_write_may_not_be_what_breaks_an_invariant()
+    {
+        const string Insert = "INSERT INTO members VALUES (1)";
+
+        Assert.Null(Find($"B: {Insert}\nA: {Set(1)}\nA: {Insert} => error 23505", $"A: {Set(1)}\nA: {Insert}", status: 500));
+    }
+
+    /// <summary>MongoDB counts only the documents that differ afterwards, and so can MySQL.</summary>
+    [Theory]
+    [InlineData("", "lost update of t.n")]
+    [InlineData(" AND xmin = 7", "unhandled conflict on t")]
+    public void A_write_that_changes_nothing_has_still_matched_the_row_of_its_key(string token, string expected) => Assert.Equal(
+        expected,
+        Diagnose(
+            $"A: {Read}\nB: {Read}\nB: {Set(1)}{token}\nA: {Set(1)}{token} => 0",
+            $"A: {Read}\nA: {Set(1)}{token}\nB: {Read}\nB: {Set(2)}{token}"));
+
+    [Theory]
+    [InlineData("x", "x")]
+    [InlineData("0", "-10")]
+    public void A_key_that_is_set_after_an_overdraft_is_no_stale_cache(string first, string second)
+    {
+        const string Pay = "UPDATE t SET n = n - 10 WHERE id = 1";
+
+        Assert.Equal(
+            "check before an update of t",
+            Diagnose(
+                $"A: {Read}\nB: {Read}\nB: {Pay}\nB: SET last {first}\nA: {Pay}\nA: SET last {second}",
+                $"A: {Read}\nA: {Pay}\nA: SET last {first}\nB: {Read}"));
+    }
+
+    [Fact]
+    public void Of_two_bugs_none_is_named_if_only_an_invariant_is_known()
+    {
+        const string Check = "SELECT 1 FROM seats";
+        const string Book = "INSERT INTO seats VALUES (1)";
+
+        Assert.Null(Diagnose(
+            $"A: {Read}\nA: {Check}\nB: {Read}\nB: {Check}\nB: {Set(1)}\nB: {Book}\nA: {Set(1)}\nA: {Book}",
+            $"A: {Read}\nA: {Check}\nA: {Set(1)}\nA: {Book}\nB: {Read}\nB: {Check}\nB: {Set(2)}"));
+    }
+
+    [Fact]
+    public void A_read_after_the_check_is_not_the_check()
+    {
+        const string Pay = "UPDATE t SET n = n - 1 WHERE id = 1";
+        const string Whole = $"A: GET done\nA: {Read}\nA: {Pay}\nA: SET done 1";
+
+        Assert.Equal(
+            "check before an insert into done",
+            Diagnose(
+                $"A: GET done\nA: {Read}\n{Whole.Replace("A:", "B:", StringComparison.Ordinal)}\nA: {Pay}\nA: SET done 1",
+                $"{Whole}\nB: GET done"));
+    }
+
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(20, false)]
+    public void Two_handlers_have_one_cause_if_the_method_that_they_share_both_reads_and_writes(int readLine, bool isShared)
+    {
+        var method = MethodBase.GetCurrentMethod();
+
+        Assert.Equal(isShared, GetCause(handlerLine: 1) == GetCause(handlerLine: 2));
+
+        string? GetCause(int handlerLine) => new Diagnosis(BugKind.LostUpdate, "lost update", Send(20, handlerLine))
+        {
+            Outcome = "",
+            Explanation = "",
+            IsSql = true,
+            Partner = Send(readLine, handlerLine),
+        }.Cause;
+
+        WireRequest Send(int line, int handlerLine) => Script.Read($"A: {Set(1)}")[0].Request with
+        {
+            Site = new CallSite(new("Store.cs", line), new("Handlers.cs", handlerLine)) { Method = method },
+        };
+    }
+
+    [Fact]
     public void Conflicts_with_the_same_error_and_response_have_one_cause_on_all_routes()
     {
         var causes = new[] { ("a", "0", 500), ("b", "0", 500), ("a", "error 40P01", 500), ("a", "0", 503) }.Select(route =>
@@ -139,6 +244,9 @@ public sealed class RaceDiagnosisTests
     {
         bFirst ??= string.Join('\n', aFirst.Split('\n').Select(line => (line[0] == 'A' ? "B" : "A") + line[1..]));
         return RaceDiagnoses.Find(new RaceEvidence(
-            Script.Trace(race), [Script.Trace(aFirst), Script.Trace(bFirst)], [Sample.Told(status), Sample.Told(200)], new WrongRows([])));
+            Script.Trace(race),
+            [Script.Trace(aFirst), Script.Trace(bFirst)],
+            [Sample.Told(status), Sample.Told(200)],
+            new WrongRows(differences: null)));
     }
 }

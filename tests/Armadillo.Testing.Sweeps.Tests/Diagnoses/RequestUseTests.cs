@@ -13,6 +13,7 @@ public sealed class RequestUseTests
     [InlineData(
         "WITH x AS (UPDATE v SET used = true WHERE code = 'a') INSERT INTO c VALUES (1)", "Update v [code='a'] used=true | Insert c []")]
     [InlineData("INSERT INTO t (a, b) VALUES (1, now()) ON CONFLICT (a) DO UPDATE SET b = 2", "Insert t [] a=1 b")]
+    [InlineData("INSERT INTO t (a) VALUES (1), (2)", "Insert t []")]
     [InlineData("DELETE FROM t WHERE id = 3 AND (a = 1 OR a = 2)", "Delete t [id=3]")]
     [InlineData("SELECT 'UPDATE a SET b = 1' FROM t JOIN u ON t.id = u.id WHERE u.id = 1 FOR UPDATE", "Read t [] | Read u []")]
     public void SQL_shows_its_tables_conditions_and_values(string sql, string expected) =>

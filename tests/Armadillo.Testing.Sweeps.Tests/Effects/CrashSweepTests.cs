@@ -23,7 +23,7 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
             StringComparison.Ordinal);
         Assert.Matches(
             @"web → db +INSERT orders  \[1 row, response lost\]\n  ✖ web is killed\n    web restarts\n(.*\n)*    no further effect\n"
-            + "  Replay: new SweepOptions { Only = \"after INSERT orders\" }\n\n.*\nFix: .*#writes-without-one-transaction.$",
+            + "  Replay: new SweepOptions { Only = \"after INSERT orders\" }\n\n.*\nFix: .*\nSee .*#writes-without-one-transaction.$",
             failure.Message);
         Assert.Equal("sweep: point 2 of 3, after INSERT orders", _output[^1]);
         var files = shop.Topology.Parts.BundleFiles.ToDictionary(file => Path.GetExtension(file.Key), file => file.Value.Path);

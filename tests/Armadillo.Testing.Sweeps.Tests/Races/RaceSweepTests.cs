@@ -31,7 +31,8 @@ public sealed class RaceSweepTests(Stores stores, TestDatabase database) : IClas
                 UPDATE accounts SET balance = 110 WHERE id = 1 [1 row]         │
 
             The value that A wrote comes from a read before B's change, and so undid that change.
-            Fix: {{Sweeps.Diagnoses.BugKind.LostUpdate.SqlFix}}. See docs/fixes.md#lost-update.
+            Fix: {{Sweeps.Diagnoses.BugKind.LostUpdate.SqlFix}}.
+            See docs/fixes.md#lost-update.
 
             Replay: new RaceOptions { Only = "A first; B before A's UPDATE accounts" }
             """,

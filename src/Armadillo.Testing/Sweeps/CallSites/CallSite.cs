@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Reflection;
 using Armadillo.Testing.ContinuousIntegration;
 
 namespace Armadillo.Testing.Sweeps;
@@ -8,6 +9,9 @@ namespace Armadillo.Testing.Sweeps;
 /// <param name="Handler">The line of the handler that has led there; null when that is the same line, or is not known.</param>
 internal sealed record CallSite(SourceLocation Sender, SourceLocation? Handler = null)
 {
+    /// <summary>The method that contains <see cref="Sender"/>.</summary>
+    public MethodBase? Method { get; init; }
+
     /// <summary>The line at which a reader looks first. A repository sends the statements of many handlers.</summary>
     public SourceLocation Main => Handler ?? Sender;
 

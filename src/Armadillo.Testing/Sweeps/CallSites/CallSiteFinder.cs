@@ -13,14 +13,18 @@ internal sealed class CallSiteFinder(SourceLines lines)
             return null;
         }
 
-        var handler = Locate(frames, FindHandler(frames, sender));
-        if ((Locate(frames, sender) ?? handler) is not { } location)
+        CallFrame[] waiting = [.. frames.TakeWhile((frame, index) => index <= sender || !MayHaveMovedOn(frame))];
+        var handler = Locate(waiting, FindHandler(waiting, sender));
+        if (Locate(waiting, sender) is not { } location)
         {
-            return null;
+            return handler is null ? null : new CallSite(handler);
         }
 
-        return new CallSite(location, handler == location ? null : handler);
+        return new CallSite(location, handler == location ? null : handler) { Method = frames[sender].Method.Definition };
     }
+
+    /// <summary>A method that starts a worker without awaiting it is not behind the jobs that the worker does later.</summary>
+    private bool MayHaveMovedOn(CallFrame frame) => frame.IsBeforeResumption && IsOwn(frame) && !lines.Get(frame).WaitsForCallee;
 
     /// <returns>The index of the frame; -1 when the request is not the work of the application's code.</returns>
     private int FindSender(CallFrame[] frames)

@@ -67,6 +67,7 @@ internal sealed class CallSiteTracker : IDisposable
 
         // An interceptor may run commands of its own while a transaction ends.
         var connection = new DriverConnection(target.Port, session);
-        return _commands?.Claim(connection) is { Count: > 0 } commands ? commands : _transactions?.List(connection) ?? [];
+        var commands = _commands?.Claim(connection, isCommand: exchange.Request.Kind != RequestKind.Session);
+        return commands is { Count: > 0 } ? commands : _transactions?.List(connection) ?? [];
     }
 }

@@ -33,6 +33,11 @@ internal sealed class CallerChains : IDisposable
         var depth = stack.Count(frame => frame.Method.IsAsync);
         var resumedDepth = depth - frames.Count(frame => frame.Method.IsAsync) + 1;
         var earlier = frames is [.., { Method: { IsAsync: true } resumed }] ? Recall(resumed, resumedDepth) : [];
+        if (frames is [.., { Method.Owner: AssemblyOwner.Application }])
+        {
+            earlier = Array.ConvertAll(earlier, frame => frame with { IsBeforeResumption = true });
+        }
+
         var chain = new Chain([.. frames, .. earlier], frames.Length, resumedDepth);
         Store(chain, chain.FindAsync(start: 0), depth);
         return chain.Frames;

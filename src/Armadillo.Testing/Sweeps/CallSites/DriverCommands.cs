@@ -41,16 +41,25 @@ internal sealed class DriverCommands : IDisposable
     }
 
     /// <summary>Returns the lines of the commands that may have sent the request that has just arrived on a connection.</summary>
-    public List<CallSite?> Claim(DriverConnection connection)
+    /// <param name="connection">The connection.</param>
+    /// <param name="isCommand">Whether the request is a command, and no preparation of the connection for one.</param>
+    public List<CallSite?> Claim(DriverConnection connection, bool isCommand)
     {
         if (_announced.TryRemove(connection, out var command))
         {
             return [command.Site];
         }
 
-        return [.. _running
-            .Where(running => FindConnection(_drivers[running.Key.Source.Name], running.Key.TagObjects) == connection)
-            .Select(running => running.Value)];
+        var candidates = _running
+            .Where(running => FindConnection(_drivers[running.Key.Source.Name], running.Key.TagObjects) == connection).ToList();
+
+        // On a shared connection, the next command may arrive before its own activity names that connection.
+        foreach (var (activity, site) in isCommand ? candidates : [])
+        {
+            _running.TryUpdate(activity, newValue: null, site);
+        }
+
+        return candidates.ConvertAll(running => running.Value);
     }
 
     public void Dispose()

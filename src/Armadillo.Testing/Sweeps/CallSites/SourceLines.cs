@@ -11,7 +11,11 @@ namespace Armadillo.Testing.Sweeps;
 /// <param name="Location">The statement that has begun last; null when it is not known.</param>
 /// <param name="IsHidden">Whether the compiler has added the code, as it does after an await and at the end of a using block.</param>
 /// <param name="IsGenerated">Whether a tool has written the source.</param>
-internal readonly record struct FrameLine(SourceLocation? Location, bool IsHidden, bool IsGenerated);
+internal readonly record struct FrameLine(SourceLocation? Location, bool IsHidden, bool IsGenerated)
+{
+    /// <summary>Whether the statement awaits the task of its callee, or returns it.</summary>
+    public bool WaitsForCallee { get; init; }
+}
 
 /// <summary>
 /// Reads lines from portable symbols. A stack trace would read those of every frame each time, and gives hidden code the line of the
@@ -79,11 +83,20 @@ internal sealed class SourceLines : IDisposable
             return false;
         }
 
-        if (points.Count(point => !point.IsHidden) == 1)
-        {
-            return true;
-        }
+        return points.Count(point => !point.IsHidden) == 1 || Awaits(frame, points);
+    }
 
+    /// <summary>In a Debug build, the closing brace is the last statement of a method.</summary>
+    private static bool ReturnsTask(CallFrame frame, List<SequencePoint> points)
+    {
+        var isAwaitable = (frame.Method.Definition as MethodInfo)?.ReturnType.GetMethod(nameof(Task.GetAwaiter)) is not null;
+        var later = points.FindAll(point => !point.IsHidden && point.Offset > frame.Offset);
+        return isAwaitable && later.TrueForAll(point => point.StartLine == point.EndLine && point.EndColumn == point.StartColumn + 1);
+    }
+
+    private static bool Awaits(CallFrame frame, List<SequencePoint> points)
+    {
+        var index = points.FindLastIndex(point => point.Offset <= frame.Offset);
         if (!frame.Method.IsAsync || index + 1 == points.Count || points[index + 1] is not { IsHidden: true } next)
         {
             return false;
@@ -129,6 +142,7 @@ internal sealed class SourceLines : IDisposable
             line = new FrameLine(new SourceLocation(file, point.StartLine), IsHidden: false, IsGeneratedFile(file));
         }
 
+        line = line with { WaitsForCallee = Awaits(frame, [.. points]) || ReturnsTask(frame, [.. points]) };
         var isOptimized = assembly.GetCustomAttribute<DebuggableAttribute>() is not { IsJITOptimizerDisabled: true };
         return isOptimized && !IsExact(frame, [.. points]) ? line with { Location = null } : line;
     }

@@ -6,7 +6,11 @@ namespace Armadillo.Testing.Sweeps;
 /// <summary>A method on a stack, and how far it has run.</summary>
 /// <param name="Method">The method.</param>
 /// <param name="Offset">The offset in its IL; negative when it is not known.</param>
-internal readonly record struct CallFrame(StackMethod Method, int Offset);
+internal readonly record struct CallFrame(StackMethod Method, int Offset)
+{
+    /// <summary>Whether it has called an async method of the application that has since resumed, and may be at other work.</summary>
+    public bool IsBeforeResumption { get; init; }
+}
 
 /// <summary>What a method on a stack is to the search for the application's line. Names tell it, because nothing is referenced.</summary>
 internal sealed class StackMethod

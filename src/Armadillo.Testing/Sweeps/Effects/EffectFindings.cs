@@ -43,6 +43,9 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
     /// <summary>For example <c>a crash of web</c>.</summary>
     public required string FailureName { get; init; }
 
+    /// <inheritdoc cref="WireClients.ActionCaller"/>
+    public required string CallerName { get; init; }
+
     /// <summary>The number of points that were planned.</summary>
     public required int PointCount { get; init; }
 
@@ -103,7 +106,7 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
         var replay = $"new {nameof(SweepOptions)} {{ {nameof(SweepOptions.Only)} = {SweepText.Quote(point.Name)} }}";
         return _secrets.Hide(new FailedRun(point.Name, point.Outcome.Rows, host.Describe(point.Failure), replay)
         {
-            Edges = (WireClients.Tests, null),
+            Edges = (CallerName, null),
             Events = point.Outcome.Events,
         });
     }

@@ -125,6 +125,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         var findings = new EffectFindings(Host, _broken, Effects)
         {
             FailureName = Failure,
+            CallerName = session.Clients.ActionCaller,
             PointCount = total,
             HasStoppedEarly = _tried.Count + _unreached.Count + _unrecognized.Count < total,
         };

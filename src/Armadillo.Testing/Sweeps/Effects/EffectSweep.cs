@@ -281,11 +281,11 @@ internal sealed class EffectSweep
             return;
         }
 
-        _session.AddRemark(WireClients.Tests, $"gets {outcome.Status}");
+        _session.AddRemark(_session.Clients.ActionCaller, $"gets {outcome.Status}");
         if (_options.CallerRepeats)
         {
             await _session.WaitUntilIdleAsync().ConfigureAwait(false);
-            _session.AddRemark(WireClients.Tests, "repeats the action");
+            _session.AddRemark(_session.Clients.ActionCaller, "repeats the action");
             await _session.Actions.RunAsync(0).ConfigureAwait(false);
         }
     }

@@ -44,7 +44,7 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
 
         // Unless each request fits beside its line of code, all are indented below theirs.
         var isStacked = cells.Exists(cell => cell.Site.Length > 0 && cell.SiteAndText.Length > width);
-        var columnWidth = isStacked ? Math.Max(width + Indent.Length, cells.Max(cell => cell.Site.Length)) : width;
+        var columnWidth = isStacked ? cells.SelectMany(ListSiteLines).Max(line => Math.Max(line.Length, width + Indent.Length)) : width;
         AppendLine(actors.ConvertAll(actor => actor[0] == RaceKnowledge.JobLetter ? $"{actor}, a background job" : Explain(actor)));
         foreach (var cell in cells)
         {
@@ -55,8 +55,11 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
         }
 
         IEnumerable<string> ListLines(Cell cell) => isStacked && cell.Site.Length > 0
-            ? mask.Wrap(cell.Text, width).Select(line => Indent + line).Prepend(cell.Site)
+            ? [.. ListSiteLines(cell), .. mask.Wrap(cell.Text, width).Select(line => Indent + line)]
             : mask.Wrap(cell.SiteAndText, width);
+
+        string[] ListSiteLines(Cell cell) =>
+            cell.Site.Length > width && cell.Site.Split(" › ") is [var handler, var sender] ? [handler, $"› {sender}"] : [cell.Site];
 
         void AppendLine(List<string> texts) =>
             text.Append("\n  ").Append(string.Join(" │ ", texts.Select(cell => cell.PadRight(columnWidth))).TrimEnd());

@@ -35,6 +35,9 @@ internal sealed class WireClients
     /// <summary>The application in the test process, if it sends all requests of that process.</summary>
     public string? NameOfTestProcess { get; init; }
 
+    /// <summary>The name of whoever calls the swept application. In a suite, that is a copy of the test's request.</summary>
+    public string ActionCaller => NameOfTestProcess is null ? Tests : "the caller";
+
     /// <summary>A connection pooler has the address of its server, and is no application.</summary>
     public static bool IsApplication(Topology topology, Instance instance) =>
         instance.Plan.Spec.CreateProtocol is null && Dependents.IsApplication(topology, instance);

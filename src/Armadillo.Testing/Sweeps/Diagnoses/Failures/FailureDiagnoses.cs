@@ -51,11 +51,13 @@ internal static class FailureDiagnoses
 
     private static Diagnosis? FindRepeatedWrite(FailureEvidence evidence)
     {
-        var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete ?? []);
+        var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete);
+        var unconfirmed = evidence.EffectsBeforeFailure.Where(effect => effect.Fate != RequestFate.Completed)
+            .Select(effect => FailureEvidence.GetName(effect.Request)).ToHashSet();
         var repeated = evidence.Effects.Skip(evidence.EffectsBeforeFailure.Count).Select(effect => effect.Request)
             .Where(request => IsRepetition(evidence, request))
             .Where(request => request.Route == RequestRoute.Service || FailureEvidence.ListTables(request).Exists(wrong.MayInclude))
-            .MinBy(request => !request.HasResponse);
+            .MinBy(request => (!unconfirmed.Contains(FailureEvidence.GetName(request)), !request.HasResponse));
         if (repeated is null || (wrong.HasData && !wrong.HasSurplus))
         {
             return null;
@@ -84,7 +86,7 @@ internal static class FailureDiagnoses
     /// <summary>A lock or a one-time token is read or set before it is deleted, so its server takes part before the failure.</summary>
     private static Diagnosis? FindStaleCache(FailureEvidence evidence)
     {
-        var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete ?? []);
+        var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete);
         var change = evidence.Effects[^1].Request;
         if (!evidence.Missing.TrueForAll(effect => IsInvalidation(effect.Request)))
         {
@@ -131,13 +133,16 @@ internal static class FailureDiagnoses
         var writes = evidence.Usual.Where(effect => effect.IsInBackground == areOneJob).Select(effect => effect.Request).ToList();
         var tables = writes.SelectMany(FailureEvidence.ListTables).Distinct().ToList();
         var subject = tables.Count > 3 ? $"{tables[0]} and {tables.Count - 1} others" : string.Join(" and ", tables);
-        var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete ?? []);
+        var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete);
         var step = evidence.Effects.FindLast(effect => FailureEvidence.GetName(effect.Request) == FailureEvidence.GetName(done.Request))!;
+        var further = evidence.Done.Exists(effect => effect.Request.Pattern.Name == missing.Request.Pattern.Name) ? "a further " : "";
         return new Diagnosis(BugKind.SeparateWrites, $"writes to {subject} without one transaction", step.Request)
         {
-            Outcome = wrong.Describe(FailureEvidence.ListTables(missing.Request)[0]) ?? $"{missing.Request.Pattern.Name} is missing",
-            Explanation = $"The failure came between {done.Request.Pattern.Name} and {missing.Request.Pattern.Name}.",
+            Outcome = wrong.Describe(FailureEvidence.ListTables(missing.Request)[0])
+                ?? $"{further}{missing.Request.Pattern.Name} is missing",
+            Explanation = $"The failure came between {Diagnosis.Mention(step.Request)} and {further}{Diagnosis.Mention(missing.Request)}.",
             IsSql = hasOneServer && FailureEvidence.IsSql(done.Request),
+            Partner = missing.Request,
         };
     }
 }

@@ -50,7 +50,7 @@ internal sealed class FailureEvidence
     /// <summary>Is equal for the same effect in different runs.</summary>
     public static string GetName(WireRequest request) => $"{request.Pattern.Server} {request.Pattern.Name}";
 
-    /// <summary>Returns the tables that an effect writes as its name spells them, or else the routine that it calls, or its server.</summary>
+    /// <summary>Returns the tables that an effect writes as its name spells them, or else its routine or its server.</summary>
     public static List<string> ListTables(WireRequest request)
     {
         var words = request.Pattern.Name.Split(' ', ',', '(', ')');

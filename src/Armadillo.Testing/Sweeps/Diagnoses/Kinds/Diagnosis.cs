@@ -18,15 +18,22 @@ internal sealed record Diagnosis(BugKind Kind, string Title, WireRequest Step)
     /// <summary>Whether all requests that take part go to one SQL database.</summary>
     public required bool IsSql { get; init; }
 
+    /// <summary>The other request that makes the bug, such as the read before <see cref="Step"/>; null for none.</summary>
+    public WireRequest? Partner { get; init; }
+
     /// <summary>
-    /// Is equal for findings that one change of the code fixes. By default these are the same statement from the same line, so without
+    /// Is equal for findings that one change of the code fixes. By default these are the same statement from the same lines, so without
     /// a line it is null.
     /// </summary>
     public string? Cause
     {
-        get => field ?? (Step.Site is { } site ? $"{Title}\n{site.Sender}\n{Step.Pattern.Pattern}" : null);
+        get => field ?? (Step.Site is { } site ? $"{Title}\n{Step.Pattern.Pattern}\n{site.Sender}\n{GetCulprit(site)}" : null);
         init;
     }
+
+    /// <summary>Names a request in a sentence, with its line if that is known.</summary>
+    public static string Mention(WireRequest request) =>
+        request.Site is { } site ? $"{request.Pattern.Name} ({new CallSite(site.Main).Label})" : request.Pattern.Name;
 
     /// <summary>Runs the search for a kind. A finding must reach its reader even if its requests are too odd for the rules.</summary>
     public static Diagnosis? TryFind(Func<Diagnosis?> find)
@@ -49,7 +56,14 @@ internal sealed record Diagnosis(BugKind Kind, string Title, WireRequest Step)
         var place = actionName is null ? "" : $" in {actionName}";
         message.Insert(0, $"{char.ToUpperInvariant(Title[0])}{Title[1..]}{place}: {Outcome}\n");
         message.Append("\n\n").Append(Explanation).Append("\nFix: ").Append(IsSql ? Kind.SqlFix : Kind.OtherFix)
-            .Append(". See ").Append(BugKind.Page).Append('#').Append(Kind.Section).Append('.');
+            .Append(".\nSee ").Append(BugKind.Page).Append('#').Append(Kind.Section).Append('.');
+    }
+
+    /// <summary>A method that sends both requests from two lines has the bug. A repository only sends what its caller says.</summary>
+    private SourceLocation GetCulprit(CallSite site)
+    {
+        var isInOneMethod = Partner?.Site is { Method: not null } other && other.Method == site.Method && other.Sender != site.Sender;
+        return isInOneMethod ? site.Sender : site.Main;
     }
 }
 
@@ -60,5 +74,5 @@ internal sealed record Lead(Diagnosis? Diagnosis, WireRequest? Step)
 {
     public static Lead None { get; } = new(Diagnosis: null, Step: null);
 
-    public SourceLocation? Location => (Diagnosis?.Step.Site ?? Step?.Site)?.Main;
+    public SourceLocation? Location => (Diagnosis?.Step ?? Step)?.Site?.Main;
 }

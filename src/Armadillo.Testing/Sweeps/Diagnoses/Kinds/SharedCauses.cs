@@ -13,7 +13,9 @@ internal static class SharedCauses
     /// <param name="outcome">What its caller got.</param>
     public static string Of(BugKind kind, string trigger, ActionOutcome outcome)
     {
-        var members = ResponseRows.List([outcome])[0]!.Fields.Select(field => field.Column).Distinct().Order(StringComparer.Ordinal);
+        // The members further down may repeat the request, as on the page for developers.
+        var members = ResponseRows.List([outcome])[0]!.Fields.Select(field => field.Name.Split('.', '[')[0])
+            .Distinct().Order(StringComparer.Ordinal);
         return $"{kind.Section}\n{trigger}\n{outcome.Status}\n{string.Join(' ', members)}";
     }
 }

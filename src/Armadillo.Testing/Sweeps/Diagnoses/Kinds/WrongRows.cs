@@ -3,23 +3,28 @@ using Armadillo.Testing.Sweeps.Verdicts;
 namespace Armadillo.Testing.Sweeps.Diagnoses;
 
 /// <summary>The rows in which a failed run differs from the nearest allowed result. A broken invariant names none.</summary>
-/// <param name="differences">The rows.</param>
-internal sealed class WrongRows(IEnumerable<RowDifference> differences)
+/// <param name="differences">The rows; null after a broken invariant.</param>
+internal sealed class WrongRows(IEnumerable<RowDifference>? differences)
 {
     /// <summary>A longer value is left to the table of differences. It is not cut, so that the masks still recognize a secret.</summary>
     private const int MaxValueLength = 32;
 
-    private readonly List<RowDifference> _rows = [.. differences.Where(difference => !difference.IsOldState)];
+    private readonly List<RowDifference> _rows = [.. differences?.Where(difference => !difference.IsOldState) ?? []];
+
+    /// <summary>Whether the run was compared, so that a table without a wrong row is right.</summary>
+    public bool AreKnown => differences is not null;
 
     /// <summary>Whether wrong data is known, as opposed to a wrong response or a broken invariant.</summary>
     public bool HasData => _rows.Exists(row => row.Row.Kind != RowKind.Response);
 
     public bool HasSurplus => _rows.Exists(row => !row.IsExpected);
 
-    public static WrongRows Of(Exception failure) => new((failure as FindingException)?.Judgement.Differences ?? []);
+    public static WrongRows Of(Exception failure) => new((failure as FindingException)?.Judgement.Differences);
 
     /// <summary>Returns whether a table is wrong, or nothing says which one is.</summary>
     public bool MayInclude(string table) => !HasData || ListRows(table).Count > 0;
+
+    public bool Includes(string server, string table) => ListRows(table).Exists(row => row.Row.Server == server);
 
     /// <summary>Returns whether a record of a table has a wrong value in a column, or within it.</summary>
     public bool IsWrong(string table, string column) => ListFields(ListRows(table)).Exists(name => IsPartOf(name, column));
@@ -84,7 +89,8 @@ internal sealed class WrongRows(IEnumerable<RowDifference> differences)
             return hasValues ? $"{place} is {seen} instead of {expected}" : $"{place} has another value";
         }
 
-        var caller = row.Server.Length == 0 ? "the caller" : row.Server;
+        // The nearest serial order need not be the one in which the steps suggest that the actions have run.
+        var caller = row.Server.Length == 0 ? "the caller" : "a caller";
         if (!hasValues)
         {
             return $"{caller} got another {name}";

@@ -15,7 +15,8 @@ internal static class ConflictRules
 
             if (FindCommittedPart(evidence, write) is { } committed)
             {
-                return DescribeCommittedPart(evidence, write, committed);
+                // An invariant does not say whether that part is what breaks it.
+                return evidence.Wrong.AreKnown ? DescribeCommittedPart(evidence, write, committed) : null;
             }
 
             // An action that has changed nothing cannot have caused wrong data, and a refusal may be the intended response.
@@ -24,12 +25,12 @@ internal static class ConflictRules
                 continue;
             }
 
-            var trigger = write.HasError || write.HasMatchedNothing ? write.Reply : "a rollback";
+            var trigger = DescribeReply(write);
             return new Diagnosis(BugKind.UnhandledConflict, $"unhandled conflict on {write.Use.Table}", write.Request)
             {
-                Outcome = $"{write.Action} got {outcome.Status} after {trigger}",
-                Explanation = $"The write of {write.Action} ran into that of {evidence.Name(rival.Action)}, and the server kept the data "
-                    + "correct. The application passed that on as an error that it never returns otherwise.",
+                Outcome = $"{write.Action} got {outcome.Status} when its write {trigger}",
+                Explanation = $"The write of {write.Action} ran into that of {evidence.Name(rival.Action)}, and the database "
+                    + "stopped it. The application passed that on as an error that it never returns otherwise.",
                 IsSql = write.Use.IsSql,
                 Cause = SharedCauses.Of(BugKind.UnhandledConflict, trigger, outcome),
             };
@@ -45,22 +46,39 @@ internal static class ConflictRules
         {
             var isRetried = evidence.Run.Uses.Exists(later => later.Action == write.Action && later.Position > write.Position
                 && later.IsLasting && later.Use.IsOn(write.Use.Table) && !write.HasError);
-            if (isRetried || evidence.GetOutcome(write.Action) is not { IsSuccess: true } || !evidence.Wrong.MayInclude(write.Use.Table)
-                || FindRival(evidence, write) is not { } rival || !IsUnexpected(evidence, write, rival))
+            if (isRetried || evidence.GetOutcome(write.Action) is not { HasFailed: false } outcome)
+            {
+                continue;
+            }
+
+            // A refusal is the proper response to a conflict, unless the data is known to be wrong, as with a count of failed logins.
+            var mayDoHarm = (outcome.IsSuccess || evidence.Wrong.HasData) && evidence.Wrong.MayInclude(write.Use.Table);
+            if (!mayDoHarm || FindRival(evidence, write) is not { } rival || !IsUnexpected(evidence, write, rival))
             {
                 continue;
             }
 
             return new Diagnosis(BugKind.UnhandledConflict, $"unhandled conflict on {write.Use.Table}", write.Request)
             {
-                Outcome = evidence.Wrong.Describe(write.Use.Table) ?? $"{write.Action} succeeded after {write.Reply}",
-                Explanation = $"A write of {evidence.Name(rival.Action)} came first, so that of {write.Action} got \"{write.Reply}\". "
-                    + $"{write.Action} went on as if it had succeeded.",
+                Outcome = evidence.Wrong.Describe(write.Use.Table) ?? $"the write of {write.Action} {DescribeReply(write)}",
+                Explanation = $"A write of {evidence.Name(rival.Action)} came first, so that of {write.Action} {DescribeReply(write)}. "
+                    + $"{write.Action} did not try again{(outcome.StatusCode is null ? "" : $", and its caller got {outcome.Status}")}.",
                 IsSql = write.Use.IsSql,
             };
         }
 
         return null;
+    }
+
+    /// <summary>A mapper rolls a batch back if one of its statements has matched no row.</summary>
+    private static string DescribeReply(TracedUse write)
+    {
+        if (write.HasError)
+        {
+            return $"failed with {write.Reply}";
+        }
+
+        return write.HasMatchedNothing ? "matched no row" : "was rolled back";
     }
 
     /// <summary>
@@ -96,7 +114,7 @@ internal static class ConflictRules
 
     private static TracedUse? FindCommittedPart(RaceEvidence evidence, TracedUse write) => evidence.Run.Uses.Find(earlier =>
         earlier.Action == write.Action && earlier.IsLasting && earlier.CommitPosition < write.Position
-            && evidence.Wrong.HasData && evidence.Wrong.MayInclude(earlier.Use.Table));
+            && (evidence.Wrong.HasData || !evidence.Wrong.AreKnown) && evidence.Wrong.MayInclude(earlier.Use.Table));
 
     private static Diagnosis DescribeCommittedPart(RaceEvidence evidence, TracedUse write, TracedUse committed)
     {
@@ -104,8 +122,8 @@ internal static class ConflictRules
         return new Diagnosis(BugKind.SeparateWrites, $"writes to {tables} without one transaction", write.Request)
         {
             Outcome = evidence.Wrong.Describe(committed.Use.Table)!,
-            Explanation = $"{write.Action} had committed {committed.Request.Pattern.Name} "
-                + $"when a conflict made {write.Request.Pattern.Name} fail.",
+            Explanation = $"{write.Action} had committed {Diagnosis.Mention(committed.Request)} "
+                + $"when a conflict made {Diagnosis.Mention(write.Request)} fail.",
             IsSql = write.Use.IsSql && committed.Server == write.Server,
         };
     }

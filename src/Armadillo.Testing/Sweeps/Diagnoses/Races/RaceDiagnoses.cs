@@ -3,19 +3,31 @@ namespace Armadillo.Testing.Sweeps.Diagnoses;
 /// <summary>Finds the kind of bug in a failed order.</summary>
 internal static class RaceDiagnoses
 {
-    /// <summary>An order can fit several rules, so those with the more specific evidence come first.</summary>
+    /// <summary>Each of these explains a wrong result by itself. An order can fit several, so the more specific come first.</summary>
     private static readonly Func<RaceEvidence, Diagnosis?>[] _rules =
     [
-        ConflictRules.FindFailure,
-        CacheRules.FindLateFill,
+        StaleCacheRules.FindLateFill,
         StaleValueRules.FindLostUpdate,
         CheckRules.FindCheckOfWrittenTable,
         ConflictRules.FindIgnoredConflict,
-        StaleValueRules.FindWriteSkew,
-        CheckRules.FindCheckOfOtherTable,
     ];
 
     /// <returns>Null when the order fits no kind.</returns>
-    public static Diagnosis? Find(RaceEvidence evidence) =>
-        _rules.Select(rule => rule(evidence)).FirstOrDefault(found => found is not null);
+    public static Diagnosis? Find(RaceEvidence evidence)
+    {
+        if (ConflictRules.FindFailure(evidence) is { } failure)
+        {
+            return failure;
+        }
+
+        // Without rows, nothing says which of two bugs breaks the invariant, and one of them may be intended.
+        var found = _rules.Select(rule => rule(evidence)).OfType<Diagnosis>().ToList();
+        if (!evidence.Wrong.AreKnown && found.DistinctBy(diagnosis => diagnosis.Step.Pattern).Count() > 1)
+        {
+            return null;
+        }
+
+        // The writes that a check guards also fit these two.
+        return found.FirstOrDefault() ?? StaleValueRules.FindWriteSkew(evidence) ?? CheckRules.FindCheckOfOtherTable(evidence);
+    }
 }

@@ -22,14 +22,28 @@ internal sealed class RaceEvidence(
     public string Name(char action) => GetOutcome(action) is null ? "a background job" : $"{action}";
 
     /// <summary>Returns whether the action of a write leaves it out when it runs after another action.</summary>
-    public bool IsSkippedAfter(TracedUse write, char other) =>
-        FindSerialRun(other, write.Action) is { } serial && FindCounterpart(write, serial) is not { IsLasting: true };
+    public bool IsSkippedAfter(TracedUse write, char other)
+    {
+        if (FindSerialRun(other, write.Action) is not { } serial)
+        {
+            return false;
+        }
+
+        // A filter that is the same in two runs has no generated value, so a write with another one is about other rows.
+        var alone = FindSerialRun(write.Action, other);
+        if (alone is not null && FindCounterpart(write, alone)?.Use.Filter == write.Use.Filter && write.Use.Conditions.Count > 0)
+        {
+            return !serial.ListPeers(write).Exists(later => later.IsLasting && later.HasSameRowAs(write));
+        }
+
+        return FindCounterpart(write, serial) is not { IsLasting: true };
+    }
 
     /// <summary>Returns whether a write stores another value in a column when its action runs after another action.</summary>
     public bool HasOtherValueAfter(TracedUse write, string column, char other)
     {
         var value = write.Use.Values[column];
-        if (FindValue(write, column, FindSerialRun(other, write.Action)) is not { } later || later == value)
+        if (FindValueAfter(write, column, other) is not { } later || later == value)
         {
             return false;
         }
@@ -37,6 +51,14 @@ internal sealed class RaceEvidence(
         // A time or a random value differs between any two runs.
         return wrong.IsWrong(write.Use.Table, column) || FindValue(write, column, FindSerialRun(write.Action, other)) == value;
     }
+
+    /// <summary>Returns what a write stores when its action runs after another action; null when it then stores nothing.</summary>
+    public string? FindValueAfter(TracedUse write, string column, char other) =>
+        FindValue(write, column, FindSerialRun(other, write.Action));
+
+    /// <summary>Returns whether the action of a read still sends it when it runs after another action.</summary>
+    public bool IsSentAfter(TracedUse read, char other) =>
+        FindSerialRun(other, read.Action) is { } serial && FindCounterpart(read, serial) is not null;
 
     private string? FindValue(TracedUse write, string column, RunTrace? serial) =>
         serial is null ? null : FindCounterpart(write, serial)?.Use.Values.GetValueOrDefault(column);
@@ -52,6 +74,6 @@ internal sealed class RaceEvidence(
         return serialRuns.FirstOrDefault(serial => serial.Actions.Find(action => action == first || action == second) == first);
     }
 
-    private TracedUse? FindCounterpart(TracedUse write, RunTrace serial) =>
-        serial.ListPeers(write).ElementAtOrDefault(run.ListPeers(write).IndexOf(write));
+    private TracedUse? FindCounterpart(TracedUse use, RunTrace serial) =>
+        serial.ListPeers(use).ElementAtOrDefault(run.ListPeers(use).IndexOf(use));
 }

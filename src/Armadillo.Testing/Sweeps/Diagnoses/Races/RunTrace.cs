@@ -22,6 +22,11 @@ internal sealed class RunTrace
         var uses = steps.SelectMany((step, position) => RequestUses.List(step.Request)
             .Select(use => new TracedUse(use, step, position) { CommitPosition = FindCommit(position) })).Take(MaxUses + 1).ToList();
         Uses = uses.Count > MaxUses ? [] : uses;
+        foreach (var write in Uses.Where(HasFoundOwnValues))
+        {
+            write.HasKeptValues = true;
+            write.CommitPosition ??= write.Position;
+        }
     }
 
     public List<TracedUse> Uses { get; }
@@ -44,6 +49,12 @@ internal sealed class RunTrace
     /// <summary>Returns the uses of an action that have the same kind and table as one of them, which may be of another run.</summary>
     public List<TracedUse> ListPeers(TracedUse use) => Uses.FindAll(other =>
         other.Action == use.Action && other.Server == use.Server && other.Use.Kind == use.Use.Kind && other.Use.IsOn(use.Use.Table));
+
+    private bool HasFoundOwnValues(TracedUse write)
+    {
+        var last = Uses.FindLast(earlier => earlier.IsLasting && earlier.Position < write.Position && earlier.MayMeet(write));
+        return write.HasMatchedNothing && last is not null && write.Use.MatchesRowOf(last.Use);
+    }
 
     private int? FindCommit(int position)
     {

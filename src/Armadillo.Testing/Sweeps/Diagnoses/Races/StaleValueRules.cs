@@ -6,7 +6,7 @@ internal static class StaleValueRules
     /// <summary>It has overwritten that very change.</summary>
     public static Diagnosis? FindLostUpdate(RaceEvidence evidence)
     {
-        foreach (var (_, missed, write) in evidence.Run.ListStaleWrites())
+        foreach (var (read, missed, write) in evidence.Run.ListStaleWrites())
         {
             var overwrites = write is { IsLasting: true, Use.Kind: UseKind.Update or UseKind.Overwrite }
                 && missed.Position < write.Position && write.HasSameRowAs(missed) && evidence.Wrong.MayInclude(write.Use.Table);
@@ -28,6 +28,7 @@ internal static class StaleValueRules
                 Outcome = outcome,
                 Explanation = $"The value that {writer} wrote comes from a read before {other}'s change, and so undid that change.",
                 IsSql = write.Use.IsSql,
+                Partner = read.Request,
             };
         }
 
@@ -61,6 +62,7 @@ internal static class StaleValueRules
                 Explanation = $"{write.Action} and {missed.Action} each decided by a read that the other made untrue. "
                     + "They wrote different rows, so no lock made one of them wait.",
                 IsSql = write.Use.IsSql && write.Server == missed.Server,
+                Partner = read.Request,
             };
         }
 

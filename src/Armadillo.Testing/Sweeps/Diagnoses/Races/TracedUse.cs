@@ -25,7 +25,10 @@ internal sealed class TracedUse(TableUse use, ActionRequest step, int position)
     public int Position => position;
 
     /// <summary>The number of the request that has made its change visible to others; null when none has.</summary>
-    public int? CommitPosition { get; init; }
+    public int? CommitPosition { get; set; }
+
+    /// <summary>Whether it has written the values that its row had already. Some servers do not count such a row.</summary>
+    public bool HasKeptValues { get; set; }
 
     /// <summary>What the server has responded, such as <c>1 row</c>.</summary>
     public string Reply => step.Response?.Text ?? "";
@@ -34,7 +37,7 @@ internal sealed class TracedUse(TableUse use, ActionRequest step, int position)
 
     public bool HasError => Reply.StartsWith("error", StringComparison.Ordinal);
 
-    public bool HasMatchedNothing => Reply.StartsWith("0 ", StringComparison.Ordinal);
+    public bool HasMatchedNothing => !HasKeptValues && Reply.StartsWith("0 ", StringComparison.Ordinal);
 
     /// <summary>Whether it has changed data for good.</summary>
     public bool IsLasting => IsWrite && CommitPosition is not null && !HasError && !HasMatchedNothing;
@@ -46,5 +49,6 @@ internal sealed class TracedUse(TableUse use, ActionRequest step, int position)
     public bool HasSameRowAs(TracedUse other) => Server == other.Server && use.HasSameRowAs(other.Use);
 
     /// <summary>Returns whether it is a change of another action that had not been committed when a request ran.</summary>
-    public bool IsHiddenFrom(TracedUse other) => IsLasting && Action != other.Action && CommitPosition > other.Position && MayMeet(other);
+    public bool IsHiddenFrom(TracedUse other) =>
+        IsLasting && Action != other.Action && CommitPosition > other.Position && MayMeet(other) && !use.InsertsOutsideOf(other.Use);
 }

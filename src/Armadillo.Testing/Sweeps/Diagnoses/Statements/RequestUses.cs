@@ -14,18 +14,24 @@ internal static partial class RequestUses
             return request.Content is null ? [] : [new TableUse(UseKind.Other, request.Pattern.Server)];
         }
 
-        if (request.Footprint is not { } footprint || request.IsUnreadable)
+        if (request.IsUnreadable)
         {
             return [];
         }
 
-        if (!footprint.DependsOnSchema)
+        if (request.Footprint is { DependsOnSchema: false } keys)
         {
-            return ReadKeyCommand(request, footprint);
+            return ReadKeyCommand(request, keys);
         }
 
+        // An aggregation has no footprint, because it may use further collections.
         var command = DocumentCommand().Match(request.Text);
-        return command.Success ? [ReadDocumentCommand(request, command)] : SqlUses.Read(request.Text);
+        if (command.Success && (request.Footprint is not null || request.Kind == RequestKind.Read))
+        {
+            return [ReadDocumentCommand(request, command)];
+        }
+
+        return request.Footprint is null ? [] : SqlUses.Read(request.Text);
     }
 
     private static List<TableUse> ReadKeyCommand(WireRequest request, RequestFootprint footprint)
@@ -81,7 +87,8 @@ internal static partial class RequestUses
         use = use with { Filter = filter };
         if (!filter.Contains("\"$", StringComparison.Ordinal))
         {
-            use = use with { Conditions = ListScalars(filter) };
+            var conditions = ListScalars(filter);
+            use = use with { Conditions = conditions, HasOnlyKey = conditions.Count == 1 };
         }
 
         if (kind != UseKind.Update)

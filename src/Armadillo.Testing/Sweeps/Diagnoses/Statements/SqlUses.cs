@@ -171,7 +171,9 @@ internal sealed class SqlUses
             return use;
         }
 
-        return use with { Conditions = ListLiterals(SplitAt(filter, "AND").Select(ReadEquation).OfType<Equation>()) };
+        var terms = SplitAt(filter, "AND");
+        var conditions = ListLiterals(terms.Select(ReadEquation).OfType<Equation>());
+        return use with { Conditions = conditions, HasOnlyKey = terms.Count == 1 && conditions.Count == 1 };
     }
 
     private TableUse WithAssignments(TableUse use, int verb)
@@ -181,7 +183,7 @@ internal sealed class SqlUses
         return WithEquations(use, [.. assignments]);
     }
 
-    /// <summary>Reads the first row, if the statement names its columns.</summary>
+    /// <summary>Reads the values if the statement has one row, and names its columns.</summary>
     private TableUse WithInsertedValues(TableUse use, int verb)
     {
         var target = ReadUntil(verb, "VALUES", "SELECT");
@@ -191,9 +193,14 @@ internal sealed class SqlUses
             return use;
         }
 
+        var row = ReadUntil(values + 2);
+        if (IsWord(values + row.Count + 3, ","))
+        {
+            return use;
+        }
+
         var columns = SplitAt(ReadUntil(verb + target.IndexOf("(") + 1), ",");
-        var row = SplitAt(ReadUntil(values + 2), ",");
-        var cells = columns.Zip(row).Where(cell => cell.First.Count == 1);
+        var cells = columns.Zip(SplitAt(row, ",")).Where(cell => cell.First.Count == 1);
         return WithEquations(use, [.. cells.Select(cell => new Equation(GetName(cell.First[0]), cell.Second))]);
     }
 

@@ -35,6 +35,9 @@ internal sealed record TableUse(UseKind Kind, string Table)
     /// <summary>The columns that the filter requires to have one value.</summary>
     public IReadOnlyDictionary<string, string> Conditions { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>Whether its filter is one such condition, and nothing else.</summary>
+    public bool HasOnlyKey { get; init; }
+
     /// <summary>The columns that it writes.</summary>
     public IReadOnlyList<string> Columns { get; init; } = [];
 
@@ -48,6 +51,15 @@ internal sealed record TableUse(UseKind Kind, string Table)
     /// <summary>Returns whether the filters prove that the two have no row in common.</summary>
     public bool HasOtherRowsThan(TableUse other) =>
         !IsOn(other.Table) || ListCommonConditions(other).Any(column => Conditions[column] != other.Conditions[column]);
+
+    /// <summary>Returns whether it inserts a row that the filter of another use cannot select.</summary>
+    public bool InsertsOutsideOf(TableUse other) => Kind == UseKind.Insert && IsSql
+        && other.Conditions.Any(condition => Values.TryGetValue(condition.Key, out var value) && value != condition.Value);
+
+    /// <summary>Returns whether its filter still selects the row that another update has just changed.</summary>
+    public bool MatchesRowOf(TableUse other) =>
+        HasOnlyKey && Kind == UseKind.Update && other.Kind == UseKind.Update && Filter == other.Filter && IsOn(other.Table)
+            && !other.Changes(Conditions.Keys.Single());
 
     /// <summary>Returns whether the filters show that the two mean the same row.</summary>
     public bool HasSameRowAs(TableUse other) => !HasOtherRowsThan(other) && (Filter == other.Filter || ListCommonConditions(other).Any());

@@ -20,7 +20,8 @@ internal static class FindingText
         }
 
         var routes = SweepText.Count(group.Sweeps.SelectMany(sweep => sweep.Routes).Distinct().Count(), "route");
-        return $"one cause on {routes}{(group.Shown.Title is { } title ? $": {title}" : "")}";
+        var titles = group.Sweeps.Select(sweep => sweep.Title).Distinct().ToList();
+        return titles is [{ } title] ? $"one cause on {routes}: {title}" : $"one cause on {routes}";
     }
 
     /// <param name="group">The finding.</param>
@@ -31,8 +32,7 @@ internal static class FindingText
         var (text, shown, findings) = (new StringBuilder(), group.Shown, group.Findings);
         if (group.Names.Count > 1)
         {
-            var places = group.Sweeps.Select(sweep => $"{sweep.Name} ({sweep.Description}, {RouteSweep.Describe(sweep.Verdict)})");
-            text.Append("Found on:").AppendJoin("", places.Distinct().Select(place => $"\n  - {place}"));
+            text.Append("Found on:").AppendJoin("", group.Sweeps.Select(DescribePlace).Distinct().Select(place => $"\n  - {place}"));
             text.Append("\n\nFor example, ").Append(GetTitle(shown)).Append("\n\n");
         }
 
@@ -51,6 +51,12 @@ internal static class FindingText
         }
 
         return text.ToString();
+    }
+
+    private static string DescribePlace(RouteSweep sweep)
+    {
+        var line = sweep.Location is null ? "" : $" at {new CallSite(sweep.Location).Label}";
+        return $"{sweep.Name}{line} ({RouteSweep.Describe(sweep.Verdict)}, {sweep.Remark})";
     }
 
     private static void AppendEntries(StringBuilder text, List<AcceptedFinding> findings, Func<string, string> introduce)

@@ -72,9 +72,9 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
         appendSummary(SuiteText.ComposeMarkdown(report));
         foreach (var finding in report.Findings)
         {
-            if (finding.Sweeps.FirstOrDefault(sweep => sweep.Location is not null) is { } located)
+            foreach (var sweep in finding.Sweeps.Where(sweep => sweep.Location is not null).DistinctBy(sweep => sweep.Location))
             {
-                Annotate(located.Text, located.Location!);
+                Annotate(sweep.Text, sweep.Location!);
             }
         }
 

@@ -1,7 +1,7 @@
 namespace Armadillo.Testing.Sweeps.Diagnoses;
 
 /// <summary>A key on one server has kept a value that the data on another server no longer has.</summary>
-internal static class CacheRules
+internal static class StaleCacheRules
 {
     /// <summary>An action has set a key after another has evicted or set it, although it had used the data before the other.</summary>
     public static Diagnosis? FindLateFill(RaceEvidence evidence)
@@ -10,8 +10,8 @@ internal static class CacheRules
         foreach (var fill in Enumerable.Reverse(uses).Where(use => use is { Use.Kind: UseKind.Overwrite, IsLasting: true }))
         {
             var sources = uses.FindAll(use => use.Action == fill.Action && use.Server != fill.Server && use.Position < fill.Position);
-            var invalidations = uses.Where(use => use.Action != fill.Action && use.Position < fill.Position && use.MayMeet(fill)
-                && use.Use.Kind is UseKind.Delete or UseKind.Overwrite).Select(use => use.Action).ToHashSet();
+            var invalidations = uses.Where(use => use.Action != fill.Action && use.Position < fill.Position && use.MayMeet(fill))
+                .Where(use => IsUndone(evidence, use, fill)).Select(use => use.Action).ToHashSet();
             var change = uses.Find(change => invalidations.Contains(change.Action) && sources.Exists(change.IsHiddenFrom));
             if (change is null || !evidence.Wrong.MayInclude(fill.Use.Table) || IsSourceWrong(evidence, change))
             {
@@ -31,7 +31,32 @@ internal static class CacheRules
         return null;
     }
 
+    /// <summary>A key that gets the same value in every order cannot be stale.</summary>
+    private static bool IsUndone(RaceEvidence evidence, TracedUse invalidation, TracedUse fill)
+    {
+        var value = fill.Use.Values[TableUse.ValueColumn];
+        var current = invalidation.Use.Kind switch
+        {
+            UseKind.Overwrite => invalidation.Use.Values[TableUse.ValueColumn],
+            UseKind.Delete => evidence.FindValueAfter(fill, TableUse.ValueColumn, invalidation.Action),
+            _ => value,
+        };
+        return current != value;
+    }
+
     /// <summary>Then the cache only repeats another bug.</summary>
-    private static bool IsSourceWrong(RaceEvidence evidence, TracedUse change) =>
-        StaleValueRules.FindLostUpdate(evidence) is { } lost && lost.Step.Pattern.Server == change.Server;
+    private static bool IsSourceWrong(RaceEvidence evidence, TracedUse change)
+    {
+        // A group of keys may have the name of its table.
+        if (evidence.Wrong.HasData)
+        {
+            return evidence.Wrong.Includes(change.Server, change.Use.Table);
+        }
+
+        Diagnosis?[] others =
+        [
+            StaleValueRules.FindLostUpdate(evidence), CheckRules.FindCheckOfWrittenTable(evidence), StaleValueRules.FindWriteSkew(evidence),
+        ];
+        return others.Any(other => other?.Step.Pattern.Server == change.Server);
+    }
 }

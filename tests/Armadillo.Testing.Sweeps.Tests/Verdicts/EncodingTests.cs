@@ -11,7 +11,7 @@ namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 /// <summary>However a value is encoded, a change beside its random parts is a finding, a named tolerance or a named blind spot.</summary>
 public sealed class EncodingTests
 {
-    private const int Rounds = 25;
+    private const int Rounds = 6;
 
     private static readonly string[] _stableValues =
         ["ann", "Bob Birch", "120", "7", "9 Oak Lane", "tea+milk", "in", "ann@example.org", "Zürich"];

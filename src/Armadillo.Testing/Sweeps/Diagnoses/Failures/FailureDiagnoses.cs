@@ -135,12 +135,15 @@ internal static class FailureDiagnoses
         var subject = tables.Count > 3 ? $"{tables[0]} and {tables.Count - 1} others" : string.Join(" and ", tables);
         var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete);
         var step = evidence.Effects.FindLast(effect => FailureEvidence.GetName(effect.Request) == FailureEvidence.GetName(done.Request))!;
+        var mayBeCache = !hasOneServer && RequestUses.List(missing.Request) is [{ Kind: UseKind.Overwrite or UseKind.Delete, IsSql: false }]
+            && missing.Request.Footprint is { DependsOnSchema: false };
         var further = evidence.Done.Exists(effect => effect.Request.Pattern.Name == missing.Request.Pattern.Name) ? "a further " : "";
         return new Diagnosis(BugKind.SeparateWrites, $"writes to {subject} without one transaction", step.Request)
         {
             Outcome = wrong.Describe(FailureEvidence.ListTables(missing.Request)[0])
                 ?? $"{further}{missing.Request.Pattern.Name} is missing",
-            Explanation = $"The failure came between {Diagnosis.Mention(step.Request)} and {further}{Diagnosis.Mention(missing.Request)}.",
+            Explanation = $"The failure came between {Diagnosis.Mention(step.Request)} and {further}{Diagnosis.Mention(missing.Request)}."
+                + (mayBeCache ? $" If that key is a cache, see {BugKind.Page}#{BugKind.StaleCache.Section} instead." : ""),
             IsSql = hasOneServer && FailureEvidence.IsSql(done.Request),
             Partner = missing.Request,
         };

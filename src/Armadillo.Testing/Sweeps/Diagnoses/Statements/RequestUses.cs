@@ -84,11 +84,11 @@ internal static partial class RequestUses
         }
 
         var filter = FirstDocument().Match(documents).Value;
-        use = use with { Filter = filter };
+        use = use with { Filter = filter, HasFurtherCondition = true };
         if (!filter.Contains("\"$", StringComparison.Ordinal))
         {
             var conditions = ListScalars(filter);
-            use = use with { Conditions = conditions, HasOnlyKey = conditions.Count == 1 };
+            use = use with { Conditions = conditions, HasFurtherCondition = conditions.Count > 1 };
         }
 
         if (kind != UseKind.Update)

@@ -162,7 +162,7 @@ internal sealed class SqlUses
         }
 
         var filter = ReadUntil(where + 1, _clauseEnds);
-        use = use with { Filter = string.Join(' ', filter) };
+        use = use with { Filter = string.Join(' ', filter), HasFurtherCondition = true };
 
         // With a join, a column may belong to another table.
         var hasJoin = SqlSummary.HasWord(source, "JOIN") || (use.Kind == UseKind.Read && source.Contains(","));
@@ -173,7 +173,7 @@ internal sealed class SqlUses
 
         var terms = SplitAt(filter, "AND");
         var conditions = ListLiterals(terms.Select(ReadEquation).OfType<Equation>());
-        return use with { Conditions = conditions, HasOnlyKey = terms.Count == 1 && conditions.Count == 1 };
+        return use with { Conditions = conditions, HasFurtherCondition = terms.Count > 1 || conditions.Count == 0 };
     }
 
     private TableUse WithAssignments(TableUse use, int verb)

@@ -35,8 +35,8 @@ internal sealed record TableUse(UseKind Kind, string Table)
     /// <summary>The columns that the filter requires to have one value.</summary>
     public IReadOnlyDictionary<string, string> Conditions { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Whether its filter is one such condition, and nothing else.</summary>
-    public bool HasOnlyKey { get; init; }
+    /// <summary>Whether its filter has more to it than one such condition, such as a version.</summary>
+    public bool HasFurtherCondition { get; init; }
 
     /// <summary>The columns that it writes.</summary>
     public IReadOnlyList<string> Columns { get; init; } = [];
@@ -58,8 +58,8 @@ internal sealed record TableUse(UseKind Kind, string Table)
 
     /// <summary>Returns whether its filter still selects the row that another update has just changed.</summary>
     public bool MatchesRowOf(TableUse other) =>
-        HasOnlyKey && Kind == UseKind.Update && other.Kind == UseKind.Update && Filter == other.Filter && IsOn(other.Table)
-            && !other.Changes(Conditions.Keys.Single());
+        !HasFurtherCondition && Kind == UseKind.Update && other.Kind == UseKind.Update && Filter == other.Filter
+            && IsOn(other.Table) && !Conditions.Keys.Any(other.Changes);
 
     /// <summary>Returns whether the filters show that the two mean the same row.</summary>
     public bool HasSameRowAs(TableUse other) => !HasOtherRowsThan(other) && (Filter == other.Filter || ListCommonConditions(other).Any());

@@ -21,6 +21,7 @@ internal static class SuitePage
           h1 { font-size: 20px; margin: 0; } h2 { font-size: 16px; margin-top: 28px; }
           table { width: 100%; margin-top: 16px; border-collapse: collapse; } a { color: inherit; }
           th, td { padding: 5px 12px 5px 0; border-bottom: 1px solid var(--line); text-align: left; vertical-align: top; }
+          td:nth-child(2) { width: 42%; }
           td:first-child { font-weight: 600; white-space: nowrap; } td:last-child, .NotSwept { color: var(--soft); }
           .WrongData, .WrongResponse, .ServerError { color: var(--bad); } .Accepted, .PartlySwept { color: var(--accent); }
           pre { padding: 10px; border: 1px solid var(--line); border-radius: 6px; background: var(--panel); overflow-x: auto;

@@ -86,7 +86,7 @@ internal sealed class WrongRows(IEnumerable<RowDifference>? differences)
         if (row.Kind != RowKind.Response)
         {
             var place = $"{row.Table.Name}.{name}";
-            return hasValues ? $"{place} is {seen} instead of {expected}" : $"{place} has another value";
+            return hasValues ? $"{place} is {seen} instead of {expected}" : $"{place} has a wrong value";
         }
 
         // The nearest serial order need not be the one in which the steps suggest that the actions have run.

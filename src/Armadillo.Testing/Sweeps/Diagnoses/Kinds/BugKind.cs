@@ -20,8 +20,8 @@ internal sealed record BugKind(string Section, string SqlFix, string OtherFix)
 
     public static BugKind CheckBeforeUpdate { get; } = new(
         "check-before-an-update",
-        "repeat the check in the WHERE clause and go on only if a row was changed, or add a concurrency token",
-        "make the check a condition of the write, and go on only if that has changed something");
+        "repeat the check in the WHERE clause and treat 0 changed rows as a failed check, or add a concurrency token",
+        "make the check a condition of the write, and treat a write that changes nothing as a failed check");
 
     public static BugKind WriteSkew { get; } = new(
         "write-skew",

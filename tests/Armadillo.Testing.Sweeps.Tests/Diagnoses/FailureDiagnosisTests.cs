@@ -3,7 +3,7 @@ using Armadillo.Testing.Sweeps.Tests.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Tests.Diagnoses;
 
-/// <summary>These runs have no rows, as after a broken invariant. In an undisturbed run, J marks the work of a job.</summary>
+/// <summary>These runs have no rows, as after a broken invariant. In an undisturbed run, J marks the work of a job, and P its poll.</summary>
 public sealed class FailureDiagnosisTests
 {
     private const string Order = "A: INSERT INTO \"Orders\" VALUES (1)";
@@ -18,6 +18,8 @@ public sealed class FailureDiagnosisTests
     [InlineData(Order, Order, "", 500, null)]
     [InlineData(Order, "", "", 200, null)]
     [InlineData(Order + "\n" + Job, Order, "", 200, null)]
+    [InlineData("J: DELETE FROM lines\n" + Job, "J: DELETE FROM lines", "", 200, "writes to lines and Orders without one transaction")]
+    [InlineData("P: DELETE FROM lines\n" + Job, "P: DELETE FROM lines", "", 200, null)]
     public void The_missing_and_the_surplus_effects_tell_the_kind(string usual, string before, string after, int status, string? title) =>
         Assert.Equal(title, Find(usual, before, after, status)?.Title);
 
@@ -52,7 +54,8 @@ public sealed class FailureDiagnosisTests
 
     private static Diagnosis? Find(string usual, string before, string after, int status)
     {
-        var effects = Script.Read(usual).ConvertAll(step => new UsualEffect(step.Request, IsInBackground: step.Action == 'J'));
+        var effects = Script.Read(usual).ConvertAll(step =>
+            new UsualEffect(step.Request, IsInBackground: step.Action != 'A') { IsPoll = step.Action == 'P' });
         List<RunLogEntry> log = [.. Log(before), new LoggedRemark("web", "is killed", IsFailure: true), .. Log(after)];
         return FailureDiagnoses.Find(new FailureEvidence(effects, log, Sample.Told(status), new InvalidOperationException("broken")));
 

@@ -86,7 +86,7 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
 
     /// <summary>A client does not wait for a message, but one that it sends before it responds is still the work of the request.</summary>
     private static UsualEffect ToUsual(RecordedEffect effect) =>
-        new(effect.Request!, effect.IsInBackground && (effect.Request!.HasResponse || effect.FollowsResponse));
+        new(effect.Request!, effect.IsInBackground && (effect.Request!.HasResponse || effect.FollowsResponse)) { IsPoll = effect.IsPoll };
 
     private Lead FindLead(PointOutcome outcome)
     {

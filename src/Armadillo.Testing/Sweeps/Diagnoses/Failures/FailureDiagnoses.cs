@@ -116,14 +116,15 @@ internal static class FailureDiagnoses
     }
 
     /// <summary>
-    /// The work that a request leaves to the background is meant to be separate from it, and a consumer's server is not that of its
-    /// queue. What is missing there has another cause.
+    /// The work that a request leaves to the background is meant to be separate from it, and so is that of a job from its claim. A
+    /// consumer's server is not that of its queue. What is missing there has another cause.
     /// </summary>
     private static Diagnosis? FindSeparateWrites(FailureEvidence evidence)
     {
         var (done, missing) = (evidence.Done[^1], evidence.Missing[0]);
         var hasOneServer = done.Request.Pattern.Server == missing.Request.Pattern.Server;
-        var areOneJob = done.IsInBackground && missing.IsInBackground && hasOneServer && !done.Request.IsOutgoing;
+        var areOneJob = done is { IsInBackground: true, IsPoll: false, Request.IsOutgoing: false } && missing.IsInBackground
+            && hasOneServer;
         if (!areOneJob && (done.IsInBackground || missing.IsInBackground))
         {
             return null;

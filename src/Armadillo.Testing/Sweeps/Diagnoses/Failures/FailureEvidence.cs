@@ -5,7 +5,11 @@ namespace Armadillo.Testing.Sweeps.Diagnoses;
 /// <summary>An effect that the action has in every undisturbed run.</summary>
 /// <param name="Request">Its request in one of them.</param>
 /// <param name="IsInBackground">Whether it is the work of a consumer, a relay or a job, and no part of the request.</param>
-internal sealed record UsualEffect(WireRequest Request, bool IsInBackground);
+internal sealed record UsualEffect(WireRequest Request, bool IsInBackground)
+{
+    /// <summary>Whether the idle system sends it too, as a job does to claim its work.</summary>
+    public bool IsPoll { get; init; }
+}
 
 /// <summary>The effects of a run with a crash or a lost response, beside those of an undisturbed run.</summary>
 internal sealed class FailureEvidence

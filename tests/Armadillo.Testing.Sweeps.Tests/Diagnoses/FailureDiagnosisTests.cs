@@ -3,7 +3,7 @@ using Armadillo.Testing.Sweeps.Tests.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Tests.Diagnoses;
 
-/// <summary>These runs have no rows, as after a broken invariant. In an undisturbed run, J marks the work of a job, and P its poll.</summary>
+/// <summary>These runs have no rows, as after a broken invariant. J marks the work of a job, and P its poll.</summary>
 public sealed class FailureDiagnosisTests
 {
     private const string Order = "A: INSERT INTO \"Orders\" VALUES (1)";

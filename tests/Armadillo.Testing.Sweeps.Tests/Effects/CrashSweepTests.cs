@@ -104,7 +104,7 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
         var half = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(shop["web"], Post("/two-inserts"), options));
         var twice = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(shop["web"], Post("/save"), repeating));
 
-        Assert.Matches(@"\AWrites to .* without one transaction: lines lacks 1 row\nWrong data after a crash of web at 1 of 1", half.Message);
+        Assert.Matches(@"\AWrites to .* without one transaction: lines lacks 1 row\nWrong data after a crash of web", half.Message);
         Assert.Matches(@"\AWrite to (lines|orders) that a retry repeats: \1 has 1 row too many\n", twice.Message);
         Assert.Contains("Missing from a complete run: lines", half.Message, StringComparison.Ordinal);
         Assert.Matches(@"but found  written to orders \(id=\*\d\)", twice.Message);

@@ -11,7 +11,11 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
     [InlineData("GET /foreign/visit")]
     [InlineData("POST /gap/count")]
     public void A_race_is_found_from_the_data_before_its_request(string route) =>
-        Assert.True(run.Rows.Contains($"wrong data | {route} | race with its copy"), run.Output);
+        AssertRowBeginsWith($"wrong data | {route} | race with its copy");
+
+    [Fact]
+    public void A_row_names_the_kind_of_its_finding() =>
+        Assert.Contains("wrong data | GET /maria/visit | race with its copy: lost update of accounts.logins", run.Rows);
 
     [Fact]
     public void A_request_that_cannot_be_replayed_is_listed_with_the_reason()
@@ -26,15 +30,13 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
     [InlineData("passed | GET /gap/track")]
     [InlineData("not swept | POST /gap/memory | it wrote nothing to an observed server")]
     [InlineData("wrong data | PUT /gap/a/{id} + PUT /gap/b/{id} | race of two requests")]
-    public void No_request_is_left_out_silently(string row) =>
-        Assert.True(run.Rows.Exists(actual => actual.StartsWith(row, StringComparison.Ordinal)), run.Output);
+    public void No_request_is_left_out_silently(string row) => AssertRowBeginsWith(row);
 
     [Theory]
     [InlineData("wrong data | GET /pair/sign + PUT /pair/shelf | race of two requests")]
     [InlineData("wrong data | DELETE /pair/shelf + POST /pair/items | race of two requests")]
     [InlineData("passed | POST /pair/take")]
-    public void Requests_are_swept_across_fixtures_when_refused_and_when_sent_at_once(string row) =>
-        Assert.True(run.Rows.Contains(row), run.Output);
+    public void Requests_are_swept_across_fixtures_when_refused_and_when_sent_at_once(string row) => AssertRowBeginsWith(row);
 
     [Fact]
     public void A_later_test_gets_no_data_of_a_sweep() =>
@@ -62,4 +64,7 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
         Assert.Equal("Failed", run["Pairs.Adds_to_a_shelf_that_is_gone"].Outcome);
         Assert.Contains("wrong data: DELETE /pair/shelf + POST /pair/items", run.Output, StringComparison.Ordinal);
     }
+
+    private void AssertRowBeginsWith(string start) =>
+        Assert.True(run.Rows.Exists(row => row.StartsWith(start, StringComparison.Ordinal)), run.Output);
 }

@@ -69,8 +69,9 @@ internal sealed class TopologyActivity(Topology topology)
     /// <param name="timeout">Null for the option IdleTimeout; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="moreSources">Watched besides the servers and applications, and disposed afterwards.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>Whether anything has moved before the system was idle.</returns>
     /// <exception cref="WaitTimeoutException">Something kept moving.</exception>
-    public async Task WaitAsync(TimeSpan? timeout, IReadOnlyList<WatchedProbe> moreSources, CancellationToken cancellationToken)
+    public async Task<bool> WaitAsync(TimeSpan? timeout, IReadOnlyList<WatchedProbe> moreSources, CancellationToken cancellationToken)
     {
         var servers = CreateServerSources();
         if (servers.Count + moreSources.Count == 0)
@@ -96,6 +97,8 @@ internal sealed class TopologyActivity(Topology topology)
                 topology.HideSecrets(DescribeTimeout(result, rules, setting)),
                 new Observation("the system is idle", IsMet: false, Describe(result.Moves)));
         }
+
+        return result.Moves.Count > 0;
     }
 
     /// <summary>Waits until nothing has happened for some time, which is multiplied by the option TimeoutMultiplier.</summary>

@@ -77,6 +77,7 @@ internal sealed class EffectSweep
             await controls.LearnAsync(_options.RecoveryTimeout).ConfigureAwait(false);
         }
 
+        await _session.EndFirstRunsAsync().ConfigureAwait(false);
         foreach (var (index, point) in points.Index())
         {
             var step = $"point {index + 1} of {points.Count}, {point.Id}";

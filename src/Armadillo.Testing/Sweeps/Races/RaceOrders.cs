@@ -41,6 +41,9 @@ internal sealed class RaceOrders(int maxPreemptions, RaceConflicts conflicts)
     /// </summary>
     public bool LimitsAllSwitches { get; set; }
 
+    /// <summary>Whether A and B are the same, so that an order in which B starts before A only swaps their names.</summary>
+    public bool SkipsMirrorImages { get; init; }
+
     /// <summary>Notes a request that an actor can send.</summary>
     public void AddKnown(string actor, WireRequest? request)
     {
@@ -84,10 +87,16 @@ internal sealed class RaceOrders(int maxPreemptions, RaceConflicts conflicts)
         var history = new History();
         foreach (var (index, step) in order.Index())
         {
+            if (IsMirrorImage(order, index, step.Actor))
+            {
+                return;
+            }
+
             var key = (history.State, step.Actor);
             _visited[key] = Math.Min(step.Preemptions, _visited.GetValueOrDefault(key, int.MaxValue));
             var preemptions = step.Preemptions + (step.IsContinuation ? 1 : 0);
-            var actors = step.Alternatives.Where(actor => isFirst || plan.CanBranch(order, index, actor)).ToList();
+            var actors = step.Alternatives.Where(actor => isFirst || plan.CanBranch(order, index, actor))
+                .Where(actor => !IsMirrorImage(order, index, actor)).ToList();
             if (preemptions <= maxPreemptions && actors.Count > 0)
             {
                 var cost = _costs.GetValueOrDefault(plan) + (step.IsContinuation ? PreemptionCost : 0) + Rank(order, index);
@@ -132,6 +141,10 @@ internal sealed class RaceOrders(int maxPreemptions, RaceConflicts conflicts)
         later.ForEach(Enqueue);
         return plan;
     }
+
+    /// <summary>Returns whether giving a step of an order to an actor leads to orders that others stand for.</summary>
+    private bool IsMirrorImage(IReadOnlyList<RaceStep> order, int index, string actor) =>
+        SkipsMirrorImages && actor[0] == 'B' && !order.Take(index).Any(step => step.Action == 'A');
 
     private void Enqueue(Candidate candidate) => _candidates.Enqueue(candidate, (candidate.Cost, _sequence++));
 

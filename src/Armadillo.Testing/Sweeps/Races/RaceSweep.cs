@@ -28,12 +28,12 @@ internal sealed class RaceSweep
     /// <summary>The worst finding so far whose data is right. The search goes on, because another order may leave wrong data.</summary>
     private (SweepFindings Level, Func<SweepException> Report)? _minorFinding;
 
-    private RaceSweep(SweepSession session, RaceOptions options, RaceConflicts conflicts, CollectedFindings? collected)
+    private RaceSweep(SweepSession session, RaceOptions options, RaceConflicts conflicts, SweepSubject subject)
     {
-        (_session, _options, _conflicts, _collected) = (session, options, conflicts, collected);
+        (_session, _options, _conflicts, _collected) = (session, options, conflicts, subject.Collected);
         _knowledge = new RaceKnowledge(Host.Timing, session.Housekeeping, session.Actions.Count);
         _undisturbed = new UndisturbedRuns(session, _knowledge, options.RecoveryTimeout);
-        _orders = new RaceOrders(options.MaxPreemptions, conflicts);
+        _orders = new RaceOrders(options.MaxPreemptions, conflicts) { SkipsMirrorImages = subject.AreInterchangeable };
         _report = new RaceReport(session, options, conflicts);
     }
 
@@ -43,10 +43,15 @@ internal sealed class RaceSweep
     {
         var session = await SweepSession.BeginAsync(host, subject).ConfigureAwait(false);
         await using var endsSession = session.ConfigureAwait(false);
-        await session.PrepareAsync().ConfigureAwait(false);
+        if (!session.PostponesWaits)
+        {
+            // The idle system is watched with the data that the actions will find.
+            await session.PrepareAsync().ConfigureAwait(false);
+        }
+
         await session.LearnHousekeepingAsync().ConfigureAwait(false);
         var conflicts = new RaceConflicts(session.Clients.GetGroup, session.Data.Schemas);
-        var result = await new RaceSweep(session, options, conflicts, subject.Collected).RunAsync().ConfigureAwait(false);
+        var result = await new RaceSweep(session, options, conflicts, subject).RunAsync().ConfigureAwait(false);
         subject.Collected?.AddGaps(session.Coverage);
         return result;
     }
@@ -54,6 +59,7 @@ internal sealed class RaceSweep
     private async Task<RaceSweepResult> RunAsync()
     {
         await _undisturbed.RunAsync().ConfigureAwait(false);
+        await _session.EndFirstRunsAsync().ConfigureAwait(false);
         await _session.Data.ReadSchemasAsync().ConfigureAwait(false);
         _session.FindBypasses(Host.Servers.Topologies
             .SelectMany(topology => topology.Instances.Where(instance => WireClients.IsApplication(topology, instance))));
@@ -99,6 +105,11 @@ internal sealed class RaceSweep
         if (_minorFinding is { } minor)
         {
             throw minor.Report();
+        }
+
+        if (_orders.SkipsMirrorImages)
+        {
+            _report.AddRemark("A and B are copies of one request, so each order that A begins also stands for the one that B begins.");
         }
 
         _knowledge.ListGaps().ToList().ForEach(gap => _session.Coverage.AddGap(GapKind.Orders, gap));

@@ -23,6 +23,12 @@ internal sealed class SweepActions(
     /// <summary>Gets a response and its body, and returns whether it is a refusal; null when only the status tells.</summary>
     public Func<HttpResponseMessage, string, bool>? IsRefusal { get; init; }
 
+    /// <summary>Is called before each action.</summary>
+    public Action? OnStarting { get; init; }
+
+    /// <summary>Gets the letter of each action that has returned.</summary>
+    public Action<char>? OnReturned { get; init; }
+
     /// <summary>Whether an action has run more than once since the last reset.</summary>
     public bool IsRepeated { get; private set; }
 
@@ -42,8 +48,11 @@ internal sealed class SweepActions(
 
     public async Task<ActionOutcome> RunAsync(int index)
     {
+        host.Cost.AddAction();
+        OnStarting?.Invoke();
         var start = Stopwatch.GetTimestamp();
         var outcome = await CallAsync(index).ConfigureAwait(false) with { StartTimestamp = start, EndTimestamp = Stopwatch.GetTimestamp() };
+        OnReturned?.Invoke(GetLetter(index));
         if (IsRefusal is not null && outcome is { IsSuccess: true, Value: HttpResponseMessage response })
         {
             var body = outcome.Body ?? "";

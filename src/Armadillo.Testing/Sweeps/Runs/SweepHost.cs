@@ -47,6 +47,8 @@ internal sealed class SweepHost(
     /// <summary>The name of the application in the test process that sends all requests; null when the test may send some.</summary>
     public string? ApplicationName { get; init; }
 
+    public SweepCost Cost { get; init; } = new();
+
     /// <summary>What the sweep is doing, as its last line of progress says.</summary>
     public string Step { get; private set; } = "the start of the sweep";
 
@@ -67,6 +69,7 @@ internal sealed class SweepHost(
     /// <summary>Resets the servers, and creates what the actions need.</summary>
     public async Task PrepareAsync()
     {
+        Cost.AddReset();
         await resetAsync(cancellationToken).ConfigureAwait(false);
         if (servers.Topologies.FirstOrDefault(topology => topology.State != TopologyState.Running) is { } replaced)
         {

@@ -18,6 +18,7 @@ internal sealed class SweepSession : IAsyncDisposable
     private readonly CallSiteTracker _callSites;
     private readonly OutsideWrites _outsideWrites;
     private readonly bool _isKnownToBeQuiet;
+    private readonly SilenceCheck? _silence;
     private IDisposable? _visit;
     private int _consumerCount;
 
@@ -25,6 +26,7 @@ internal sealed class SweepSession : IAsyncDisposable
     {
         (Host, _links, Application) = (host, links, subject.Application);
         _isKnownToBeQuiet = subject.IsKnownToBeQuiet;
+        _silence = subject.Silence;
         Clients = new WireClients(host.Servers, subject.Application) { NameOfTestProcess = host.ApplicationName };
         Locks = new LockWaits(host.Servers, host.Timing);
         _callSites = new CallSiteTracker();
@@ -33,6 +35,8 @@ internal sealed class SweepSession : IAsyncDisposable
         Actions = new SweepActions(host, subject.Actions, Coverage, needsBodies: subject.Rules is not null)
         {
             IsRefusal = subject.Rules?.IsRefusal,
+            OnStarting = () => RunningSilence?.ExpectNoTraffic(TrafficCount),
+            OnReturned = action => RunningSilence?.OnReturned(action, TrafficCount, ListRequests(), Verdict!.Reader.MovesSequences),
         };
         _outsideWrites = new OutsideWrites(host, Coverage);
         Data = new ServerData(host, Coverage);
@@ -86,6 +90,13 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>The scheduler that is told of checks; null between two runs.</summary>
     public Scheduler? Scheduler { get; set; }
 
+    /// <inheritdoc cref="SilenceCheck.PostponesWaits"/>
+    public bool PostponesWaits => _silence is { PostponesWaits: true };
+
+    private SilenceCheck? RunningSilence => _silence is { IsRunning: true } ? _silence : null;
+
+    private long TrafficCount => Wire.Invoke(() => Wire.Activity.TrafficCount);
+
     /// <exception cref="InvalidOperationException">A fixture does not observe its connections, or another sweep is running.</exception>
     public static async Task<SweepSession> BeginAsync(SweepHost host, SweepSubject subject)
     {
@@ -123,6 +134,7 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>Resets the servers, creates what the actions need, and forgets the run before.</summary>
     public async Task PrepareAsync()
     {
+        _silence?.OnReset();
         await _outsideWrites.EndRunAsync().ConfigureAwait(false);
         var resetTime = TimeProvider.System.GetUtcNow();
         await Host.PrepareAsync().ConfigureAwait(false);
@@ -139,8 +151,13 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>Watches the system while it has no work.</summary>
     public async Task LearnHousekeepingAsync()
     {
-        // Until the housekeeping is known, its effects would keep the connections from being idle.
-        await WaitUntilIdleAsync(() => new SilentProbe()).ConfigureAwait(false);
+        if (!PostponesWaits)
+        {
+            // Until the housekeeping is known, its effects would keep the connections from being idle.
+            await WatchUntilIdleAsync([.. Host.Servers.Topologies.Select(_ => new SilentProbe())]).ConfigureAwait(false);
+            _silence?.BeginAfter(TrafficCount);
+        }
+
         Wire.Invoke(() => Wire.Activity.IsLearning = true);
         await Task.Delay(_isKnownToBeQuiet ? TimeSpan.Zero : Host.Timing.Learning, TimeProvider.System, Host.CancellationToken)
             .ConfigureAwait(false);
@@ -149,13 +166,26 @@ internal sealed class SweepSession : IAsyncDisposable
             Wire.Activity.IsLearning = false;
             return Wire.Connections.Sum(connection => connection.ConsumerCount);
         });
+
+        // A consumer gets its work without a request, and a reset drops the pending work of the services that it restarts.
+        if (_consumerCount > 0 || Host.Servers.Topologies.Any(topology => !topology.Activity.HostedServices.IsEmpty))
+        {
+            _silence?.Break();
+        }
     }
 
-    public async Task WaitUntilIdleAsync()
+    public Task WaitUntilIdleAsync() => PostponesWaits ? Task.CompletedTask : WaitNowAsync();
+
+    /// <summary>Ends the undisturbed runs with which a sweep begins, and makes up for the waits that they have postponed.</summary>
+    /// <exception cref="SweepException">They have postponed a wait that was needed.</exception>
+    public async Task EndFirstRunsAsync()
     {
-        var probes = await WaitUntilIdleAsync(() => new WireProbe(Wire, _consumerCount, Host.Timing)).ConfigureAwait(false);
-        Coverage.AddTimerDecisions(
-            probes.SelectMany(probe => probe.GivenUp).Select(reason => $"the system counted as idle, although {reason}"));
+        if (PostponesWaits)
+        {
+            await WaitNowAsync().ConfigureAwait(false);
+        }
+
+        _silence?.End(TrafficCount);
     }
 
     /// <summary>Waits until the system is idle, and the work that is known to come later still has been done.</summary>
@@ -308,14 +338,28 @@ internal sealed class SweepSession : IAsyncDisposable
         Wire.Invoke(() => Wire.Log.IsChecking = isRunning);
     }
 
-    /// <summary>Each topology has a wait of its own, and each wait sees the effects on the connections of all.</summary>
-    private async Task<List<TProbe>> WaitUntilIdleAsync<TProbe>(Func<TProbe> createProbe)
-        where TProbe : ActivityProbe
+    private async Task WaitNowAsync()
     {
-        var probes = Host.Servers.Topologies.Select(_ => createProbe()).ToList();
+        var probes = Host.Servers.Topologies.Select(_ => new WireProbe(Wire, _consumerCount, Host.Timing)).ToList();
+        if (await WatchUntilIdleAsync(probes).ConfigureAwait(false))
+        {
+            _silence?.Break();
+        }
+
+        Coverage.AddTimerDecisions(
+            probes.SelectMany(probe => probe.GivenUp).Select(reason => $"the system counted as idle, although {reason}"));
+    }
+
+    /// <summary>Each topology has a wait of its own, and each wait sees the effects on the connections of all.</summary>
+    /// <param name="probes">One for each topology.</param>
+    /// <returns>Whether anything has moved meanwhile.</returns>
+    private async Task<bool> WatchUntilIdleAsync(IReadOnlyList<ActivityProbe> probes)
+    {
+        Host.Cost.AddWait();
         try
         {
-            await Task.WhenAll(Host.Servers.Topologies.Zip(probes, WaitAsync)).ConfigureAwait(false);
+            var haveMoved = await Task.WhenAll(Host.Servers.Topologies.Zip(probes, WaitAsync)).ConfigureAwait(false);
+            return haveMoved.Contains(true);
         }
         catch (WaitTimeoutException e)
         {
@@ -324,11 +368,10 @@ internal sealed class SweepSession : IAsyncDisposable
             {
                 Observation = "the end of a run after which the system did not become idle",
             });
+            return true;
         }
 
-        return probes;
-
-        Task WaitAsync(Topology topology, TProbe probe) => topology.Activity.WaitAsync(
+        Task<bool> WaitAsync(Topology topology, ActivityProbe probe) => topology.Activity.WaitAsync(
             timeout: null, [new WatchedProbe("the connections", Instance: null, probe)], Host.CancellationToken);
     }
 
@@ -336,20 +379,4 @@ internal sealed class SweepSession : IAsyncDisposable
     {
         public override Task ReadAsync(ActivitySample sample, CancellationToken cancellationToken) => Task.CompletedTask;
     }
-}
-
-/// <summary>What a sweep tries.</summary>
-/// <param name="Actions">One action for crashes and lost responses, and several for races.</param>
-/// <param name="Application">The application that crashes or loses responses; null for the test process.</param>
-/// <param name="Rules">How results are compared with undisturbed runs; null when only the test's invariant decides.</param>
-internal sealed record SweepSubject(IReadOnlyList<Func<CancellationToken, Task>> Actions, Instance? Application, VerdictRules? Rules)
-{
-    /// <summary>Whether the idle system has already been watched, and has sent nothing.</summary>
-    public bool IsKnownToBeQuiet { get; init; }
-
-    /// <inheritdoc cref="DerivedVerdict.IsAccepted"/>
-    public Func<FindingException, bool>? IsAccepted { get; init; }
-
-    /// <summary>Gets the findings of a sweep that goes on after each; null for one that reports only the worst.</summary>
-    public CollectedFindings? Collected { get; init; }
 }

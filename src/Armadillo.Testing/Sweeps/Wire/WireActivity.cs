@@ -17,7 +17,10 @@ internal sealed class WireActivity
     /// <summary>The number of effects of all callers that were not housekeeping.</summary>
     public long EffectCount { get; private set; }
 
-    /// <summary>When the last of them happened, or when the sweep last caused a failure, as a timestamp of the system.</summary>
+    /// <summary>Grows with each request that reaches a server, and with each response.</summary>
+    public long TrafficCount { get; private set; }
+
+    /// <summary>When the last effect happened, or when the sweep last caused a failure, as a timestamp of the system.</summary>
     public long LastEffect { get; set; }
 
     /// <summary>Returns the polls that have not been repeated since the last effect.</summary>
@@ -25,6 +28,8 @@ internal sealed class WireActivity
 
     public void OnDelivered(WireRequest request)
     {
+        TrafficCount++;
+
         // A blocking pop is told of new work, so it need not be repeated.
         if (_lastPolls.ContainsKey(request.Pattern) || (IsLearning && !request.MayWait))
         {
@@ -34,6 +39,7 @@ internal sealed class WireActivity
 
     public void OnEnded(WireRequest request, ProtocolResponse? response)
     {
+        TrafficCount++;
         if (IsLearning)
         {
             Housekeeping.Learn(request, response);

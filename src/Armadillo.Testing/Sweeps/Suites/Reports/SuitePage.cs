@@ -33,7 +33,7 @@ internal static class SuitePage
     public static string Compose(SuiteReport report)
     {
         var page = new StringBuilder(Head);
-        var legend = $"{DescribeRun(report)}\n{SuiteText.DescribeLimits(report)}";
+        var legend = $"{DescribeRun(report)} {DescribeCost(report.Cost)}\n{SuiteText.DescribeLimits(report)}";
         page.Append(Element("h1", SuiteText.Summarize(report))).Append("<p class=\"legend\">")
             .Append(Encode(legend).Replace("\n", "<br>", StringComparison.Ordinal)).Append("</p>\n");
         var others = report.Rows.SelectMany(row => row.Sweeps).Where(sweep => !sweep.IsFinding && sweep.Test is not null).ToList();
@@ -63,6 +63,10 @@ internal static class SuitePage
         var start = string.Create(CultureInfo.InvariantCulture, $"The run began on {report.StartTime:yyyy-MM-dd HH:mm:ss} UTC.");
         return report.IsPartial ? $"{start} Routes that it had not reached are missing, and those below may get further sweeps." : start;
     }
+
+    private static string DescribeCost(SweepCost cost) =>
+        $"Its sweeps took {SweepText.Count(cost.RunCount, "run")}, {SweepText.Count(cost.ResetCount, "reset")} "
+            + $"and {SweepText.Count(cost.WaitCount, "wait")} for an idle system.";
 
     /// <param name="page">The page.</param>
     /// <param name="rows">The rows.</param>

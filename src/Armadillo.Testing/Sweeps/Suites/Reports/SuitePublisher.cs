@@ -29,6 +29,8 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
     /// <summary>Runs while requests are swept.</summary>
     public Stopwatch Clock { get; } = new();
 
+    public SweepCost Cost { get; } = new();
+
     /// <summary>Says how many routes have been swept, and how many findings they have.</summary>
     public string CountSoFar { get; private set; } = "";
 
@@ -91,6 +93,7 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
     {
         StartTime = _startTime,
         Elapsed = Clock.Elapsed,
+        Cost = Cost,
         FailedTestCount = _failedTestCount,
         Writer = Writer,
     };

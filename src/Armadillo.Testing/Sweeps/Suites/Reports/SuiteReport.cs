@@ -14,6 +14,8 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
     /// <summary>The time that the sweeps have taken.</summary>
     public TimeSpan Elapsed { get; init; }
 
+    public SweepCost Cost { get; init; } = new();
+
     /// <summary>How many tests have failed by themselves.</summary>
     public int FailedTestCount { get; init; }
 

@@ -112,6 +112,7 @@ internal sealed class CopyProbe
     /// <summary>What a message causes belongs to the request, and must not reach into the next run.</summary>
     private async Task AddWorkOfConsumersAsync(ObservedTraffic traffic, WatchedConnections connections, Housekeeping housekeeping)
     {
+        _host.Cost.AddWait();
         await Task.WhenAll(_host.Servers.Topologies.Where(topology => topology.Activity.Kits?.Any() == true)
             .Select(topology => topology.Activity.WaitAsync(timeout: null, [], _host.CancellationToken))).ConfigureAwait(false);
         traffic.Statements.AddRange(connections.Take(housekeeping).Statements);

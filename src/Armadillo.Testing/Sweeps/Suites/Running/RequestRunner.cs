@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.TestLifetime;
@@ -6,8 +7,10 @@ namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>Sends and sweeps the copies of one test's requests, each with all the fixtures that its application uses.</summary>
 /// <param name="publisher">Has the accepted findings, and the count for the lines of progress.</param>
+/// <param name="promptRoutes">What the sweeps of the run have seen of each application, which its housekeeping identifies.</param>
 /// <param name="isOutOfTime">Returns whether the setting <c>SweepTimeLimit</c> has passed.</param>
-internal sealed class RequestRunner(SuitePublisher publisher, Func<bool> isOutOfTime) : ISweepRunner
+internal sealed class RequestRunner(
+    SuitePublisher publisher, ConditionalWeakTable<Housekeeping, PromptRoutes> promptRoutes, Func<bool> isOutOfTime) : ISweepRunner
 {
     private readonly List<LiveRequest> _requests = [];
     private readonly AcceptedFindings _accepted = publisher.Accepted;
@@ -37,7 +40,11 @@ internal sealed class RequestRunner(SuitePublisher publisher, Func<bool> isOutOf
 
         // A row may hold the secret of any request before. The topology keeps them, so only those of a test that is swept are added.
         host.Topology.Parts.Secrets.Add(ListSecrets());
-        return new RequestSweep(host, first.State.IsQuiet, _accepted).RunAsync(kind, swept);
+
+        // The two requests of a pair may go to different applications, whose routes can have the same name.
+        var hasOneApplication = swept.TrueForAll(request => request.State.Housekeeping == first.State.Housekeeping);
+        var routes = hasOneApplication ? promptRoutes.GetOrCreateValue(first.State.Housekeeping) : new PromptRoutes();
+        return new RequestSweep(host, first.State.IsQuiet, routes, _accepted).RunAsync(kind, swept);
     }
 
     public string HideSecrets(string text)
@@ -55,7 +62,7 @@ internal sealed class RequestRunner(SuitePublisher publisher, Func<bool> isOutOf
 
     /// <summary>Asks a GraphQL endpoint for its mutations. That is done among the copies, because a stand-in might write instead.</summary>
     /// <returns>Null when it does not tell.</returns>
-    public static async Task<List<string>?> ListMutationsAsync(LiveRequest request)
+    public async Task<List<string>?> ListMutationsAsync(LiveRequest request)
     {
         List<string>? routes = null;
         await CreateHost(request, []).TryCallAsync("The introspection", async token =>
@@ -83,7 +90,7 @@ internal sealed class RequestRunner(SuitePublisher publisher, Func<bool> isOutOf
         }
     }
 
-    private static SweepHost CreateHost(LiveRequest origin, List<LiveRequest> requests, string? countSoFar = null)
+    private SweepHost CreateHost(LiveRequest origin, List<LiveRequest> requests, string? countSoFar = null)
     {
         var states = requests.Append(origin).Select(request => request.State).ToList();
         var leases = origin.State.Leases.Where(lease => states.Exists(state => state.Used.Contains(lease))).ToList();
@@ -97,6 +104,7 @@ internal sealed class RequestRunner(SuitePublisher publisher, Func<bool> isOutOf
             Arrange = null,
             NamesOptions = false,
             CountSoFar = countSoFar,
+            Cost = publisher.Cost,
             ActionName = string.Join(" and ", requests.Select(request => request.Route)),
             ApplicationName = requests.Select(request => request.Host.Name).Distinct().ToList() is [var name] ? name : "the application",
         };

@@ -8,8 +8,9 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <summary>Runs one of the existing sweeps on copies of recorded requests.</summary>
 /// <param name="host">The fixtures, which are reset to the data before one of the requests.</param>
 /// <param name="isQuiet">Whether the application sends nothing while it is idle.</param>
+/// <param name="promptRoutes">What earlier sweeps have seen of its routes.</param>
 /// <param name="accepted">The findings that do not end a sweep.</param>
-internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFindings accepted)
+internal sealed class RequestSweep(SweepHost host, bool isQuiet, PromptRoutes promptRoutes, AcceptedFindings accepted)
 {
     /// <summary>A suite has many routes, and orders with one preemption find most races.</summary>
     private static readonly RaceOptions _raceOptions = new() { MaxPreemptions = 1, FreeRuns = 5 };
@@ -29,10 +30,11 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
             IsKnownToBeQuiet = isQuiet,
             IsAccepted = finding => IsAccepted(sweep, finding) || collected.IsSkipped(finding),
             Collected = collected,
+            AreInterchangeable = requests.Count == 1,
         };
         try
         {
-            var summary = await (kind == SweepKinds.Races ? RaceAsync(subject) : LoseResponsesAsync(subject)).ConfigureAwait(false);
+            var summary = await SweepWithFewWaitsAsync(sweep, subject).ConfigureAwait(false);
             if (collected.Reports.Count == 0)
             {
                 return [ToPass(sweep, summary)];
@@ -79,6 +81,42 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
 
         return response;
     }
+
+    /// <summary>Lets the undisturbed runs share one quiet period where that is likely to do, and begins again if it does not.</summary>
+    private async Task<SweepSummary> SweepWithFewWaitsAsync(RouteSweep sweep, SweepSubject subject)
+    {
+        if (!isQuiet)
+        {
+            return await SweepAsync(sweep.Sweep, subject).ConfigureAwait(false);
+        }
+
+        if (promptRoutes.ContainsAll(sweep.Routes))
+        {
+            var shared = new SilenceCheck(sharesQuietPeriod: true);
+            try
+            {
+                return await SweepAsync(sweep.Sweep, subject with { Silence = shared }).ConfigureAwait(false);
+            }
+            catch (SweepException) when (!shared.HasHeld)
+            {
+                // Whatever those runs have shown may be the result of their haste.
+                _wasThrottled = false;
+            }
+        }
+
+        var watched = new SilenceCheck(sharesQuietPeriod: false);
+        try
+        {
+            return await SweepAsync(sweep.Sweep, subject with { Silence = watched }).ConfigureAwait(false);
+        }
+        finally
+        {
+            promptRoutes.Add(sweep.Routes, watched.HasHeld);
+        }
+    }
+
+    private Task<SweepSummary> SweepAsync(string kind, SweepSubject subject) =>
+        kind == SweepKinds.Races ? RaceAsync(subject) : LoseResponsesAsync(subject);
 
     private async Task<SweepSummary> RaceAsync(SweepSubject subject)
     {

@@ -84,7 +84,7 @@ internal sealed class TestSweep(string id, TestRequests requests, TestSelection 
             return;
         }
 
-        if (!runner.IsOutOfTime && await RequestRunner.ListMutationsAsync(request).ConfigureAwait(false) is { } routes)
+        if (!runner.IsOutOfTime && await runner.ListMutationsAsync(request).ConfigureAwait(false) is { } routes)
         {
             suite.Ledger.AddEndpoints(routes, request.Host.Name);
         }

@@ -47,8 +47,9 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
 
     public async Task CaptureAsync(CancellationToken cancellationToken)
     {
-        var connection = await server.Access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
-        await using var closesConnection = connection.ConfigureAwait(false);
+        var lent = await server.KeptConnections.BorrowAsync(name, cancellationToken).ConfigureAwait(false);
+        await using var returnsConnection = lent.ConfigureAwait(false);
+        var connection = lent.Connection;
         await connection.ExecuteAsync(["BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"], cancellationToken).ConfigureAwait(false);
         _relations = _capturedRelations = await Relation.ListAsync(connection, server.Exclusions, cancellationToken).ConfigureAwait(false);
         _foreignStorage = (await connection.QueryAsync(OtherStorageQuery, row => row.GetString(0), cancellationToken).ConfigureAwait(false))
@@ -61,6 +62,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
         await _unwritable.CaptureAsync(connection, _relations, cancellationToken).ConfigureAwait(false);
         var sequences = _relations.Where(IsSequence).Concat(BlockSequences);
         await _sequences.SaveAsync(connection, sequences, cancellationToken).ConfigureAwait(false);
+        lent.Complete();
     }
 
     /// <summary>Notes that the data directory is that of the baseline again.</summary>
@@ -94,18 +96,11 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
             return false;
         }
 
-        var connection = await server.Access.OpenForResetAsync(name, cancellationToken).ConfigureAwait(false);
-        await using var closesConnection = connection.ConfigureAwait(false);
-        var changed = await FindChangedAsync(connection, files, cancellationToken).ConfigureAwait(false);
-        wal.Add(id, changed.Select(relation => relation.File));
-        if (changed.Exists(relation => relation.Kind is RelationKind.Table or RelationKind.Sequence or RelationKind.MaterializedView))
-        {
-            return true;
-        }
-
-        var names = changed.Where(relation => relation.Kind == RelationKind.Catalog).Select(relation => relation.Name).ToHashSet();
-        var checksums = await catalogs.HashAsync(connection, names.Contains, cancellationToken).ConfigureAwait(false);
-        return SystemCatalogs.FindChanged(_schema.Checksums, checksums) is not null;
+        var lent = await server.KeptConnections.BorrowAsync(name, cancellationToken).ConfigureAwait(false);
+        await using var returnsConnection = lent.ConfigureAwait(false);
+        var hasChanged = await HasChangedAsync(lent.Connection, wal, files, cancellationToken).ConfigureAwait(false);
+        lent.Complete();
+        return hasChanged;
     }
 
     /// <summary>Undoes the changes that the reader has found in this database.</summary>
@@ -171,6 +166,21 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
     }
 
     private static bool IsSequence(Relation relation) => relation.Kind == RelationKind.Sequence;
+
+    private async Task<bool> HasChangedAsync(
+        NpgsqlConnection connection, WalReader wal, HashSet<uint> files, CancellationToken cancellationToken)
+    {
+        var changed = await FindChangedAsync(connection, files, cancellationToken).ConfigureAwait(false);
+        wal.Add(id, changed.Select(relation => relation.File));
+        if (changed.Exists(relation => relation.Kind is RelationKind.Table or RelationKind.Sequence or RelationKind.MaterializedView))
+        {
+            return true;
+        }
+
+        var names = changed.Where(relation => relation.Kind == RelationKind.Catalog).Select(relation => relation.Name).ToHashSet();
+        var checksums = await catalogs.HashAsync(connection, names.Contains, cancellationToken).ConfigureAwait(false);
+        return SystemCatalogs.FindChanged(_schema.Checksums, checksums) is not null;
+    }
 
     /// <summary>Returns the relations that the files belong to, and those that have got another file.</summary>
     private async Task<List<Relation>> FindChangedAsync(

@@ -50,6 +50,9 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
         return $"oid = ANY (ARRAY[{string.Join(", ", ids)}]::oid[]) AND NOT starts_with(datname, '{SnapshotPrefix}')";
     }
 
+    /// <summary>Keeping them needs another role, and a right that would let the tests terminate the sessions of others.</summary>
+    protected override Task KeepConnectionsAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     protected override Task<WalReader> FollowLogAsync(CancellationToken cancellationToken) =>
         Task.FromResult(WalReader.CreateUnavailable(Client));
 

@@ -87,6 +87,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         if (server.FirstBaseline == this)
         {
             await DropAbandonedDatabasesAsync().ConfigureAwait(false);
+            await KeepConnectionsAsync(cancellationToken).ConfigureAwait(false);
         }
 
         await server.Queue.DiscardAsync(cancellationToken).ConfigureAwait(false);
@@ -203,6 +204,9 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     /// <summary>Returns a condition on <c>pg_database</c> that holds for those of the topology.</summary>
     protected virtual Task<string> FilterOwnDatabasesAsync(CancellationToken cancellationToken) => Task.FromResult("true");
 
+    protected virtual Task KeepConnectionsAsync(CancellationToken cancellationToken) =>
+        server.KeptConnections.EnableAsync(cancellationToken);
+
     protected virtual async Task<WalReader> FollowLogAsync(CancellationToken cancellationToken)
     {
         var wal = await WalReader.StartAsync(Client, cancellationToken).ConfigureAwait(false);
@@ -241,6 +245,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         foreach (var database in abandoned)
         {
             database.IsInBaseline = false;
+            await server.KeptConnections.CloseAsync(database.Name).ConfigureAwait(false);
             await server.Queue.ReturnAsync(database).ConfigureAwait(false);
         }
     }
@@ -248,7 +253,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     private async Task<string?> TryResetDataAsync(CancellationToken cancellationToken)
     {
         var connections = _databases.ToDictionary(
-            database => database, database => new ResetConnection(server.Access, database.Name, cancellationToken));
+            database => database, database => new ResetConnection(server.KeptConnections, database.Name, cancellationToken));
 
         // Tests mostly write to the same databases. With several servers, two resets follow each test, and the second finds nothing.
         foreach (var database in _databases.Intersect(_written.BeforeLast))
@@ -262,6 +267,11 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             foreach (var database in _databases)
             {
                 reason ??= await database.TryResetAsync(_wal, connections[database], Note, cancellationToken).ConfigureAwait(false);
+                if (reason is null)
+                {
+                    connections[database].Complete();
+                }
+
                 await connections[database].DisposeAsync().ConfigureAwait(false);
             }
 

@@ -58,7 +58,7 @@ internal sealed class ResetTransaction(NpgsqlConnection connection, WalReader wa
     }
 
     /// <summary>Commits, and returns the storage of the locked relations by their OIDs.</summary>
-    /// <remarks>The session is new, so a query that reads a catalog would take longer to plan than the commit takes.</remarks>
+    /// <remarks>A query that reads a catalog would take longer to plan than the commit takes.</remarks>
     public async Task<Dictionary<uint, RelationStorage>> CommitAsync(CancellationToken cancellationToken)
     {
         var rows = _wanted.Select(relation =>

@@ -156,12 +156,17 @@ internal sealed record PostgresAccess(int Port, string SuperuserPassword)
     /// <summary>Opens a connection that reads and writes the baseline. It is not pooled, so that tests can drop the database.</summary>
     public async Task<NpgsqlConnection> OpenForResetAsync(string database, CancellationToken cancellationToken)
     {
+        var connection = new NpgsqlConnection(CreateResetBuilder(database).ConnectionString);
+        await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        return connection;
+    }
+
+    public NpgsqlConnectionStringBuilder CreateResetBuilder(string database)
+    {
         var builder = CreateSuperuserBuilder(database);
         builder.Pooling = false;
         builder.Options += $" {ResetOptions}";
-        var connection = new NpgsqlConnection(builder.ConnectionString);
-        await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
-        return connection;
+        return builder;
     }
 
     /// <summary>Runs statements as the superuser. No session remains, which would keep the database from being copied.</summary>

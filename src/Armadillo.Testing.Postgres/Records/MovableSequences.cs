@@ -37,8 +37,9 @@ internal static class MovableSequences
             return;
         }
 
-        var sequences = await connection.QueryAsync(
-            _query,
+        using var command = new NpgsqlCommand(_query, connection);
+        await command.PrepareAsync(cancellationToken).ConfigureAwait(false);
+        var sequences = await command.ReadRowsAsync(
             row => (Id: row.GetFieldValue<uint>(0), Table: row.GetValue(1) as string, Names: row.GetFieldValue<string[]>(2)),
             cancellationToken).ConfigureAwait(false);
         var statements = sequences.Where(sequence => sequence.Table is null || records.IsWritten(sequence.Table))

@@ -35,8 +35,9 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
     {
         foreach (var database in Databases)
         {
-            var connection = await server.Access.OpenForResetAsync(database, cancellationToken).ConfigureAwait(false);
-            await using var closesConnection = connection.ConfigureAwait(false);
+            var lent = await server.KeptConnections.BorrowAsync(database, cancellationToken).ConfigureAwait(false);
+            await using var returnsConnection = lent.ConfigureAwait(false);
+            var connection = lent.Connection;
             var (all, references) = await ReadCatalogAsync(connection, cancellationToken).ConfigureAwait(false);
             var tables = all.Values.Where(table => table.HasRows && records.Wants(table.Name)).ToList();
             tables.FindAll(IsExcluded).ForEach(table => records.AddExcluded(table.Name));
@@ -59,6 +60,7 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
             await QueryAsync(
                 connection, string.Join(" UNION ALL ", selects), row => targets[row.GetInt32(0)].Add(row.GetString(1)), cancellationToken)
                 .ConfigureAwait(false);
+            lent.Complete();
 
             string Qualify(Table table) => $"{database}.{table.Schema}.{table.Name}";
         }
@@ -69,12 +71,14 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
         var graph = new TableGraph();
         foreach (var database in Databases)
         {
-            var connection = await server.Access.OpenForResetAsync(database, cancellationToken).ConfigureAwait(false);
-            await using var closesConnection = connection.ConfigureAwait(false);
+            var lent = await server.KeptConnections.BorrowAsync(database, cancellationToken).ConfigureAwait(false);
+            await using var returnsConnection = lent.ConfigureAwait(false);
+            var connection = lent.Connection;
             var (tables, references) = await ReadCatalogAsync(connection, cancellationToken).ConfigureAwait(false);
             tables.Values.ToList().ForEach(table => graph.AddTable(table.Name, table.IsPlain));
             references.ForEach(reference => graph.AddReference(reference.Child.Name, reference.Parent.Name, reference.Cascades));
             await QueryAsync(connection, PostgresCode.Query, row => PostgresCode.Add(graph, row), cancellationToken).ConfigureAwait(false);
+            lent.Complete();
         }
 
         return graph;
@@ -115,6 +119,9 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
         }
 
         using var command = new NpgsqlCommand(sql, connection);
+
+        // Planning takes longer than the query does. The server plans it again when the schema has changed.
+        await command.PrepareAsync(cancellationToken).ConfigureAwait(false);
         var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         await using var closesReader = reader.ConfigureAwait(false);
         while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))

@@ -36,6 +36,7 @@ public sealed class PostgresServer : IAsyncDisposable
         PgBouncer = topology.Instances.FirstOrDefault(instance => instance.Name == PgBouncerBuilder.GetName(spec.Name));
         PgBouncerConsole = PgBouncer is null ? null : PgBouncerConsole.FromInstance(PgBouncer);
         SuperuserClient = new SuperuserClient(Instance, Access);
+        KeptConnections = new KeptConnections(SuperuserClient, MayKeepConnection);
         Instances = new PostgresInstances(this);
         Replicas = [.. ReplicaNames.List(spec.Name, spec.Replicas).Select((name, i) => new PostgresReplica(this, topology[name], i))];
         Replication = new DatabaseReplicas([.. Replicas.Select(replica => replica.Instance)], spec.CreateDataSource, WaitForReplicasAsync);
@@ -89,6 +90,8 @@ public sealed class PostgresServer : IAsyncDisposable
     internal PostgresAccess Access { get; }
 
     internal SuperuserClient SuperuserClient { get; }
+
+    internal KeptConnections KeptConnections { get; }
 
     internal DatabaseQueue Queue { get; }
 
@@ -198,6 +201,7 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>Closes the connections of this object.</summary>
     internal async Task CloseConnectionsAsync()
     {
+        await KeptConnections.DisableAsync().ConfigureAwait(false);
         await Queue.DisposeAsync().ConfigureAwait(false);
         await SuperuserClient.DisposeAsync().ConfigureAwait(false);
         foreach (var replica in Replicas)
@@ -205,6 +209,10 @@ public sealed class PostgresServer : IAsyncDisposable
             await replica.Client.DisposeAsync().ConfigureAwait(false);
         }
     }
+
+    /// <summary>The library itself drops, copies and renames the other databases, and must not wait for a kept connection.</summary>
+    private bool MayKeepConnection(string database) =>
+        database == Queue.MainDatabase.Name || KeptDatabases.Any(kept => kept.Name == database);
 
     private async Task<TestDatabase> TakeFromQueueAsync(CancellationToken cancellationToken)
     {

@@ -2,7 +2,7 @@ using Armadillo.Testing.Commands;
 
 namespace Armadillo.Testing.SuiteSweeps.Tests;
 
-public sealed class SampleRun() : SweptRun(Sample, "races,lost-responses")
+public class SampleRun() : SweptRun(Sample, "races,lost-responses")
 {
     /// <summary>The first entry is for a lesser finding on a route with a bug, and the second for a correct route.</summary>
     protected override string Accepted => """
@@ -42,9 +42,33 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
                 "not swept | DELETE /members/{id} | each request to it got an error and wrote nothing",
             ],
             run.Rows.Select(row => RemoveChance(row).Split(" of credits ")[0]));
+    }
 
-        // In a free run, two members may get their ids and their times in opposite orders.
-        static string RemoveChance(string row) => row.Replace(" | tolerated KeyOrder", "", StringComparison.Ordinal);
+    [Fact]
+    public async Task The_shards_together_have_the_rows_and_the_unneeded_entries_of_the_whole_run()
+    {
+        var (rows, unneeded) = (new List<string>(), new List<string>());
+        foreach (var number in new[] { 1, 2 })
+        {
+            var shard = new ShardRun($"{number}/2");
+            try
+            {
+                await shard.InitializeAsync();
+                Assert.NotEmpty(shard.Rows);
+                Assert.All(
+                    [shard.Output, shard.Page, await File.ReadAllTextAsync(shard.SummaryPath)],
+                    report => Assert.Contains($"shard {number} of 2", report, StringComparison.Ordinal));
+                rows.AddRange(shard.Rows);
+                unneeded.AddRange(ListUnneededEntries(shard));
+            }
+            finally
+            {
+                await shard.DisposeAsync();
+            }
+        }
+
+        Assert.Equal(run.Rows.Select(RemoveChance).Order(StringComparer.Ordinal), rows.Select(RemoveChance).Order(StringComparer.Ordinal));
+        Assert.Equal(ListUnneededEntries(run).Order(StringComparer.Ordinal), unneeded.Order(StringComparer.Ordinal));
     }
 
     [Theory]
@@ -89,4 +113,16 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
     [Fact]
     public void Entries_that_are_no_longer_needed_are_reported() =>
         Assert.Matches(@"no longer needed:\n.*POST /members.*\n.*POST /gone.*\n\n.*were not checked.*\n.*POST /orders", run.Output);
+
+    /// <summary>In a free run, two members may get their ids and their times in opposite orders.</summary>
+    private static string RemoveChance(string row) => row.Replace(" | tolerated KeyOrder", "", StringComparison.Ordinal)
+        .Replace("; tolerated KeyOrder", "", StringComparison.Ordinal);
+
+    private static IEnumerable<string> ListUnneededEntries(SweptRun swept) => swept.Output.Split('\n')
+        .SkipWhile(line => !line.EndsWith("no longer needed:", StringComparison.Ordinal)).Skip(1).TakeWhile(line => line.Length > 0);
+
+    private sealed class ShardRun(string shard) : SampleRun
+    {
+        protected override string Shard => shard;
+    }
 }

@@ -26,6 +26,35 @@ public sealed class GeneratedSuiteTests
         }
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    [InlineData(7)]
+    public async Task The_shards_together_have_each_row_and_each_request_of_a_whole_run_once(int count)
+    {
+        foreach (var seed in Enumerable.Range(1, SeedCount))
+        {
+            var random = new Random(seed);
+            var tests = Generate(random);
+            var whole = await RunAsync(tests);
+            var shards = new List<SimulatedRun>();
+            foreach (var number in Enumerable.Range(1, count))
+            {
+                random.Shuffle(tests);
+                shards.Add(await RunAsync(tests, $"{number}/{count}"));
+            }
+
+            var (expected, counts) = (whole.Ledger.Counts, shards.ConvertAll(shard => shard.Ledger.Counts));
+            Assert.Equal(
+                [$"seed {seed}", .. whole.Rows.Order(StringComparer.Ordinal)],
+                [$"seed {seed}", .. shards.SelectMany(shard => shard.Rows).Order(StringComparer.Ordinal)]);
+            Assert.All(counts, part => Assert.Equal(expected.Total, part.Total));
+            Assert.Equal(expected.Covered, counts.Sum(part => part.Covered));
+            Assert.Equal(expected.WithoutWrite, counts.Sum(part => part.WithoutWrite));
+            Assert.Equal(expected.LeftOut, counts.Sum(part => part.LeftOut));
+        }
+    }
+
     [Fact]
     public async Task No_request_endpoint_or_gap_is_missing_from_the_report()
     {
@@ -114,9 +143,9 @@ public sealed class GeneratedSuiteTests
             Enumerable.Range(0, random.Next(5)).Select(_ => new BankCall(Called[random.Next(Called.Count)], random.Next(1, 3)));
     }
 
-    private static async Task<SimulatedRun> RunAsync(GeneratedTest[] tests)
+    private static async Task<SimulatedRun> RunAsync(GeneratedTest[] tests, string? shard = null)
     {
-        var run = new SimulatedRun();
+        var run = new SimulatedRun(shard: shard);
         run.Ledger.AddEndpoints(Called.Append(Untested));
         foreach (var test in tests)
         {

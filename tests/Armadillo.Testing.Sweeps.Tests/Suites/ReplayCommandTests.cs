@@ -34,6 +34,12 @@ public sealed class ReplayCommandTests
             new ReplayCommand([], []).Compose("races", ["PUT /a"], new TestIdentity("1", displayName, className, method)),
             StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData(false, "ARMADILLO_SWEEP=races ARMADILLO_SWEEP_SHARD=1/1 ARMADILLO_SWEEP_ROUTES='PUT /a' dotnet test")]
+    [InlineData(true, "dotnet test -e ARMADILLO_SWEEP=races -e ARMADILLO_SWEEP_SHARD=1/1 -e \"ARMADILLO_SWEEP_ROUTES=PUT /a\"")]
+    public void The_command_of_a_shard_overrides_the_shard(bool isForWindows, string expected) =>
+        Assert.Equal(expected, new ReplayCommand([], []) { IsForWindows = isForWindows }.Compose("races", ["PUT /a"], null, true));
+
     [Fact]
     public void On_Windows_the_variables_are_options() =>
         Assert.Equal(

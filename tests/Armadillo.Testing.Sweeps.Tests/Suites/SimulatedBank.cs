@@ -53,6 +53,9 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
     /// <summary>The names of the routes and pairs that were swept, once for each sweep.</summary>
     public List<string> Swept { get; } = [];
 
+    /// <summary>The routes of which copies were sent.</summary>
+    public HashSet<string> Copied { get; } = [];
+
     /// <summary>Sends a request as a test does.</summary>
     public RecordedRequest Record(BankCall call)
     {
@@ -119,13 +122,14 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
             || (one.Route == Withdraw && other.Route == Withdraw && balances[one.Account] < 2 * Amount);
     }
 
-    private List<CopyRun> Send(RecordedRequest origin, IEnumerable<RecordedRequest> order)
+    private List<CopyRun> Send(RecordedRequest origin, IReadOnlyList<RecordedRequest> order)
     {
         if (IsSilent)
         {
             throw new SilentCopyException(origin.Route);
         }
 
+        Copied.UnionWith(order.Select(request => request.Route));
         _balances = new Dictionary<int, int>(_sent[origin].Before);
         return [.. order.Select(request => Handle(_sent[request].Call, request.KeepsUser ? request.Original.User : User, isCopy: true))];
     }
@@ -169,9 +173,10 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
 
 /// <summary>The selection and the ledger of one simulated run.</summary>
 /// <param name="sweeps">The setting <c>Sweep</c>.</param>
-internal sealed class SimulatedRun(string sweeps = "races,lost-responses")
+/// <param name="shard">The setting <c>SweepShard</c>.</param>
+internal sealed class SimulatedRun(string sweeps = "races,lost-responses", string? shard = null)
 {
-    public SweepSelection Selection { get; } = new(new SuiteLedger(new ArmadilloOptions { Sweep = sweeps }));
+    public SweepSelection Selection { get; } = new(new SuiteLedger(new ArmadilloOptions { Sweep = sweeps, SweepShard = shard }));
 
     public SuiteLedger Ledger => Selection.Ledger;
 

@@ -60,6 +60,8 @@ public sealed class ConfigurationProblemTests : IDisposable
 
     [Theory]
     [InlineData("TIMEOUT_MULTIPLIER", "101", "TimeoutMultiplier is 101")]
+    [InlineData("SWEEP_SHARD", "5/4", "SweepShard is '5/4'; it must be")]
+    [InlineData("SWEEP_SHARD", " ", "SweepShard is ' '; it must be")]
     [InlineData("PORTS", "3000-2999", "Ports is 3000-2999")]
     [InlineData("ROOT_DIRECTORY", "/no/such/root", "RootDirectory is '/no/such/root', which does not exist")]
     public void A_value_out_of_range_is_rejected_by_options_validation(string name, string value, string problem) => Assert.StartsWith(

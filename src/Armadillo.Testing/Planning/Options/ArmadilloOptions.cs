@@ -68,6 +68,12 @@ public sealed class ArmadilloOptions
     public IReadOnlyList<string> SweepRoutes { get; set; } = [];
 
     /// <summary>
+    /// The part of the routes and pairs that <see cref="Sweep"/> is limited to, such as <c>2/4</c> for the second of four CI jobs.
+    /// Default: all.
+    /// </summary>
+    public string? SweepShard { get; set; }
+
+    /// <summary>
     /// The time that the sweeps of <see cref="Sweep"/> may take together. After it, no further one begins. Default: no limit.
     /// </summary>
     public TimeSpan? SweepTimeLimit { get; set; }
@@ -104,6 +110,8 @@ internal sealed class ArmadilloOptionsValidator : IValidateOptions<ArmadilloOpti
                 $"RunTimeout is {options.RunTimeout}; it must be more than zero, or infinite."),
             (!SweepKinds.IsValid(options.Sweep),
                 $"Sweep is '{options.Sweep}'; it must be {SweepKinds.Races}, {SweepKinds.LostResponses}, or both, separated by a comma."),
+            (SweepShard.TryParse(options.SweepShard) is null,
+                $"SweepShard is '{options.SweepShard}'; it must be a number from 1 to the count of shards, and that count, as in 2/4."),
             (options.SweepTimeLimit <= TimeSpan.Zero, $"SweepTimeLimit is {options.SweepTimeLimit}; it must be more than zero."),
             (options.LogLinesInMemory is < 10 or > 100_000,
                 $"LogLinesInMemory is {options.LogLinesInMemory}; it must be within 10 to 100000."),

@@ -39,6 +39,8 @@ internal sealed class LiveRequest : RecordedRequest
     /// <summary>The last request of the same test that has written before it; null for none.</summary>
     public LiveRequest? Previous { get; set; }
 
+    public override bool NeedsEarlierRequests => State.ServerWithoutCheckpoint is not null;
+
     /// <summary>A clock that stands still, or runs like the system's, has not been moved.</summary>
     public override bool HasClockMoved => Host.ReadReplacedClock() - _clockTime is { Ticks: not 0 } advance
         && (advance - Stopwatch.GetElapsedTime(_timestamp)).Duration() > TimeSpan.FromSeconds(1);

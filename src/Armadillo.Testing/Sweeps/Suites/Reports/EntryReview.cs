@@ -7,10 +7,13 @@ namespace Armadillo.Testing.Sweeps.Suites;
 internal sealed class EntryReview(SuiteLedger ledger, List<RouteRow> rows, AcceptedFindings accepted)
 {
     /// <summary>The entries whose routes have passed this kind of sweep without them, or no longer exist.</summary>
-    public List<AcceptedFinding> Obsolete => field ??= [.. accepted.Unused.Where(entry => WasSweptWithout(entry) || IsGone(entry))];
+    public List<AcceptedFinding> Obsolete => field ??= [.. accepted.Unused.Where(IsObsolete)];
 
-    /// <summary>The entries about which this run says nothing.</summary>
-    public IEnumerable<AcceptedFinding> Unchecked => accepted.Unused.Except(Obsolete);
+    /// <summary>The entries about which this run says nothing, although their rows are its own.</summary>
+    public IEnumerable<AcceptedFinding> Unchecked => accepted.Unused.Except(Obsolete).Except(OfOtherShards);
+
+    /// <summary>The unused entries that another shard may need, or reports.</summary>
+    public List<AcceptedFinding> OfOtherShards => field ??= [.. accepted.Unused.Except(Obsolete).Where(ConcernsOtherShard)];
 
     /// <summary>In upper case, because the case of an entry does not matter.</summary>
     private List<string> KnownRoutes =>
@@ -52,6 +55,11 @@ internal sealed class EntryReview(SuiteLedger ledger, List<RouteRow> rows, Accep
                 $"These entries of {file} were not checked, because their sweeps were incomplete or have other findings:",
                 Unchecked.Select(AcceptedFindings.Format)),
         ];
+        if (OfOtherShards.Count > 0)
+        {
+            remarks.Add($"Entries of {file} that concern other shards, and were not checked here: {OfOtherShards.Count}.");
+        }
+
         return remarks.FindAll(remark => remark.Length > 0);
 
         static string List(string heading, IEnumerable<string> lines) =>
@@ -70,12 +78,42 @@ internal sealed class EntryReview(SuiteLedger ledger, List<RouteRow> rows, Accep
     private List<string> ListUnintended(AcceptedFinding entry)
     {
         var route = accepted.GetRoute(entry);
-        if (!route.HasWildcard || !rows.Exists(row => route.IsNameOf(row.Name)))
+        var names = rows.Select(row => row.Name).Concat(ledger.ListWritersOfOtherShards());
+        if (!route.HasWildcard || !names.Any(route.IsNameOf))
         {
             return [];
         }
 
         return [.. accepted.ListCovered(entry).Where(name => !route.IsNameOf(name))];
+    }
+
+    private bool IsObsolete(AcceptedFinding entry)
+    {
+        // Every shard sees that a route is gone, and only one says so.
+        if (IsGone(entry))
+        {
+            return IsOwn(entry);
+        }
+
+        return WasSweptWithout(entry) && !ConcernsOtherShard(entry);
+    }
+
+    private bool IsOwn(AcceptedFinding entry) => ledger.Shard.Owns(accepted.GetRoute(entry).Routes.Select(EntryRoute.Unescape));
+
+    private bool ConcernsOtherShard(AcceptedFinding entry)
+    {
+        if (ledger.Shard.IsWhole)
+        {
+            return false;
+        }
+
+        var route = accepted.GetRoute(entry);
+        if (route.HasWildcard && !IsGone(entry))
+        {
+            return ledger.ListPossibleRowsOfOtherShards().Any(route.Names);
+        }
+
+        return !IsOwn(entry);
     }
 
     private bool WasSweptWithout(AcceptedFinding entry)

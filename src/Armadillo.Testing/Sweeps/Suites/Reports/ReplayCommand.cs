@@ -30,18 +30,25 @@ internal sealed record ReplayCommand(IReadOnlyList<string> Arguments, IReadOnlyL
     /// <param name="sweep">The kind of sweep.</param>
     /// <param name="routes">The routes of its requests.</param>
     /// <param name="test">The test that has sent them; null for all tests.</param>
-    public string Compose(string sweep, IEnumerable<string> routes, TestIdentity? test)
+    /// <param name="isOfShard">Whether the command must override the setting <c>SweepShard</c>, which may still be set.</param>
+    public string Compose(string sweep, IEnumerable<string> routes, TestIdentity? test, bool isOfShard = false)
     {
         var isDotnetTest = IsVSTest || Arguments.Contains("--dotnet-test-pipe");
         var command = isDotnetTest || Arguments.Contains("--internal-msbuild-node") ? "dotnet test" : "dotnet run";
         var filter = test?.ClassName is null ? "" : $"{(isDotnetTest ? "" : " --")} {GetFilter(test)}";
         var routeList = string.Join(';', routes.Distinct());
-        if (IsForWindows)
+        List<string> variables = [$"ARMADILLO_SWEEP={sweep}"];
+        if (isOfShard)
         {
-            return $"{command} -e ARMADILLO_SWEEP={sweep} -e {Quote($"ARMADILLO_SWEEP_ROUTES={routeList}")}{filter}";
+            variables.Add("ARMADILLO_SWEEP_SHARD=1/1");
         }
 
-        return $"ARMADILLO_SWEEP={sweep} ARMADILLO_SWEEP_ROUTES={Quote(routeList)} {command}{filter}";
+        if (IsForWindows)
+        {
+            return $"{command} -e {string.Join(" -e ", variables)} -e {Quote($"ARMADILLO_SWEEP_ROUTES={routeList}")}{filter}";
+        }
+
+        return $"{string.Join(' ', variables)} ARMADILLO_SWEEP_ROUTES={Quote(routeList)} {command}{filter}";
     }
 
     /// <summary>

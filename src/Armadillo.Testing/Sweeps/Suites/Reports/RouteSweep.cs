@@ -59,6 +59,9 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
     /// <summary>Whether one of its copies got the status 429.</summary>
     public bool WasThrottled { get; init; }
 
+    /// <summary>Whether its run has only a part of the rows.</summary>
+    public bool IsOfShard { get; init; }
+
     /// <summary>What it has left out, or why there was no sweep.</summary>
     public IReadOnlyList<SweepGap> Gaps { get; init; } = [];
 
@@ -78,7 +81,7 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
     public string TestName => Test?.MethodName is { } method ? $"{Test.ClassName}.{method}" : Test?.DisplayName ?? "";
 
     /// <summary>The command that repeats only this sweep.</summary>
-    public string Replay => ReplayCommand.ForThisProcess.Compose(Sweep, Routes, Test);
+    public string Replay => ReplayCommand.ForThisProcess.Compose(Sweep, Routes, Test, IsOfShard);
 
     /// <summary>Returns the entry for a route or a pair that was not swept.</summary>
     public static RouteSweep LeftOut(IReadOnlyList<string> routes, SweepGap gap) =>

@@ -7,14 +7,15 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="WithoutWrite">Those that have changed nothing.</param>
 /// <param name="LeftOut">Those that have a reason in the row of their route.</param>
 /// <param name="Unselected">Those that the setting <c>SweepRoutes</c> excludes.</param>
-internal sealed record RequestCounts(int Covered = 0, int WithoutWrite = 0, int LeftOut = 0, int Unselected = 0)
+/// <param name="OfOtherShards">Those whose routes belong to other shards.</param>
+internal sealed record RequestCounts(int Covered = 0, int WithoutWrite = 0, int LeftOut = 0, int Unselected = 0, int OfOtherShards = 0)
 {
-    public int Total => Covered + WithoutWrite + LeftOut + Unselected;
+    public int Total => Covered + WithoutWrite + LeftOut + Unselected + OfOtherShards;
 }
 
 /// <summary>
 /// The list of all endpoints, requests and sweeps of a run, from which its rows are computed. It grows with the routes and the kinds of
-/// request, and not with the tests. Safe for use from several threads.
+/// request, and not with the tests. It only counts what belongs to another shard. Safe for use from several threads.
 /// </summary>
 /// <param name="options">The settings.</param>
 internal sealed class SuiteLedger(ArmadilloOptions options)
@@ -34,6 +35,9 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     /// <summary>The most telling kind of call for each route that was called without a write.</summary>
     private readonly Dictionary<string, Call> _calls = [];
 
+    /// <summary>The routes of other shards that may have written.</summary>
+    private readonly HashSet<string> _routesOfOtherShards = [];
+
     /// <summary>Why a call has led to no sweep, the least telling first.</summary>
     private enum Call
     {
@@ -49,6 +53,12 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     public IReadOnlyList<string> Sweeps { get; } = SweepKinds.Parse(options.Sweep);
 
     public RequestCounts Counts { get; private set; } = new();
+
+    /// <summary>The part of the rows that this run has. The options have been validated.</summary>
+    public SweepShard Shard { get; } = SweepShard.TryParse(options.SweepShard)!;
+
+    /// <summary>Whether another shard has a writing request to sweep.</summary>
+    public bool HasWorkForOtherShards { get; private set; }
 
     public bool IncludesAllRoutes => _selectedRoutes.IsEmpty;
 
@@ -80,6 +90,16 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
 
     public void AddUnselected() => Count(counts => counts with { Unselected = counts.Unselected + 1 });
 
+    /// <summary>Adds a request whose route belongs to another shard.</summary>
+    public void AddOfOtherShard(RecordedRequest request)
+    {
+        lock (_lock)
+        {
+            HasWorkForOtherShards |= request is { Original.HasEffect: true, Obstacle: null };
+            CountForOtherShard(request.Route, mayHaveWritten: request.Original.HasEffect);
+        }
+    }
+
     /// <param name="route">Null for a request that no endpoint has handled.</param>
     /// <param name="status">What its caller got.</param>
     public void AddWithoutWrite(string? route, string status) =>
@@ -97,6 +117,12 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     /// <summary>Adds a request that may have written, and that no sweep stands for.</summary>
     public void AddLeftOut(string route, SweepGap gap, TestIdentity? test)
     {
+        if (!Shard.Owns(route))
+        {
+            CountForOtherShard(route, mayHaveWritten: true);
+            return;
+        }
+
         Count(counts => counts with { LeftOut = counts.LeftOut + 1 });
         Add(RouteSweep.LeftOut([route], gap) with { Test = test });
     }
@@ -125,8 +151,31 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
         lock (_lock)
         {
             var swept = _sweeps.Concat(_omissions.Values).SelectMany(sweep => sweep.Routes);
-            return [.. _endpoints.Select(endpoint => endpoint.Route).Union(swept)];
+            return [.. _endpoints.Select(endpoint => endpoint.Route).Union(swept).Union(_routesOfOtherShards)];
         }
+    }
+
+    /// <summary>Returns the routes of other shards that may have written.</summary>
+    public List<string> ListWritersOfOtherShards()
+    {
+        lock (_lock)
+        {
+            return [.. _routesOfOtherShards];
+        }
+    }
+
+    /// <summary>Returns the name of each route and each pair that may have a row in another shard.</summary>
+    public IEnumerable<string> ListPossibleRowsOfOtherShards()
+    {
+        List<string> routes;
+        lock (_lock)
+        {
+            routes = [.. ListRoutes().Union(_received.Select(call => call.Route)).Order(StringComparer.Ordinal)];
+        }
+
+        var alone = routes.Select(route => new[] { route });
+        var pairs = routes.SelectMany((_, index) => routes.Skip(index), (first, second) => new[] { first, second });
+        return alone.Concat(pairs).Where(row => !Shard.Owns(row)).Select(row => string.Join(RouteNames.PairSeparator, row));
     }
 
     /// <summary>Returns a row for each endpoint, each other route that has written, and each pair, with wrong data first.</summary>
@@ -162,7 +211,8 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     /// <param name="reached">The routes that have a row already.</param>
     private IEnumerable<RouteSweep> ListUnreached(HashSet<string> reached)
     {
-        foreach (var namesakes in _endpoints.Where(endpoint => Includes(endpoint.Route)).GroupBy(endpoint => endpoint.Route))
+        var own = _endpoints.Where(endpoint => Includes(endpoint.Route) && Shard.Owns(endpoint.Route));
+        foreach (var namesakes in own.GroupBy(endpoint => endpoint.Route))
         {
             var declared = namesakes.Key;
             if (!reached.Any(route => RouteNames.Reaches(route, declared)))
@@ -190,12 +240,30 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
 
     private void AddCall(string? route, Call call)
     {
+        if (route is not null && !Shard.Owns(route))
+        {
+            CountForOtherShard(route, mayHaveWritten: false);
+            return;
+        }
+
         lock (_lock)
         {
             Counts = Counts with { WithoutWrite = Counts.WithoutWrite + 1 };
             if (route is not null && call > _calls.GetValueOrDefault(route))
             {
                 _calls[route] = call;
+            }
+        }
+    }
+
+    private void CountForOtherShard(string route, bool mayHaveWritten)
+    {
+        lock (_lock)
+        {
+            Counts = Counts with { OfOtherShards = Counts.OfOtherShards + 1 };
+            if (mayHaveWritten)
+            {
+                _routesOfOtherShards.Add(route);
             }
         }
     }

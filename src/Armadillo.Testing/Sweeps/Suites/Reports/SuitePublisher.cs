@@ -78,7 +78,7 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
             }
         }
 
-        if (report.SweptCount == 0)
+        if (report.HasSweptNothing)
         {
             // Elsewhere, test runners hide the console of the test process.
             return HostPlatform.IsLinux ? $"{SuiteText.Summarize(report)} Report: {path}" : text;

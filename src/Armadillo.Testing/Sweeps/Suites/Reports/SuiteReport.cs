@@ -22,6 +22,11 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
 
     public RequestCounts Counts { get; } = ledger.Counts;
 
+    public SweepShard Shard => ledger.Shard;
+
+    /// <summary>Whether the run fails because it proves nothing. A shard may just have got none of the suite's routes.</summary>
+    public bool HasSweptNothing => SweptCount == 0 && !ledger.HasWorkForOtherShards;
+
     public string Sweeps => string.Join(" and ", ledger.Sweeps).Replace('-', ' ');
 
     /// <summary>The routes, wrong data first.</summary>

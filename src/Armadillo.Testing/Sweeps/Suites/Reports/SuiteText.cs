@@ -21,6 +21,11 @@ internal static class SuiteText
             text.Append(CultureInfo.InvariantCulture, $" Not in SweepRoutes: {counts.Unselected}.");
         }
 
+        if (!report.Shard.IsWhole)
+        {
+            text.Append(CultureInfo.InvariantCulture, $" For other shards: {counts.OfOtherShards}.");
+        }
+
         text.Append('\n').Append(Limits);
         if (report.FailedTestCount > 0)
         {
@@ -33,18 +38,19 @@ internal static class SuiteText
 
     public static string Summarize(SuiteReport report)
     {
+        var part = report.Shard.IsWhole ? "" : $" ({report.Shard})";
         if (report.IsPartial)
         {
-            return $"This report is partial: the run had not ended when it was saved. So far, it has {Count(report)}.";
+            return $"This report is partial: the run{part} had not ended when it was saved. So far, it has {Count(report)}.";
         }
 
-        if (report.SweptCount == 0)
+        if (report.HasSweptNothing)
         {
-            return "The sweep of the suite has swept nothing. It needs a test that sends a writing request to an application in the test "
-                + "process, whose servers come from a fixture that resets its data.";
+            return $"The sweep of the suite{part} has swept nothing. It needs a test that sends a writing request to an application in "
+                + "the test process, whose servers come from a fixture that resets its data.";
         }
 
-        return $"The sweep of the suite has {Count(report)}.";
+        return $"The sweep of the suite{part} has {Count(report)}.";
     }
 
     public static string Compose(SuiteReport report)

@@ -79,7 +79,7 @@ internal sealed class TestSweep(string id, TestRequests requests, TestSelection 
     private async Task ListMutationsAsync(LiveRequest request, SweepSelection suite)
     {
         var others = RouteNames.ReplaceMutation(request.Route, "other mutations");
-        if (!suite.IntrospectedRoutes.Add(others))
+        if (!suite.Ledger.Shard.Owns(others) || !suite.IntrospectedRoutes.Add(others))
         {
             return;
         }

@@ -58,4 +58,7 @@ internal class RecordedRequest(string route, RequestRun original)
 
     /// <summary>Whether its test has moved the application's clock after it, so that a copy may decide otherwise.</summary>
     public virtual bool HasClockMoved => false;
+
+    /// <summary>Whether the data before it is restored by sending the earlier requests of its test again.</summary>
+    public virtual bool NeedsEarlierRequests => false;
 }

@@ -12,23 +12,45 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     /// <summary>The requests so far that may write: those that have, and those that might from other data.</summary>
     private readonly List<ExaminedRequest> _candidates = [];
 
+    /// <summary>The requests of other shards that no row of this shard has needed so far, in the order in which they were sent.</summary>
+    private readonly List<RecordedRequest> _deferred = [];
+
     private readonly Dictionary<(string Earlier, string Later), int> _pairCounts = [];
 
     public List<RouteSweep> Findings { get; } = [];
 
     /// <summary>Whether a further request may be paired with an earlier one.</summary>
-    public bool HasWriters => _candidates.Exists(candidate => candidate.MayHaveWritten);
+    public bool HasWriters => _candidates.Exists(candidate => candidate.MayHaveWritten)
+        || _deferred.Exists(request => request.Original.HasEffect);
 
     private SuiteLedger Ledger => selection.Ledger;
+
+    private bool SweepsRaces => Ledger.Sweeps.Contains(SweepKinds.Races);
 
     /// <summary>Takes further requests of the test, in the order in which they were sent.</summary>
     public async Task AddAsync(IEnumerable<RecordedRequest> requests)
     {
         foreach (var request in requests)
         {
+            var isOwn = Ledger.Shard.Owns(request.Route);
+            if (!isOwn)
+            {
+                Ledger.AddOfOtherShard(request);
+                if (!_candidates.Exists(earlier => MayRaceInThisShard(earlier.Request, request)))
+                {
+                    _deferred.Add(request);
+                    continue;
+                }
+            }
+
+            await ExamineDeferredAsync(request).ConfigureAwait(false);
             var examined = await ExamineAsync(request).ConfigureAwait(false);
-            await SweepAloneAsync(examined).ConfigureAwait(false);
-            if (Ledger.Sweeps.Contains(SweepKinds.Races) && (examined.MayHaveWritten || request is { MayWrite: true, Obstacle: null }))
+            if (isOwn)
+            {
+                await SweepAloneAsync(examined).ConfigureAwait(false);
+            }
+
+            if (IsCandidate(examined))
             {
                 await SweepPairsAsync(examined).ConfigureAwait(false);
                 _candidates.Add(examined);
@@ -46,7 +68,14 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     }
 
     /// <summary>Forgets requests that can no longer be sent, because their application has stopped.</summary>
-    public void Remove(Predicate<RecordedRequest> isGone) => _candidates.RemoveAll(candidate => isGone(candidate.Request));
+    public void Remove(Predicate<RecordedRequest> isGone)
+    {
+        _candidates.RemoveAll(candidate => isGone(candidate.Request));
+        _deferred.RemoveAll(isGone);
+    }
+
+    private static bool MayBePaired(RecordedRequest request) =>
+        request is { Original.HasEffect: true } or { MayWrite: true, Obstacle: null };
 
     private static List<string> ListRoutes(IEnumerable<ExaminedRequest> requests) =>
         [.. requests.Select(examined => examined.Request.Route).Order(StringComparer.Ordinal)];
@@ -62,6 +91,30 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
         else if (request.MissingReads.FirstOrDefault(read => CopyComparison.MayRead(read, other.Access.Writes)) is { } missing)
         {
             yield return new SweepGap(GapKind.Copy, $"{route}: its copy does not send {missing.Name}");
+        }
+    }
+
+    private bool IsCandidate(ExaminedRequest examined) =>
+        SweepsRaces && (examined.MayHaveWritten || examined.Request is { MayWrite: true, Obstacle: null });
+
+    /// <summary>Only their copies show whether two requests conflict, because a trigger or a cascade may write further tables.</summary>
+    private bool MayRaceInThisShard(RecordedRequest one, RecordedRequest other) =>
+        SweepsRaces && MayBePaired(one) && MayBePaired(other) && Ledger.Shard.Owns(one.Route, other.Route);
+
+    /// <summary>Examines the earlier requests of other shards that a request needs.</summary>
+    private async Task ExamineDeferredAsync(RecordedRequest later)
+    {
+        // A request that is sent again to restore the data must run as the user that its examination chooses.
+        var needsAll = _candidates.Select(candidate => candidate.Request).Concat(_deferred).Append(later)
+            .Any(request => request.NeedsEarlierRequests);
+        foreach (var request in _deferred.FindAll(earlier => needsAll || MayRaceInThisShard(earlier, later)))
+        {
+            _deferred.Remove(request);
+            var examined = await ExamineAsync(request).ConfigureAwait(false);
+            if (IsCandidate(examined))
+            {
+                _candidates.Add(examined);
+            }
         }
     }
 
@@ -148,6 +201,11 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
         // The nearest come first, because little else has changed between them.
         foreach (var earlier in Enumerable.Reverse(_candidates).Where(earlier => earlier.MayHaveWritten || later.MayHaveWritten))
         {
+            if (!Ledger.Shard.Owns(earlier.Request.Route, later.Request.Route))
+            {
+                continue;
+            }
+
             // The race of a request with its copy stands for two equal requests.
             if (earlier.Request.Fingerprint == later.Request.Fingerprint || !earlier.Access.ConflictsWith(later.Access))
             {
@@ -226,7 +284,9 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
                 sweeps = [PassEvidence.Check(pass, requests, before, after)];
             }
 
-            var results = sweeps.Select(sweep => sweep with { Test = test, Gaps = [.. sweep.Gaps.Select(HideSecrets)] }).ToList();
+            var results = sweeps
+                .Select(sweep => sweep with { Test = test, IsOfShard = !Ledger.Shard.IsWhole, Gaps = [.. sweep.Gaps.Select(HideSecrets)] })
+                .ToList();
             results.ForEach(Ledger.Add);
             Findings.AddRange(results.Where(sweep => sweep.IsFinding));
             hasVerdict &= results.TrueForAll(sweep => sweep.Verdict != RouteVerdict.NotSwept);

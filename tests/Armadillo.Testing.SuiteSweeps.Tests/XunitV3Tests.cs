@@ -14,6 +14,10 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
         AssertRowBeginsWith($"wrong data | {route} | race with its copy");
 
     [Fact]
+    public void A_race_in_late_work_is_found_although_an_earlier_request_of_the_route_had_none() =>
+        AssertRowBeginsWith("wrong data | POST /late/votes | race with its copy");
+
+    [Fact]
     public void A_row_names_the_kind_of_its_finding() =>
         Assert.Contains("wrong data | GET /maria/visit | race with its copy: lost update of accounts.logins", run.Rows);
 

@@ -40,6 +40,28 @@ public sealed class RaceSchedulerTests
     }
 
     [Fact]
+    public void The_orders_that_the_first_of_two_copies_begins_have_all_results_together_with_their_mirror_images()
+    {
+        for (var seed = 0; seed < 60; seed++)
+        {
+            var random = new Random(seed);
+            var action = CreateAction(random, random.Next(1, 6));
+            List<Statement[][]> copies = [action, action];
+            var bound = random.Next(1, 3);
+
+            var runs = Search(copies, bound, random, skipsMirrorImages: true);
+            var knowledge = CreateKnowledge(copies.Count, hasPoller: false);
+            runs[..2].ForEach(serial => Follow(copies, knowledge, serial.Plan, random, hasPoller: false));
+            var images = runs.ConvertAll(run => Follow(copies, knowledge, Mirror(run), random, hasPoller: false));
+
+            Assert.Single(runs, run => run.Steps[0].Action == 'B');
+            AssertSameResults(copies, bound, [.. runs, .. images]);
+        }
+
+        static RacePlan Mirror(Run run) => new(run.Steps.ConvertAll(step => new RaceStep(step.Actor == "A" ? "B" : "A")), run.Plan.Name);
+    }
+
+    [Fact]
     public void Orders_that_only_swap_steps_without_a_conflict_are_left_out()
     {
         Assert.Equal(["AABB", "BBAA", "ABBA", "BAAB", "ABAB", "BABA"], ListOrders("Write a, Write a", "Write a, Write a"));
@@ -244,10 +266,12 @@ public sealed class RaceSchedulerTests
         return (RaceStep.Format(run.Steps), replay);
     }
 
-    private static List<Run> Search(List<Statement[][]> actions, int bound, Random random, bool hasPoller = false)
+    private static List<Run> Search(
+        List<Statement[][]> actions, int bound, Random random, bool hasPoller = false, bool skipsMirrorImages = false)
     {
         var knowledge = CreateKnowledge(actions.Count, hasPoller);
-        var orders = new RaceOrders(bound, new RaceConflicts(server => server, new Dictionary<string, TableGraph>()));
+        var conflicts = new RaceConflicts(server => server, new Dictionary<string, TableGraph>());
+        var orders = new RaceOrders(bound, conflicts) { SkipsMirrorImages = skipsMirrorImages };
         var runs = knowledge.Actions
             .Select(action => Follow(actions, knowledge, RacePlan.StartWith($"{action.Letter}"), random, hasPoller)).ToList();
         foreach (var (index, run) in runs.Index())

@@ -25,6 +25,7 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["one-test"] = ("dotnet test with one test of a sample against a run without a test", OneTest.RunAsync),
     ["suite-shapes"] = ("dotnet test of three whole suites against Testcontainers with Respawn, and the limit", SuiteShapes.RunAsync),
     ["sweeps"] = ("a race, a crash and a lost response, failing and passing, against a loop", SweepTimes.RunAsync),
+    ["sample-sweep"] = ("dotnet test of samples/SuiteSweep with and without its sweep; the runs, resets and waits", SampleSweep.RunAsync),
     ["failover"] = ("a killed dbserver until it is FAILED, and GOOD again", Failover.RunAsync),
     ["log-flood"] = ("100 MB/s on both streams of one instance while another starts", LogFlood.RunAsync),
     ["log-scan"] = ("the scanner on a log of 1 GB beside grep -c", LogScan.RunAsync),

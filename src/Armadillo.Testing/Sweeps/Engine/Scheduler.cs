@@ -41,12 +41,12 @@ internal abstract class Scheduler(SweepTiming timing)
         return _commands;
     }
 
-    protected static Wait Until(Func<bool> condition, TimeSpan? timeout = null) => new(condition, timeout, Flow: null);
+    public static Wait Until(Func<bool> condition, TimeSpan? timeout = null) => new(condition, timeout, Flow: null);
 
-    protected static Wait Pause(TimeSpan duration) => Until(static () => false, duration);
+    public static Wait Pause(TimeSpan duration) => Until(static () => false, duration);
 
     /// <summary>Runs a part of the flow.</summary>
-    protected static Wait Do(IEnumerable<Wait> flow) => new(Condition: null, Timeout: null, flow);
+    public static Wait Do(IEnumerable<Wait> flow) => new(Condition: null, Timeout: null, flow);
 
     protected abstract void Observe(SweepEvent happened);
 
@@ -80,5 +80,5 @@ internal abstract class Scheduler(SweepTiming timing)
     }
 
     /// <summary>What a flow waits for. Afterwards it tests the condition again to learn whether the timeout has decided.</summary>
-    protected sealed record Wait(Func<bool>? Condition, TimeSpan? Timeout, IEnumerable<Wait>? Flow);
+    public sealed record Wait(Func<bool>? Condition, TimeSpan? Timeout, IEnumerable<Wait>? Flow);
 }

@@ -51,6 +51,18 @@ public sealed class PackageContentTests(Installation installation)
         Assert.DoesNotMatch(@"\]\((?!https://)", page);
     }
 
+    [Theory]
+    [InlineData("Armadillo.Testing.Redis")]
+    [InlineData("Armadillo.Testing.Templates")]
+    public void A_package_names_its_icon_and_contains_it(string name)
+    {
+        using var package = ZipFile.OpenRead(installation.GetPackagePath(name));
+        using var manifest = new StreamReader(package.GetEntry($"{name}.nuspec")!.Open());
+
+        Assert.Contains("<icon>icon.png</icon>", manifest.ReadToEnd(), StringComparison.Ordinal);
+        Assert.NotNull(package.GetEntry("icon.png"));
+    }
+
     private static List<string> ReadReferences(ZipArchiveEntry assembly)
     {
         using var file = Open(assembly);

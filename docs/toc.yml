@@ -15,7 +15,7 @@
     - name: Migrating
       href: migrating.md
     - name: Samples
-      href: ../samples.md
+      href: ../samples/README.md
 - name: Guides
   expanded: true
   items:
@@ -42,6 +42,8 @@
   items:
     - name: PostgreSQL
       href: postgres.md
+    - name: Application instances
+      href: application-instances.md
     - name: MariaDB and MySQL
       href: mariadb.md
     - name: Migration folders

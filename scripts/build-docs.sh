@@ -44,7 +44,7 @@ write_source_page() {
     done <<<"$entries"
     while read -r entry; do
       # grep leaves out binary files.
-      [ -f "$path/$entry" ] && [ "$entry" != package-lock.json ] && grep -qI . "$path/$entry" || continue
+      [ -f "$path/$entry" ] && [ "$entry" != package-lock.json ] && [ "$entry" != README.md ] && grep -qI . "$path/$entry" || continue
       printf '\n## %s\n' "$entry"
       print_code "$path/$entry"
     done <<<"$entries"

@@ -76,7 +76,7 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
 
     [Fact]
     public async Task The_first_example_of_the_README_passes_when_it_is_pasted_into_a_new_project() =>
-        AssertPassed(1, await RunTestsAsync("Pasted", "--filter", "DiskTests"));
+        AssertPassed(3, await RunTestsAsync("Pasted", "--filter", "DiskTests|CrashReportTests|ElectionTests"));
 
     [Fact]
     [Needs("mariadbd", "mongod", "rabbitmq-server")]

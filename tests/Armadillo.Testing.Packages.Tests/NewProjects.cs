@@ -75,7 +75,7 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         var project = await CreateAsync("Pasted");
         var readme = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "README.md"));
         var example = readme.Split("```csharp")[1].Split("```")[0];
-        await File.WriteAllTextAsync(Path.Combine(project.Directory, "DiskTests.cs"), example);
+        await File.WriteAllTextAsync(Path.Combine(project.Directory, "FirstTests.cs"), example);
     }
 
     private async Task CreateWithOldestDependenciesAsync()

@@ -9,6 +9,7 @@ public sealed class RunningExampleTests
     [
         "README.md", "docs/tutorial.md", .. Page.KitNames,
         "docs/arangodb.md", "docs/cluster.md", "docs/agency.md", "docs/applications.md", "docs/recipes.md", "docs/fixes.md",
+        "docs/application-instances.md",
     ];
 
     [Theory]

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb;
 
-namespace Examples.Readme.FailurePoint;
+namespace Examples.Readme.ThreeFixtures;
 
 #region README.md
 public sealed class DiskTests(ClusterFixture cluster, TestDatabase db, IFailurePoints failurePoints) : IClassFixture<ClusterFixture>
@@ -17,6 +17,32 @@ public sealed class DiskTests(ClusterFixture cluster, TestDatabase db, IFailureP
         await failurePoints.SetAsync(leader, "RocksDBCollection::insertFail1Always");
 
         await Assert.ThrowsAsync<ArangoRequestException>(() => coordinator.InsertAsync("orders", new JsonObject(), db.Name));
+    }
+}
+
+public sealed class CrashReportTests(ArangoServer server, ICrashReports crashes) : IClassFixture<SingleServerFixture>
+{
+    [Fact]
+    public async Task A_killed_server_leaves_a_report()
+    {
+        using var expected = crashes.Expect(server);
+
+        await server.Instance.SignalAsync(ProcessSignal.Kill);
+
+        Assert.Contains("SIGKILL", (await expected.WaitAsync()).Summary, StringComparison.Ordinal);
+    }
+}
+
+public sealed class ElectionTests(IAgency agency) : IClassFixture<AgencyFixture>
+{
+    [Fact]
+    public async Task Another_agent_takes_over()
+    {
+        var leader = await agency.WaitForLeaderAsync();
+
+        await leader.KillAsync();
+
+        Assert.NotSame(leader, await agency.WaitForLeaderAsync());
     }
 }
 #endregion

@@ -20,9 +20,9 @@ public sealed class LatePollTests
         await outbox.StartAsync();
         using var relay = new Relay(outbox.ConnectionString, firstPoll: TimeSpan.FromSeconds(1.5));
 
-        var whileStalled = await SweepAsync(outbox, new SweepOptions());
+        var whileStalled = await SweepAsync(outbox, relay, new SweepOptions());
         relay.Resume();
-        var afterwards = await SweepAsync(outbox, new SweepOptions());
+        var afterwards = await SweepAsync(outbox, relay, new SweepOptions());
 
         Assert.DoesNotContain(LearnedPoll, whileStalled, StringComparison.Ordinal);
         Assert.Contains(LearnedPoll, afterwards, StringComparison.Ordinal);
@@ -36,7 +36,7 @@ public sealed class LatePollTests
         await outbox.StartAsync();
         using var relay = new Relay(outbox.ConnectionString, firstPoll: TimeSpan.FromSeconds(3.2));
 
-        var summary = await SweepAsync(outbox, new SweepOptions { Arrange = ResumeAsync });
+        var summary = await SweepAsync(outbox, relay, new SweepOptions { Arrange = ResumeAsync });
 
         Assert.Contains(LearnedPoll, summary, StringComparison.Ordinal);
 
@@ -48,11 +48,19 @@ public sealed class LatePollTests
     }
 
     /// <returns>The summary.</returns>
-    private static async Task<string> SweepAsync(Outbox outbox, SweepOptions options)
+    private static async Task<string> SweepAsync(Outbox outbox, Relay relay, SweepOptions options)
     {
         var output = new List<string>();
-        await outbox.SweepLostResponsesAsync(ChargeWithRetryAsync, _ => Task.CompletedTask, options with { Output = output.Add });
+        await outbox.SweepLostResponsesAsync(ChargeWithRetryAsync, _ => Task.CompletedTask, options with { Output = OnOutput });
         return output[^1];
+
+        // A sweep that has missed the poll would take each one for an effect of the action, and go on for many minutes.
+        void OnOutput(string line)
+        {
+            var isRecording = line.EndsWith("recording the action", StringComparison.Ordinal);
+            Assert.False(isRecording && relay.IsFirstPollPending, "The sweep has stopped watching before the first poll.");
+            output.Add(line);
+        }
 
         async Task ChargeWithRetryAsync(CancellationToken cancellationToken)
         {
@@ -91,6 +99,7 @@ public sealed class LatePollTests
         private readonly ManualResetEventSlim _stopped = new();
         private readonly NpgsqlConnection _connection;
         private readonly Thread _thread;
+        private volatile bool _hasPolled;
 
         public Relay(string connectionString, TimeSpan firstPoll)
         {
@@ -99,6 +108,8 @@ public sealed class LatePollTests
             _thread = new Thread(() => Run(firstPoll)) { IsBackground = true };
             _thread.Start();
         }
+
+        public bool IsFirstPollPending => _resumed.IsSet && !_hasPolled;
 
         public void Resume() => _resumed.Set();
 
@@ -117,6 +128,7 @@ public sealed class LatePollTests
             _resumed.Wait();
             for (var pause = firstPoll; !_stopped.Wait(pause); pause = _interval)
             {
+                _hasPolled = true;
                 Poll();
             }
         }

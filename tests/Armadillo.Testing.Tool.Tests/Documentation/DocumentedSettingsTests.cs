@@ -111,6 +111,7 @@ public sealed partial class DocumentedSettingsTests : IDisposable
         _ when key.Path.EndsWith("RootDirectory", StringComparison.Ordinal) => Path.GetTempPath(),
         _ when key.Path.EndsWith("ListenAddress", StringComparison.Ordinal) => "127.0.0.1",
         _ when key.Path == nameof(ArmadilloOptions.Sweep) => "races",
+        _ when key.Path == nameof(ArmadilloOptions.SweepShard) => "2/4",
         _ => "10",
     };
 

@@ -16,6 +16,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     private static readonly TimeSpan _catchUpTimeout = TimeSpan.FromSeconds(10);
 
     private readonly List<DatabaseBaseline> _databases = [];
+    private readonly UnloggedState _unloggedReader = new(server.SuperuserClient);
 
     /// <summary>Templates and snapshots by their OIDs. Tests have no reason to write there, so they have no fast path.</summary>
     private readonly Dictionary<uint, string> _closedDatabases = [];
@@ -218,7 +219,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
     /// <summary>Reads what the fast path cannot undo and <see cref="HashSharedCatalogsAsync"/> does not cover.</summary>
     protected virtual Task<List<(string Kind, string Item)>> ReadServerStateAsync(CancellationToken cancellationToken) =>
-        UnloggedState.ReadAsync(Client, cancellationToken);
+        _unloggedReader.ReadAsync(cancellationToken);
 
     protected virtual Task SaveSnapshotAsync(CancellationToken cancellationToken) =>
         SaveDataDirectoryAsync(["postmaster.pid"], cancellationToken);

@@ -36,7 +36,7 @@ internal static partial class PostgresDump
             .ConfigureAwait(false);
 
         // The dump lacks what is outside of the catalogs.
-        var unlogged = await UnloggedState.ReadAsync(client, cancellationToken).ConfigureAwait(false);
+        var unlogged = await new UnloggedState(client).ReadAsync(cancellationToken).ConfigureAwait(false);
         return [.. lines, .. unlogged.Select(entry => $"{entry.Kind}: {entry.Item}")];
     }
 

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
+using Armadillo.Testing.Records;
 using Armadillo.Testing.Tests.Baselines;
 using Npgsql;
 
@@ -173,6 +174,22 @@ public sealed class KeptConnectionTests : IAsyncLifetime
         await RunAsTesterAsync("ALTER DATABASE test_1 SET timezone = 'Asia/Tokyo'");
 
         Assert.Equal("Asia/Tokyo", await UseAsync("SHOW timezone"));
+    }
+
+    [Fact]
+    public async Task Its_prepared_queries_follow_the_schema()
+    {
+        var reader = new Postgres.Records.PostgresRecords(Server);
+        var (before, after) = (new RecordSet(wanted: null), new RecordSet(wanted: null));
+        await RunAsTesterAsync(Insert);
+        await reader.ReadAsync(before, CancellationToken.None);
+
+        await RunAsTesterAsync("ALTER TABLE notes ADD id integer PRIMARY KEY DEFAULT 4711");
+        await reader.ReadAsync(after, CancellationToken.None);
+
+        var notes = after.GetTable("notes", "test_1.public.notes");
+        Assert.Equal(["id"], notes.KeyFields);
+        Assert.Contains("4711", Assert.Single(notes.Records), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;

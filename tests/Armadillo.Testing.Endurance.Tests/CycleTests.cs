@@ -4,23 +4,19 @@ using Xunit.Abstractions;
 namespace Armadillo.Testing.Endurance.Tests;
 
 /// <summary>Starting and stopping leaves nothing behind. The long form is the benchmark <c>cycles</c>.</summary>
-public sealed class CycleTests(ITestOutputHelper output) : IDisposable
+public sealed class CycleTests(ITestOutputHelper output) : TestsInDirectory("endurance-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("endurance-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Fact]
     public async Task Thirty_starts_and_stops_leave_no_descriptor_thread_zombie_timer_or_directory()
     {
-        await using var provider = Programs.CreateProvider(_root);
+        await using var provider = Programs.CreateProvider(Root);
         var starter = provider.GetRequiredService<ITopologyStarter>();
         await RunAsync(starter, 5);
-        var before = ResourceSnapshot.Take(_root);
+        var before = ResourceSnapshot.Take(Root);
 
         await RunAsync(starter, 30);
 
-        var after = ResourceSnapshot.Take(_root);
+        var after = ResourceSnapshot.Take(Root);
         output.WriteLine($"before: {before}");
         output.WriteLine($"after:  {after}");
         Assert.Equal(0, after.Zombies);

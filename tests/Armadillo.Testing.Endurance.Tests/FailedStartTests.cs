@@ -5,18 +5,15 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Endurance.Tests;
 
 /// <summary>A start that fails halfway cleans up everything except the logs.</summary>
-public sealed class FailedStartTests : IDisposable
+public sealed class FailedStartTests() : TestsInDirectory("endurance-")
 {
     private const int ChainLength = 5;
-    private readonly string _root = Directory.CreateTempSubdirectory("endurance-").FullName;
     private Topology? _topology;
 
     /// <summary>A file that lets instances fail together, however far apart their launches were.</summary>
-    private string FailSignalPath => Path.Combine(_root, "fail");
+    private string FailSignalPath => Path.Combine(Root, "fail");
 
     private string WaitForFailSignal => $"until [ -e '{FailSignalPath}' ]; do sleep 0.01; done";
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
 
     public static TheoryData<int> Positions => [.. Enumerable.Range(0, ChainLength)];
 
@@ -24,7 +21,7 @@ public sealed class FailedStartTests : IDisposable
     [MemberData(nameof(Positions))]
     public async Task When_an_instance_exits_during_the_start_only_the_logs_are_left(int k)
     {
-        await using var provider = Programs.CreateProvider(_root);
+        await using var provider = Programs.CreateProvider(Root);
         var starter = provider.GetRequiredService<ITopologyStarter>();
 
         var failure = await FailAsync(starter, Chain(k, Shells.Script($"instance-{k}", "echo cannot go on >&2; exit 7") with { Readiness = Condition.LogLine("^up$") }));
@@ -39,7 +36,7 @@ public sealed class FailedStartTests : IDisposable
     [MemberData(nameof(Positions))]
     public async Task When_an_instance_never_becomes_ready_only_the_logs_are_left(int k)
     {
-        await using var provider = Programs.CreateProvider(_root);
+        await using var provider = Programs.CreateProvider(Root);
         var starter = provider.GetRequiredService<ITopologyStarter>();
         var late = Shells.Script($"instance-{k}", "echo thinking; sleep 1000 & wait") with
         {
@@ -59,7 +56,7 @@ public sealed class FailedStartTests : IDisposable
     [Fact]
     public async Task Instances_that_fail_at_the_same_moment_are_all_named_in_one_exception()
     {
-        await using var provider = Programs.CreateProvider(_root);
+        await using var provider = Programs.CreateProvider(Root);
         var starter = provider.GetRequiredService<ITopologyStarter>();
 
         // Failing delays the report of the first exit until the other instance has exited too.

@@ -9,13 +9,10 @@ namespace Armadillo.Testing.Endurance.Tests;
 /// A host with a topology of eight instances on leased ports dies: two instances are suspended, one ignores SIGTERM, one has a
 /// daemon in a session of its own. The long form is scripts/topology-host-death.sh.
 /// </summary>
-public sealed class HostDeathTests(ITestOutputHelper output) : IDisposable
+public sealed class HostDeathTests(ITestOutputHelper output) : TestsInDirectory("endurance-")
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
-    private readonly string _root = Directory.CreateTempSubdirectory("endurance-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Theory]
     [InlineData("SIGKILL", 1)]
@@ -27,7 +24,7 @@ public sealed class HostDeathTests(ITestOutputHelper output) : IDisposable
         var rounds = Math.Max(1, Programs.GetCount("HOST_DEATH_ROUNDS", Matrix.Choose(usual: 1, inMatrix: 10)) / divisor);
         for (var round = 0; round < rounds; round++)
         {
-            using var host = await DoomedTopologyHost.StartAsync(_root);
+            using var host = await DoomedTopologyHost.StartAsync(Root);
             Assert.Equal(8, host.Ports.Count);
             Assert.InRange(host.Processes.Count, 12, 20);
 
@@ -43,7 +40,7 @@ public sealed class HostDeathTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task Servers_of_a_killed_host_end_without_the_guardian_too()
     {
-        using var host = await DoomedTopologyHost.StartAsync(_root, isPortable: true);
+        using var host = await DoomedTopologyHost.StartAsync(Root, isPortable: true);
         Assert.InRange(host.Processes.Count, 9, 20);
 
         await Task.Factory.StartNew(() => KillAndWait(host, "SIGKILL"), TaskCreationOptions.LongRunning);
@@ -54,8 +51,8 @@ public sealed class HostDeathTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task The_directory_of_a_dead_host_is_deleted_by_the_next_run()
     {
-        using var dead = await DoomedTopologyHost.StartAsync(_root);
-        using var living = await DoomedTopologyHost.StartAsync(_root);
+        using var dead = await DoomedTopologyHost.StartAsync(Root);
+        using var living = await DoomedTopologyHost.StartAsync(Root);
         await PlanNextRunAsync([]);
         Assert.True(Directory.Exists(dead.Workspace), "swept while its host was alive");
 
@@ -104,7 +101,7 @@ public sealed class HostDeathTests(ITestOutputHelper output) : IDisposable
 
     private async Task PlanNextRunAsync(IReadOnlyList<int> ports)
     {
-        await using var provider = Programs.CreateProvider(_root);
+        await using var provider = Programs.CreateProvider(Root);
         using var plan = await provider.GetRequiredService<ITopologyStarter>().PlanAsync(new TopologySpec
         {
             Name = "heir",

@@ -5,19 +5,16 @@ using Xunit.Abstractions;
 namespace Armadillo.Testing.Endurance.Tests;
 
 /// <summary>An instance that floods its log does not affect others. The long form with the timed start is the benchmark <c>log-flood</c>.</summary>
-public sealed class LogFloodTests(ITestOutputHelper output) : IDisposable
+public sealed class LogFloodTests(ITestOutputHelper output) : TestsInDirectory("endurance-")
 {
     private const int BytesPerSecond = 50_000_000;
     private const int Seconds = 2;
     private const int LineLength = 64;
-    private readonly string _root = Directory.CreateTempSubdirectory("endurance-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
     public async Task A_log_flood_is_stored_completely_but_not_in_memory()
     {
-        await using var provider = Programs.CreateProvider(_root);
+        await using var provider = Programs.CreateProvider(Root);
         var starter = provider.GetRequiredService<ITopologyStarter>();
         await using (await starter.StartAsync(Shells.Topology("warm-up", Shells.Sleeper("a"))))
         {
@@ -47,7 +44,7 @@ public sealed class LogFloodTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task An_instance_becomes_ready_while_another_floods_its_log()
     {
-        await using var provider = Programs.CreateProvider(_root);
+        await using var provider = Programs.CreateProvider(Root);
         var starter = provider.GetRequiredService<ITopologyStarter>();
 
         // Because the flood has a subscriber, none of its lines may be skipped.

@@ -5,12 +5,8 @@ using Xunit.Abstractions;
 namespace Armadillo.Testing.Endurance.Tests;
 
 /// <summary>Test hosts on the same machine do not take each other's ports or directories. The long form is scripts/parallel-hosts.sh.</summary>
-public sealed class ParallelHostTests(ITestOutputHelper output) : IDisposable
+public sealed class ParallelHostTests(ITestOutputHelper output) : TestsInDirectory("endurance-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("endurance-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Fact]
     public async Task Hosts_that_start_topologies_at_the_same_time_do_not_collide()
     {
@@ -29,13 +25,13 @@ public sealed class ParallelHostTests(ITestOutputHelper output) : IDisposable
         output.WriteLine(line);
         Programs.Record(line);
         Assert.All(runs, run => Assert.Equal((0, cycles, cycles), (run.Code, run.Up, run.Down)));
-        Assert.Empty(Directory.EnumerateFileSystemEntries(_root));
+        Assert.Empty(Directory.EnumerateFileSystemEntries(Root));
     }
 
     private async Task<(int Code, int Up, int Down, string Text)> RunHostAsync(int cycles)
     {
         var start = new ProcessStartInfo(Programs.TopologyHost) { RedirectStandardOutput = true };
-        foreach (var argument in (string[])["cycles", _root, Programs.Misbehaver, $"{cycles}"])
+        foreach (var argument in (string[])["cycles", Root, Programs.Misbehaver, $"{cycles}"])
         {
             start.ArgumentList.Add(argument);
         }

@@ -5,13 +5,9 @@ namespace Armadillo.Testing.Postgres.Tests;
 
 /// <summary>The cache directory is a setting, so it may be a folder with files of the user.</summary>
 [SupportedOSPlatform("linux")]
-public sealed class ForeignCacheFilesTests : IDisposable
+public sealed class ForeignCacheFilesTests() : TestsInDirectory("foreign-cache-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("foreign-cache-").FullName;
-
-    private string Cache => Path.Combine(_root, "cache");
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
+    private string Cache => Path.Combine(Root, "cache");
 
     [Fact]
     public async Task Only_entries_of_the_cache_count_toward_its_limit_and_are_deleted()
@@ -34,7 +30,7 @@ public sealed class ForeignCacheFilesTests : IDisposable
                 Directory.SetLastWriteTimeUtc(directory, Directory.GetLastWriteTimeUtc(directory).AddDays(-1));
             }
 
-            await cache.StoreAsync(GetKey(number), Path.Combine(_root, "source"), "secret", CancellationToken.None);
+            await cache.StoreAsync(GetKey(number), Path.Combine(Root, "source"), "secret", CancellationToken.None);
         }
 
         Assert.All(foreign, name => Assert.True(File.Exists(Path.Combine(Cache, name)), name));
@@ -49,7 +45,7 @@ public sealed class ForeignCacheFilesTests : IDisposable
         unfinished.CreateSubdirectory("data");
         unfinished.LastWriteTimeUtc = DateTime.UnixEpoch;
 
-        await DataDirectoryCache.Open(Cache).StoreAsync(GetKey(2), Path.Combine(_root, "source"), "secret", CancellationToken.None);
+        await DataDirectoryCache.Open(Cache).StoreAsync(GetKey(2), Path.Combine(Root, "source"), "secret", CancellationToken.None);
 
         Assert.False(Directory.Exists(unfinished.FullName));
     }
@@ -62,7 +58,7 @@ public sealed class ForeignCacheFilesTests : IDisposable
         Write("source/base/PG_VERSION");
         Directory.CreateDirectory(Cache).UnixFileMode = Shared;
 
-        await DataDirectoryCache.Open(Cache).StoreAsync(GetKey(1), Path.Combine(_root, "source"), "secret", CancellationToken.None);
+        await DataDirectoryCache.Open(Cache).StoreAsync(GetKey(1), Path.Combine(Root, "source"), "secret", CancellationToken.None);
 
         Assert.Equal((Shared, Private), (File.GetUnixFileMode(Cache), File.GetUnixFileMode(Path.Combine(Cache, GetKey(1)))));
     }
@@ -71,7 +67,7 @@ public sealed class ForeignCacheFilesTests : IDisposable
 
     private void Write(string name)
     {
-        var path = Path.Combine(_root, name);
+        var path = Path.Combine(Root, name);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllText(path, "17");
     }

@@ -4,20 +4,16 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 namespace Armadillo.Testing.ArangoDb.Tests.Servers;
 
 /// <summary>Where the files of an arangod lie in packages, archives and build trees.</summary>
-public sealed class ArangodFilesTests : IDisposable
+public sealed class ArangodFilesTests() : TestsInDirectory("armadillo-files-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-files-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Fact]
     public void An_installation_is_found_also_through_a_link_to_its_program()
     {
-        var program = InstalledArangod.Create(_root, "3.12.5").Program;
-        var link = Path.Combine(_root, "link");
+        var program = InstalledArangod.Create(Root, "3.12.5").Program;
+        var link = Path.Combine(Root, "link");
         File.CreateSymbolicLink(link, program);
 
-        var expected = new ArangodFiles(Path.Combine(_root, "usr", "share", "arangodb3", "js"), null, null);
+        var expected = new ArangodFiles(Path.Combine(Root, "usr", "share", "arangodb3", "js"), null, null);
         Assert.Equal(expected, ArangodFiles.Find(Arangod.FromPath(program)));
         Assert.Equal(expected, ArangodFiles.Find(Arangod.FromPath(link)));
     }
@@ -29,36 +25,39 @@ public sealed class ArangodFilesTests : IDisposable
     {
         foreach (var path in new[] { "js/server", "js/common", "enterprise/js", "3rdParty/V8/v12/third_party/icu/common", directory })
         {
-            Directory.CreateDirectory(Path.Combine(_root, path));
+            Directory.CreateDirectory(Path.Combine(Root, path));
         }
 
-        File.WriteAllText(Path.Combine(_root, "3rdParty/V8/v12/third_party/icu/common/icudtl.dat"), "");
-        var program = Path.Combine(_root, directory, "arangod");
+        File.WriteAllText(Path.Combine(Root, "3rdParty/V8/v12/third_party/icu/common/icudtl.dat"), "");
+        var program = Path.Combine(Root, directory, "arangod");
         File.WriteAllText(program, "");
 
         Assert.Equal(
-            new ArangodFiles(Path.Combine(_root, "js"), Path.Combine(_root, "enterprise/js"), Path.Combine(_root, "3rdParty/V8/v12/third_party/icu/common")),
+            new ArangodFiles(
+                Path.Combine(Root, "js"),
+                Path.Combine(Root, "enterprise/js"),
+                Path.Combine(Root, "3rdParty/V8/v12/third_party/icu/common")),
             ArangodFiles.Find(Arangod.FromPath(program)));
 
-        File.WriteAllText(Path.Combine(_root, directory, "icudtl.dat"), "");
+        File.WriteAllText(Path.Combine(Root, directory, "icudtl.dat"), "");
         Assert.Null(ArangodFiles.Find(Arangod.FromPath(program)).IcuDirectory);
     }
 
     [Fact]
     public async Task A_build_tree_without_the_legacy_ICU_data_gets_that_of_the_source()
     {
-        var executable = InstalledArangod.Create(Path.Combine(_root, "build"), "3.12.5");
+        var executable = InstalledArangod.Create(Path.Combine(Root, "build"), "3.12.5");
         foreach (var path in new[] { "js/server", "js/common", "3rdParty/icu-legacy" })
         {
-            Directory.CreateDirectory(Path.Combine(_root, path));
+            Directory.CreateDirectory(Path.Combine(Root, path));
         }
 
-        File.WriteAllText(Path.Combine(_root, "3rdParty/icu-legacy/icudtl_legacy.dat"), "");
+        File.WriteAllText(Path.Combine(Root, "3rdParty/icu-legacy/icudtl_legacy.dat"), "");
         await using var lab = new Lab();
         using var plan = await lab.PlanAsync(new SingleServerSpec { Arangod = executable });
 
-        Assert.Equal(Path.Combine(_root, "3rdParty/icu-legacy/"), plan.Instances[0].Environment["ICU_DATA_LEGACY"]);
-        File.WriteAllText(Path.Combine(_root, "build/usr/sbin/icudtl_legacy.dat"), "");
+        Assert.Equal(Path.Combine(Root, "3rdParty/icu-legacy/"), plan.Instances[0].Environment["ICU_DATA_LEGACY"]);
+        File.WriteAllText(Path.Combine(Root, "build/usr/sbin/icudtl_legacy.dat"), "");
         Assert.Null(ArangodFiles.Find(executable).LegacyIcuDirectory);
     }
 

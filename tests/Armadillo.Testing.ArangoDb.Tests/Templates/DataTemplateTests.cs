@@ -2,14 +2,12 @@ using Armadillo.Testing.ArangoDb.Templates;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Templates;
 
-public sealed class DataTemplateTests : IDisposable
+public sealed class DataTemplateTests() : TestsInDirectory("armadillo-template-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-template-").FullName;
-
     [Fact]
     public async Task A_server_gets_a_copy_of_what_links_lead_to()
     {
-        var (template, elsewhere, data) = (Path.Combine(_root, "template"), Path.Combine(_root, "elsewhere"), Path.Combine(_root, "data"));
+        var (template, elsewhere, data) = (Path.Combine(Root, "template"), Path.Combine(Root, "elsewhere"), Path.Combine(Root, "data"));
         Directory.CreateDirectory(template);
         Directory.CreateDirectory(elsewhere);
         await File.WriteAllTextAsync(Path.Combine(elsewhere, "LOCK"), "saved");
@@ -24,6 +22,4 @@ public sealed class DataTemplateTests : IDisposable
 
         Assert.Equal("saved", await File.ReadAllTextAsync(Path.Combine(elsewhere, "LOCK")));
     }
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
 }

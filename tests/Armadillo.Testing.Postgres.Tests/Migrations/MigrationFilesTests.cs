@@ -3,12 +3,8 @@ using Armadillo.Testing.Postgres.Migrations;
 
 namespace Armadillo.Testing.Postgres.Tests.Migrations;
 
-public sealed class MigrationFilesTests : IDisposable
+public sealed class MigrationFilesTests() : TestsInDirectory("armadillo-migrations-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-migrations-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Theory]
     [InlineData("Flyway", "V1__a.sql V1.1__b.sql V1_2__c.sql V2__d.sql V10__e.sql R__views.sql", "U1__a.sql")]
     [InlineData("Flyway with a baseline", "B3__all.sql V4__d.sql V10__e.sql R__views.sql", "V1__a.sql V3__c.sql B2__old.sql")]
@@ -24,20 +20,22 @@ public sealed class MigrationFilesTests : IDisposable
     {
         foreach (var name in $"{expected} {others}".Split(' ').Reverse())
         {
-            var path = Path.Combine(_root, name);
+            var path = Path.Combine(Root, name);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             File.WriteAllText(path, "SELECT 1");
         }
 
-        Assert.Equal((tool, expected), (tool, string.Join(' ', MigrationFiles.Find(_root).Select(file => Path.GetRelativePath(_root, file)))));
+        var found = MigrationFiles.Find(Root).Select(file => Path.GetRelativePath(Root, file));
+        Assert.Equal((tool, expected), (tool, string.Join(' ', found)));
     }
 
     [Fact]
     public void A_directory_without_a_migration_is_an_error()
     {
-        File.WriteAllText(Path.Combine(_root, "1_a.down.sql"), "DROP TABLE a");
+        File.WriteAllText(Path.Combine(Root, "1_a.down.sql"), "DROP TABLE a");
 
-        Assert.Contains("has no migration", Assert.Throws<SpecException>(() => Migration.FromDirectory(_root)).Message, StringComparison.Ordinal);
+        var failure = Assert.Throws<SpecException>(() => Migration.FromDirectory(Root));
+        Assert.Contains("has no migration", failure.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -6,21 +6,23 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Tests.Bundles;
 
-public sealed class HeapProfileTests : IDisposable
+public sealed class HeapProfileTests() : TestsInDirectory("armadillo-heap-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-heap-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Fact]
     [Needs("g++", "valgrind")]
     public async Task A_setting_adds_heap_profiles_to_failure_bundles()
     {
         await using var run = new AssemblyRun(static _ => { });
         using var entered = run.Enter();
-        var fixture = new ShellFixture(_root, Shells.Shell("crasher", "") with { Program = Programs.Crasher.Build(), Arguments = _ => ["leak", "serve"], Readiness = Condition.LogLine("serving") })
+        var crasher = Shells.Shell("crasher", "") with
         {
-            Options = options => options.BundleDirectory = _root,
+            Program = Programs.Crasher.Build(),
+            Arguments = _ => ["leak", "serve"],
+            Readiness = Condition.LogLine("serving"),
+        };
+        var fixture = new ShellFixture(Root, crasher)
+        {
+            Options = options => options.BundleDirectory = Root,
             AddServices = services => services.Configure<ArmadilloOptions>(options => options.Lifecycle.Wrapper = ServerWrapper.Massif),
         };
         await fixture.StartAsync();
@@ -28,7 +30,7 @@ public sealed class HeapProfileTests : IDisposable
 
         await scope.EndAsync(TestOutcome.Failed, new InvalidOperationException("expected 3, seen 2"));
 
-        using var zip = ZipFile.OpenRead(Assert.Single(Directory.GetFiles(_root, "*.zip")));
+        using var zip = ZipFile.OpenRead(Assert.Single(Directory.GetFiles(Root, "*.zip")));
         using var reader = new StreamReader(zip.GetEntry("crasher-heap-profile.txt")!.Open());
         Assert.Matches(@"\(heap allocation functions\) malloc/new/new\[\](.|\n)*forget_block", await reader.ReadToEndAsync());
         await fixture.Topology["crasher"].StopAsync();
@@ -39,7 +41,7 @@ public sealed class HeapProfileTests : IDisposable
     [Fact]
     public void Programs_without_symbols_are_recognized()
     {
-        var stripped = Path.Combine(_root, "stripped");
+        var stripped = Path.Combine(Root, "stripped");
         byte[] header = [0x7F, .. "ELF"u8, 2, 1, .. new byte[58]];
         File.WriteAllBytes(stripped, header);
 

@@ -4,12 +4,9 @@ using Armadillo.Testing.Tests.Processes;
 namespace Armadillo.Testing.Tests.Debugging;
 
 /// <summary>Starts a test host that pauses for a debugger, and runs the commands that it prints, as a user would.</summary>
-public sealed class DebuggerPauseTests : IDisposable
+public sealed class DebuggerPauseTests() : TestsInDirectory("armadillo-tests-")
 {
     private const int ServerCount = 4;
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-tests-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
     [Needs("gdb")]
@@ -51,8 +48,8 @@ public sealed class DebuggerPauseTests : IDisposable
     public async Task Instructions_do_not_overwrite_output_that_is_redirected_to_a_file()
     {
         // xUnit v3 starts a test program with the argument @@, and does not show the program's own output.
-        var file = Path.Combine(_root, "run.log");
-        var host = $"{Path.Combine(AppContext.BaseDirectory, "topology-host")} cycles {_root} {Workbench.MisbehaverPath} 1 @@";
+        var file = Path.Combine(Root, "run.log");
+        var host = $"{Path.Combine(AppContext.BaseDirectory, "topology-host")} cycles {Root} {Workbench.MisbehaverPath} 1 @@";
         using var run = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", $"{{ echo first; {host}; echo last; }} > {file} 2>&1"])
         {
             Environment = { ["ARMADILLO_PAUSE_FOR_DEBUGGER"] = nameof(DebuggerPause.AfterStart) },
@@ -66,7 +63,7 @@ public sealed class DebuggerPauseTests : IDisposable
     }
 
     private Process StartHost(string pause) => Process.Start(
-        new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "topology-host"), ["cycles", _root, Workbench.MisbehaverPath, "1"])
+        new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "topology-host"), ["cycles", Root, Workbench.MisbehaverPath, "1"])
         {
             RedirectStandardOutput = true,
             Environment = { ["ARMADILLO_PAUSE_FOR_DEBUGGER"] = pause },

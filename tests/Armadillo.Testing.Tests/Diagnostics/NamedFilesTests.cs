@@ -10,7 +10,7 @@ using static Armadillo.Testing.Tests.Shells;
 namespace Armadillo.Testing.Tests.Diagnostics;
 
 /// <summary>People read the messages of a failed test after the run has ended. Every file that they name must still be there.</summary>
-public sealed class NamedFilesTests : IDisposable
+public sealed class NamedFilesTests() : TestsInDirectory("armadillo-named-")
 {
     private static readonly Condition _never = Condition.LogLine("never");
 
@@ -54,14 +54,11 @@ public sealed class NamedFilesTests : IDisposable
         },
     };
 
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-named-").FullName;
     private readonly ConcurrentQueue<string> _texts = [];
 
     public static TheoryData<string> Failures => [.. _failures.Keys];
 
-    private string Workspaces => Directory.CreateDirectory(Path.Combine(_root, "workspaces")).FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
+    private string Workspaces => Directory.CreateDirectory(Path.Combine(Root, "workspaces")).FullName;
 
     [Theory]
     [MemberData(nameof(Failures))]
@@ -138,7 +135,7 @@ public sealed class NamedFilesTests : IDisposable
         var paths = _texts.SelectMany(Find).Distinct().ToList();
         return [.. paths.Concat(paths.Where(path => path.EndsWith(".zip", StringComparison.Ordinal)).SelectMany(ReadZip).SelectMany(Find))];
 
-        IEnumerable<string> Find(string text) => Regex.Matches(text, Regex.Escape(_root) + @"[\w./-]*\w").Select(match => match.Value);
+        IEnumerable<string> Find(string text) => Regex.Matches(text, Regex.Escape(Root) + @"[\w./-]*\w").Select(match => match.Value);
 
         static IEnumerable<string> ReadZip(string path)
         {
@@ -161,7 +158,7 @@ public sealed class NamedFilesTests : IDisposable
         fixture = new ShellFixture(Workspaces, _server)
         {
             AllowLinkFaults = true,
-            Options = tests => (tests.BundleDirectory, tests.AfterCrash) = (Path.Combine(_root, "bundles"), CrashBehavior.FreshTopology),
+            Options = tests => (tests.BundleDirectory, tests.AfterCrash) = (Path.Combine(Root, "bundles"), CrashBehavior.FreshTopology),
             AddServices = services => services
                 .AddSingleton<ILeftoverCheck>(new Mess(() => fixture.Topology))
                 .AddSingleton<ITestCleanup>(new Mess(() => fixture.Topology))

@@ -10,17 +10,13 @@ using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Fixtures;
 
-public sealed class TopologyFixtureTests : IDisposable
+public sealed class TopologyFixtureTests() : TestsInDirectory("armadillo-fixture-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-fixture-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Fact]
     public void Without_a_test_framework_the_topology_starts_on_first_use_and_stops_with_the_fixture()
     {
         Topology topology;
-        using (var fixture = new ShellFixture(_root, Sleeper("server")))
+        using (var fixture = new ShellFixture(Root, Sleeper("server")))
         {
             topology = fixture.Topology;
             Assert.Equal(TopologyState.Running, topology.State);
@@ -35,7 +31,7 @@ public sealed class TopologyFixtureTests : IDisposable
     {
         var preparing = new TaskCompletionSource();
         var prepared = new TaskCompletionSource();
-        using var fixture = new ShellFixture(_root, Sleeper("server"))
+        using var fixture = new ShellFixture(Root, Sleeper("server"))
         {
             OnStarted = _ =>
             {
@@ -67,18 +63,21 @@ public sealed class TopologyFixtureTests : IDisposable
     [Fact]
     public void A_disposed_fixture_throws_and_does_not_start_again()
     {
-        var fixture = new ShellFixture(_root, Sleeper("server"));
+        var fixture = new ShellFixture(Root, Sleeper("server"));
         fixture.Dispose();
 
         Assert.Contains("was disposed", Assert.Throws<ObjectDisposedException>(() => fixture.Topology).Message, StringComparison.Ordinal);
-        Assert.Empty(Directory.EnumerateDirectories(_root));
+        Assert.Empty(Directory.EnumerateDirectories(Root));
     }
 
     [Fact]
     public void Topology_events_are_written_to_loggers_configured_by_the_fixture()
     {
         using var log = new RecordingLog();
-        using (var fixture = new ShellFixture(_root, Sleeper("server")) { AddServices = s => s.AddLogging(b => b.SetMinimumLevel(LogLevel.Debug).AddProvider(log)) })
+        using (var fixture = new ShellFixture(Root, Sleeper("server"))
+        {
+            AddServices = s => s.AddLogging(b => b.SetMinimumLevel(LogLevel.Debug).AddProvider(log)),
+        })
         {
             Assert.NotNull(fixture.Topology);
         }
@@ -94,7 +93,8 @@ public sealed class TopologyFixtureTests : IDisposable
         {
             foreach (var name in new[] { "one", "other" })
             {
-                var fixture = new ShellFixture(_root, Sleeper(name) with { Stop = new StopSpec { CleanExitCodes = [77], IsSignalExitClean = false } }) { Options = o => o.Sharing = TopologySharing.EqualSpecs };
+                var unclean = Sleeper(name) with { Stop = new StopSpec { CleanExitCodes = [77], IsSignalExitClean = false } };
+                var fixture = new ShellFixture(Root, unclean) { Options = o => o.Sharing = TopologySharing.EqualSpecs };
                 await fixture.StartAsync();
                 await fixture.StopAsync();
             }
@@ -110,7 +110,8 @@ public sealed class TopologyFixtureTests : IDisposable
     {
         await using var run = new AssemblyRun(static _ => { });
         using var entered = run.Enter();
-        var fixture = new ShellFixture(_root, Sleeper("crashes"), Sleeper("unclean") with { Stop = new StopSpec { CleanExitCodes = [77], IsSignalExitClean = false } });
+        var unclean = Sleeper("unclean") with { Stop = new StopSpec { CleanExitCodes = [77], IsSignalExitClean = false } };
+        var fixture = new ShellFixture(Root, Sleeper("crashes"), unclean);
         await fixture.StartAsync();
         await fixture.Topology["crashes"].SignalAsync(ProcessSignal.Kill);
         await Assert.ThrowsAsync<InstanceCrashedException>(() => fixture.Topology.CancelOnCrashAsync(token => Task.Delay(Timeout.Infinite, token)));
@@ -152,7 +153,7 @@ public sealed class TopologyFixtureTests : IDisposable
     [Fact]
     public void An_option_without_effect_is_an_error()
     {
-        using var fixture = new ShellFixture(_root, Sleeper("server")) { Options = o => o.Sharing = TopologySharing.Test };
+        using var fixture = new ShellFixture(Root, Sleeper("server")) { Options = o => o.Sharing = TopologySharing.Test };
 
         var error = Assert.Throws<InvalidOperationException>(() => fixture.Topology);
 

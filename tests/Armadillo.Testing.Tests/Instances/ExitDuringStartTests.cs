@@ -5,18 +5,14 @@ using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Instances;
 
-public sealed class ExitDuringStartTests : IDisposable
+public sealed class ExitDuringStartTests() : TestsInDirectory("armadillo-tests-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-tests-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Fact]
     public async Task A_program_that_left_before_its_child_was_ready_has_not_started()
     {
         await using var provider = new ServiceCollection()
             .AddSingleton<IProcessLauncher>(_ => new LateExitLauncher(TimeSpan.FromMilliseconds(300)))
-            .AddArmadillo(options => options.RootDirectory = _root)
+            .AddArmadillo(options => options.RootDirectory = Root)
             .BuildServiceProvider();
         var one = Shell("one", "(while kill -0 $$; do :; done; echo ready) 2>&1 & exit 0") with { Readiness = Condition.LogLine("^ready$") };
 

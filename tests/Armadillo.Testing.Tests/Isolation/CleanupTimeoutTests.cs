@@ -4,12 +4,8 @@ using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Isolation;
 
-public sealed class CleanupTimeoutTests : IDisposable
+public sealed class CleanupTimeoutTests() : TestsInDirectory("armadillo-cleanup-timeout-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-cleanup-timeout-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Fact]
     public async Task A_server_that_the_cleanup_restarts_gets_its_start_timeout()
     {
@@ -19,7 +15,7 @@ public sealed class CleanupTimeoutTests : IDisposable
         };
         await using var run = new AssemblyRun(static _ => { });
         using var entered = run.Enter();
-        await using var fixture = new ShellFixture(_root, slow) { Options = options => options.CleanupTimeout = TimeSpan.FromSeconds(3) };
+        await using var fixture = new ShellFixture(Root, slow) { Options = options => options.CleanupTimeout = TimeSpan.FromSeconds(3) };
         await fixture.StartAsync();
         var scope = await run.BeginAsync(new FakeTest("kills"), typeof(object), [fixture], []);
         await fixture.Topology["slow"].KillAsync();
@@ -34,7 +30,7 @@ public sealed class CleanupTimeoutTests : IDisposable
     {
         await using var run = new AssemblyRun(static _ => { });
         using var entered = run.Enter();
-        await using var fixture = new ShellFixture(_root, Shell("server", "exec sleep 1000"))
+        await using var fixture = new ShellFixture(Root, Shell("server", "exec sleep 1000"))
         {
             Options = options => options.CleanupTimeout = TimeSpan.FromSeconds(1),
             AddServices = services => services.AddSingleton<ITestCleanup, Hanging>(),

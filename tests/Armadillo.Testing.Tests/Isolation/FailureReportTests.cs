@@ -6,16 +6,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Tests.Isolation;
 
-public sealed class FailureReportTests : IDisposable
+public sealed class FailureReportTests() : TestsInDirectory("armadillo-tests-")
 {
     private const string Server = """
         require('http').createServer((request, response) => response.writeHead(request.url == '/' ? 200 : 500).end())
             .listen(process.argv[1], '127.0.0.1')
         """;
 
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-tests-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Fact]
     [Needs("node")]
@@ -23,7 +20,7 @@ public sealed class FailureReportTests : IDisposable
     {
         await using var run = new AssemblyRun(static _ => { });
         using var entered = run.Enter();
-        await using var system = new ReportedSystem(_root);
+        await using var system = new ReportedSystem(Root);
         var test = new FakeTest("failing");
         var scope = await run.BeginAsync(test, typeof(object), [system], []);
         var web = system["web"];
@@ -39,7 +36,7 @@ public sealed class FailureReportTests : IDisposable
         await scope.EndAsync(TestOutcome.Failed, new InvalidOperationException("on purpose"));
 
         Assert.Contains("the last request that failed: GET /orders at web: 500", test.Output, StringComparison.Ordinal);
-        await using var bundle = await ZipFile.OpenReadAsync(Assert.Single(Directory.GetFiles(_root, "*.zip")));
+        await using var bundle = await ZipFile.OpenReadAsync(Assert.Single(Directory.GetFiles(Root, "*.zip")));
         using var section = new StreamReader(await bundle.GetEntry("files.txt")!.OpenAsync());
         Assert.Equal("row-of-the-test", await section.ReadToEndAsync());
         Assert.Empty(system.GetServer<FileServer>().Names);
@@ -51,7 +48,7 @@ public sealed class FailureReportTests : IDisposable
         var paths = new List<string>();
         foreach (var end in "abc")
         {
-            paths.Add(BundlePaths.Prepare(_root, new string('x', 300) + end, "db"));
+            paths.Add(BundlePaths.Prepare(Root, new string('x', 300) + end, "db"));
 
             // The time of a file says nothing about the run that has written it.
             File.SetLastWriteTimeUtc(paths[^1], DateTime.UnixEpoch);

@@ -4,16 +4,12 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Tests.Kits;
 
 /// <summary>A kit whose servers have files.</summary>
-public sealed class LeftoverCheckTests : IDisposable
+public sealed class LeftoverCheckTests() : TestsInDirectory("leftovers-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("leftovers-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Fact]
     public async Task A_leftover_is_removed_from_the_server_that_has_it()
     {
-        var services = new ServiceCollection().AddArmadillo(options => options.RootDirectory = _root);
+        var services = new ServiceCollection().AddArmadillo(options => options.RootDirectory = Root);
         services.AddKit<ServerSpec, Shelf>((topology, spec) => new Shelf(topology[spec.Name].Directories.Data))
             .WithLeftoverCheck("book", (shelf, _) => Task.FromResult(shelf.List()), (shelf, book, _) => shelf.RemoveAsync(book));
         await using var provider = services.BuildServiceProvider();

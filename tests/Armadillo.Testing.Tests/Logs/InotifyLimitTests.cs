@@ -5,12 +5,8 @@ using Armadillo.Testing.Tests.Processes;
 namespace Armadillo.Testing.Tests.Logs;
 
 /// <summary>Runs another test host in a user namespace, which has its own inotify limits, so that other processes are not affected.</summary>
-public sealed class InotifyLimitTests : IDisposable
+public sealed class InotifyLimitTests() : TestsInDirectory("armadillo-tests-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-tests-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Theory]
     [InlineData("max_inotify_instances")]
     [InlineData("max_inotify_watches")]
@@ -22,7 +18,8 @@ public sealed class InotifyLimitTests : IDisposable
         }
 
         var host = Path.Combine(AppContext.BaseDirectory, "topology-host");
-        var (exitCode, output) = await RunAsync($"echo 0 > /proc/sys/user/{limit} && exec '{host}' cycles '{_root}' '{Workbench.MisbehaverPath}' 1");
+        var (exitCode, output) = await RunAsync(
+            $"echo 0 > /proc/sys/user/{limit} && exec '{host}' cycles '{Root}' '{Workbench.MisbehaverPath}' 1");
 
         Assert.True(exitCode == 0, output);
     }

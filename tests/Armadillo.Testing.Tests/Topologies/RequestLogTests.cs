@@ -4,12 +4,8 @@ using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Topologies;
 
-public sealed class RequestLogTests : IDisposable
+public sealed class RequestLogTests() : TestsInDirectory("armadillo-tests-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-tests-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Fact]
     public async Task Requests_of_tests_are_recorded_and_those_of_probes_are_not()
     {
@@ -46,5 +42,6 @@ public sealed class RequestLogTests : IDisposable
         Readiness = Condition.Http("/ready", new HttpConditionOptions { Status = null }),
     };
 
-    private ServiceProvider CreateProvider() => new ServiceCollection().AddArmadillo(options => options.RootDirectory = _root).BuildServiceProvider();
+    private ServiceProvider CreateProvider() =>
+        new ServiceCollection().AddArmadillo(options => options.RootDirectory = Root).BuildServiceProvider();
 }

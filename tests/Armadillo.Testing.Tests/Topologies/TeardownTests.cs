@@ -5,12 +5,8 @@ using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Topologies;
 
-public sealed class TeardownTests : IDisposable
+public sealed class TeardownTests() : TestsInDirectory("armadillo-tests-")
 {
-    private readonly string _root = Directory.CreateTempSubdirectory("armadillo-tests-").FullName;
-
-    public void Dispose() => Directory.Delete(_root, recursive: true);
-
     [Fact]
     public async Task A_process_is_killed_immediately_when_signals_are_not_supported()
     {
@@ -43,6 +39,6 @@ public sealed class TeardownTests : IDisposable
 
     private ServiceProvider CreateProvider(IProcessLauncher launcher) => new ServiceCollection()
         .AddSingleton(_ => launcher)
-        .AddArmadillo(options => options.RootDirectory = _root)
+        .AddArmadillo(options => options.RootDirectory = Root)
         .BuildServiceProvider();
 }

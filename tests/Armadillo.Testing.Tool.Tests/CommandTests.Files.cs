@@ -21,7 +21,9 @@ public sealed partial class CommandTests
         Assert.Equal(0, (await RunAsync(Start(ToolPath, variables, "up", Spec, "--detach"))).ExitCode);
         Assert.NotEmpty(Directory.GetDirectories(root));
 
-        Assert.Equal(0, (await RunAsync("rm")).ExitCode);
+        var removal = await RunAsync("rm");
+        Assert.Equal(0, removal.ExitCode);
+        Assert.EndsWith("Its directory is deleted.", removal.Output.Trim(), StringComparison.Ordinal);
 
         Assert.Empty(Directory.GetDirectories(root));
     }

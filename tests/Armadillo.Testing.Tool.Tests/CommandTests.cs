@@ -48,6 +48,7 @@ public sealed partial class CommandTests : IAsyncLifetime
         Assert.Matches("first +Stopped", (await RunAsync("ps")).Output);
         var start = await RunAsync("start", "first");
         Assert.Equal((0, "Started first."), (start.ExitCode, start.Output.Trim()));
+        Assert.Equal("Restarted first.", (await RunAsync("restart", "first")).Output.Trim());
         pid = GetPid("first", (await RunAsync("ps")).Output);
         Assert.True(Directory.Exists($"/proc/{pid}"));
 

@@ -161,6 +161,9 @@ internal static class ManagementCommands
             {
                 WritableDirectory.DeleteWorkspace(page.Directory);
             }
+
+            var fate = Directory.Exists(page.Directory) ? $"Its directory is still there: {page.Directory}" : "Its directory is deleted.";
+            Console.WriteLine($"Stopped the topology {page.Name}. {fate}");
         });
         return command;
     }
@@ -177,7 +180,12 @@ internal static class ManagementCommands
     {
         var topology = CreateTopologyOption();
         var command = new Command("continue", "Continues a failed test that is waiting.") { topology };
-        command.SetAction((parseResult, cancellationToken) => RunningTopologies.SendAsync(RunningTopologies.Choose(parseResult.GetValue(topology)), HttpMethod.Post, "continue", cancellationToken));
+        command.SetAction(async (parseResult, cancellationToken) =>
+        {
+            var page = RunningTopologies.Choose(parseResult.GetValue(topology));
+            await RunningTopologies.SendAsync(page, HttpMethod.Post, "continue", cancellationToken);
+            Console.WriteLine($"Told the test of {page.Name} to continue.");
+        });
         return command;
     }
 

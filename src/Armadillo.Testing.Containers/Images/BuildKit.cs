@@ -49,41 +49,15 @@ internal static partial class BuildKit
 
     private static async Task<int> RunAsync(EngineConnection connection, IReadOnlyList<string> arguments, ImageBuild build, Action<string> onLine, CancellationToken cancellationToken)
     {
-        var startInfo = new ProcessStartInfo(Command, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
+        var startInfo = new ProcessStartInfo(Command, arguments);
         foreach (var (name, value) in build.Arguments)
         {
             startInfo.Environment[name] = value;
         }
 
         connection.Address.AddTo(startInfo.Environment);
-        using var process = Process.Start(startInfo)!;
-        try
-        {
-            var output = Task.WhenAll(ReadAsync(process.StandardOutput), ReadAsync(process.StandardError));
-            await process.StandardInput.WriteAsync((build.DockerfileContent ?? "").AsMemory(), cancellationToken).ConfigureAwait(false);
-            process.StandardInput.Close();
-            await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
-            await output.ConfigureAwait(false);
-            return process.ExitCode;
-        }
-        finally
-        {
-            if (!process.HasExited)
-            {
-                process.Kill(entireProcessTree: true);
-            }
-        }
-
-        async Task ReadAsync(StreamReader reader)
-        {
-            while (await reader.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
-            {
-                lock (startInfo)
-                {
-                    onLine(line);
-                }
-            }
-        }
+        var result = await ProgramRun.RunAsync(startInfo, cancellationToken, build.DockerfileContent ?? "", onLine).ConfigureAwait(false);
+        return result.ExitCode;
     }
 
     /// <summary>What the classic builder does not know: options of instructions, texts of several lines, and other versions of the syntax.</summary>

@@ -2,7 +2,9 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Processes;
 using Docker.DotNet.Models;
 
 namespace Armadillo.Testing.Containers.Images;
@@ -66,30 +68,20 @@ internal static class RegistryCredentials
 
     private static async Task<AuthConfig?> AskHelperAsync(string program, string registry, CancellationToken cancellationToken)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, ["get"]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true })!;
-        try
+        var deadline = Deadline.After(HelperTimeout, TimeProvider.System);
+        var result = await Callback.RunAsync(program, AskAsync, deadline, cancellationToken).ConfigureAwait(false);
+        if (result.ExitCode != 0 || JsonNode.Parse(result.Output) is not { } credentials)
         {
-            await process.StandardInput.WriteAsync(registry.AsMemory(), cancellationToken).ConfigureAwait(false);
-            process.StandardInput.Close();
-            var response = await process.StandardOutput.ReadToEndAsync(cancellationToken).WaitAsync(HelperTimeout, TimeProvider.System, cancellationToken).ConfigureAwait(false);
-            await process.WaitForExitAsync(cancellationToken).WaitAsync(HelperTimeout, TimeProvider.System, cancellationToken).ConfigureAwait(false);
-            if (process.ExitCode != 0 || JsonNode.Parse(response) is not { } credentials)
-            {
-                // The helper has no credentials for this registry.
-                return null;
-            }
+            // The helper has no credentials for this registry.
+            return null;
+        }
 
-            var (user, secret) = ((string?)credentials["Username"], (string?)credentials["Secret"]);
-            return user == "<token>"
-                ? new AuthConfig { ServerAddress = registry, IdentityToken = secret! }
-                : new AuthConfig { ServerAddress = registry, Username = user!, Password = secret! };
-        }
-        finally
-        {
-            if (!process.HasExited)
-            {
-                process.Kill();
-            }
-        }
+        var (user, secret) = ((string?)credentials["Username"], (string?)credentials["Secret"]);
+        return user == "<token>"
+            ? new AuthConfig { ServerAddress = registry, IdentityToken = secret! }
+            : new AuthConfig { ServerAddress = registry, Username = user!, Password = secret! };
+
+        Task<ProgramResult> AskAsync(CancellationToken token) =>
+            ProgramRun.RunAsync(new ProcessStartInfo(program, ["get"]), token, registry);
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MariaDb.Connections;
+using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.MariaDb.Clients;
 
@@ -80,20 +81,8 @@ internal sealed class ClientPrograms(ServerContext context)
 
     private static async Task<(int ExitCode, string Output)> RunShellAsync(string[] arguments, CancellationToken cancellationToken)
     {
-        using var process = Process.Start(new ProcessStartInfo("/bin/sh", arguments) { RedirectStandardError = true })!;
-        try
-        {
-            var errors = await process.StandardError.ReadToEndAsync(cancellationToken).ConfigureAwait(false);
-            await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
-            return (process.ExitCode, errors);
-        }
-        finally
-        {
-            if (!process.HasExited)
-            {
-                process.Kill(entireProcessTree: true);
-            }
-        }
+        var result = await ProgramRun.RunAsync(new ProcessStartInfo("/bin/sh", arguments), cancellationToken).ConfigureAwait(false);
+        return (result.ExitCode, result.Errors);
     }
 
     /// <summary>A container gets copies of the files, which stay where they are relative to each other.</summary>

@@ -64,16 +64,18 @@ internal static class NpgsqlCommandExtensions
     public static async Task<List<T>> ReadRowsAsync<T>(
         this NpgsqlCommand command, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken)
     {
-        var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-        await using (reader.ConfigureAwait(false))
-        {
-            var rows = new List<T>();
-            while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
-            {
-                rows.Add(read(reader));
-            }
+        var rows = new List<T>();
+        await command.ForEachRowAsync(row => rows.Add(read(row)), cancellationToken).ConfigureAwait(false);
+        return rows;
+    }
 
-            return rows;
+    public static async Task ForEachRowAsync(this NpgsqlCommand command, Action<NpgsqlDataReader> read, CancellationToken cancellationToken)
+    {
+        var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        await using var closesReader = reader.ConfigureAwait(false);
+        while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
+        {
+            read(reader);
         }
     }
 }

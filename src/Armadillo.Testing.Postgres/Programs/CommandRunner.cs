@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.Postgres.Programs;
 
@@ -14,8 +15,7 @@ internal static class CommandRunner
         string program, IReadOnlyList<string> arguments, CancellationToken cancellationToken,
         IReadOnlyDictionary<string, string>? environment = null, string workingDirectory = "")
     {
-        var startInfo = new ProcessStartInfo(program, arguments) { WorkingDirectory = workingDirectory, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
-        startInfo.CreateNoWindow = true;
+        var startInfo = new ProcessStartInfo(program, arguments) { WorkingDirectory = workingDirectory };
         foreach (var name in ShellVariables.Names)
         {
             startInfo.Environment.Remove(name);
@@ -26,27 +26,7 @@ internal static class CommandRunner
             startInfo.Environment[name] = value;
         }
 
-        using var process = Process.Start(startInfo)!;
-        try
-        {
-            var output = ReadToEndAsync(process.StandardOutput, cancellationToken);
-            var error = ReadToEndAsync(process.StandardError, cancellationToken);
-            process.StandardInput.Close();
-            await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
-            return (process.ExitCode, (await output.ConfigureAwait(false) + await error.ConfigureAwait(false)).Trim());
-        }
-        finally
-        {
-            if (!process.HasExited)
-            {
-                process.Kill(entireProcessTree: true);
-            }
-        }
+        var result = await ProgramRun.RunAsync(startInfo, cancellationToken).ConfigureAwait(false);
+        return (result.ExitCode, (result.Output + result.Errors).Trim());
     }
-
-    /// <summary>The pipes of a process are synchronous on Windows: an asynchronous read would block a thread of the pool.</summary>
-    private static Task<string> ReadToEndAsync(StreamReader reader, CancellationToken cancellationToken) => OperatingSystem.IsWindows()
-        ? Task.Factory.StartNew(reader.ReadToEnd, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-            .WaitAsync(cancellationToken)
-        : reader.ReadToEndAsync(cancellationToken);
 }

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Records;
 using Npgsql;
 
@@ -122,12 +123,7 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
 
         // Planning takes longer than the query does. The server plans it again when the schema has changed.
         await command.PrepareAsync(cancellationToken).ConfigureAwait(false);
-        var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-        await using var closesReader = reader.ConfigureAwait(false);
-        while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
-        {
-            readRow(reader);
-        }
+        await command.ForEachRowAsync(readRow, cancellationToken).ConfigureAwait(false);
     }
 
     private sealed record Table(string Sql, string Schema, string Name, bool HasRows, bool IsPlain, string? SequenceColumn)

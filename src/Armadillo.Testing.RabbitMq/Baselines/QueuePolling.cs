@@ -15,7 +15,7 @@ internal static class QueuePolling
         while (true)
         {
             var queues = await QueueStatus.ListAsync(server, api, cancellationToken).ConfigureAwait(false);
-            if (isMet(queues) || deadline.Remaining <= TimeSpan.Zero)
+            if (isMet(queues) || deadline.HasPassed)
             {
                 return queues;
             }

@@ -72,7 +72,7 @@ internal sealed class StoredMessages(Instance server, ManagementApi api, ResetEx
             var hasQuorumConsumers = queues.Exists(queue => queue is { IsQuorum: true, Consumers: > 0 });
             queues.RemoveAll(queue => queue is { IsStream: true } or { Ready: 0, Unacknowledged: 0 });
             emptyListings = queues.Count == 0 ? emptyListings + 1 : 0;
-            var (isLate, isHeldTooLong) = (deadline.Remaining <= TimeSpan.Zero, acknowledgementDeadline.Remaining <= TimeSpan.Zero);
+            var (isLate, isHeldTooLong) = (deadline.HasPassed, acknowledgementDeadline.HasPassed);
             if (await TryPurgeAsync(queues.FindAll(queue => queue.Ready > 0), cancellationToken).ConfigureAwait(false) is { } reason)
             {
                 return reason;

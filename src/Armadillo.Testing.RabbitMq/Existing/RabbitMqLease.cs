@@ -180,7 +180,7 @@ internal sealed class RabbitMqLease : IServerLease
                 .Concat((node["applications"] as JsonArray ?? []).Select(application => $"{application?["name"]}")));
             var missing = plugins.Except(enabled).ToList();
             uptimes.UnionWith(nodes.Select(node => node["uptime"]?.ToString()).OfType<string>().Take(1));
-            if (missing.Count == 0 || uptimes.Count > 1 || deadline.Remaining <= TimeSpan.Zero)
+            if (missing.Count == 0 || uptimes.Count > 1 || deadline.HasPassed)
             {
                 return missing;
             }

@@ -107,7 +107,7 @@ internal sealed class RedisLease : IServerLease
 
             // Twice, because another process may have claimed and filled a database between the two questions about it.
             var isHopeless = claimed.TrueForAll(number => number == Database?.Number);
-            if ((isHopeless && wasHopeless) || deadline.Remaining <= TimeSpan.Zero)
+            if ((isHopeless && wasHopeless) || deadline.HasPassed)
             {
                 throw new InvalidOperationException(
                     $"The Redis server at {Server.Endpoint.Authority} has no free database. Database 0 is never used; "

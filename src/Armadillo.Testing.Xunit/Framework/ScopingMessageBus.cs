@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Reflection;
 using Armadillo.Testing.Adapters;
 using Xunit.Abstractions;
@@ -12,13 +11,8 @@ internal sealed class ScopingMessageBus(
     : IMessageBus
 {
     private readonly Lock _lock = new();
+    private readonly AnnouncedRows _rows = new(testCase.DisplayName, testCase.Inner.GetType());
     private (TestScope Scope, XunitTestRun Run, DeferringMessageBus Bus)? _current;
-    private int _runningCount;
-    private long _startTimestamp;
-    private bool _usesServers;
-
-    /// <summary>Whether the current test has run in the scope of another one.</summary>
-    private bool _hasSharedScope;
 
     /// <summary>The constructor arguments. The runners of all tests hold this array, so each scope writes its own into it.</summary>
     public object[] Arguments { get; private set; } = [.. suppliedArguments];
@@ -54,17 +48,8 @@ internal sealed class ScopingMessageBus(
         }
 
         _current = null;
-        _usesServers |= scope.UsesServers;
-        var (outcome, failure) = (bus.Outcome, bus.FirstFailure);
-        List<Exception> problems = [.. await scope.EndAsync(failure is null ? outcome : TestOutcome.Failed, failure).ConfigureAwait(false)];
-        if (_hasSharedScope && _usesServers)
-        {
-            problems.Add(new InvalidOperationException(
-                $"The rows of {testCase.DisplayName} ran without a reset between them, because {testCase.Inner.GetType().Name} does not "
-                + "announce them one by one. Use [Theory], or rows that xUnit can serialize."));
-        }
-
-        _hasSharedScope = false;
+        var outcome = bus.Outcome;
+        var problems = await _rows.EndScopeAsync(scope, outcome, bus.FirstFailure).ConfigureAwait(false);
         if (bus.Release(problems, run.Output))
         {
             Corrections.Failed++;
@@ -85,7 +70,7 @@ internal sealed class ScopingMessageBus(
                     OnResult(result);
                     break;
                 case ITestFinished:
-                    _runningCount--;
+                    _rows.OnFinished();
                     break;
             }
 
@@ -101,11 +86,7 @@ internal sealed class ScopingMessageBus(
     private void OnStarting(ITestStarting starting)
     {
         Announced.Total++;
-        if (_runningCount++ > 0)
-        {
-            _hasSharedScope = true;
-        }
-        else if (Announced.Total > 1 && !IsFailing && _current is var (previous, _, _))
+        if (_rows.Add() && !IsFailing && _current is var (previous, _, _))
         {
             try
             {
@@ -124,16 +105,14 @@ internal sealed class ScopingMessageBus(
             }
         }
 
-        _startTimestamp = Stopwatch.GetTimestamp();
+        _rows.OnReady();
     }
 
     private void OnResult(ITestResultMessage result)
     {
         Announced.Failed += result is ITestFailed ? 1 : 0;
         Announced.Skipped += result is ITestSkipped ? 1 : 0;
-
-        // A test that took longer than the time since its announcement has run before it.
-        _hasSharedScope |= Announced.Total > 1 && (double)result.ExecutionTime > Stopwatch.GetElapsedTime(_startTimestamp).TotalSeconds;
+        _rows.OnResult(result.ExecutionTime);
     }
 
     private async Task ReplaceScopeAsync(TestScope previous, ITest test)

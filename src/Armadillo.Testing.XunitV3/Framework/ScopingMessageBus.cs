@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Reflection;
 using Armadillo.Testing.Adapters;
 using Xunit.Sdk;
@@ -10,18 +9,12 @@ namespace Armadillo.Testing.XunitV3.Framework;
 internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run, TestCaseRunArguments arguments) : IMessageBus
 {
     private readonly Lock _lock = new();
+    private readonly AnnouncedRows _rows = new(testCase.TestCaseDisplayName, testCase.GetType());
 
     /// <summary>Null also for a test whose scope could not begin.</summary>
     private (TestScope Scope, DeferringMessageBus Bus)? _current;
     private TestScope? _lastScope;
     private RunSummary _corrections;
-    private int _testCount;
-    private int _runningCount;
-    private long _startTimestamp;
-    private bool _usesServers;
-
-    /// <summary>Whether the current test has run in the scope of another one.</summary>
-    private bool _hasSharedScope;
 
     /// <summary>The constructor arguments. The runners of all tests hold this array, so each scope writes its own into it.</summary>
     public object?[] Arguments { get; } = [.. arguments.ConstructorArguments];
@@ -61,17 +54,8 @@ internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run
         }
 
         _current = null;
-        _usesServers |= scope.UsesServers;
-        var (outcome, failure) = (bus.Outcome, bus.FirstFailure);
-        List<Exception> problems = [.. await scope.EndAsync(failure is null ? outcome : TestOutcome.Failed, failure).ConfigureAwait(false)];
-        if (_hasSharedScope && _usesServers)
-        {
-            problems.Add(new InvalidOperationException(
-                $"The rows of {testCase.TestCaseDisplayName} ran without a reset between them, because {testCase.GetType().Name} does not "
-                + "announce them one by one. Use [Theory], or rows that xUnit can serialize."));
-        }
-
-        _hasSharedScope = false;
+        var outcome = bus.Outcome;
+        var problems = await _rows.EndScopeAsync(scope, outcome, bus.FirstFailure).ConfigureAwait(false);
         if (bus.Release(problems))
         {
             _corrections.Failed++;
@@ -92,11 +76,10 @@ internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run
                     OnStarting(starting);
                     break;
                 case ITestFinished:
-                    _runningCount--;
+                    _rows.OnFinished();
                     break;
-                case ITestResultMessage result when _testCount > 1:
-                    // A test that took longer than the time since its announcement has run before it.
-                    _hasSharedScope |= (double)result.ExecutionTime > Stopwatch.GetElapsedTime(_startTimestamp).TotalSeconds;
+                case ITestResultMessage result:
+                    _rows.OnResult(result.ExecutionTime);
                     break;
             }
 
@@ -111,12 +94,7 @@ internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run
 
     private void OnStarting(ITestStarting starting)
     {
-        _testCount++;
-        if (_runningCount++ > 0)
-        {
-            _hasSharedScope = true;
-        }
-        else if (_testCount > 1)
+        if (_rows.Add())
         {
             try
             {
@@ -130,7 +108,7 @@ internal sealed class ScopingMessageBus(IXunitTestCase testCase, AssemblyRun run
             }
         }
 
-        _startTimestamp = Stopwatch.GetTimestamp();
+        _rows.OnReady();
     }
 
     private async Task ReplaceScopeAsync(ITestStarting starting)

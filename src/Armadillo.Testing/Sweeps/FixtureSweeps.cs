@@ -54,11 +54,12 @@ internal static class FixtureSweeps
             return NoteFindingsAsync(fixture, sweep);
         }
 
-        if (invariant is null || options.CallerRepeats)
+        if (invariant is null || options.CallerRepeats || options.OnSummary is not null)
         {
             var advice = isObserved ? "Remove the option Throw, and any activity in Only." : host.AdviceOnObserving;
             throw new InvalidOperationException(
-                $"A sweep of activities needs an invariant, and does not support {nameof(SweepOptions.CallerRepeats)}. {advice}");
+                $"A sweep of activities needs an invariant, and does not support {nameof(SweepOptions.CallerRepeats)} or "
+                + $"{nameof(SweepOptions.OnSummary)}. {advice}");
         }
 
         return new ActivitySweep(host, application, action, options).RunAsync();

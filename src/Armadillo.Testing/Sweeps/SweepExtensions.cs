@@ -24,6 +24,7 @@ namespace Armadillo.Testing.FailurePoints;
 public static class SweepExtensions
 {
     /// <summary>Returns what a crash sweep or a sweep of lost responses has compared, masked, accepted and left out.</summary>
+    /// <remarks><see cref="SweepOptions.OnSummary"/> gets the same summary, and does not depend on this very list.</remarks>
     /// <param name="points">What the sweep has returned.</param>
     /// <exception cref="ArgumentException">The list is not the result of a sweep that observes the connections.</exception>
     public static SweepSummary GetSweepSummary(this IReadOnlyList<string> points)

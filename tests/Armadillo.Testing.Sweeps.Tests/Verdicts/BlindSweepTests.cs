@@ -46,10 +46,12 @@ public sealed class BlindSweepTests(Stores stores, TestDatabase database) : ICla
 
         var failure =
             await Assert.ThrowsAsync<SweepException>(() => stores.SweepLostResponsesAsync(token => ChargeAsync(2, token), options));
-        var correct = await stores.SweepLostResponsesAsync(token => ChargeAsync(1, token), options);
+        var summaries = new List<SweepSummary>();
+        var correct = await stores.SweepLostResponsesAsync(token => ChargeAsync(1, token), options with { OnSummary = summaries.Add });
 
         Assert.Matches(@"but found +written to charges \(key=\*1 \(from bookings #", failure.Message);
-        Assert.Empty(correct.GetSweepSummary().BlindSpots);
+        Assert.Empty(Assert.Single(summaries).BlindSpots);
+        Assert.Same(summaries[0], correct.GetSweepSummary());
 
         async Task ChargeAsync(int seatOfRetry, CancellationToken token)
         {

@@ -35,7 +35,7 @@ internal static class CoreFinder
                 return found;
             }
 
-            if (deadline.Remaining <= TimeSpan.Zero)
+            if (deadline.HasPassed)
             {
                 return new(null, Problem: $"a core was dumped, but no file {Path.Combine(directory, pattern.FilePattern)} of pid {pid.ToString(CultureInfo.InvariantCulture)} can be read");
             }

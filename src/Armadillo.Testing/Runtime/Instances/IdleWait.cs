@@ -19,7 +19,7 @@ internal static class IdleWait
     {
         var deadline = Deadline.After(timeout, TimeProvider.System);
         var before = await MeasureAsync(instance, cancellationToken).ConfigureAwait(false);
-        while (before is not null && deadline.Remaining > TimeSpan.Zero)
+        while (before is not null && !deadline.HasPassed)
         {
             await Task.Delay(_interval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
             var after = await MeasureAsync(instance, cancellationToken).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Readiness;
 using Armadillo.Testing.Stacks;
@@ -90,7 +91,7 @@ internal sealed class InstanceStart(InstanceParts parts)
         }
 
         Telemetry.RecordInstanceRestart(parts.Host.Topology, parts.Instance);
-        var reason = problem.Message.ReplaceLineEndings("\n").Split('\n')[0];
+        var reason = problem.GetFirstLine();
         parts.Host.Events.Append(new InstanceRetried(operation, number, policy.Limit, pause, reason) { Instance = parts.Name });
     }
 

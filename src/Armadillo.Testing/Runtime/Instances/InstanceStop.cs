@@ -167,11 +167,11 @@ internal sealed class InstanceStop(InstanceParts parts)
     {
         var requestTime = parts.Host.Time.GetUtcNow();
         var gracePeriod = parts.Host.Deadlines.Scale(parts.Plan.Spec.Stop.GracePeriod);
-        while (grace.Remaining is var remaining && remaining > TimeSpan.Zero)
+        while (!grace.HasPassed)
         {
             try
             {
-                var interval = remaining < _suspensionCheckInterval ? remaining : _suspensionCheckInterval;
+                var interval = grace.Clamp(_suspensionCheckInterval);
                 await run.Process.Exited.WaitAsync(interval, parts.Host.Time, cancellationToken).ConfigureAwait(false);
                 return true;
             }

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Identity;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Processes;
@@ -39,7 +40,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
         }
         catch (Exception e) when (e is NotSupportedException or IOException or UnauthorizedAccessException or SpecException)
         {
-            WriteReason(spec, GetFirstLine(e));
+            WriteReason(spec, e.GetFirstLine());
             return null;
         }
 
@@ -241,7 +242,7 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
             plan?.ReleasePorts();
             Delete(workspace, entry.Directory);
             cancellationToken.ThrowIfCancellationRequested();
-            WriteReason(spec, GetFirstLine(e));
+            WriteReason(spec, e.GetFirstLine());
             return null;
         }
     }
@@ -275,9 +276,8 @@ internal sealed class LinuxStandbyTopology(Type fixture, ITopologySpec source, T
         }
     }
 
-    private static string GetFirstLine(Exception exception) => exception.Message.ReplaceLineEndings("\n").Split('\n')[0];
-
-    private void WriteProblem(string topology, Exception exception) => writeLine($"[{topology}] Tests:KeepWarm has no effect: {GetFirstLine(exception)}");
+    private void WriteProblem(string topology, Exception exception) =>
+        writeLine($"[{topology}] Tests:KeepWarm has no effect: {exception.GetFirstLine()}");
 
     private void WriteReason(TopologySpec spec, string reason) => writeLine($"[{spec.Name}] server reuse is skipped: {reason}");
 

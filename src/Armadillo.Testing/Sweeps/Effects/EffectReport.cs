@@ -102,6 +102,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         session.AppendVerdict(text, summary);
         session.Coverage.AppendTo(text, Invisible);
         session.Publish(summary, text);
+        options.OnSummary?.Invoke(summary);
         return new SweptPoints(_tried, summary);
     }
 

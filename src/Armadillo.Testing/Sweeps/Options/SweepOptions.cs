@@ -41,6 +41,12 @@ public sealed record SweepOptions
     public Action<string>? Output { get; init; }
 
     /// <summary>
+    /// Gets what a sweep that has passed has compared, masked, accepted and left out. A sweep of activities has no summary, and refuses
+    /// this option. Default: nothing.
+    /// </summary>
+    public Action<SweepSummary>? OnSummary { get; init; }
+
+    /// <summary>
     /// Whether the caller repeats an action that has failed, once, after the recovery. Without an invariant, the action must then have
     /// happened exactly once. Default: no.
     /// </summary>

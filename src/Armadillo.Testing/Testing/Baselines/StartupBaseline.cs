@@ -63,7 +63,7 @@ internal sealed class StartupBaseline : IStartupPolicy, IStartupWatcher
 
     public async Task SetOwnerAsync(StartupOwner? owner)
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         _owner = owner;
         _pending = null;
         _startups.Clear();
@@ -116,7 +116,7 @@ internal sealed class StartupBaseline : IStartupPolicy, IStartupWatcher
     /// <summary>Prepares a reset that a test has asked for. An application that the test is still running keeps its startup.</summary>
     public async Task PrepareResetAsync()
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         if (_included is { Host.IsAlive: false } && Inherited is null)
         {
             RemoveIncluded();
@@ -126,7 +126,7 @@ internal sealed class StartupBaseline : IStartupPolicy, IStartupWatcher
     /// <summary>Decides which startup the reset after a test keeps.</summary>
     public async Task<Exception?> EndTestAsync(bool hasFailed)
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         var refusal = FindUseOfOutdatedHost();
         var search = _owner?.Search;
         if (Inherited is { Host: { } inherited } && search is not null && _startups.Exists(startup => IsApplication(startup.Host!))
@@ -168,7 +168,7 @@ internal sealed class StartupBaseline : IStartupPolicy, IStartupWatcher
 
     public async Task OnStartingAsync()
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         if (_owner is { } owner && _pending is null)
         {
             _pending = new Startup { Base = _included, BeganAtBaseline = await IsAtBaselineAsync(owner).ConfigureAwait(false) };
@@ -177,7 +177,7 @@ internal sealed class StartupBaseline : IStartupPolicy, IStartupWatcher
 
     public async Task OnBuiltAsync(ApplicationHost host)
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
 
         // When two hosts start at once, nobody can tell whose writes are whose.
         var startup = _pending is { Host: null } ? _pending : new Startup();
@@ -199,7 +199,7 @@ internal sealed class StartupBaseline : IStartupPolicy, IStartupWatcher
 
     public async Task OnStartedAsync(ApplicationHost host)
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         if (_owner is not { } owner || _pending is not { } startup || startup.Host != host)
         {
             return;
@@ -303,12 +303,6 @@ internal sealed class StartupBaseline : IStartupPolicy, IStartupWatcher
         _included = null;
         _hasResetStartup = true;
         _baseline.RemoveStartup();
-    }
-
-    private async Task<IDisposable> TakeTurnAsync()
-    {
-        await _turn.WaitAsync().ConfigureAwait(false);
-        return new Disposal(() => _turn.Release());
     }
 
     private sealed class Startup

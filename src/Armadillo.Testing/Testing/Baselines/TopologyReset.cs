@@ -78,13 +78,11 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
         catch (Exception e) when (!cancellationToken.IsCancellationRequested && Topology.CrashReports.FirstUnaccepted is null)
         {
             report.Crash = e as InstanceCrashedException;
-            report.RequestFreshTopology(GetFirstLine(e));
+            report.RequestFreshTopology(e.GetFirstLine());
         }
 
         return report;
     }
-
-    private static string GetFirstLine(Exception exception) => exception.Message.ReplaceLineEndings("\n").Split('\n')[0];
 
     private async Task ResetAsync(
         ResetReport report, IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
@@ -196,7 +194,7 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
             }
             catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
             {
-                return limit.IsCancellationRequested ? "the fast reset took too long" : $"the fast reset failed: {GetFirstLine(e)}";
+                return limit.IsCancellationRequested ? "the fast reset took too long" : $"the fast reset failed: {e.GetFirstLine()}";
             }
         }
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Kits;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -64,7 +65,7 @@ internal sealed class ConformanceRounds<TServer>(
                 catch (Exception e) when (index > 0 && e is not (OperationCanceledException or InstanceCrashedException))
                 {
                     // An earlier change of the round may have removed what this one needs.
-                    log($"  '{change.Name}' did not apply: {e.Message.Split('\n')[0]}");
+                    log($"  '{change.Name}' did not apply: {e.GetFirstLine()}");
                 }
             }
 

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Processes;
 
 namespace Armadillo.Testing.Kits;
 
@@ -73,20 +74,11 @@ public static class ServerDirectory
     /// <summary>Every POSIX system has this program, with these options.</summary>
     private static async Task CopyWithProgramAsync(string source, string target, CancellationToken cancellationToken)
     {
-        using var copy = Process.Start(new ProcessStartInfo("cp", ["-pPR", Path.Combine(source, "."), target]) { RedirectStandardError = true })!;
-        try
+        var startInfo = new ProcessStartInfo("cp", ["-pPR", Path.Combine(source, "."), target]);
+        var copy = await ProgramRun.RunAsync(startInfo, cancellationToken).ConfigureAwait(false);
+        if (copy.ExitCode != 0)
         {
-            var error = await copy.StandardError.ReadToEndAsync(cancellationToken).ConfigureAwait(false);
-            await copy.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
-            if (copy.ExitCode != 0)
-            {
-                throw new IOException($"'{source}' could not be copied to '{target}': {error}");
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            copy.Kill();
-            throw;
+            throw new IOException($"'{source}' could not be copied to '{target}': {copy.Errors}");
         }
     }
 

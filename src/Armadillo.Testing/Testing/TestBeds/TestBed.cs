@@ -362,7 +362,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
             CrashWasReported |= e is InstanceCrashedException;
 
             // Otherwise the next test would get a topology without the data that its fixture creates.
-            MarkUnusable($"could not be replaced by a fresh one: {e.Message.ReplaceLineEndings("\n").Split('\n')[0]}");
+            MarkUnusable($"could not be replaced by a fresh one: {e.GetFirstLine()}");
             throw;
         }
     }

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestLifetime;
 
@@ -57,7 +58,7 @@ internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDispo
         }
         catch (Exception e)
         {
-            Obstacle = $"the data before it could not be saved: {e.Message.ReplaceLineEndings("\n").Split('\n')[0]}";
+            Obstacle = $"the data before it could not be saved: {e.GetFirstLine()}";
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Sweeps.Races;
 using Armadillo.Testing.Sweeps.Verdicts;
@@ -47,7 +48,7 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, PromptRoutes pr
         catch (Exception e) when (collected.Reports.Count > 0)
         {
             // What has ended the sweep does not make its findings less true.
-            var reason = (e as SweepException)?.Observation ?? e.Message.ReplaceLineEndings("\n").Split('\n')[0];
+            var reason = (e as SweepException)?.Observation ?? e.GetFirstLine();
             collected.Gaps.Add(new SweepGap(GapKind.Orders, $"the rest of the sweep: {reason}"));
         }
         catch (SweepException e)
@@ -126,9 +127,16 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, PromptRoutes pr
 
     private async Task<SweepSummary> LoseResponsesAsync(SweepSubject subject)
     {
-        // Only an application that does something by itself can repair its data later.
-        var options = isQuiet ? new SweepOptions { RecoveryTimeout = TimeSpan.FromSeconds(1) } : new SweepOptions();
-        return (await EffectSweep.RunAsync(host, subject, options, isCrash: false).ConfigureAwait(false)).GetSweepSummary();
+        SweepSummary? summary = null;
+        var options = new SweepOptions { OnSummary = passed => summary = passed };
+        if (isQuiet)
+        {
+            // Only an application that does something by itself can repair its data later.
+            options = options with { RecoveryTimeout = TimeSpan.FromSeconds(1) };
+        }
+
+        await EffectSweep.RunAsync(host, subject, options, isCrash: false).ConfigureAwait(false);
+        return summary!;
     }
 
     private RouteSweep ToPass(RouteSweep sweep, SweepSummary summary) => sweep with

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Callbacks;
 
 namespace Armadillo.Testing.Sweeps.Suites;
 
@@ -72,7 +73,7 @@ internal sealed class TestSweep(string id, TestRequests requests, TestSelection 
         }
         catch (Exception e)
         {
-            return $"the data of its test could not be saved: {e.Message.ReplaceLineEndings("\n").Split('\n')[0]}";
+            return $"the data of its test could not be saved: {e.GetFirstLine()}";
         }
     }
 

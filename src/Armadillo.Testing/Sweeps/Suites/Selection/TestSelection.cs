@@ -1,3 +1,5 @@
+using Armadillo.Testing.Callbacks;
+
 namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>Examines each request of one test and each pair of them, and has those swept that are of a new kind.</summary>
@@ -313,7 +315,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             selection.SilentRoutes.Add(silent.Route);
         }
 
-        return new SweepGap(GapKind.Request, failure.Message.ReplaceLineEndings("\n").Split('\n')[0]);
+        return new SweepGap(GapKind.Request, failure.GetFirstLine());
     }
 
     private SweepGap HideSecrets(SweepGap gap) => new(gap.Kind, runner.HideSecrets(gap.Observation));

@@ -57,14 +57,14 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     /// <summary>Waits until the code has the servers to itself, in the state that the set-up has reached so far.</summary>
     public async Task OpenAsync(IEnumerable<TestBed> testBeds)
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         await OpenInOrderAsync([.. testBeds]).ConfigureAwait(false);
     }
 
     /// <summary>Runs work that enters a test bed itself. What the code has written there since the last save is dropped.</summary>
     public async Task RunWithoutServersAsync(TestBed testBed, Func<Task> workAsync)
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         var open = OpenLeases.ConvertAll(lease => lease.TestBed);
         Find(testBed)?.Abandon();
         await CloseAsync(keepsServers: false).ConfigureAwait(false);
@@ -78,7 +78,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     /// <returns>False when the set-up does not have the servers.</returns>
     public async Task<bool> TryCaptureAsync(TestBed testBed, bool isForAllTests)
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         return Find(testBed) is { IsOpen: true } lease
             && await TryGoOnAsync(lease, () => isForAllTests ? lease.SaveForAllAsync() : lease.SaveAsync(null)).ConfigureAwait(false);
     }
@@ -86,7 +86,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     /// <summary>Keeps what has been written so far apart from the startup of an application, which other classes may share.</summary>
     public async Task OnApplicationStartingAsync()
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         if (!_isApplicationStarting)
         {
             _isApplicationStarting = true;
@@ -96,7 +96,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
 
     public async Task OnApplicationStartedAsync(ApplicationHost application)
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         _isApplicationStarting = false;
         await SaveAndGoOnAsync(application).ConfigureAwait(false);
     }
@@ -105,7 +105,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     /// <param name="search">Finds the applications that other classes share.</param>
     public async Task EndSetUpAsync(HostSearch search)
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         if (owner.Phase == SetUpPhase.SettingUp)
         {
             owner.NoteEndOfCode();
@@ -124,7 +124,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     /// <summary>Leaves all servers. The next user resets what the teardown, or a set-up that has failed, has left there.</summary>
     public async Task EndAsync()
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         if (owner.Phase == SetUpPhase.Ended)
         {
             return;
@@ -192,7 +192,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     /// <summary>Lets the others go on. The code gets the servers back when it asks its fixture for them.</summary>
     private async Task OnStalledAsync(SetUpLease lease, StallWatch watch)
     {
-        using var turn = await TakeTurnAsync().ConfigureAwait(false);
+        using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         if (lease.StallWatch != watch)
         {
             return;
@@ -363,11 +363,5 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         {
             _holds.Leave(testBed);
         }
-    }
-
-    private async Task<IDisposable> TakeTurnAsync()
-    {
-        await _turn.WaitAsync().ConfigureAwait(false);
-        return new Disposal(() => _turn.Release());
     }
 }

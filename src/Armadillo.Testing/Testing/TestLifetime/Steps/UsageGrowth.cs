@@ -47,7 +47,7 @@ internal sealed class UsageGrowth(TopologyLease lease) : TestStep
             var servers = MeasureServers();
             var isComparable = wasAlone && TestBed.HasOneUser;
             List<Exception> problems = [.. FindSinceTestBegan(servers), .. isComparable ? FindSinceFirstTest(servers) : []];
-            if (problems.Count == 0 || deadline.Remaining <= TimeSpan.Zero)
+            if (problems.Count == 0 || deadline.HasPassed)
             {
                 if (isComparable)
                 {

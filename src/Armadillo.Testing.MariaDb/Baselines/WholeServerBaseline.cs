@@ -1,0 +1,94 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Sql;
+
+namespace Armadillo.Testing.MariaDb.Baselines;
+
+/// <summary>What the resets of a MariaDB and of a MySQL server have in common: all but the way in which they find changed tables.</summary>
+internal abstract class WholeServerBaseline : SqlBaseline
+{
+    private GlobalVariables _variables = null!;
+    private HashSet<string> _preparedTransactions = [];
+
+    /// <summary>The launch that <see cref="Mark"/> belongs to.</summary>
+    private object? _markedRun;
+
+    /// <summary>Whether only the start of applications has happened since the slow path.</summary>
+    private bool _isRestored;
+
+    protected WholeServerBaseline(SqlBaselines all)
+        : base(all) => Locks = new LockHolders(IsTestConnection, all.Time);
+
+    protected LockHolders Locks { get; }
+
+    /// <summary>The counters when the server was last known to be at the baseline.</summary>
+    protected Activity Mark { get; set; } = null!;
+
+    public sealed override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
+    {
+        if (_markedRun != Instance.GetLastRun())
+        {
+            return "the server was restarted, so it no longer knows what was changed";
+        }
+
+        var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
+        if (_isRestored)
+        {
+            _isRestored = false;
+            await Locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
+        }
+
+        return await EndTransactionsAsync(session, Locks, _preparedTransactions, cancellationToken).ConfigureAwait(false)
+            ?? await _variables.DescribeChangeAsync(session, cancellationToken).ConfigureAwait(false)
+            ?? await ResetAfterTestAsync(session, cancellationToken).ConfigureAwait(false);
+    }
+
+    public sealed override async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        var positions = await ReadKeptPositionsAsync(cancellationToken).ConfigureAwait(false);
+        await Connection.DisposeAsync().ConfigureAwait(false);
+        await base.RestoreAsync(cancellationToken).ConfigureAwait(false);
+        ForgetKeptTables();
+
+        // The data directory lacks global variables, the rows of MEMORY tables, and MariaDB's AUTO_INCREMENT values that no row has used.
+        var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
+        await _variables.RestoreAsync(session, cancellationToken).ConfigureAwait(false);
+        await session.ExecuteAsync($"{string.Concat(positions)}DO 0", cancellationToken).ConfigureAwait(false);
+        await MarkAsync(cancellationToken).ConfigureAwait(false);
+        if (await ResetTablesAsync(session, cancellationToken).ConfigureAwait(false) is { } reason)
+        {
+            throw new InvalidOperationException($"the saved data directory of {Instance.Name} differs from the baseline: {reason}");
+        }
+
+        _isRestored = true;
+    }
+
+    protected sealed override async Task CaptureAsync(SqlSession session, CancellationToken cancellationToken)
+    {
+        // Closes MyISAM and Aria tables for the copy, and empties the caches of sequences, so that the first test gets the same ids as all.
+        await FlushTablesAsync(session, cancellationToken).ConfigureAwait(false);
+        await CaptureDatabasesAsync(session, cancellationToken).ConfigureAwait(false);
+        _variables = await GlobalVariables.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
+        _preparedTransactions = await ReadPreparedTransactionsAsync(session, cancellationToken).ConfigureAwait(false);
+        await Locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
+        await SaveDataDirectoryAsync(["ibtmp1"], cancellationToken).ConfigureAwait(false);
+        await MarkAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Puts back rows and counters.</summary>
+    /// <returns>Why the slow path is needed; <see langword="null"/> when it is not.</returns>
+    protected abstract Task<string?> ResetTablesAsync(SqlSession session, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="ResetTablesAsync"/>
+    protected virtual Task<string?> ResetAfterTestAsync(SqlSession session, CancellationToken cancellationToken) =>
+        ResetTablesAsync(session, cancellationToken);
+
+    /// <summary>Returns the statements that take the sequences which no reset sets back to where they are now.</summary>
+    protected virtual Task<List<string>> ReadKeptPositionsAsync(CancellationToken cancellationToken) => Task.FromResult<List<string>>([]);
+
+    protected virtual async Task MarkAsync(CancellationToken cancellationToken)
+    {
+        var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
+        Mark = await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false);
+        _markedRun = Instance.GetLastRun();
+    }
+}

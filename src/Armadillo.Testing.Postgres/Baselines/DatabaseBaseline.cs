@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
 
@@ -54,8 +55,9 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
         _relations = _capturedRelations = await Relation.ListAsync(connection, server.Exclusions, cancellationToken).ConfigureAwait(false);
         _foreignStorage = (await connection.QueryAsync(OtherStorageQuery, row => row.GetString(0), cancellationToken).ConfigureAwait(false))
             .FirstOrDefault();
-        _schema = _capturedSchema = await DatabaseSchema.ReadAsync(connection, catalogs, server.Spec.KeepNewObjects, cancellationToken)
-            .ConfigureAwait(false);
+        var checksums = await HashCatalogsAsync(connection, cancellationToken).ConfigureAwait(false);
+        _schema = _capturedSchema = await DatabaseSchema
+            .ReadAsync(connection, catalogs, checksums, server.Spec.KeepNewObjects, cancellationToken).ConfigureAwait(false);
         await _rows.SaveAsync(connection, _relations.Where(relation => relation.Kind == RelationKind.Table), cancellationToken)
             .ConfigureAwait(false);
         await _growth.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
@@ -166,6 +168,12 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
     }
 
     private static bool IsSequence(Relation relation) => relation.Kind == RelationKind.Sequence;
+
+    /// <summary>An existing server may have been restored without the library's knowledge.</summary>
+    private Task<Dictionary<string, string>> HashCatalogsAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
+        server.Instance.GetLastRun() is { } launch
+            ? KnownChecksums.Of(launch).HashAsync(connection, catalogs, id, cancellationToken)
+            : catalogs.HashAsync(connection, static _ => true, cancellationToken);
 
     private async Task<bool> HasChangedAsync(
         NpgsqlConnection connection, WalReader wal, HashSet<uint> files, CancellationToken cancellationToken)

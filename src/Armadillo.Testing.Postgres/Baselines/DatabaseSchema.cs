@@ -26,9 +26,12 @@ internal sealed record DatabaseSchema(Dictionary<string, string> Checksums, Hash
     private HashSet<(uint Owner, uint Part)> Parts { get; init; } = [];
 
     public static async Task<DatabaseSchema> ReadAsync(
-        NpgsqlConnection connection, SystemCatalogs catalogs, bool withRows, CancellationToken cancellationToken)
+        NpgsqlConnection connection,
+        SystemCatalogs catalogs,
+        Dictionary<string, string> checksums,
+        bool withRows,
+        CancellationToken cancellationToken)
     {
-        var checksums = await catalogs.HashAsync(connection, static _ => true, cancellationToken).ConfigureAwait(false);
         if (!withRows)
         {
             return new DatabaseSchema(checksums, Rows: null);
@@ -52,7 +55,8 @@ internal sealed record DatabaseSchema(Dictionary<string, string> Checksums, Hash
             return null;
         }
 
-        var current = await ReadAsync(connection, catalogs, withRows: true, cancellationToken).ConfigureAwait(false);
+        var checksums = await catalogs.HashAsync(connection, static _ => true, cancellationToken).ConfigureAwait(false);
+        var current = await ReadAsync(connection, catalogs, checksums, withRows: true, cancellationToken).ConfigureAwait(false);
         var hasNewPart = current.Parts.Except(Parts).Any(added => Parts.Contains((added.Owner, 0)));
         return Rows.IsSubsetOf(current.Rows!) && !hasNewPart ? current : null;
     }

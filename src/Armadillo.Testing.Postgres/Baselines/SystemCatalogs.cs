@@ -55,6 +55,20 @@ internal sealed class SystemCatalogs
             : [];
 
     /// <summary>
+    /// Returns for each catalog of the connection's database a hash of where its rows are, and of the transactions that wrote them. The
+    /// server changes a row in place only in columns that the checksums leave out.
+    /// </summary>
+    public async Task<Dictionary<string, string>> HashRowVersionsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        var parts = _catalogs.Where(catalog => !catalog.IsShared).Select(catalog =>
+            $"""
+            SELECT '{catalog.Name}', concat(count(*), ' ', sum(hashtidextended(ctid, xmin::text::bigint))) FROM pg_catalog.{catalog.Name}
+            """);
+        return (await connection.QueryAsync(string.Join(" UNION ALL ", parts), Read, cancellationToken).ConfigureAwait(false))
+            .ToDictionary();
+    }
+
+    /// <summary>
     /// Returns a hash of each row of the catalogs of the connection's database, which shows whether rows were only added.
     /// </summary>
     public async Task<HashSet<long>> HashRowsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Databases;
 
 /// <summary>
-/// Lends connections for resets, sweeps and idle waits, and keeps one per database between uses, because a new session has cold caches.
+/// Lends connections for resets and sweeps, and keeps one per database between uses, because a new session has cold caches.
 /// </summary>
 /// <remarks>
 /// A statement that drops, copies or renames a database waits 5 s for other sessions to end. The server itself ends a kept session well
@@ -21,6 +21,12 @@ internal sealed class KeptConnections(SuperuserClient client, Func<string, bool>
                 WHERE setdatabase IN (0, (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database())) ORDER BY 1)::text
         """;
 
+    /// <summary>Finds what a kept session would be in the way of: a limit, or a role that may not terminate it.</summary>
+    private const string ObstacleQuery = """
+        SELECT EXISTS (SELECT FROM pg_database WHERE datconnlimit >= 0)
+            OR EXISTS (SELECT FROM pg_roles WHERE rolcanlogin AND NOT pg_has_role(oid, 'pg_signal_backend', 'USAGE'))
+        """;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<string, LentConnection> _idle = [];
     private bool _isEnabled;
@@ -32,9 +38,10 @@ internal sealed class KeptConnections(SuperuserClient client, Func<string, bool>
     public async Task EnableAsync(CancellationToken cancellationToken)
     {
         await client.ExecuteAsync([ResetRole.BuildCreateStatement(client.Access)], cancellationToken).ConfigureAwait(false);
+        var hasObstacle = (await client.QueryAsync(ObstacleQuery, row => row.GetBoolean(0), cancellationToken).ConfigureAwait(false))[0];
         lock (_lock)
         {
-            _isEnabled = true;
+            _isEnabled = !hasObstacle;
         }
     }
 

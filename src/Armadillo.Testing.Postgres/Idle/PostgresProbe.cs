@@ -59,14 +59,14 @@ internal sealed class PostgresProbe(PostgresServer server) : ActivityProbe
         return new WrittenBlocks(server.SuperuserClient, server.Instance.Plan.Lease is null ? position : null);
     }
 
+    /// <summary>The connection is closed at once, because it would keep others from dropping or copying the database.</summary>
     private async Task UpdateAsync(string database, WrittenBlocks log, ActivitySample sample, CancellationToken cancellationToken)
     {
         try
         {
-            var lent = await server.KeptConnections.BorrowAsync(database, cancellationToken).ConfigureAwait(false);
-            await using var returnsConnection = lent.ConfigureAwait(false);
-            await _databases[database].UpdateAsync(lent.Connection, log, sample, cancellationToken).ConfigureAwait(false);
-            lent.Complete();
+            var connection = await server.Access.OpenForResetAsync(database, cancellationToken).ConfigureAwait(false);
+            await using var closesConnection = connection.ConfigureAwait(false);
+            await _databases[database].UpdateAsync(connection, log, sample, cancellationToken).ConfigureAwait(false);
         }
         catch (PostgresException e) when (e.SqlState is PostgresErrorCodes.InvalidCatalogName
             or PostgresErrorCodes.ObjectNotInPrerequisiteState)

@@ -106,13 +106,11 @@ internal sealed class SessionWatch(PostgresServer server)
             WHERE pid = {session.Pid} AND granted AND locktype IN ('relation', 'object') AND mode <> 'AccessShareLock'
                 AND coalesce(c.relkind, 'r') NOT IN ('i', 'I', 'S', 't')
             """);
-        var lent = await server.KeptConnections.BorrowAsync(session.Database, cancellationToken).ConfigureAwait(false);
-        await using var returnsConnection = lent.ConfigureAwait(false);
-        var locks = await lent.Connection
+        var connection = await server.Access.OpenForResetAsync(session.Database, cancellationToken).ConfigureAwait(false);
+        await using var closesConnection = connection.ConfigureAwait(false);
+        return _locks[(session.Pid, session.StateChange)] = await connection
             .QueryAsync(query, row => new TableLock(row.GetBoolean(0), row.GetFieldValue<string[]>(1)), cancellationToken)
             .ConfigureAwait(false);
-        lent.Complete();
-        return _locks[(session.Pid, session.StateChange)] = locks;
     }
 
     private sealed record Session(int Pid, string Database, string Statement, string StateChange, bool HasId, TransactionState State);

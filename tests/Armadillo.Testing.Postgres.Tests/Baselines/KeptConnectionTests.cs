@@ -219,6 +219,19 @@ public sealed class KeptConnectionTests : IAsyncLifetime
         Assert.NotEqual(await UseAsync(Backend), await UseAsync(Backend));
     }
 
+    [Theory]
+    [InlineData("CREATE ROLE app LOGIN")]
+    [InlineData("ALTER DATABASE test_1 CONNECTION LIMIT 10")]
+    public async Task None_is_kept_if_the_baseline_has_something_that_it_could_be_in_the_way_of(string statement)
+    {
+        await Server.KeptConnections.DisableAsync();
+        await Server.SuperuserClient.ExecuteAsync([statement], CancellationToken.None);
+
+        await Server.KeptConnections.EnableAsync(CancellationToken.None);
+
+        Assert.NotEqual(await UseAsync(Backend), await UseAsync(Backend));
+    }
+
     private async Task AssertThatResetsWorkAsync()
     {
         Assert.Equal(0L, await RunAsTesterAsync(Count));

@@ -18,6 +18,10 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
         AssertRowBeginsWith("wrong data | POST /late/votes | race with its copy");
 
     [Fact]
+    public void A_race_in_late_work_is_found_although_the_other_request_cancels_that_work_if_it_follows_at_once() =>
+        AssertRowBeginsWith("wrong data | POST /late/payment + PUT /late/address | race of two requests");
+
+    [Fact]
     public void A_row_names_the_kind_of_its_finding() =>
         Assert.Contains("wrong data | GET /maria/visit | race with its copy: lost update of accounts.logins", run.Rows);
 

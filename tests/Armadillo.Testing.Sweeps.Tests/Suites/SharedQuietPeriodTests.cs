@@ -1,12 +1,11 @@
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Sweeps.Races;
-using Armadillo.Testing.Sweeps.Suites;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Tests.Suites;
 
 /// <summary>The undisturbed runs of a suite's sweep may share one quiet period only if no action leaves work behind.</summary>
-public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database) : IClassFixture<Stores>
+public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database) : IClassFixture<Stores>, IAsyncLifetime
 {
     private const string LateWrite = "INSERT INTO lines DEFAULT VALUES";
 
@@ -14,26 +13,28 @@ public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database)
     private Func<Task> _duringReset = () => Task.CompletedTask;
     private int _callCount;
 
+    /// <summary>Npgsql reads the types of the server on its first connection, which only the first run would do.</summary>
+    public Task InitializeAsync() => database.CountAsync("orders");
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
     [Fact]
-    public async Task A_race_of_prompt_actions_waits_once_instead_of_five_times()
+    public async Task A_race_keeps_its_waits_and_shows_that_an_action_is_over_when_it_returns()
     {
-        var (watched, shared) = (new SilenceCheck(sharesQuietPeriod: false), new SilenceCheck(sharesQuietPeriod: true));
+        var watched = new SilenceCheck(sharesQuietPeriod: false);
 
-        await RaceAsync(watched, _ => DepositAsync(1), _ => DepositAsync(2));
-        Assert.Equal(5, _cost.WaitCount);
+        await RaceAsync(watched, DepositAsync);
 
-        await RaceAsync(shared, _ => DepositAsync(1), _ => DepositAsync(2));
-        Assert.Equal((6, true), (_cost.WaitCount, shared.HasHeld));
+        Assert.Equal(3, _cost.WaitCount);
+        Assert.True(watched.HasHeld);
     }
 
     [Fact]
-    public async Task A_lost_response_keeps_the_wait_after_its_failure()
+    public async Task Lost_responses_wait_once_for_the_undisturbed_runs_and_once_after_each_failure()
     {
         var shared = new SilenceCheck(sharesQuietPeriod: true);
-        var options = new SweepOptions { RecoveryTimeout = TimeSpan.Zero };
-        await DepositAsync(1);
 
-        await EffectSweep.RunAsync(CreateHost(), CreateSubject(shared, _ => DepositAsync(1)), options, isCrash: false);
+        await LoseResponsesAsync(shared, DepositAsync);
 
         Assert.Equal((2, true), (_cost.WaitCount, shared.HasHeld));
     }
@@ -43,7 +44,7 @@ public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database)
     {
         _duringReset = () => _callCount == 2 ? database.ExecuteAsync(LateWrite) : Task.CompletedTask;
 
-        return AssertDiscardedAsync(_ => DepositAsync(1));
+        return AssertDiscardedAsync(DepositAsync);
     }
 
     [Fact]
@@ -51,16 +52,16 @@ public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database)
     {
         _duringReset = () => _callCount == 2 ? database.CountAsync("orders") : Task.CompletedTask;
 
-        return AssertDiscardedAsync(_ => DepositAsync(1));
+        return AssertDiscardedAsync(DepositAsync);
     }
 
     [Fact]
-    public Task Late_work_that_hides_in_a_later_action_discards_them() => AssertDiscardedAsync(async _ =>
+    public Task Late_work_that_hides_in_a_later_action_discards_them() => AssertDiscardedAsync(async token =>
     {
-        await DepositAsync(1);
-        if (_callCount == 3)
+        await DepositAsync(token);
+        if (_callCount == 2)
         {
-            await database.ExecuteAsync(LateWrite, cancellationToken: CancellationToken.None);
+            await database.ExecuteAsync(LateWrite, cancellationToken: token);
         }
     });
 
@@ -75,28 +76,14 @@ public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database)
     }
 
     [Fact]
-    public async Task A_sweep_with_all_its_waits_goes_on_after_late_work_and_remembers_it()
+    public async Task A_race_goes_on_after_late_work_and_remembers_it()
     {
         var watched = new SilenceCheck(sharesQuietPeriod: false);
         _duringReset = () => _callCount == 2 ? database.CountAsync("orders") : Task.CompletedTask;
 
-        var result = await RaceAsync(watched, _ => DepositAsync(1), _ => DepositAsync(2));
+        var result = await RaceAsync(watched, DepositAsync);
 
         Assert.Equal((true, false), (result.IsComplete, watched.HasHeld));
-    }
-
-    [Fact]
-    public void Only_routes_that_were_watched_and_never_late_are_tried_without_their_waits()
-    {
-        var routes = new PromptRoutes();
-
-        routes.Add(["POST /a"], hasSilenceHeld: true);
-        routes.Add(["POST /b"], hasSilenceHeld: false);
-        routes.Add(["POST /b", "POST /c"], hasSilenceHeld: true);
-
-        Assert.True(routes.ContainsAll(["POST /a", "POST /c"]));
-        Assert.False(routes.ContainsAll(["POST /a", "POST /b"]));
-        Assert.False(routes.ContainsAll(["POST /a", "POST /d"]));
     }
 
     private static SweepSubject CreateSubject(SilenceCheck check, params Func<CancellationToken, Task>[] actions) =>
@@ -106,23 +93,22 @@ public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database)
     {
         var shared = new SilenceCheck(sharesQuietPeriod: true);
 
-        var failure = await Assert.ThrowsAsync<SweepException>(() => RaceAsync(shared, action, action));
+        var failure = await Assert.ThrowsAsync<SweepException>(() => LoseResponsesAsync(shared, action));
 
         Assert.StartsWith("The undisturbed runs cannot share a quiet period", failure.Message, StringComparison.Ordinal);
         Assert.False(shared.HasHeld);
     }
 
-    private async Task<RaceSweepResult> RaceAsync(SilenceCheck check, params Func<CancellationToken, Task>[] actions)
-    {
-        // Npgsql reads the types of the server on its first connection.
-        await database.CountAsync("orders");
-        return await RaceSweep.RunAsync(CreateHost(), CreateSubject(check, actions), new RaceOptions { FreeRuns = 0 });
-    }
+    private Task<RaceSweepResult> RaceAsync(SilenceCheck check, Func<CancellationToken, Task> action) =>
+        RaceSweep.RunAsync(CreateHost(), CreateSubject(check, action, action), new RaceOptions { FreeRuns = 0 });
 
-    private async Task DepositAsync(int account)
+    private Task<IReadOnlyList<string>> LoseResponsesAsync(SilenceCheck check, Func<CancellationToken, Task> action) => EffectSweep
+        .RunAsync(CreateHost(), CreateSubject(check, action), new SweepOptions { RecoveryTimeout = TimeSpan.Zero }, isCrash: false);
+
+    private async Task DepositAsync(CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _callCount);
-        await database.ExecuteAsync("UPDATE accounts SET balance = balance + 1 WHERE id = $1", [account]);
+        await database.ExecuteAsync("UPDATE accounts SET balance = balance + 1 WHERE id = 1", cancellationToken: cancellationToken);
     }
 
     private SweepHost CreateHost() =>

@@ -12,14 +12,16 @@ public sealed class Votes() : PostgresFixture(SqlMigration.FromSql("""
     CREATE TABLE votes (note text);
     CREATE TABLE queued_votes (note text);
     CREATE TABLE totals AS SELECT 0 AS votes;
+    CREATE TABLE orders AS SELECT 'open' AS status, 'none' AS address;
     """));
 
-/// <summary>A route that is over with its response for one request, and leaves a racy update behind for another.</summary>
+/// <summary>Routes that are over with their response for one request, and leave work behind for another, or from other data.</summary>
 public sealed class LateWork(Votes votes) : IClassFixture<Votes>, IAsyncLifetime
 {
     private readonly NpgsqlDataSource _database = NpgsqlDataSource.Create(votes.ConnectionString);
     private WebApplication _app = null!;
     private Task _counting = Task.CompletedTask;
+    private int _paymentCount;
 
     public async ValueTask InitializeAsync()
     {
@@ -33,6 +35,20 @@ public sealed class LateWork(Votes votes) : IClassFixture<Votes>, IAsyncLifetime
             if (queued)
             {
                 _counting = CountLaterAsync();
+            }
+        });
+        _app.MapPost("/late/payment", () =>
+        {
+            Interlocked.Increment(ref _paymentCount);
+            return RunAsync("UPDATE orders SET status = 'paid'");
+        });
+        _app.MapPut("/late/address", async () =>
+        {
+            var status = await RunAsync("SELECT status FROM orders");
+            await RunAsync("UPDATE orders SET address = 'home'");
+            if (status is "open")
+            {
+                _ = ExpireUnlessPaidAsync();
             }
         });
         await _app.StartAsync();
@@ -51,6 +67,24 @@ public sealed class LateWork(Votes votes) : IClassFixture<Votes>, IAsyncLifetime
         await _app.GetTestClient().PostAsync("/late/votes?queued=false", null);
         await _app.GetTestClient().PostAsync("/late/votes?queued=true", null);
         await _counting;
+    }
+
+    [Fact]
+    public async Task Pays_and_changes_the_address()
+    {
+        await _app.GetTestClient().PostAsync("/late/payment", null);
+        await _app.GetTestClient().PutAsync("/late/address", null);
+    }
+
+    /// <summary>A payment cancels the timer, but not one that a request starts after it with a status that it has read before.</summary>
+    private async Task ExpireUnlessPaidAsync()
+    {
+        var paymentCount = _paymentCount;
+        await Task.Delay(TimeSpan.FromMilliseconds(100));
+        if (_paymentCount == paymentCount)
+        {
+            await RunAsync("UPDATE orders SET status = 'expired'");
+        }
     }
 
     private async Task CountLaterAsync()

@@ -43,12 +43,7 @@ internal sealed class RaceSweep
     {
         var session = await SweepSession.BeginAsync(host, subject).ConfigureAwait(false);
         await using var endsSession = session.ConfigureAwait(false);
-        if (!session.PostponesWaits)
-        {
-            // The idle system is watched with the data that the actions will find.
-            await session.PrepareAsync().ConfigureAwait(false);
-        }
-
+        await session.PrepareAsync().ConfigureAwait(false);
         await session.LearnHousekeepingAsync().ConfigureAwait(false);
         var conflicts = new RaceConflicts(session.Clients.GetGroup, session.Data.Schemas);
         var result = await new RaceSweep(session, options, conflicts, subject).RunAsync().ConfigureAwait(false);

@@ -8,7 +8,8 @@ namespace Armadillo.Testing.Sweeps;
 /// </summary>
 /// <remarks>
 /// Late work sends its requests between two actions, or during a later one. The first shows in the count of the traffic, and the second
-/// as a difference between two runs of one order. So the runs can share one quiet period at their end, if they are discarded on either.
+/// as a difference between two runs of one order. Runs that repeat what an earlier check has watched can share one quiet period at their
+/// end. They are discarded on either sign, as when only every third call leaves work behind.
 /// </remarks>
 /// <param name="sharesQuietPeriod">Whether the runs do so. Otherwise each waits as usual, and the check only watches.</param>
 internal sealed class SilenceCheck(bool sharesQuietPeriod)

@@ -90,8 +90,7 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>The scheduler that is told of checks; null between two runs.</summary>
     public Scheduler? Scheduler { get; set; }
 
-    /// <inheritdoc cref="SilenceCheck.PostponesWaits"/>
-    public bool PostponesWaits => _silence is { PostponesWaits: true };
+    private bool PostponesWaits => _silence is { PostponesWaits: true };
 
     private SilenceCheck? RunningSilence => _silence is { IsRunning: true } ? _silence : null;
 

@@ -33,8 +33,6 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     /// <summary>What each application sends while it is idle, by its name, its hosted services and its servers.</summary>
     private readonly ConcurrentDictionary<string, Housekeeping> _housekeeping = [];
 
-    private readonly ConditionalWeakTable<Housekeeping, PromptRoutes> _promptRoutes = [];
-
     /// <summary>The findings of each test that has any. A retry of the test sweeps nothing again, and must still fail.</summary>
     private readonly ConcurrentDictionary<string, IReadOnlyList<RouteSweep>> _findings = [];
 
@@ -64,7 +62,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     public void BeginTest(TestScope scope, TestIdentity test)
     {
         // A file of accepted findings that cannot be used fails the tests before any time is spent.
-        var runner = new RequestRunner(_publisher, _promptRoutes, () => _publisher.Clock.Elapsed >= _timeLimit);
+        var runner = new RequestRunner(_publisher, () => _publisher.Clock.Elapsed >= _timeLimit);
         var requests = new TestRequests(scope, test, Ledger, ListFixtures);
         _tests[scope] = new TestSweep(test.Id, requests, new TestSelection(_selection, test, runner), runner);
     }

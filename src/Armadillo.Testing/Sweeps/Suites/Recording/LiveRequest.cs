@@ -41,6 +41,9 @@ internal sealed class LiveRequest : RecordedRequest
 
     public override bool NeedsEarlierRequests => State.ServerWithoutCheckpoint is not null;
 
+    /// <summary>Whether nothing has happened for a quiet period after its copy, nor after the repetition of that.</summary>
+    public bool IsOverWithResponse { get; set; }
+
     /// <summary>A clock that stands still, or runs like the system's, has not been moved.</summary>
     public override bool HasClockMoved => Host.ReadReplacedClock() - _clockTime is { Ticks: not 0 } advance
         && (advance - Stopwatch.GetElapsedTime(_timestamp)).Duration() > TimeSpan.FromSeconds(1);

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.TestLifetime;
@@ -7,10 +6,8 @@ namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>Sends and sweeps the copies of one test's requests, each with all the fixtures that its application uses.</summary>
 /// <param name="publisher">Has the accepted findings, and the count for the lines of progress.</param>
-/// <param name="promptRoutes">What the sweeps of the run have seen of each application, which its housekeeping identifies.</param>
 /// <param name="isOutOfTime">Returns whether the setting <c>SweepTimeLimit</c> has passed.</param>
-internal sealed class RequestRunner(
-    SuitePublisher publisher, ConditionalWeakTable<Housekeeping, PromptRoutes> promptRoutes, Func<bool> isOutOfTime) : ISweepRunner
+internal sealed class RequestRunner(SuitePublisher publisher, Func<bool> isOutOfTime) : ISweepRunner
 {
     private readonly List<LiveRequest> _requests = [];
     private readonly AcceptedFindings _accepted = publisher.Accepted;
@@ -40,11 +37,7 @@ internal sealed class RequestRunner(
 
         // A row may hold the secret of any request before. The topology keeps them, so only those of a test that is swept are added.
         host.Topology.Parts.Secrets.Add(ListSecrets());
-
-        // The two requests of a pair may go to different applications, whose routes can have the same name.
-        var hasOneApplication = swept.TrueForAll(request => request.State.Housekeeping == first.State.Housekeeping);
-        var routes = hasOneApplication ? promptRoutes.GetOrCreateValue(first.State.Housekeeping) : new PromptRoutes();
-        return new RequestSweep(host, first.State.IsQuiet, routes, _accepted).RunAsync(kind, swept);
+        return new RequestSweep(host, first.State.IsQuiet, _accepted).RunAsync(kind, swept);
     }
 
     public string HideSecrets(string text)

@@ -9,9 +9,8 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <summary>Runs one of the existing sweeps on copies of recorded requests.</summary>
 /// <param name="host">The fixtures, which are reset to the data before one of the requests.</param>
 /// <param name="isQuiet">Whether the application sends nothing while it is idle.</param>
-/// <param name="promptRoutes">What earlier sweeps have seen of its routes.</param>
 /// <param name="accepted">The findings that do not end a sweep.</param>
-internal sealed class RequestSweep(SweepHost host, bool isQuiet, PromptRoutes promptRoutes, AcceptedFindings accepted)
+internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFindings accepted)
 {
     /// <summary>A suite has many routes, and orders with one preemption find most races.</summary>
     private static readonly RaceOptions _raceOptions = new() { MaxPreemptions = 1, FreeRuns = 5 };
@@ -35,7 +34,8 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, PromptRoutes pr
         };
         try
         {
-            var summary = await SweepWithFewWaitsAsync(sweep, subject).ConfigureAwait(false);
+            var summary = await (kind == SweepKinds.Races ? RaceAsync(subject, requests) : LoseResponsesAsync(subject, requests[0]))
+                .ConfigureAwait(false);
             if (collected.Reports.Count == 0)
             {
                 return [ToPass(sweep, summary)];
@@ -83,20 +83,28 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, PromptRoutes pr
         return response;
     }
 
-    /// <summary>Lets the undisturbed runs share one quiet period where that is likely to do, and begins again if it does not.</summary>
-    private async Task<SweepSummary> SweepWithFewWaitsAsync(RouteSweep sweep, SweepSubject subject)
+    /// <summary>The race of a request with its copy also finds out whether it leaves work behind.</summary>
+    private async Task<SweepSummary> RaceAsync(SweepSubject subject, List<LiveRequest> requests)
     {
-        if (!isQuiet)
-        {
-            return await SweepAsync(sweep.Sweep, subject).ConfigureAwait(false);
-        }
+        var watch = isQuiet && requests.Count == 1 ? new SilenceCheck(sharesQuietPeriod: false) : null;
+        var race = subject with { Actions = [subject.Actions[0], subject.Actions[^1]], Silence = watch };
+        var result = await RaceSweep.RunAsync(host, race, _raceOptions).ConfigureAwait(false);
+        requests[0].IsOverWithResponse |= watch is { HasHeld: true };
+        return result.Summary;
+    }
 
-        if (promptRoutes.ContainsAll(sweep.Routes))
+    /// <summary>
+    /// Does not repeat the waits of the race, whose undisturbed runs were the same: this request and its repetition, from the same data.
+    /// That says nothing of other requests to its route. And runs without waits prove less, because one may cancel the timer of another.
+    /// </summary>
+    private async Task<SweepSummary> LoseResponsesAsync(SweepSubject subject, LiveRequest request)
+    {
+        if (request.IsOverWithResponse)
         {
             var shared = new SilenceCheck(sharesQuietPeriod: true);
             try
             {
-                return await SweepAsync(sweep.Sweep, subject with { Silence = shared }).ConfigureAwait(false);
+                return await LoseResponsesAsync(subject with { Silence = shared }).ConfigureAwait(false);
             }
             catch (SweepException) when (!shared.HasHeld)
             {
@@ -105,24 +113,7 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, PromptRoutes pr
             }
         }
 
-        var watched = new SilenceCheck(sharesQuietPeriod: false);
-        try
-        {
-            return await SweepAsync(sweep.Sweep, subject with { Silence = watched }).ConfigureAwait(false);
-        }
-        finally
-        {
-            promptRoutes.Add(sweep.Routes, watched.HasHeld);
-        }
-    }
-
-    private Task<SweepSummary> SweepAsync(string kind, SweepSubject subject) =>
-        kind == SweepKinds.Races ? RaceAsync(subject) : LoseResponsesAsync(subject);
-
-    private async Task<SweepSummary> RaceAsync(SweepSubject subject)
-    {
-        var race = subject with { Actions = [subject.Actions[0], subject.Actions[^1]] };
-        return (await RaceSweep.RunAsync(host, race, _raceOptions).ConfigureAwait(false)).Summary;
+        return await LoseResponsesAsync(subject).ConfigureAwait(false);
     }
 
     private async Task<SweepSummary> LoseResponsesAsync(SweepSubject subject)

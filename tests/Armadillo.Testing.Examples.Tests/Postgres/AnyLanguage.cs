@@ -8,6 +8,8 @@ public sealed class RunningShop() : PostgresFixture(SqlMigration.FromDirectory("
 {
     public PostgresApplication Web { get; private set; } = null!;
 
+    protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = true };
+
     protected override async Task OnStartedAsync(CancellationToken cancellationToken) => Web = await Server.StartApplicationAsync(
         new ApplicationSpec("shop", "node", "server.js")
         {

@@ -4,7 +4,12 @@ using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Tests.Suites;
 
+/// <summary>A wait for an idle system takes the work of another test's application for its own if that has no known servers.</summary>
+[CollectionDefinition(nameof(WithoutOtherApplications), DisableParallelization = true)]
+public sealed class WithoutOtherApplications;
+
 /// <summary>The undisturbed runs of a suite's sweep may share one quiet period only if no action leaves work behind.</summary>
+[Collection(nameof(WithoutOtherApplications))]
 public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database) : IClassFixture<Stores>, IAsyncLifetime
 {
     private const string LateWrite = "INSERT INTO lines DEFAULT VALUES";

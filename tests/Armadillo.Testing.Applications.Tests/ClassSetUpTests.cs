@@ -283,9 +283,10 @@ public sealed class ClassSetUpTests
     }
 
     [Fact]
-    public async Task A_shared_application_that_starts_on_the_rows_of_a_class_is_refused_to_other_classes()
+    public async Task A_shared_application_that_starts_on_the_rows_of_a_class_gives_them_to_other_classes_with_a_warning()
     {
-        await using var tests = new TestSeries<ShopDatabase>(() => CreateShop());
+        var warnings = new RunWarnings();
+        await using var tests = new TestSeries<ShopDatabase>(() => CreateShop(), warnings.CreateRun());
         var first = new ClassSeries<ShopDatabase>(tests, "First");
         await first.SetUpAsync(async () =>
         {
@@ -294,9 +295,13 @@ public sealed class ClassSetUpTests
         });
 
         await first.RunAsync(() => Expect(tests, "demo,milk,tea"));
-        var refusal = await new ClassSeries<ShopDatabase>(tests, "Second").RunRefusedAsync();
+        var second = new ClassSeries<ShopDatabase>(tests, "Second");
+        await second.SetUpAsync(() => Insert(tests, "rice"));
+        await second.RunAsync(() => Expect(tests, "demo,milk,rice,tea"));
+        await tests.RunAsync(() => Expect(tests, "demo,milk,tea"));
 
-        Assert.Contains("cannot be separated from what the set-up of First had written", refusal, StringComparison.Ordinal);
+        var warning = Assert.Single(warnings);
+        Assert.Contains("cannot be separated from what the set-up of First had written", warning, StringComparison.Ordinal);
         await tests.Fixture.Shared!.StopAsync();
     }
 

@@ -20,6 +20,8 @@ internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
 
     public bool VerifyReset { get; init; } = true;
 
+    public ClassSetUpMode ClassSetUps { get; init; }
+
     /// <summary>An application that the tests share.</summary>
     public IHost? Shared { get; set; }
 
@@ -63,7 +65,7 @@ internal sealed class ShopDatabase(ITopologySpec spec) : SystemFixture(spec)
     }
 
     protected override void ConfigureServices(IServiceCollection services) =>
-        services.Configure<TestOptions>(options => options.VerifyReset = VerifyReset);
+        services.Configure<TestOptions>(options => (options.VerifyReset, options.ClassSetUps) = (VerifyReset, ClassSetUps));
 
     private sealed class Migrator(Func<Task> migrateAsync) : IHostedService
     {

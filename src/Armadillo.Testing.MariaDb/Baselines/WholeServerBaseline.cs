@@ -7,6 +7,7 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 internal abstract class WholeServerBaseline : SqlBaseline
 {
     private GlobalVariables _variables = null!;
+    private SchemaObjects _objects = null!;
     private HashSet<string> _preparedTransactions = [];
 
     /// <summary>The launch that <see cref="Mark"/> belongs to.</summary>
@@ -62,11 +63,38 @@ internal abstract class WholeServerBaseline : SqlBaseline
         _isRestored = true;
     }
 
+    public sealed override async Task<bool> HasNewObjectsAsync(CancellationToken cancellationToken)
+    {
+        if (_markedRun != Instance.GetLastRun())
+        {
+            return false;
+        }
+
+        var session = await Connection.GetAsync(cancellationToken).ConfigureAwait(false);
+        return (await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false)).HasSchemaStatementsSince(Mark)
+            && await FindDropStatementsAsync(session, cancellationToken).ConfigureAwait(false) is [_, ..];
+    }
+
+    public sealed override async Task DropNewObjectsAsync(CancellationToken cancellationToken)
+    {
+        // Not the connection of the reset, whose statements are not counted: other baselines must notice that their tables are gone.
+        var session = await SqlSession.OpenAsync(Server, cancellationToken).ConfigureAwait(false);
+        await using var disposesSession = session.ConfigureAwait(false);
+
+        // A restart is faster than a long wait for a transaction that the class has left open.
+        await session.ExecuteAsync("SET lock_wait_timeout = 2", cancellationToken).ConfigureAwait(false);
+        foreach (var statement in await FindDropStatementsAsync(session, cancellationToken).ConfigureAwait(false))
+        {
+            await session.ExecuteAsync(statement, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     protected sealed override async Task CaptureAsync(SqlSession session, CancellationToken cancellationToken)
     {
         // Closes MyISAM and Aria tables for the copy, and empties the caches of sequences, so that the first test gets the same ids as all.
         await FlushTablesAsync(session, cancellationToken).ConfigureAwait(false);
         await CaptureDatabasesAsync(session, cancellationToken).ConfigureAwait(false);
+        _objects = await SchemaObjects.ReadAsync(session, Server.KeepsNewObjects, cancellationToken).ConfigureAwait(false);
         _variables = await GlobalVariables.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         _preparedTransactions = await ReadPreparedTransactionsAsync(session, cancellationToken).ConfigureAwait(false);
         await Locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
@@ -91,4 +119,8 @@ internal abstract class WholeServerBaseline : SqlBaseline
         Mark = await ReadActivityAsync(session, cancellationToken).ConfigureAwait(false);
         _markedRun = Instance.GetLastRun();
     }
+
+    private async Task<List<string>> FindDropStatementsAsync(SqlSession session, CancellationToken cancellationToken) =>
+        (await SchemaObjects.ReadAsync(session, Server.KeepsNewObjects, cancellationToken).ConfigureAwait(false))
+            .FindDropStatements(_objects);
 }

@@ -34,6 +34,9 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
 
     public string Name => name;
 
+    /// <summary>The highest OID of its objects at the capture.</summary>
+    public uint LastObjectId { get; private set; }
+
     /// <summary>The relations of the baseline.</summary>
     public IReadOnlyList<Relation> Relations => _capturedRelations;
 
@@ -55,6 +58,8 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
         _relations = _capturedRelations = await Relation.ListAsync(connection, server.Exclusions, cancellationToken).ConfigureAwait(false);
         _foreignStorage = (await connection.QueryAsync(OtherStorageQuery, row => row.GetString(0), cancellationToken).ConfigureAwait(false))
             .FirstOrDefault();
+        LastObjectId = (await connection.QueryAsync(NewObjects.LastIdQuery, row => row.GetFieldValue<uint>(0), cancellationToken)
+            .ConfigureAwait(false))[0];
         var checksums = await HashCatalogsAsync(connection, cancellationToken).ConfigureAwait(false);
         _schema = _capturedSchema = await DatabaseSchema
             .ReadAsync(connection, catalogs, checksums, server.Spec.KeepNewObjects, cancellationToken).ConfigureAwait(false);

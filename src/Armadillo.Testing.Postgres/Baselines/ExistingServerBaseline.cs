@@ -31,6 +31,9 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
         return lines;
     }
 
+    /// <summary>A new database may belong to somebody else.</summary>
+    public override Task<bool> HasNewObjectsAsync(CancellationToken cancellationToken) => Task.FromResult(false);
+
     protected override async Task<string> FilterOwnDatabasesAsync(CancellationToken cancellationToken)
     {
         var ids = new List<uint>();

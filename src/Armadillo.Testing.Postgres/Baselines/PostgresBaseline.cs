@@ -170,8 +170,13 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             return null;
         }
 
-        _serverChange ??= await ReadLogAsync(cancellationToken).ConfigureAwait(false)
-            ?? await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
+        _serverChange ??= await ReadLogAsync(cancellationToken).ConfigureAwait(false);
+        if (_serverChange is null && await FindSharedCatalogChangeAsync(cancellationToken).ConfigureAwait(false) is not null)
+        {
+            return true;
+        }
+
+        _serverChange ??= await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
         if (_serverChange is not null || _run != CurrentRun || _wal.HasUncommitted)
         {
             return true;
@@ -186,6 +191,28 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         }
 
         return false;
+    }
+
+    public override async Task<bool> HasNewObjectsAsync(CancellationToken cancellationToken)
+    {
+        // Only the slow path restores the list of database instances.
+        if (!server.Instances.All.SequenceEqual(_instances))
+        {
+            return false;
+        }
+
+        using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
+        _serverChange ??= await ReadLogAsync(cancellationToken).ConfigureAwait(false);
+        return _serverChange is null && await FindNewObjects().ExistAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public override async Task DropNewObjectsAsync(CancellationToken cancellationToken)
+    {
+        using var pause = await server.Queue.PauseAsync().ConfigureAwait(false);
+        await FindNewObjects().DropAsync(cancellationToken).ConfigureAwait(false);
+
+        // Pooled connections may lead to a dropped database, or have prepared statements for dropped tables.
+        ClosePooledConnections();
     }
 
     public override void ClosePooledConnections()
@@ -406,7 +433,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     }
 
     private async Task<long> CountTerminatedSessionsAsync(CancellationToken cancellationToken) => (await Client.QueryAsync(
-        $"SELECT {string.Join(" + ", _databases.Select(database => $"pg_stat_get_db_sessions_killed({database.Id})"))}",
+        $"SELECT 0::bigint{string.Concat(_databases.Select(database => $" + pg_stat_get_db_sessions_killed({database.Id})"))}",
         row => row.GetInt64(0),
         cancellationToken).ConfigureAwait(false))[0];
 
@@ -432,8 +459,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             return $"the test changed {kind}";
         }
 
-        if ((_wal.Take(WalReader.SharedCatalogs).Count > 0 || !_wal.IsAvailable) && SystemCatalogs.FindChanged(
-            _sharedChecksums, await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false)) is { } catalogs)
+        if (await FindSharedCatalogChangeAsync(cancellationToken).ConfigureAwait(false) is { } catalogs)
         {
             return $"the test changed roles, databases or other objects of the whole server ({catalogs})";
         }
@@ -455,6 +481,31 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             $"SELECT datname::text FROM pg_database WHERE oid IN ({string.Join(", ", others)})", row => row.GetString(0), cancellationToken)
             .ConfigureAwait(false);
         return names.Find(server.Queue.IsReady) is { } ready ? $"the test wrote to database {ready} of another test" : null;
+    }
+
+    /// <summary>Names the changed catalogs of the whole server. The next call compares them again, as the change may be undone.</summary>
+    private async Task<string?> FindSharedCatalogChangeAsync(CancellationToken cancellationToken)
+    {
+        var files = _wal.Take(WalReader.SharedCatalogs);
+        if (files.Count == 0 && _wal.IsAvailable)
+        {
+            return null;
+        }
+
+        var changed = SystemCatalogs.FindChanged(_sharedChecksums, await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false));
+        if (changed is not null)
+        {
+            _wal.Add(WalReader.SharedCatalogs, files);
+        }
+
+        return changed;
+    }
+
+    private NewObjects FindNewObjects()
+    {
+        var written = _databases.FindAll(database => !_wal.IsAvailable || _wal.ChangedDatabases.Contains(database.Id));
+        List<string> names = [.. _databases.Select(database => database.Name), .. _closedDatabases.Values];
+        return new NewObjects(server, names, server.Spec.KeepNewObjects ? [] : written);
     }
 
     protected virtual async Task<Dictionary<string, string>> HashSharedCatalogsAsync(CancellationToken cancellationToken)

@@ -6,10 +6,14 @@ namespace Armadillo.Testing.Tests.Baselines;
 internal sealed class TestSeries<TFixture> : IAsyncDisposable
     where TFixture : ITopologyFixture
 {
-    private readonly AssemblyRun _run = new(static _ => { });
+    private readonly AssemblyRun _run;
     private int _count;
 
-    public TestSeries(Func<TFixture> create) => Fixture = Create(create);
+    public TestSeries(Func<TFixture> create, AssemblyRun? run = null)
+    {
+        _run = run ?? new AssemblyRun(static _ => { });
+        Fixture = Create(create);
+    }
 
     public TFixture Fixture { get; }
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.TestBeds;
+using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Tests.Baselines;
 
@@ -20,7 +21,15 @@ public sealed class TimeSummaryTests
     public void A_few_slow_resets_or_a_few_seconds_are_not_worth_a_line(int resetCount, int slowCount, double secondsEach) =>
         Assert.Empty(Describe(resetCount, slowCount, secondsEach));
 
-    private static List<string> Describe(int resetCount, int slowCount, double secondsEach)
+    [Fact]
+    public void Restarts_between_classes_are_named_however_many_tests_each_class_has()
+    {
+        var line = Assert.Single(Describe(resetCount: 200, slowCount: 10, secondsEach: 1, SetUpAdvice.SlowSwitch));
+
+        Assert.Contains("Tests:ClassSetUps=Shared", line, StringComparison.Ordinal);
+    }
+
+    private static List<string> Describe(int resetCount, int slowCount, double secondsEach, TimeLoss? loss = null)
     {
         var summary = new TimeSummary();
         for (var reset = 0; reset < resetCount; reset++)
@@ -28,7 +37,7 @@ public sealed class TimeSummaryTests
             summary.CountReset("Shop");
             if (reset < slowCount)
             {
-                summary.AddSlowReset("Shop", new TimeLoss("the schema changed", "Add the line."), TimeSpan.FromSeconds(secondsEach));
+                summary.AddSlowReset("Shop", loss ?? new TimeLoss("the schema changed", "Add the line."), TimeSpan.FromSeconds(secondsEach));
             }
         }
 

@@ -29,6 +29,9 @@ internal sealed class HostSearch(Type testClass, IReadOnlyList<object?> argument
     public bool FindsInAssembly(ApplicationHost host) =>
         FindsFromClass(host) || Finds(host, ListAssemblyTypes().Where(HasPromisingField).SelectMany(ReadStaticFields));
 
+    /// <summary>Returns whether a static field leads to a host, so that any class can use it.</summary>
+    public bool FindsInStaticFields(ApplicationHost host) => new HostSearch(testClass, []).FindsInAssembly(host);
+
     /// <summary>Returns whether other classes can reach a host. The arguments must be those that other classes get, too.</summary>
     public bool FindsOutsideOfClass(ApplicationHost host)
     {

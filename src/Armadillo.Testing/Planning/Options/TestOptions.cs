@@ -138,6 +138,12 @@ public sealed class TestOptions
     public TopologySharing Sharing { get; set; } = TopologySharing.Fixture;
 
     /// <summary>
+    /// Which tests see what a class fixture or a one-time set-up method writes. Default: the tests of its class, and other classes only
+    /// for work that runs once.
+    /// </summary>
+    public ClassSetUpMode ClassSetUps { get; set; }
+
+    /// <summary>
     /// The maximum growth in a server's file descriptors during a test, 0 or more. A test that exceeds the limit fails, because the server
     /// has probably leaked files or connections. Default: no limit.
     /// </summary>

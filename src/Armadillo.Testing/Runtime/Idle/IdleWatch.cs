@@ -69,8 +69,9 @@ internal static class IdleWatch
         }
     }
 
-    /// <summary>Returns whether a source keeps a client or cannot be read, and disposes the probes.</summary>
-    public static async Task<bool> MayHaveClientsAsync(IReadOnlyList<WatchedProbe> sources, CancellationToken cancellationToken)
+    /// <summary>Returns whether a condition keeps holding for a source, or one cannot be read, and disposes the probes.</summary>
+    public static async Task<bool> MayPersistAsync(
+        IReadOnlyList<WatchedProbe> sources, Func<ActivitySample, bool> condition, CancellationToken cancellationToken)
     {
         // A server needs a moment to notice that a connection has been closed.
         const int MaxRounds = 40;
@@ -80,7 +81,7 @@ internal static class IdleWatch
             for (var round = 0; round < MaxRounds; round++)
             {
                 var samples = await Task.WhenAll(sources.Select(source => ReadAsync(source, cancellationToken))).ConfigureAwait(false);
-                if (!Array.Exists(samples, sample => sample.HasClients || sample.IsUnreadable))
+                if (!Array.Exists(samples, sample => condition(sample) || sample.IsUnreadable))
                 {
                     return false;
                 }

@@ -56,7 +56,11 @@ internal sealed class TopologyActivity(Topology topology)
 
     /// <summary>Returns whether anything but the kits is connected to a server, or whether that cannot be found out.</summary>
     public Task<bool> MayHaveClientsAsync(CancellationToken cancellationToken) =>
-        IdleWatch.MayHaveClientsAsync(CreateServerSources(), cancellationToken);
+        IdleWatch.MayPersistAsync(CreateServerSources(), sample => sample.HasClients, cancellationToken);
+
+    /// <summary>Returns whether a client has unfinished work, such as an open transaction, or whether that cannot be found out.</summary>
+    public Task<bool> MayHavePendingWorkAsync(CancellationToken cancellationToken) =>
+        IdleWatch.MayPersistAsync(CreateServerSources(), sample => sample.Pending.Count > 0, cancellationToken);
 
     /// <summary>Returns whether the configuration of a host has an address of the topology.</summary>
     public bool IsConfiguredIn(ApplicationHost host) => host.HasConfigured(ClientPorts);

@@ -58,6 +58,8 @@ internal sealed class FixtureSearch
         }
     }
 
+    public bool MayHoldFixture(Type type) => _holderTypes.GetOrAdd(type, key => MayHoldFixture(key, []));
+
     private static bool IsContainer(Type type) => type.IsArray || (type.IsGenericType && type.Namespace is { } name
         && (name == "System" || name.StartsWith("System.", StringComparison.Ordinal)) && !type.IsAssignableTo(typeof(Delegate)));
 
@@ -118,8 +120,6 @@ internal sealed class FixtureSearch
             }
         }
     }
-
-    private bool MayHoldFixture(Type type) => _holderTypes.GetOrAdd(type, key => MayHoldFixture(key, []));
 
     private bool MayHoldFixture(Type type, HashSet<Type> visited)
     {

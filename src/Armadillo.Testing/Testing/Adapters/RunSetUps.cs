@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.RunOnce;
 using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.Adapters;
@@ -20,6 +21,7 @@ internal sealed class RunSetUps : IStartupWatcher, IDisposable
     /// <summary>The scopes of frameworks that do not announce classes, by the class that declares the set-up method.</summary>
     private readonly ConcurrentDictionary<Type, SetUpScope> _unclaimed = [];
     private readonly ConcurrentDictionary<Type, SetUpScope> _claimed = [];
+    private readonly ConcurrentDictionary<Type, SetUp> _withoutScope = [];
 
     public RunSetUps(AssemblyRun run)
     {
@@ -29,31 +31,39 @@ internal sealed class RunSetUps : IStartupWatcher, IDisposable
 
     public bool WatchesCaller => FindStarter() is not null;
 
-    /// <summary>Notes a scope, and returns the code of its class; null for a group, and for a class without any.</summary>
-    public SetUpCode? Add(SetUpDescription description)
+    public StaticStateSearch StaticState { get; } = new();
+
+    /// <summary>For <see cref="LockOrder"/>: when the first set-up that uses a holder of fixtures lets the others begin.</summary>
+    public Dictionary<MemberInfo, Task> FirstLockers { get; } = [];
+
+    public SetUp Create(SetUpDescription description, SetUp? parent)
     {
         if (description.IsClass)
         {
             _testClasses[description.Type] = true;
         }
 
-        if (description is not { IsClass: true, HasCode: true })
+        return new SetUp(description.Name, parent, _run.LeaseQueue)
+        {
+            Code = description is { IsClass: true, HasCode: true } ? AddCode(description) : null,
+            HasCode = description.HasCode,
+            Guards = new GuardWatch(() => StaticState.FindGuards(description.CodeTypes)),
+            Warn = _run.Warn,
+        };
+    }
+
+    /// <summary>
+    /// Returns the set-up of a class without a scope; null while no class has one. A framework that does not announce classes hides a
+    /// set-up that has skipped all its work, and its tests still need what the first run has written.
+    /// </summary>
+    public SetUp? FindWithoutScope(Type testClass)
+    {
+        if (_claimed.IsEmpty)
         {
             return null;
         }
 
-        List<Type> types = [.. description.HolderTypes];
-        var parts = types.Select(type => type.ToString()).Concat(description.Methods).ToList();
-        if (description.Methods.Count > 0)
-        {
-            // The methods of a base class do something else for a class that overrides what they call.
-            types.Add(description.Type);
-            parts.AddRange(ListOverrides(description.Type));
-        }
-
-        var code = _codes.GetOrAdd(string.Join('\n', parts.Order(StringComparer.Ordinal)), _ => new SetUpCode(types));
-        code.AddUser();
-        return code;
+        return _withoutScope.GetOrAdd(testClass, type => Create(new SetUpDescription(type.Name, type), parent: null));
     }
 
     public void AddStaticFixture(ITopologyFixture fixture, Type owner) => _staticFixtures.TryAdd(fixture, owner);
@@ -100,6 +110,20 @@ internal sealed class RunSetUps : IStartupWatcher, IDisposable
         .GetMethods(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
         .Where(method => method.GetBaseDefinition().DeclaringType != method.DeclaringType)
         .Select(method => $"{method.DeclaringType}.{method.Name}");
+
+    private SetUpCode AddCode(SetUpDescription description)
+    {
+        var parts = description.HolderTypes.Select(type => type.ToString()).Concat(description.Methods).ToList();
+        if (description.Methods.Count > 0)
+        {
+            // The methods of a base class do something else for a class that overrides what they call.
+            parts.AddRange(ListOverrides(description.Type));
+        }
+
+        var code = _codes.GetOrAdd(string.Join('\n', parts.Order(StringComparer.Ordinal)), _ => new SetUpCode());
+        code.AddUser();
+        return code;
+    }
 
     private SetUpScope? FindStarter()
     {

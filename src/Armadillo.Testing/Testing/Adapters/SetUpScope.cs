@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
+using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
@@ -24,6 +25,7 @@ public sealed class SetUpScope
 
     /// <summary>The fixtures whose servers it has had to itself.</summary>
     private readonly ConcurrentDictionary<ITopologyFixture, bool> _taken = new(ReferenceEqualityComparer.Instance);
+    private readonly LockOrder _lockOrder;
     private readonly Lock _lock = new();
     private volatile Task? _firstTest;
     private int _endedChildCount;
@@ -39,7 +41,8 @@ public sealed class SetUpScope
         Run = run;
         _parent = parent;
         _description = description;
-        SetUp = new SetUp(description.Name, parent?.SetUp, run.LeaseQueue) { Code = run.SetUps.Add(description), Warn = run.Warn };
+        _lockOrder = new LockOrder(run, description);
+        SetUp = run.SetUps.Create(description, parent?.SetUp);
         Access = SetUpAccess.WholeClass;
     }
 
@@ -77,7 +80,8 @@ public sealed class SetUpScope
     internal IEnumerable<ITopologyFixture> KnownFixtures => _used.Keys.Concat(_parent?.KnownFixtures ?? []);
 
     /// <summary>The fixtures that its tests use, even if they only know an address.</summary>
-    internal IEnumerable<ITopologyFixture> TiedFixtures => _taken.Keys.Where(IsTied);
+    internal IEnumerable<ITopologyFixture> TiedFixtures =>
+        _taken.Keys.Where(IsTied).Union(_lockOrder.FindFixtures().Where(fixture => fixture.NeedsLease && MustIsolate(fixture)));
 
     /// <summary>Names the function that finds the scope of everything that the calling method runs from here on.</summary>
     public static void Follow(Func<SetUpScope?> find) => _finder.Value = find;
@@ -91,10 +95,11 @@ public sealed class SetUpScope
         _parent?.EndSetUp();
         if (!_description.IsWholeRun && SetUp.IsRunningCode)
         {
-            Block(() =>
+            Block(async () =>
             {
-                SetUp.NoteBeginningOfCode();
-                return TakeAsync([.. _taken.Keys, .. FindInStaticFields(), .. FindSharedFixtures()]);
+                await WaitForLockOrderAsync(canBeFirst: true).ConfigureAwait(false);
+                List<ITopologyFixture> known = [.. _taken.Keys, .. FindInStaticFields(), .. FindSharedFixtures()];
+                await TakeAsync(known, isBeforeCode: true).ConfigureAwait(false);
             });
         }
     }
@@ -107,7 +112,7 @@ public sealed class SetUpScope
         var mustLeaveServers = _description.IsClass && Access != SetUpAccess.WholeClass && SetUp.Servers.IsHoldingAny;
         if (!isEndedByFirstTest && (SetUp.Phase == SetUpPhase.SettingUp || mustLeaveServers))
         {
-            Block(() => SetUp.Servers.EndSetUpAsync(new HostSearch(Type, [])));
+            Block(() => EndSetUpAsync(new HostSearch(Type, [])));
         }
     }
 
@@ -130,7 +135,13 @@ public sealed class SetUpScope
         }
 
         WarnIfSetUpLackedData();
-        Block(SetUp.Servers.EndAsync);
+        Block(async () =>
+        {
+            // A set-up that has failed after its once-only work has still done that for the other classes.
+            await SaveOnceOnlyWorkAsync().ConfigureAwait(false);
+            await SetUp.Servers.EndAsync().ConfigureAwait(false);
+        });
+        _lockOrder.LetOthersBegin();
     }
 
     /// <summary>Notes that one of the test methods or classes in it has ended. After the last one, the teardown begins.</summary>
@@ -193,11 +204,24 @@ public sealed class SetUpScope
         !_description.IsWholeRun && !fixture.IsPrivateTo(this) && !testBed.IsDisposed && SetUpData.Of(testBed).IsReset(testBed);
 
     /// <summary>Waits until its code has the servers of a fixture to itself.</summary>
-    internal Task OpenAsync(ITopologyFixture fixture, TestBed testBed)
+    internal async Task OpenAsync(ITopologyFixture fixture, TestBed testBed)
     {
         _taken[fixture] = true;
-        var servers = SetUp.Servers;
-        return servers.Find(testBed) is { IsOpen: true } ? Task.CompletedTask : RunOutsideAsync(() => servers.OpenAsync([testBed]));
+        await SaveOnceOnlyWorkAsync().ConfigureAwait(false);
+        if (SetUp.Servers.Find(testBed) is not { IsOpen: true })
+        {
+            await RunOutsideAsync(() => SetUp.Servers.OpenAsync([testBed])).ConfigureAwait(false);
+            SetUp.Guards.Listen(OnRequestAfterOnceOnlyWork);
+        }
+    }
+
+    /// <summary>Notes that its code has got an address. Other classes can now wait for those servers before their code begins.</summary>
+    internal void NoteAddressGiven()
+    {
+        if (SetUp.Servers.IsHoldingAny)
+        {
+            _lockOrder.LetOthersBegin();
+        }
     }
 
     /// <summary>Ends the set-up for a test. The applications that the adapter starts for the first one are a part of the set-up.</summary>
@@ -211,8 +235,9 @@ public sealed class SetUpScope
             return _firstTest ??= Task.Run(async () =>
             {
                 _parent?.EndSetUp();
+                await WaitForLockOrderAsync(canBeFirst: false).ConfigureAwait(false);
                 await StartInSetUpAsync(fixturesOfApplications, startApplicationsAsync).ConfigureAwait(false);
-                await RunOutsideAsync(() => SetUp.Servers.EndSetUpAsync(search)).ConfigureAwait(false);
+                await RunOutsideAsync(() => EndSetUpAsync(search)).ConfigureAwait(false);
             });
         }
     }
@@ -233,13 +258,60 @@ public sealed class SetUpScope
             return;
         }
 
-        foreach (var testBed in _used.Keys.Select(fixture => fixture.TestBed).OfType<TestBed>().Distinct())
+        foreach (var testBed in _taken.Keys.Select(fixture => fixture.TestBed).OfType<TestBed>().Distinct())
         {
-            if (SetUp.Servers.Find(testBed)?.Data.Writers.FirstOrDefault() is { } first && !SetUp.Chain.Contains(first.Owner))
+            if (SetUp.Servers.Find(testBed) is not { TestBed.IsDisposed: false } lease)
             {
-                Run.Warn($"[{testBed.Topology.Name}] no test of {SetUp.Name} ran. If its set-up failed, a possible cause is that "
-                    + SetUpAdvice.OnlyForItsTests(first.Owner));
+                continue;
             }
+
+            foreach (var cause in SetUpDoubts.ListPossibleCauses(testBed, SetUp, lease.Start))
+            {
+                Run.Warn($"[{testBed.Topology.Name}] no test of {SetUp.Name} ran. If its set-up failed, a possible cause is that {cause}");
+            }
+        }
+    }
+
+    /// <summary>A class that has servers must not wait, because the first one may need them.</summary>
+    private Task WaitForLockOrderAsync(bool canBeFirst)
+    {
+        if (Access == SetUpAccess.None || SetUp.Servers.IsHoldingAny || SetUp.Phase != SetUpPhase.SettingUp)
+        {
+            return Task.CompletedTask;
+        }
+
+        return _lockOrder.WaitForFirstAsync(canBeFirst);
+    }
+
+    private async Task EndSetUpAsync(HostSearch search)
+    {
+        try
+        {
+            await SetUp.Servers.EndSetUpAsync(search).ConfigureAwait(false);
+        }
+        finally
+        {
+            _lockOrder.LetOthersBegin();
+        }
+    }
+
+    private Task SaveOnceOnlyWorkAsync()
+    {
+        if (SetUp.Servers.HasLeases && SetUp.Guards.HasCompleted)
+        {
+            return RunOutsideAsync(() => SetUp.Servers.SaveOnceOnlyWorkAsync(canWait: true));
+        }
+
+        return Task.CompletedTask;
+    }
+
+    /// <summary>The test server of ASP.NET Core handles a request without the execution context of the set-up that has sent it.</summary>
+    private void OnRequestAfterOnceOnlyWork(ActivitySource source)
+    {
+        var isOwnCode = Current == this;
+        if (isOwnCode || source.Name == "Microsoft.AspNetCore")
+        {
+            Block(() => SetUp.Servers.SaveOnceOnlyWorkAsync(canWait: isOwnCode));
         }
     }
 
@@ -262,11 +334,11 @@ public sealed class SetUpScope
 
     private bool MustIsolate(ITopologyFixture fixture) => fixture.TestBed is { } testBed && MustIsolate(fixture, testBed);
 
-    /// <summary>Returns whether the tests must have a fixture, because the set-up has asked for it or has written to it.</summary>
+    /// <summary>Returns whether the tests must have a fixture, because the set-up has asked for it or has data there.</summary>
     private bool IsTied(ITopologyFixture fixture) => fixture is { NeedsLease: true, TestBed: { } testBed }
-        && (_used.ContainsKey(fixture) || SetUp.Servers.Find(testBed) is { HasProvenWrites: true });
+        && (_used.ContainsKey(fixture) || SetUp.Servers.Find(testBed) is { HasProvenWrites: true } or { Start.Inherited.Count: > 0 });
 
-    private async Task TakeAsync(List<ITopologyFixture> fixtures)
+    private async Task TakeAsync(List<ITopologyFixture> fixtures, bool isBeforeCode = false)
     {
         var testBeds = new List<TestBed>();
         foreach (var fixture in fixtures)
@@ -279,7 +351,11 @@ public sealed class SetUpScope
         }
 
         // Code that asks for servers which cannot be used gets the exception then, and so does each test.
-        await SetUp.Servers.OpenAsync(testBeds).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await SetUp.Servers.OpenAsync(testBeds, isBeforeCode).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (SetUp.Servers.HasLeases)
+        {
+            SetUp.Guards.Listen(OnRequestAfterOnceOnlyWork);
+        }
     }
 
     private List<ITopologyFixture> FindInStaticFields()
@@ -287,7 +363,7 @@ public sealed class SetUpScope
         try
         {
             var reachable = _description.HolderTypes.Append(Type).SelectMany(type => Run.Search.FindReachable([], type));
-            return [.. reachable.OfType<ITopologyFixture>().Where(fixture => fixture.HasGivenAddress)];
+            return [.. reachable.OfType<ITopologyFixture>().Where(fixture => fixture.HasGivenAddress), .. _lockOrder.FindFixtures()];
         }
         catch (Exception e) when (e is TypeInitializationException or System.Reflection.TargetInvocationException)
         {

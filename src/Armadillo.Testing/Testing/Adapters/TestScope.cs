@@ -34,7 +34,10 @@ public sealed class TestScope
         _run = run;
         _fixtures = fixtures;
         _services = new TestServices(assemblyRun, run, fixtures.TestClass, fixtures.Declared) { Held = fixtures.Held };
-        Leases = new TestLeases(assemblyRun.LeaseQueue, run, fixtures.HostSearch) { SetUp = fixtures.SetUp?.SetUp };
+        Leases = new TestLeases(assemblyRun.LeaseQueue, run, fixtures.HostSearch)
+        {
+            SetUp = fixtures.SetUp?.SetUp ?? assemblyRun.SetUps.FindWithoutScope(fixtures.TestClass),
+        };
         SetUp = fixtures.SetUp;
         _failurePoints = new LocalFailurePoints(
             assemblyRun.Services.GetRequiredService<TimeProvider>(), NoteOnTimelines, assemblyRun.GetDeadline);

@@ -29,6 +29,8 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
 
     private IEnumerable<ServerBaseline> Captured => baseline.Captured;
 
+    private List<Instance> RunningInstances => [.. Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
+
     private RestartableServices HostedServices => Topology.Activity.HostedServices;
 
     /// <summary>Notes that a test begins, after the baselines of some servers have been captured.</summary>
@@ -47,14 +49,22 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
 
     /// <summary>Returns to the baseline when no test has left the servers to be reset.</summary>
     public Task<ResetReport> RunAsync(TimeSpan fastPathTimeout, CancellationToken cancellationToken) =>
-        RunAsync([.. Topology.Instances.Where(instance => instance.State == InstanceState.Running)], fastPathTimeout, cancellationToken);
+        RunAsync(RunningInstances, fastPathTimeout, cancellationToken);
+
+    /// <summary>Returns to the baseline from that of another class, whose set-up may have added a schema or a database.</summary>
+    public Task<ResetReport> RunAfterClassAsync(TimeSpan fastPathTimeout, CancellationToken cancellationToken) =>
+        RunAsync(RunningInstances, dropsNewObjects: true, fastPathTimeout, cancellationToken);
 
     /// <summary>Returns to the baseline.</summary>
     /// <param name="running">The instances that ran when the test began.</param>
     /// <param name="fastPathTimeout">Limit for the fast path.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    public async Task<ResetReport> RunAsync(
-        IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
+    public Task<ResetReport> RunAsync(
+        IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken) =>
+        RunAsync(running, dropsNewObjects: false, fastPathTimeout, cancellationToken);
+
+    private async Task<ResetReport> RunAsync(
+        IReadOnlyCollection<Instance> running, bool dropsNewObjects, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
     {
         var report = LastReport = new ResetReport();
         var newHost = Topology.Activity.FindHostBuiltSince(_lastResetTimestamp);
@@ -67,7 +77,7 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
 
         try
         {
-            await ResetAsync(report, running, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+            await ResetAsync(report, running, dropsNewObjects, fastPathTimeout, cancellationToken).ConfigureAwait(false);
             NoteRuns();
             if (report.WasSlow && newHost is { IsAlive: true } && baseline.Startup is NoStartupPolicy)
             {
@@ -85,7 +95,11 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
     }
 
     private async Task ResetAsync(
-        ResetReport report, IReadOnlyCollection<Instance> running, TimeSpan fastPathTimeout, CancellationToken cancellationToken)
+        ResetReport report,
+        IReadOnlyCollection<Instance> running,
+        bool dropsNewObjects,
+        TimeSpan fastPathTimeout,
+        CancellationToken cancellationToken)
     {
         await HostedServices.PauseAsync(cancellationToken).ConfigureAwait(false);
         var restarts = new InstanceRestarts(Topology);
@@ -97,6 +111,11 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
         var disconnected = FindRunningDependents(restartedServers);
         await restarts.StopAsync([.. left, .. requested, .. FindRunningDependents(requested), .. disconnected], cancellationToken)
             .ConfigureAwait(false);
+
+        foreach (var extended in dropsNewObjects ? Captured : [])
+        {
+            await DropNewObjectsAsync(extended, restarts, report, fastPathTimeout, cancellationToken).ConfigureAwait(false);
+        }
 
         var reasons = await TryResetAsync(Captured, report, fastPathTimeout, cancellationToken).ConfigureAwait(false);
         if (reasons.Count == 0 && restarts.Stopped.Count == 0 && Captured.Count() > 1)
@@ -152,6 +171,33 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
         }
 
         static string List(IEnumerable<Instance> instances) => string.Join(", ", instances.Select(instance => instance.Name));
+    }
+
+    /// <summary>Saves the restart of a server. Its applications are still restarted, because they may remember the objects.</summary>
+    private async Task DropNewObjectsAsync(
+        ServerBaseline server, InstanceRestarts restarts, ResetReport report, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (FindSlowReason(server) is not null || server.Instance.State != InstanceState.Running)
+        {
+            return;
+        }
+
+        using var limit = Deadline.After(timeout, Topology.Parts.Services.Time).CreateTokenSource(cancellationToken);
+        try
+        {
+            if (await server.HasNewObjectsAsync(limit.Token).ConfigureAwait(false))
+            {
+                var applications = Dependents.Find(Topology, [server.Instance]).Intersect(RunningInstances)
+                    .Where(instance => Dependents.IsApplication(Topology, instance) && !Topology.Activity.IsKitServer(instance));
+                await restarts.StopAsync(applications, cancellationToken).ConfigureAwait(false);
+                await server.DropNewObjectsAsync(limit.Token).ConfigureAwait(false);
+                WarnOfRunningApplications(new() { [server] = "the objects of another class were dropped" }, report);
+            }
+        }
+        catch (Exception e) when (e is not InstanceCrashedException && !cancellationToken.IsCancellationRequested)
+        {
+            RequireSlowPath(server.Instance, $"the objects of another class could not be dropped: {e.GetFirstLine()}");
+        }
     }
 
     /// <summary>An application in the test process cannot be restarted, so it believes that what it has created is still there.</summary>

@@ -91,6 +91,7 @@ internal sealed class FixtureAccess
         }
 
         NoteAddressGiven(testBed, isInSetUp: scope is not null);
+        scope?.NoteAddressGiven();
     }
 
     /// <summary>Returns the topology. Blocks until it runs, and until the calling test has it.</summary>

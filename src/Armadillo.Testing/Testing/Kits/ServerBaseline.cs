@@ -133,6 +133,20 @@ public abstract class ServerBaseline
     public virtual Task<bool?> HasChangedAsync(CancellationToken cancellationToken) => Task.FromResult<bool?>(null);
 
     /// <summary>
+    /// Finds out whether the set-up of a class has left objects that <see cref="DropNewObjectsAsync"/> can drop, and that would otherwise
+    /// need the slow path. Called before the reset between two classes. Default: false.
+    /// </summary>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public virtual Task<bool> HasNewObjectsAsync(CancellationToken cancellationToken) => Task.FromResult(false);
+
+    /// <summary>
+    /// Drops the databases, tables and other objects that the baseline lacks, while dependent applications are stopped. It may miss some,
+    /// because <see cref="TryResetAsync"/> follows and must notice any difference that remains. An exception leads to the slow path.
+    /// </summary>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public virtual Task DropNewObjectsAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>
     /// Empties the connection pools of the test process after a test whose faults may have broken connections in them. Override it for a
     /// client that does not check a pooled connection before it is used. Default: nothing.
     /// </summary>

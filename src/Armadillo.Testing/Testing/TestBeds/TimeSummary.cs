@@ -48,7 +48,7 @@ internal sealed class TimeSummary
             {
                 // Some tests break their servers on purpose, and no setting makes those resets faster.
                 var total = Math.Max(count, _resetCounts.GetValueOrDefault(fixture));
-                if (count >= MinSlowResets && count * 3 >= total)
+                if (loss.IsAlwaysAvoidable || (count >= MinSlowResets && count * 3 >= total))
                 {
                     lines.Add(Format(fixture, $"{count} of {total} resets were slow", time, loss));
                 }
@@ -76,4 +76,8 @@ internal sealed class TimeSummary
 }
 
 /// <summary>Why time was lost, and the sentence that says what to change.</summary>
-internal sealed record TimeLoss(string Cause, string Remedy);
+internal sealed record TimeLoss(string Cause, string Remedy)
+{
+    /// <summary>Whether no test causes it on purpose, so that it is worth a line however few of the resets it affects.</summary>
+    public bool IsAlwaysAvoidable { get; init; }
+}

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Armadillo.Testing.RunOnce;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.TestLifetime.SetUps;
@@ -26,9 +27,6 @@ internal sealed class SetUp
     private readonly ConcurrentDictionary<TestBed, bool> _started = [];
     private volatile SetUpPhase _phase;
 
-    /// <summary>How many static flags of its code were raised before it ran; null when that is not known.</summary>
-    private int? _flagCount;
-
     public SetUp(string name, SetUp? parent, LeaseQueue queue)
     {
         Name = name;
@@ -46,11 +44,14 @@ internal sealed class SetUp
     /// <summary>Null when no other class can have the same code.</summary>
     public SetUpCode? Code { get; init; }
 
+    /// <summary>Whether it has fixtures or one-time methods of the user.</summary>
+    public bool HasCode { get; init; }
+
+    /// <summary>The static state with which its code limits work to one run.</summary>
+    public required GuardWatch Guards { get; init; }
+
     /// <summary>Shows a warning that belongs to no test.</summary>
     public required Action<string> Warn { get; init; }
-
-    /// <summary>Whether the set-up has raised a static flag of its code.</summary>
-    public bool HasRaisedFlag { get; private set; }
 
     public SetUpPhase Phase
     {
@@ -59,10 +60,6 @@ internal sealed class SetUp
     }
 
     public bool IsRunningCode => _phase is SetUpPhase.SettingUp or SetUpPhase.TearingDown;
-
-    public void NoteBeginningOfCode() => _flagCount ??= Code?.CountRaisedFlags();
-
-    public void NoteEndOfCode() => HasRaisedFlag = Servers.HasLeases && Code?.CountRaisedFlags() > _flagCount;
 
     public void NoteUse(TestBed testBed) => _used.TryAdd(testBed, testBed.Topology);
 
@@ -73,4 +70,17 @@ internal sealed class SetUp
 
     /// <summary>Returns whether the code has asked for servers that a fresh topology has replaced since.</summary>
     public bool HasUsedEarlierTopology(TestBed testBed) => _used.TryGetValue(testBed, out var used) && used != testBed.Topology;
+}
+
+/// <summary>Stands for set-up code that several classes have, such as a class fixture.</summary>
+internal sealed class SetUpCode
+{
+    private int _userCount;
+
+    /// <summary>Whether a class with this code has not ended yet.</summary>
+    public bool HasUsers => Volatile.Read(ref _userCount) > 0;
+
+    public void AddUser() => Interlocked.Increment(ref _userCount);
+
+    public void RemoveUser() => Interlocked.Decrement(ref _userCount);
 }

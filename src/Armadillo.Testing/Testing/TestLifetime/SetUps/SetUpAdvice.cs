@@ -1,17 +1,44 @@
+using Armadillo.Testing.TestBeds;
+
 namespace Armadillo.Testing.TestLifetime.SetUps;
 
 /// <summary>What messages say when a test cannot start with exactly the data of its fixture and its class.</summary>
 internal static class SetUpAdvice
 {
-    private const string ForAllClasses = "Create data that several classes need in the fixture's Migrations or OnStartedAsync";
+    private const string Shared = $"Tests:{nameof(TestOptions.ClassSetUps)}={nameof(ClassSetUpMode.Shared)}";
+    private const string PerClass = $"Tests:{nameof(TestOptions.ClassSetUps)}={nameof(ClassSetUpMode.PerClass)}";
+    private const string ForAllClasses =
+        $"If the classes are meant to share that data, set {Shared}, or create it in the fixture's Migrations or OnStartedAsync.";
+
     private const string ForEachTest = "Write that data in the set-up of each test, or in the fixture's OnStartedAsync.";
 
-    public static string OnlyForItsTests(SetUp writer) =>
-        $"the set-up of {writer.Name} wrote to the servers, and only its own tests see that. {ForAllClasses}, "
-        + "or call CaptureBaselineAsync after it.";
+    public static TimeLoss SlowSwitch { get; } = new(
+        "the set-ups of classes changed the schema",
+        $"Create it in the spec's Migrations or in the fixture's OnStartedAsync, or let the classes share it with {Shared}.")
+    {
+        IsAlwaysAvoidable = true,
+    };
 
-    public static string Inherited(SetUp reader, SetUp writer) =>
-        $"the test starts with what the set-up of {writer.Name} wrote, because the same code wrote nothing for {reader.Name}";
+    public static string OnlyForItsTests(SetUp writer) =>
+        $"the set-up of {writer.Name} wrote to the servers, and only its own tests see that. {ForAllClasses}";
+
+    public static string Inherited(SharedWork work) =>
+        $"the test starts with what the set-up of {work.Writer.Owner.Name} wrote, because {work.Reason}";
+
+    public static string WronglyInherited(SharedWork work) =>
+        $"the class got what the set-up of {work.Writer.Owner.Name} wrote, because {work.Reason}. "
+        + $"If each class writes all of its own data, set {PerClass}.";
+
+    public static string NotInherited(SharedWork work)
+    {
+        if (work.Baseline.Topology != work.Writer.TestBed.Topology)
+        {
+            return Replaced(work.Writer.Owner);
+        }
+
+        return $"the class lacks what the set-up of {work.Writer.Owner.Name} wrote, although {work.Reason}. "
+            + $"It cannot be combined with the data of the other set-ups. {ForAllClasses}";
+    }
 
     public static string CreatedBy(SetUp creator) =>
         $"the test starts with whatever the set-up of {creator.Name} wrote, because that set-up created the fixture";
@@ -22,8 +49,8 @@ internal static class SetUpAdvice
 
     public static string Stalled(SetUp setUp) =>
         $"the set-up or teardown of {setUp.Name} kept other tests waiting and left the servers idle for Tests:IdleTimeout, "
-        + "so they went on. What it wrote afterwards through a stored address may be lost. If it waits for another class, "
-        + "remove that lock: classes take turns without it. If it is slow, raise the timeout.";
+        + "so they went on. What it wrote afterwards through a stored address may be lost. A set-up should not wait for the tests "
+        + "of another class. If it is only slow, raise the timeout.";
 
     public static string ResetByCallback(SetUp setUp, Instance server) =>
         $"a callback resets {server.Name}, and does not keep what the set-up of {setUp.Name} wrote. {ForEachTest}";
@@ -35,11 +62,12 @@ internal static class SetUpAdvice
         $"what the set-up of {setUp.Name} wrote could not be saved: {cause.Message}";
 
     public static string Leaked(SetUp writer, Instance server) =>
-        $"{server.Name} holds what the set-up of {writer.Name} wrote, and has room for only one baseline. {ForEachTest}";
+        $"{server.Name} holds what the set-up of {writer.Name} wrote, and has room for only one baseline, so later classes see it too. "
+        + $"If that is intended, set {Shared}. Otherwise write that data in the set-up of each test.";
 
     public static string MixedStartup(SetUp writer, string application) =>
         $"{application} is shared, and what it wrote at startup cannot be separated from what the set-up of {writer.Name} had written "
-        + "before. Start the application in the fixture that holds it, for example with StartServer().";
+        + $"before. Start the application in the fixture that holds it, for example with StartServer(), or set {Shared}.";
 
     public static InvalidOperationException Refuse(string cause) =>
         new($"The test cannot start with the data of its fixture and its class, because {cause}");

@@ -13,6 +13,7 @@ namespace Armadillo.Testing.TestLifetime.SetUps;
 internal sealed class SetUpData(BaselineStore store)
 {
     private readonly ConcurrentQueue<string> _notes = [];
+    private readonly ConcurrentDictionary<string, bool> _warnings = [];
     private ImmutableList<SetUpLease> _leases = [];
     private bool? _isReset;
     private bool? _hasKit;
@@ -54,8 +55,43 @@ internal sealed class SetUpData(BaselineStore store)
         }
     }
 
-    /// <summary>Returns the set-ups whose data the tests of one must find, outermost first.</summary>
-    public IReadOnlyList<DataSource> FindSources(Topology topology, SetUp? setUp) => FindStartingPoint(topology, setUp).Sources;
+    /// <summary>Returns true the first time that a warning is about to be shown.</summary>
+    public bool TryNoteWarning(string text) => _warnings.TryAdd(text, true);
+
+    /// <summary>Returns what a set-up and its tests start with.</summary>
+    /// <param name="topology">The current topology.</param>
+    /// <param name="setUp">Null for a test whose class is not known.</param>
+    public StartingPoint FindStartingPoint(Topology topology, SetUp? setUp)
+    {
+        // A fresh topology has no baseline yet, and must not get one from a test that shares it with others.
+        var hasBaselines = _leases.Exists(lease => lease.Origin?.Topology == topology);
+        var baseline = hasBaselines ? AddSharedStartups(store.Get(topology)) : null;
+        var others = _leases.Where(lease => setUp?.Chain.Contains(lease.Owner) is not true && lease.WorkForOthers.Any()).ToList();
+        var inherited = new List<SharedWork>();
+        foreach (var level in (setUp?.Chain ?? []).DefaultIfEmpty())
+        {
+            var own = _leases.Find(lease => lease.Owner == level && lease.Baseline?.Topology == topology);
+
+            // Baselines cannot be merged, so each must have been built on the previous one.
+            while ((own is null || !BeganAt(own, baseline)) && FindNextWork(level) is { } work)
+            {
+                others.Remove(work.Writer);
+                inherited.Add(work);
+                baseline = AddSharedStartups(work.Baseline);
+            }
+
+            if (own?.Baseline is { } written)
+            {
+                baseline = AddSharedStartups(written);
+            }
+        }
+
+        var missing = others.Select(lease => lease.FindWorkFor(setUp)).OfType<SharedWork>();
+        return new StartingPoint(baseline, inherited, [.. missing.Where(work => AddSharedStartups(work.Baseline) != baseline)]);
+
+        SharedWork? FindNextWork(SetUp? reader) => others.Where(lease => BeganAt(lease, baseline))
+            .Select(lease => lease.FindWorkFor(reader)).FirstOrDefault(work => work?.Baseline.Topology == topology);
+    }
 
     /// <summary>Enters a test bed, and brings its servers to the baseline of a set-up's tests.</summary>
     /// <param name="testBed">The test bed.</param>
@@ -114,35 +150,14 @@ internal sealed class SetUpData(BaselineStore store)
         testBed.Summary?.CountReset(testBed.FixtureName);
         if (report.WasSlow)
         {
-            var loss = new TimeLoss(
-                "the set-up of classes changed more than rows",
-                "Create the schema in the spec's Migrations, or in the fixture's BaselineApplication or OnStartedAsync.");
-            testBed.Summary?.AddSlowReset(testBed.FixtureName, loss, time);
+            testBed.Summary?.AddSlowReset(testBed.FixtureName, SetUpAdvice.SlowSwitch, time);
         }
     }
 
-    private StartingPoint FindStartingPoint(Topology topology, SetUp? setUp)
-    {
-        // A fresh topology has no baseline yet, and must not get one from a test that shares it with others.
-        var hasBaselines = _leases.Exists(lease => lease.Origin?.Topology == topology);
-        var baseline = hasBaselines ? AddSharedStartups(store.Get(topology)) : null;
-        var sources = new List<DataSource>();
-        foreach (var level in setUp?.Chain ?? [])
-        {
-            if (FindWriter(level, baseline) is not { Baseline: { } written } writer)
-            {
-                continue;
-            }
+    private static bool IsNeeded(SetUpLease lease) =>
+        lease.Owner.Phase != SetUpPhase.Ended || lease.SharedStartups.Any() || lease.WorkForOthers.Any();
 
-            sources.Add(new DataSource(level, writer));
-            if (written.Topology == topology)
-            {
-                baseline = AddSharedStartups(written);
-            }
-        }
-
-        return new StartingPoint(baseline, sources);
-    }
+    private bool BeganAt(SetUpLease lease, TopologyBaseline? baseline) => AddSharedStartups(lease.Origin!) == baseline;
 
     private bool NeedsSwitch(TestBed testBed, SetUp? setUp) =>
         IsInUse && FindStartingPoint(testBed.Topology, setUp).Baseline is { } baseline && !store.IsAt(baseline);
@@ -158,7 +173,7 @@ internal sealed class SetUpData(BaselineStore store)
         var begin = Stopwatch.GetTimestamp();
         store.NoteChange();
         var report = await topology
-            .CancelOnCrashAsync(token => baseline.Reset.RunAsync(testBed.CleanupTimeout / 2, token), cancellationToken)
+            .CancelOnCrashAsync(token => baseline.Reset.RunAfterClassAsync(testBed.CleanupTimeout / 2, token), cancellationToken)
             .ConfigureAwait(false);
         CountTime(testBed, report, Stopwatch.GetElapsedTime(begin));
         AddNotes(report.Lines.ConvertAll(line => $"cleaned up after the set-up of another class: {line}"));
@@ -179,16 +194,6 @@ internal sealed class SetUpData(BaselineStore store)
         store.DeleteExcept(_leases.Where(IsNeeded).SelectMany(lease => lease.Baselines));
     }
 
-    private bool IsNeeded(SetUpLease lease)
-    {
-        if (lease.Owner.Phase != SetUpPhase.Ended || lease.SharedStartups.Any())
-        {
-            return true;
-        }
-
-        return lease.Owner.Code is { HasUsers: true } code && FindOnlyWriter(code) == lease;
-    }
-
     private TopologyBaseline AddSharedStartups(TopologyBaseline baseline)
     {
         foreach (var startup in SharedStartups)
@@ -201,39 +206,13 @@ internal sealed class SetUpData(BaselineStore store)
 
         return baseline;
     }
-
-    /// <summary>
-    /// Returns the lease with the data of a set-up. Code that does its work once would have done it for any of its classes
-    /// that had run alone.
-    /// </summary>
-    private SetUpLease? FindWriter(SetUp setUp, TopologyBaseline? origin)
-    {
-        if (_leases.Find(lease => lease.Owner == setUp) is { Baseline: not null } own)
-        {
-            return own;
-        }
-
-        if (setUp is not { Code: { } code, Phase: not SetUpPhase.SettingUp } || FindOnlyWriter(code) is not { } writer)
-        {
-            return null;
-        }
-
-        // Code may also write for some classes only, so something must show that it has been skipped.
-        var wasSkipped = writer.Owner.HasRaisedFlag || (writer.Owner.HasStarted(writer.TestBed) && !setUp.HasStarted(writer.TestBed));
-        var hasSameOrigin = writer.Origin!.Topology != origin?.Topology || AddSharedStartups(writer.Origin) == origin;
-        return hasSameOrigin && wasSkipped ? writer : null;
-    }
-
-    private SetUpLease? FindOnlyWriter(SetUpCode code) =>
-        Writers.Where(lease => lease.Owner.Code == code).ToList() is [var only] ? only : null;
 }
 
 /// <summary>What a test starts with.</summary>
 /// <param name="Baseline">The baseline; null when no set-up has had the current topology.</param>
-/// <param name="Sources">The set-ups whose data it must have.</param>
-internal sealed record StartingPoint(TopologyBaseline? Baseline, IReadOnlyList<DataSource> Sources);
-
-/// <summary>Where the data of a set-up is.</summary>
-/// <param name="SetUp">The set-up.</param>
-/// <param name="Writer">Its lease, or that of another class for which the same code has done the work.</param>
-internal sealed record DataSource(SetUp SetUp, SetUpLease Writer);
+/// <param name="Inherited">The work of other set-ups that it has.</param>
+/// <param name="Missing">The work that it should have too, but that was done on other data or on an earlier topology.</param>
+internal sealed record StartingPoint(TopologyBaseline? Baseline, IReadOnlyList<SharedWork> Inherited, IReadOnlyList<SharedWork> Missing)
+{
+    public static StartingPoint None { get; } = new(Baseline: null, Inherited: [], Missing: []);
+}

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.RunOnce;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.TestLifetime.SetUps;
@@ -9,7 +10,11 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
 {
     /// <summary>One entry for each time that the servers were found changed.</summary>
     private volatile Save[] _saves = [];
+    private volatile SharedWork[] _sharedWork = [];
     private ChangeWatch? _watch;
+
+    /// <summary>How many of the saves are work that a static field limits to one run.</summary>
+    private int _guardedSaveCount;
 
     public SetUp Owner => owner;
 
@@ -19,6 +24,9 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
 
     /// <summary>The baseline on which the set-up began; null before that.</summary>
     public TopologyBaseline? Origin { get; private set; }
+
+    /// <summary>What the set-up got from other classes when it began.</summary>
+    public StartingPoint Start { get; private set; } = StartingPoint.None;
 
     /// <summary>Whether the set-up or the teardown may be writing.</summary>
     public bool IsOpen { get; set; }
@@ -51,17 +59,30 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
     /// <summary>The baselines that it may still need.</summary>
     public IEnumerable<TopologyBaseline> Baselines => _saves.SelectMany(save => new[] { save.Before, save.After });
 
+    /// <summary>What it has done for other classes too.</summary>
+    public IEnumerable<SharedWork> WorkForOthers => _sharedWork.Where(work => Mode == ClassSetUpMode.Automatic && work.IsNeeded());
+
+    /// <summary>Whether it has written something that a later run of the same code would write again.</summary>
+    public bool HasUnguardedWrites => _saves.Skip(_guardedSaveCount).Intersect(OwnSaves).Any();
+
+    /// <summary>Whether all classes have its data. Its teardown then counts too, because the next set-up may rely on that.</summary>
+    public bool KeepsTearDown => HasUnguardedWrites && OwnSaves.Any(save => save.Before == save.After);
+
+    private ClassSetUpMode Mode => testBed.Options.ClassSetUps;
+
     private IEnumerable<Save> OwnSaves => _saves.Where(save => !save.IsShared || save.FollowsOwnData);
 
     /// <summary>Completes the baseline that the servers are at, and watches them from now on.</summary>
-    public async Task WatchAsync(bool keepsChanges)
+    public async Task WatchAsync()
     {
+        var keepsChanges = owner.Phase == SetUpPhase.SettingUp || KeepsTearDown;
         var baseline = data.Store.GetActive(testBed.Topology);
         await baseline.ConfirmAsync(CancellationToken.None).ConfigureAwait(false);
         await CaptureAsync(baseline).ConfigureAwait(false);
         if (Origin?.Topology != baseline.Topology)
         {
             Origin = baseline;
+            Start = data.FindStartingPoint(baseline.Topology, owner);
         }
 
         _watch = keepsChanges ? await ChangeWatch.BeginAsync(baseline, CancellationToken.None).ConfigureAwait(false) : null;
@@ -70,6 +91,15 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
         {
             Doubt ??= SetUpAdvice.ResetByCallback(owner, server.Instance);
         }
+    }
+
+    /// <summary>Returns whether a baseline can be added between two requests of the set-up.</summary>
+    public async Task<bool> CanSaveNowAsync()
+    {
+        // A server without a kit is stopped for its copy, and an open transaction would be missing from any.
+        return Mode == ClassSetUpMode.Automatic && Origin is { HasOnlyOwnKitServers: true } origin
+            && !origin.Servers.OfType<DataDirectoryBaseline>().Any()
+            && !await origin.Topology.Activity.MayHavePendingWorkAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
     /// <summary>Stops watching. The next user of the servers resets them.</summary>
@@ -93,11 +123,12 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
             return;
         }
 
-        // A server with one baseline can only take the changes into it. The tests of other classes are then refused.
+        // A server with one baseline can only take the changes into it.
+        var isForAll = Mode == ClassSetUpMode.Shared;
         var withOneBaseline = before.FindServersWithOneBaseline();
-        var leaks = changes.FindAll(change => withOneBaseline.Contains(change.Server));
+        var leaks = changes.FindAll(change => !isForAll && withOneBaseline.Contains(change.Server));
         var after = before;
-        if (leaks.Count > 0)
+        if (isForAll || leaks.Count > 0)
         {
             before.Discard();
         }
@@ -123,9 +154,30 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
         var origin = Origin!;
         _watch = null;
         _saves = [];
+        _sharedWork = [];
+        _guardedSaveCount = 0;
         origin.Discard();
         await CaptureAsync(origin).ConfigureAwait(false);
         data.Store.Activate(origin);
+    }
+
+    /// <summary>Gives what has been saved so far to the other classes that use one of the guards.</summary>
+    public void Share(List<OnceGuard> guards)
+    {
+        if (guards.Count > 0 && _saves is [.., var last])
+        {
+            _guardedSaveCount = _saves.Length;
+            _sharedWork = [.. _sharedWork, .. guards.Select(guard => SharedWork.Behind(guard, this, last.After))];
+        }
+    }
+
+    /// <summary>Gives its data to the classes for which the same code skips <c>StartAsync</c>, unless a guard explains that.</summary>
+    public void ShareIfStarter()
+    {
+        if (_guardedSaveCount == 0 && owner.Code is { } code && owner.HasStarted(testBed) && Baseline is { } baseline)
+        {
+            _sharedWork = [.. _sharedWork, SharedWork.WithStart(code, this, baseline)];
+        }
     }
 
     /// <summary>Gives other classes the startups of the applications that they can reach.</summary>
@@ -134,15 +186,24 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
         var hasOwnData = false;
         foreach (var save in _saves)
         {
+            save.FollowsOwnData = hasOwnData;
             if (save is { IsShared: false, Application: { IsAlive: true } application } && search.FindsOutsideOfClass(application))
             {
                 save.IsShared = true;
+                if (hasOwnData && save.IsProven)
+                {
+                    var holder = owner.Chain.SkipLast(1).LastOrDefault(level => level.HasCode && !search.FindsInStaticFields(application));
+                    _sharedWork = [.. _sharedWork, SharedWork.UpTo(save, this, holder)];
+                }
             }
 
-            save.FollowsOwnData = hasOwnData;
             hasOwnData |= !save.IsShared;
         }
     }
+
+    /// <summary>Returns the most complete work that a class starts from; null for none.</summary>
+    public SharedWork? FindWorkFor(SetUp? reader) =>
+        WorkForOthers.Where(work => work.Serves(reader)).MaxBy(work => Array.FindLastIndex(_saves, save => save.After == work.Baseline));
 
     private async Task CaptureAsync(TopologyBaseline baseline) =>
         data.AddNotes(await baseline.Topology.CancelOnCrashAsync(baseline.CaptureAsync, CancellationToken.None).ConfigureAwait(false));

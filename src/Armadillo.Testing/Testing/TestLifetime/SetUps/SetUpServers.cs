@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.RunOnce;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.TestLifetime.SetUps;
@@ -55,10 +56,48 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
     }
 
     /// <summary>Waits until the code has the servers to itself, in the state that the set-up has reached so far.</summary>
-    public async Task OpenAsync(IEnumerable<TestBed> testBeds)
+    public async Task OpenAsync(IEnumerable<TestBed> testBeds, bool isBeforeCode = false)
     {
         using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
+        var hadServers = HasLeases;
         await OpenInOrderAsync([.. testBeds]).ConfigureAwait(false);
+        if (!hadServers && HasLeases)
+        {
+            // Code that is running may have set a flag for work that is still to come.
+            owner.Guards.SkipCompleted(isBeforeCode ? ServerEffect.MayWrite : ServerEffect.None);
+        }
+    }
+
+    /// <summary>Keeps completed once-only work apart from what the set-up goes on to write for its own class. Never throws.</summary>
+    /// <param name="canWait">False for a caller that may belong to a test for whose servers the set-up is waiting.</param>
+    public async Task SaveOnceOnlyWorkAsync(bool canWait)
+    {
+        if (!await _turn.WaitAsync(canWait ? Timeout.Infinite : 0).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        try
+        {
+            if (_isApplicationStarting || !owner.Guards.HasCompleted)
+            {
+                return;
+            }
+
+            if ((await Task.WhenAll(OpenLeases.Select(lease => lease.CanSaveNowAsync())).ConfigureAwait(false)).Contains(false))
+            {
+                // The work then lasts until the end of the set-up.
+                owner.Guards.StopListening();
+                return;
+            }
+
+            await SaveAndGoOnAsync(application: null).ConfigureAwait(false);
+            ShareOnceOnlyWork(ServerEffect.None);
+        }
+        finally
+        {
+            _turn.Release();
+        }
     }
 
     /// <summary>Runs work that enters a test bed itself. What the code has written there since the last save is dropped.</summary>
@@ -91,6 +130,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         {
             _isApplicationStarting = true;
             await SaveAndGoOnAsync(application: null).ConfigureAwait(false);
+            ShareOnceOnlyWork(ServerEffect.None);
         }
     }
 
@@ -99,23 +139,26 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         _isApplicationStarting = false;
         await SaveAndGoOnAsync(application).ConfigureAwait(false);
+        ShareOnceOnlyWork(ServerEffect.StartsApplication);
     }
 
     /// <summary>Saves what the set-up has written. Never throws; its tests fail instead.</summary>
     /// <param name="search">Finds the applications that other classes share.</param>
     public async Task EndSetUpAsync(HostSearch search)
     {
+        owner.Guards.StopListening();
         using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         if (owner.Phase == SetUpPhase.SettingUp)
         {
-            owner.NoteEndOfCode();
             await SaveAllAsync().ConfigureAwait(false);
+            ShareOnceOnlyWork(ServerEffect.MayWrite);
             owner.Phase = SetUpPhase.Testing;
         }
 
         foreach (var lease in _leases.Values)
         {
             lease.ShareStartups(search);
+            lease.ShareIfStarter();
         }
 
         await CloseAsync(keepsServers: Access == SetUpAccess.WholeClass).ConfigureAwait(false);
@@ -132,8 +175,10 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
 
         owner.Phase = SetUpPhase.Ended;
         owner.Code?.RemoveUser();
+        owner.Guards.StopListening();
+        owner.Guards.ForgetCleared();
         _holds.StopKeeping();
-        OpenLeases.ForEach(lease => lease.Abandon());
+        OpenLeases.FindAll(lease => !lease.KeepsTearDown).ForEach(lease => lease.Abandon());
         await CloseAsync(keepsServers: false).ConfigureAwait(false);
     }
 
@@ -158,6 +203,15 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         {
             lease.StallWatch = null;
             await watch.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private void ShareOnceOnlyWork(ServerEffect finishedWork)
+    {
+        var guards = HasLeases ? owner.Guards.TakeCompleted(finishedWork) : [];
+        foreach (var lease in _leases.Values)
+        {
+            lease.Share(guards);
         }
     }
 
@@ -241,7 +295,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
             if (NeedsOpening(testBed))
             {
                 await lease.Data.SwitchAloneAsync(testBed, owner, CancellationToken.None).ConfigureAwait(false);
-                await lease.WatchAsync(keepsChanges: owner.Phase == SetUpPhase.SettingUp).ConfigureAwait(false);
+                await lease.WatchAsync().ConfigureAwait(false);
                 lease.EntryCount = testBed.Access.EntryCount;
                 lease.IsOpen = true;
             }
@@ -326,7 +380,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         async Task SaveAndWatchAsync()
         {
             await saveAsync().ConfigureAwait(false);
-            await lease.WatchAsync(keepsChanges: owner.Phase == SetUpPhase.SettingUp).ConfigureAwait(false);
+            await lease.WatchAsync().ConfigureAwait(false);
         }
     }
 

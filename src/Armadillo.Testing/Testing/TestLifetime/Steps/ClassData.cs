@@ -2,20 +2,16 @@ using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
-/// <summary>Refuses a test that would lack the data of its set-up, or find that of another class. Explains doubtful cases.</summary>
+/// <summary>Refuses a test that would lack the data of its set-up, and reports the data that it gets from other classes.</summary>
 internal sealed class ClassData(TopologyLease lease) : TestStep
 {
-    private IReadOnlyList<DataSource> _sources = [];
+    private StartingPoint _start = StartingPoint.None;
 
     private SetUpData Data => field ??= SetUpData.Of(lease.TestBed);
 
     private IReadOnlyList<SetUp> SetUps => lease.SetUp?.Chain ?? [];
 
     private IEnumerable<SetUpLease> OwnLeases => SetUps.Select(setUp => setUp.Servers.Find(lease.TestBed)).OfType<SetUpLease>();
-
-    /// <summary>The set-ups of other classes that have written to these very servers.</summary>
-    private IEnumerable<SetUpLease> OtherWriters => Data.Writers
-        .Where(writer => writer.Origin!.Topology == lease.Topology && !_sources.Any(source => source.Writer == writer));
 
     public override Task BeginAsync()
     {
@@ -29,20 +25,30 @@ internal sealed class ClassData(TopologyLease lease) : TestStep
             return Task.CompletedTask;
         }
 
-        _sources = Data.FindSources(lease.Topology, lease.SetUp);
+        _start = Data.FindStartingPoint(lease.Topology, lease.SetUp);
         foreach (var note in Data.TakeNotes())
         {
             lease.Report(note);
         }
 
-        foreach (var source in _sources.Where(source => source.Writer.Owner != source.SetUp))
+        foreach (var work in _start.Inherited)
         {
-            lease.Report(SetUpAdvice.Inherited(source.SetUp, source.Writer.Owner));
+            lease.Report(SetUpAdvice.Inherited(work));
+        }
+
+        foreach (var work in _start.Missing)
+        {
+            lease.Report(SetUpAdvice.NotInherited(work));
         }
 
         if (FindObstacle() is { } obstacle)
         {
             throw SetUpAdvice.Refuse(lease.Topology.HideSecrets(obstacle));
+        }
+
+        if (FindForeignData() is { } foreignData)
+        {
+            ReportForeignData(foreignData);
         }
 
         return Task.CompletedTask;
@@ -68,49 +74,56 @@ internal sealed class ClassData(TopologyLease lease) : TestStep
             return SetUpAdvice.NotSaved(failed.Owner, failed.Failure!);
         }
 
-        foreach (var writer in _sources.Select(source => source.Writer))
+        if (OwnLeases.FirstOrDefault(own => own.HasProvenWrites && own.Baseline!.Topology != lease.Topology) is { } replaced)
         {
-            if (writer.HasProvenWrites && writer.Baseline!.Topology != lease.Topology)
-            {
-                return SetUpAdvice.Replaced(writer.Owner);
-            }
+            return SetUpAdvice.Replaced(replaced.Owner);
         }
 
-        foreach (var other in OtherWriters)
+        return null;
+    }
+
+    /// <summary>Finds data of another class that cannot be kept away from the test.</summary>
+    private ForeignData? FindForeignData()
+    {
+        foreach (var other in SetUpDoubts.FindOtherWriters(lease.TestBed, lease.SetUp, _start))
         {
             if (other.LeakedServer is { } server)
             {
-                return SetUpAdvice.Leaked(other.Owner, server);
+                return new ForeignData(other.Owner, SetUpAdvice.Leaked(other.Owner, server));
             }
 
-            if (other.SharedStartups.FirstOrDefault(IsMissingStartup) is { } startup)
+            if (other.SharedStartups.FirstOrDefault(IsMixedStartup) is { } startup)
             {
-                return SetUpAdvice.MixedStartup(other.Owner, startup.Application!.Name);
+                return new ForeignData(other.Owner, SetUpAdvice.MixedStartup(other.Owner, startup.Application!.Name));
             }
         }
 
         return null;
     }
 
-    private bool IsMissingStartup(SetUpLease.Save startup) =>
-        startup is { FollowsOwnData: true, IsProven: true } && lease.HostSearch?.FindsInAssembly(startup.Application!) is true;
-
-    private IEnumerable<string> ListPossibleCauses()
+    private void ReportForeignData(ForeignData data)
     {
-        foreach (var doubt in OwnLeases.Select(own => own.Doubt).OfType<string>())
+        if (lease.TestBed.Options.ClassSetUps == ClassSetUpMode.PerClass)
         {
-            yield return doubt;
+            throw SetUpAdvice.Refuse(data.Message);
         }
 
-        foreach (var setUp in SetUps.Where(setUp => setUp.HasUsedEarlierTopology(lease.TestBed)))
+        lease.Report(data.Message);
+        if (Data.TryNoteWarning(data.Message))
         {
-            yield return SetUpAdvice.Replaced(setUp);
-        }
-
-        // Only the first one can have been meant to prepare the servers for all.
-        if (Data.Writers.FirstOrDefault() is { } first && OtherWriters.Contains(first))
-        {
-            yield return SetUpAdvice.OnlyForItsTests(first.Owner);
+            data.Writer.Warn($"[{lease.Topology.Name}] warning: {data.Message}");
         }
     }
+
+    private bool IsMixedStartup(SetUpLease.Save startup) =>
+        startup is { FollowsOwnData: true, IsProven: true } && lease.HostSearch?.FindsInAssembly(startup.Application!) is true;
+
+    private IEnumerable<string> ListPossibleCauses() =>
+    [
+        .. OwnLeases.Select(own => own.Doubt).OfType<string>(),
+        .. SetUps.Where(setUp => setUp.HasUsedEarlierTopology(lease.TestBed)).Select(SetUpAdvice.Replaced),
+        .. SetUpDoubts.ListPossibleCauses(lease.TestBed, lease.SetUp, _start),
+    ];
+
+    private sealed record ForeignData(SetUp Writer, string Message);
 }

@@ -1,0 +1,93 @@
+using System.Collections;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace Armadillo.Testing.RunOnce;
+
+/// <summary>A flag, a cached result, a task or a lazy value.</summary>
+/// <param name="root">The static field.</param>
+/// <param name="member">The field of the singleton in <paramref name="root"/>; null when that is the guard itself.</param>
+/// <param name="isInitiallyTrue">Whether it is a flag that the first run sets to false.</param>
+internal sealed class FieldGuard(FieldInfo root, FieldInfo? member, bool isInitiallyTrue) : OnceGuard
+{
+    private const BindingFlags Instance = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
+
+    /// <summary>The field of an automatic property has the name of that property in angle brackets.</summary>
+    public override string Name => $"{root.DeclaringType!.Name}.{root.Name.TrimStart('<').Split('>')[0]}";
+
+    /// <summary>Returns whether objects of a type exist before their work is done.</summary>
+    public static bool IsDeferred(Type type) => type.IsAssignableTo(typeof(Task)) || IsLazy(type) || FindWrappedLazy(type) is not null;
+
+    public override int CountRuns(bool countsUnfinished)
+    {
+        var value = StaticFields.Peek(root);
+        if (member is not null)
+        {
+            var singleton = member.DeclaringType!.IsInstanceOfType(value) ? value : Unwrap(value);
+            value = member.DeclaringType.IsInstanceOfType(singleton) ? member.GetValue(singleton) : null;
+        }
+
+        switch (Unwrap(value))
+        {
+            case null or "":
+                return 0;
+            case Task task:
+                return countsUnfinished || task.IsCompleted ? 1 : 0;
+            case not null when IsDeferred(value!.GetType()):
+                return 1;
+            case bool flag:
+                return flag == isInitiallyTrue ? 0 : 1;
+            case ValueType number:
+                return number.Equals(RuntimeHelpers.GetUninitializedObject(number.GetType())) ? 0 : 1;
+            case IDictionary cache when !countsUnfinished:
+                return CountFinished(cache);
+            case IEnumerable items when items.GetType().GetProperty(nameof(ICollection.Count))?.GetValue(items) is int count:
+                return count;
+            default:
+                return 1;
+        }
+    }
+
+    private static int CountFinished(IDictionary cache)
+    {
+        try
+        {
+            return cache.Values.Cast<object?>().Count(value => Unwrap(value) is not (null or Task { IsCompleted: false }));
+        }
+        catch (InvalidOperationException)
+        {
+            // Another thread is adding an entry, and the next look counts it.
+            return 0;
+        }
+    }
+
+    private static bool IsLazy(Type? type) =>
+        type is not null && ((type.IsGenericType && type.GetGenericTypeDefinition() == typeof(Lazy<>)) || IsLazy(type.BaseType));
+
+    /// <summary>The usual <c>AsyncLazy&lt;T&gt;</c> is an awaitable object around a <c>Lazy&lt;Task&lt;T&gt;&gt;</c>.</summary>
+    private static FieldInfo? FindWrappedLazy(Type type) => type.GetMember(nameof(Task.GetAwaiter)).Length == 0
+        ? null
+        : Array.Find(type.GetFields(Instance), field => IsLazy(field.FieldType));
+
+    /// <summary>Returns the value of a lazy object without creating it, and any other object as it is.</summary>
+    private static object? Unwrap(object? value)
+    {
+        if (value?.GetType() is not { } type)
+        {
+            return null;
+        }
+
+        if (!IsLazy(type))
+        {
+            return FindWrappedLazy(type) is { } wrapped ? Unwrap(wrapped.GetValue(value)) : value;
+        }
+
+        while (IsLazy(type.BaseType))
+        {
+            type = type.BaseType!;
+        }
+
+        var isCreated = type.GetProperty(nameof(Lazy<>.IsValueCreated))!.GetValue(value) is true;
+        return isCreated ? type.GetProperty(nameof(Lazy<>.Value))!.GetValue(value) ?? true : null;
+    }
+}

@@ -1,0 +1,198 @@
+using System.Reflection;
+using System.Reflection.Emit;
+
+namespace Armadillo.Testing.RunOnce;
+
+/// <summary>A field that makes later runs of some code skip a call which can write to a server.</summary>
+/// <param name="Field">The field.</param>
+/// <param name="RemainingWork">What the guarded code still does after it has set the field.</param>
+internal sealed record GuardField(FieldInfo Field, ServerEffect RemainingWork);
+
+/// <summary>
+/// Finds the guard fields of methods. A field that each run assigns, counts up or appends to is none, because it skips nothing. It is not
+/// thread-safe.
+/// </summary>
+internal sealed class GuardSearch(CallGraph calls)
+{
+    private const BindingFlags Constructors = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
+
+    private readonly Dictionary<MethodBase, FieldFlow> _flows = [];
+    private readonly Dictionary<MethodBase, List<GuardField>> _guards = [];
+
+    public List<GuardField> Find(MethodBase method)
+    {
+        if (!_guards.TryGetValue(method, out var guards))
+        {
+            _guards[method] = guards = [.. calls.Read(method).SelectMany((_, index) => FindAt(method, index)).Distinct()];
+        }
+
+        return guards;
+    }
+
+    /// <summary>Returns whether a flag is true until the work is done, as <c>_isFirstRun</c> is.</summary>
+    public bool IsInitiallyTrue(FieldInfo field) =>
+        field.FieldType == typeof(bool) && ReadInitializer(field).LastOrDefault()?.Code == OpCodes.Ldc_I4_1;
+
+    /// <summary>Returns the indexes of the instructions that can follow one side of a branch before the branch runs again.</summary>
+    private static HashSet<int> FindFollowers(IlInstruction[] body, int branch, int side)
+    {
+        var found = new HashSet<int>();
+        var pending = new Stack<int>([side]);
+        while (pending.TryPop(out var index))
+        {
+            if (index == branch || !found.Add(index))
+            {
+                continue;
+            }
+
+            foreach (var next in body[index].FallsThrough ? body[index].Targets.Append(index + 1) : body[index].Targets)
+            {
+                pending.Push(next);
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>Returns whether a method takes a place for a value and a factory for it, as <c>LazyInitializer</c> does.</summary>
+    private static bool TakesFactory(MethodBase method)
+    {
+        var types = Array.ConvertAll(method.GetParameters(), parameter => parameter.ParameterType);
+        var takesPlace = method.Name == "GetOrAdd" || Array.Exists(types, type => type.IsByRef);
+        return takesPlace && Array.Exists(types, type => type.IsAssignableTo(typeof(Delegate)));
+    }
+
+    private IEnumerable<GuardField> FindAt(MethodBase method, int index)
+    {
+        var body = calls.Read(method);
+        switch (body[index])
+        {
+            case { Code.FlowControl: FlowControl.Cond_Branch, Targets: [var target] }:
+                return GetInputs(method, index).SelectMany(field => FindAtBranch(method, field, index, target));
+            case { Member: FieldInfo field, StoresField: false } when IsInitializedWithWork(field):
+                return [new GuardField(field, ServerEffect.None)];
+            case { Callee: { } callee } when TakesFactory(callee):
+                var factory = body.Take(index).LastOrDefault(other => other.DelegateTarget is not null);
+                if (factory is not null && calls.FindEffect(factory) == ServerEffect.None)
+                {
+                    return [];
+                }
+
+                // Unlike those of .NET, a method of the user may set the field before it calls the factory.
+                var remainingWork = calls.IsUserCode(callee) ? ServerEffect.MayWrite : ServerEffect.None;
+                return GetInputs(method, index).Select(field => new GuardField(field, remainingWork));
+            default:
+                return [];
+        }
+    }
+
+    private IEnumerable<GuardField> FindAtBranch(MethodBase method, FieldInfo field, int branch, int target)
+    {
+        var body = calls.Read(method);
+        var ofJump = FindFollowers(body, branch, target);
+        var ofNext = FindFollowers(body, branch, branch + 1);
+        foreach (var block in new[] { ofJump.Except(ofNext).Order().ToList(), ofNext.Except(ofJump).Order().ToList() })
+        {
+            if (block.TrueForAll(index => calls.FindEffect(body[index]) == ServerEffect.None))
+            {
+                continue;
+            }
+
+            // `if (Done.Add(name))` sets the field in its condition, and `_x = _x ?? Create()` right after the block.
+            var isSetFirst = Trace(method, Enumerable.Range(0, branch), field, []).IsSet;
+            var inBlock = Trace(method, block, field, [], new Progress(isSetFirst, ServerEffect.None));
+            var rest = Enumerable.Range(0, body.Length).Skip(block[^1] + 1);
+            var afterBlock = field.FieldType == typeof(bool) ? rest : rest.Take(1).Where(index => body[index].StoresField);
+            if (inBlock.IsSet || Trace(method, afterBlock, field, []).IsSet)
+            {
+                yield return new GuardField(field, inBlock.RemainingWork);
+            }
+        }
+    }
+
+    /// <summary>Goes through instructions and into their calls, to find out whether they set a field and what they do afterwards.</summary>
+    private Progress Trace(
+        MethodBase method, IEnumerable<int> indexes, FieldInfo field, HashSet<MethodBase> visited, Progress progress = default)
+    {
+        const int MaxMethods = 500;
+        var body = calls.Read(method);
+        foreach (var index in indexes)
+        {
+            if (progress.IsSet)
+            {
+                progress = progress.Add(calls.FindEffect(body[index]));
+            }
+            else if (Sets(method, index, field))
+            {
+                progress = progress with { IsSet = true };
+            }
+            else if (body[index].Member is MethodBase callee && calls.IsUserCode(callee) && visited.Count < MaxMethods
+                && !(callee.IsSpecialName && Clears(body, index, field)) && visited.Add(callee))
+            {
+                progress = Trace(callee, Enumerable.Range(0, calls.Read(callee).Length), field, visited);
+            }
+        }
+
+        return progress;
+    }
+
+    private bool Sets(MethodBase method, int index, FieldInfo field)
+    {
+        var body = calls.Read(method);
+        if (body[index].StoresField)
+        {
+            return field.Equals(body[index].Member) && !Clears(body, index, field);
+        }
+
+        var changesArgument = body[index].Callee is
+        {
+            Name: "Add" or "TryAdd" or "set_Item" or "Exchange" or "CompareExchange" or "Increment" or "Write",
+        } callee && !calls.IsUserCode(callee);
+        return changesArgument && GetInputs(method, index).Contains(field);
+    }
+
+    /// <summary>Returns whether the value of an assignment is the initial one, as in a teardown that deletes a row and its ID.</summary>
+    private bool Clears(IlInstruction[] body, int index, FieldInfo field)
+    {
+        var value = body.Take(index).LastOrDefault(other => other.Code != OpCodes.Volatile)?.Code;
+        return value == OpCodes.Ldnull || value == (IsInitiallyTrue(field) ? OpCodes.Ldc_I4_1 : OpCodes.Ldc_I4_0);
+    }
+
+    private bool IsInitializedWithWork(FieldInfo field) => calls.IsUserField(field) && FieldGuard.IsDeferred(field.FieldType)
+        && ReadInitializer(field).Any(instruction => calls.FindEffect(instruction) != ServerEffect.None);
+
+    /// <summary>Returns the instructions of a constructor that compute the first value of a field.</summary>
+    private IlInstruction[] ReadInitializer(FieldInfo field)
+    {
+        foreach (var constructor in field.DeclaringType!.GetConstructors(Constructors).Where(other => other.IsStatic == field.IsStatic))
+        {
+            var body = calls.Read(constructor);
+            var end = Array.FindIndex(body, other => other.StoresField && field.Equals(other.Member));
+            if (end > 0)
+            {
+                var previous = Array.FindLastIndex(body, end - 1, StoresUserField);
+                return [.. body[(previous + 1)..end].Where(other => other.Code != OpCodes.Volatile)];
+            }
+        }
+
+        return [];
+    }
+
+    private bool StoresUserField(IlInstruction instruction) =>
+        instruction is { StoresField: true, Member: FieldInfo field } && calls.IsUserField(field);
+
+    private IReadOnlySet<FieldInfo> GetInputs(MethodBase method, int index)
+    {
+        if (!_flows.TryGetValue(method, out var flow))
+        {
+            _flows[method] = flow = new FieldFlow(calls, calls.Read(method));
+        }
+
+        return flow.GetInputs(index);
+    }
+
+    private readonly record struct Progress(bool IsSet, ServerEffect RemainingWork)
+    {
+        public Progress Add(ServerEffect effect) => effect > RemainingWork ? this with { RemainingWork = effect } : this;
+    }
+}

@@ -1,0 +1,126 @@
+using Armadillo.Testing.MariaDb;
+using Armadillo.Testing.Postgres;
+using Armadillo.Testing.Tests.Baselines;
+using static Armadillo.Testing.Applications.Tests.ShopDatabase;
+
+namespace Armadillo.Testing.Applications.Tests;
+
+/// <summary>Classes whose set-ups create a schema or a database.</summary>
+public sealed class ClassSchemaTests
+{
+    private const string Count = "SELECT count(*) FROM orders";
+
+    private const string PostgresSchema = """
+        CREATE EXTENSION citext;
+        CREATE SCHEMA "a ""b";
+        CREATE TYPE mood AS ENUM ('good');
+        CREATE TYPE pair AS (a int, b int);
+        CREATE DOMAIN amount AS int CHECK (VALUE > 0);
+        CREATE TABLE "a ""b".members (id serial PRIMARY KEY, name citext UNIQUE, mood mood);
+        CREATE TABLE visits (id int GENERATED ALWAYS AS IDENTITY, member int REFERENCES "a ""b".members) PARTITION BY HASH (id);
+        CREATE TABLE all_visits PARTITION OF visits FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+        CREATE INDEX ON visits (member);
+        CREATE INDEX products ON orders (product);
+        CREATE VIEW names AS SELECT product FROM orders;
+        CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+        CREATE TRIGGER keep BEFORE INSERT ON orders FOR EACH ROW EXECUTE FUNCTION keep()
+        """;
+
+    private const string MariaDbSchema = """
+        CREATE TABLE `a ``b` (id int AUTO_INCREMENT PRIMARY KEY);
+        CREATE TABLE visits (member int, FOREIGN KEY (member) REFERENCES `a ``b` (id));
+        CREATE SEQUENCE numbers;
+        CREATE VIEW names AS SELECT product FROM orders;
+        CREATE PROCEDURE count_orders() SELECT count(*) FROM orders
+        """;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_schema_and_the_database_of_a_class_are_dropped_without_a_restart(bool isMariaDb)
+    {
+        await using var tests = new TestSeries<ShopDatabase>(() => new(CreateSpec(isMariaDb)));
+        var shop = tests.Fixture;
+        var output = "";
+
+        foreach (var name in new[] { "First", "Second" })
+        {
+            var series = new ClassSeries<ShopDatabase>(tests, name);
+            await series.SetUpAsync(async () =>
+            {
+                await shop.RunAsync($"{(isMariaDb ? MariaDbSchema : PostgresSchema)}; INSERT INTO orders VALUES ('milk')");
+                await shop.RunAsync("CREATE DATABASE own");
+                await RunAsync($"{shop.ConnectionString};Database=own", Seed("rice"), isMariaDb);
+            });
+            output += await series.RunAsync(async () => Assert.Equal("2", await shop.RunAsync("SELECT count(*) FROM names")));
+            await series.EndAsync();
+        }
+
+        Assert.False(output.Contains("slow reset", StringComparison.Ordinal), output);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_class_gets_its_dropped_table_back_and_a_change_that_no_drop_undoes_reaches_no_other(bool isMariaDb)
+    {
+        await using var tests = new TestSeries<ShopDatabase>(() => new(CreateSpec(isMariaDb)) { VerifyReset = false });
+        var shop = tests.Fixture;
+        var (first, second) = (new ClassSeries<ShopDatabase>(tests, "First"), new ClassSeries<ShopDatabase>(tests, "Second"));
+
+        await first.SetUpAsync(() => shop.RunAsync("CREATE TABLE notes AS SELECT 7 AS id"));
+        await tests.RunFailingAsync(() => shop.RunAsync("SELECT id FROM notes"));
+        await first.RunAsync(async () => Assert.Equal("7", await shop.RunAsync("SELECT id FROM notes")));
+        await second.SetUpAsync(() => shop.RunAsync("CREATE TABLE notes (id int); ALTER TABLE orders ADD note text"));
+
+        await tests.RunFailingAsync(() => shop.RunAsync("SELECT note FROM orders"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task On_an_existing_server_classes_share_their_set_ups_and_teardowns_with_a_warning(bool isMariaDb)
+    {
+        await using var owner = new ShopDatabase(CreateSpec(isMariaDb)) { VerifyReset = false };
+        var address = owner.ConnectionString;
+        ITopologySpec spec = isMariaDb ? new MariaDbSpec { ExistingServer = address } : new PostgresSpec { ExistingServer = address };
+        var warnings = new RunWarnings();
+        await using var tests = new TestSeries<ShopDatabase>(() => new(spec) { VerifyReset = false }, warnings.CreateRun());
+        var shop = tests.Fixture;
+        (string SetUp, string TearDown)[] classes =
+        [
+            (Seed("tea"), "DROP TABLE orders"),
+            ($"{Orders}; INSERT INTO orders VALUES ('tea')", "SELECT 1"),
+            (Seed("tea"), "SELECT 1"),
+        ];
+
+        foreach (var (setUp, tearDown) in classes)
+        {
+            var series = new ClassSeries<ShopDatabase>(tests, "Class");
+            await series.SetUpAsync(() => shop.RunAsync(setUp));
+            await series.RunAsync(async () => Assert.Equal("2", await shop.RunAsync($"INSERT INTO orders VALUES ('own'); {Count}")));
+            await series.EndAsync(() => shop.RunAsync(tearDown));
+        }
+
+        Assert.Contains("If that is intended, set Tests:ClassSetUps=Shared", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task With_PerClass_an_existing_server_refuses_the_test_that_would_see_the_data_of_another_class()
+    {
+        await using var owner = new ShopDatabase(CreateSpec(isMariaDb: false)) { VerifyReset = false };
+        var spec = new PostgresSpec { ExistingServer = owner.ConnectionString };
+        await using var tests = new TestSeries<ShopDatabase>(() => new(spec) { ClassSetUps = ClassSetUpMode.PerClass });
+        await new ClassSeries<ShopDatabase>(tests, "First").SetUpAsync(() => tests.Fixture.RunAsync(Seed("tea")));
+
+        var refusal = await new ClassSeries<ShopDatabase>(tests, "Second").RunRefusedAsync();
+
+        Assert.Contains("has room for only one baseline", refusal, StringComparison.Ordinal);
+    }
+
+    private static ITopologySpec CreateSpec(bool isMariaDb)
+    {
+        var seed = SqlMigration.FromSql(Seed("tea"));
+        return isMariaDb ? new MariaDbSpec { Migrations = [seed] } : new PostgresSpec { Migrations = [seed], Superuser = true };
+    }
+}

@@ -16,6 +16,9 @@ internal sealed class TopologyActivity(Topology topology)
     /// </summary>
     private const int MinQuietRoundsOfHosts = 10;
 
+    /// <summary>The probes leave out a transaction until it has outlasted a few samples.</summary>
+    private const int RoundsUntilPending = 8;
+
     /// <summary>Only the wait before the baseline adds to them, so that no test changes the waits of a later one.</summary>
     private ImmutableHashSet<string> _heartbeats = [];
 
@@ -56,11 +59,11 @@ internal sealed class TopologyActivity(Topology topology)
 
     /// <summary>Returns whether anything but the kits is connected to a server, or whether that cannot be found out.</summary>
     public Task<bool> MayHaveClientsAsync(CancellationToken cancellationToken) =>
-        IdleWatch.MayPersistAsync(CreateServerSources(), sample => sample.HasClients, cancellationToken);
+        IdleWatch.MayPersistAsync(CreateServerSources(), sample => sample.HasClients, warmUpRounds: 0, cancellationToken);
 
     /// <summary>Returns whether a client has unfinished work, such as an open transaction, or whether that cannot be found out.</summary>
     public Task<bool> MayHavePendingWorkAsync(CancellationToken cancellationToken) =>
-        IdleWatch.MayPersistAsync(CreateServerSources(), sample => sample.Pending.Count > 0, cancellationToken);
+        IdleWatch.MayPersistAsync(CreateServerSources(), sample => sample.Pending.Count > 0, RoundsUntilPending, cancellationToken);
 
     /// <summary>Returns whether the configuration of a host has an address of the topology.</summary>
     public bool IsConfiguredIn(ApplicationHost host) => host.HasConfigured(ClientPorts);

@@ -73,8 +73,6 @@ public sealed class ScriptReadingTests : IDisposable
 
     [Theory]
     [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nDROP TABLE b;")]
-    [InlineData("UPDATE a SET n = 2;\n-- Down migration\n-- Restores n.\nUPDATE a SET n = 1;")]
-    [InlineData("DROP TABLE a;\n-- Down migration (rollback)\nCREATE TABLE a ();")]
     [InlineData("CREATE TABLE a ();\n-- Down migration: by hand\nDROP TABLE b;\n-- Down migration\n")]
     public void A_line_that_may_be_a_comment_is_refused_but_stays_a_marker_for_released_callers(string sql)
     {
@@ -104,9 +102,9 @@ public sealed class ScriptReadingTests : IDisposable
     }
 
     [Theory]
-    [InlineData("V1__a.sql", "SELECT 1;\nSELECT '-- ${owner}';", "Flyway")]
-    [InlineData("1_a.sql", "SELECT 1;\nSELECT '$owner$';", "DbUp")]
-    [InlineData("1_a.sql", "SELECT 1;\nCREATE SCHEMA \"$owner$\";", "DbUp")]
+    [InlineData("V1__a.sql", "SELECT 1;\nSELECT '-- ${owner}', '${flyway:table}';", "Flyway")]
+    [InlineData("Script0001.sql", "SELECT 1;\nSELECT '$owner$';", "DbUp")]
+    [InlineData("Script0001.sql", "SELECT 1;\nCREATE SCHEMA \"$owner$\";", "DbUp")]
     [InlineData("1_a.sql", "-- +goose ENVSUB ON\nSELECT '${owner?}';\n-- +goose Up\n", "Goose")]
     public void A_placeholder_without_a_value_is_refused_with_the_line_that_gives_one(string file, string text, string tool)
     {

@@ -27,7 +27,10 @@ internal static class FolderReader
             folder.Problems.Add($"There are values for placeholders, but MigrationTool.{rules.Tool} has no placeholders.");
         }
 
+        folder.IsToolProven = rules.IsProven(folder);
         rules.Select(folder);
+        new ExtraScripts(folder, rules).Review();
+        FallbackOrder.Apply(folder, rules);
         new StrayScripts(folder, rules).Settle();
         if (folder.Problems.Count > 0)
         {
@@ -35,8 +38,14 @@ internal static class FolderReader
         }
 
         var isToolUnknown = tool is null && rules.Tool == MigrationTool.Numbered;
+        if (isToolUnknown)
+        {
+            DbUpRules.WarnAboutVariables(folder);
+        }
+
         var values = placeholders ?? new Dictionary<string, string>();
         var steps = folder.Steps.ConvertAll(step => Complete(folder, step, isToolUnknown, values));
+        WarnAboutDownLines(folder, steps);
         var summary = new FolderSummary(
             directory, folder.Call, rules.Name, [.. steps.Select(step => step.File.RelativePath).Distinct()], folder.Skipped,
             [.. folder.Warnings.Distinct()]);
@@ -52,6 +61,27 @@ internal static class FolderReader
         }
 
         return steps.ConvertAll(step => new FolderMigration(step.File.FullPath, step.File.RelativePath, step.Settings, summary));
+    }
+
+    private static void WarnAboutDownLines(FolderListing folder, List<FolderStep> steps)
+    {
+        var places = new List<string>();
+        foreach (var (file, settings) in steps.DistinctBy(step => step.File))
+        {
+            if (settings.Tool == MigrationTool.Numbered || (!folder.IsToolNamed && !KnownTools.Get(settings.Tool).HasSections))
+            {
+                var lines = new List<int>();
+                DownSections.RemoveAny(file.Text, refusesDoubt: false, lines);
+                places.AddRange(lines.Select(line => $"{file} (line {line})"));
+            }
+        }
+
+        if (places.Count > 0)
+        {
+            folder.Warnings.Add(
+                $"what follows '-- Down migration' does not run in {MigrationNames.Join(places)}. To confirm that, write the lines "
+                + "'-- Up Migration' and '-- Down Migration' without further words. For a comment, begin it with other words.");
+        }
     }
 
     /// <summary>Adds what depends on the content of a file: whose markers it has, and the values of its placeholders.</summary>
@@ -72,7 +102,7 @@ internal static class FolderReader
         {
             Tool = rules.Tool,
             IsToolNamed = folder.IsToolNamed,
-            IsToolUnknown = isToolUnknown,
+            HasDbUpName = isToolUnknown && DbUpRules.IsTypicalName(step.File.Name),
             Values = values,
         };
         return step with { Settings = settings };

@@ -13,7 +13,7 @@ public static class MigrationFiles
     /// <summary>Returns the full paths of the files that <see cref="SqlMigration.FromDirectory"/> runs, in its order.</summary>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
     /// <exception cref="DirectoryNotFoundException">It does not exist.</exception>
-    /// <exception cref="SpecException">It has no migration, has one that cannot run, or has two possible readings.</exception>
+    /// <exception cref="SpecException">It has no migration, or has one that cannot run.</exception>
     public static IReadOnlyList<string> Find(string path) =>
         FolderReader.Read(path, tool: null, placeholders: null).ConvertAll(migration => migration.FilePath);
 
@@ -25,7 +25,7 @@ public static class MigrationFiles
         return DownSections.RemoveAny(sql, refusesDoubt: false);
     }
 
-    /// <summary>Does what <see cref="RemoveDownPart"/> does, but refuses a down marker that may also be a comment.</summary>
+    /// <summary>Does what <see cref="RemoveDownPart"/> does, but refuses a down marker that reads like a comment.</summary>
     /// <param name="sql">The text, as for <see cref="RemoveDownPart"/>.</param>
     /// <exception cref="InvalidDataException">A line may be a marker or a comment. The message begins with the line number.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]

@@ -54,11 +54,12 @@ public sealed class SqlMigration
     /// </summary>
     /// <remarks>
     /// An SQL file beside the migrations that the tool ignores, such as <c>seed.sql</c>, runs with a warning. Use <see cref="FromTool"/>
-    /// to skip such files, or to give values for placeholders.
+    /// to skip such files, or to give values for placeholders. Where the files do not prove their tool, their text runs as written, and a
+    /// warning names what was guessed.
     /// </remarks>
     /// <param name="path">The directory. A relative path starts at the directory of the test assembly.</param>
     /// <exception cref="DirectoryNotFoundException">The directory does not exist.</exception>
-    /// <exception cref="SpecException">The directory has no migration, has one that cannot run, or has two possible readings.</exception>
+    /// <exception cref="SpecException">The directory has no migration, or has one that cannot run.</exception>
     public static IReadOnlyList<SqlMigration> FromDirectory(string path) =>
         FolderReader.Read(path, tool: null, placeholders: null).ConvertAll(FromFolder);
 

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Armadillo.Testing.MigrationFolders.Reading;
 using Armadillo.Testing.MigrationFolders.Tools;
-using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.MigrationFolders;
 
@@ -55,16 +54,23 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
         {
             folder.SkipWithWarning(file, _reason);
         }
-        else if (mentionsUndo || (!isNumbered && OnlyRemoves(file.Text) && FollowsMigration(file)))
+        else if (mentionsUndo && UndoScripts.UndoesItsVersion(folder, file))
         {
-            var suspicion = mentionsUndo ? "may undo a migration" : "only drops or deletes, as a script for cleaning up does";
-            folder.Refuse(
-                file,
-                $"{file} is {_reason}, and {suspicion}. To skip it, write {folder.Call.With(rules.Tool)}. "
-                + "To run it after all, add SqlMigration.FromFile to that.");
+            folder.SkipWithWarning(file, UndoScripts.Reason);
+        }
+        else if (!isNumbered && FollowsMigration(file) && IsDestructive(file))
+        {
+            folder.SkipWithWarning(file, $"{_reason}, and only drops or deletes");
         }
 
         return !folder.IsOpen(file);
+    }
+
+    /// <summary>Numbers and Flyway's names are also used with tools that run every file, so they need stronger evidence.</summary>
+    private bool IsDestructive(FolderFile file)
+    {
+        var mayRunEveryFile = folder.IsToolGuessed && rules.Tool is MigrationTool.Numbered or MigrationTool.Flyway;
+        return mayRunEveryFile ? CleanupScripts.Wipes(folder, file) : CleanupScripts.MayLoseData(folder, file);
     }
 
     private void SkipOtherFile(FolderFile file)
@@ -142,27 +148,6 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
         .Select(match => match.Groups["name"].Value)
         .Any(table => UndoScripts.MentionsUndo($"{table}.") && file.Name.Contains(table, StringComparison.OrdinalIgnoreCase));
 
-    private static bool OnlyRemoves(string text)
-    {
-        var words = string.Join(' ', ScriptText.FindTokens(text, SqlTokenKind.Word).Select(range => text[range]));
-        var emptiesSchema = SchemaRemoval().IsMatch(words) && !Addition().IsMatch(SchemaRenewal().Replace(words, ""));
-        return emptiesSchema || (!Addition().IsMatch(words) && Removal().IsMatch(words));
-    }
-
     [GeneratedRegex(@"\bCREATE\s+TABLE\s+(IF\s+NOT\s+EXISTS\s+)?([^\s.(]+\.)?[`""]?(?<name>\w+)", MigrationNames.Options)]
     private static partial Regex NewTable();
-
-    [GeneratedRegex(@"\b(CREATE|INSERT|REPLACE|UPDATE|MERGE|COPY|LOAD|ADD|GRANT|CALL|DO|SOURCE|ir?)\b", MigrationNames.Options)]
-    private static partial Regex Addition();
-
-    /// <summary>A script that only lifts constraints or triggers prepares the database for tests, and loses no data.</summary>
-    [GeneratedRegex(
-        @"\b(DROP(?! (CONSTRAINT|FOREIGN KEY|CHECK|NOT NULL|DEFAULT|TRIGGER|POLICY)\b)|TRUNCATE|DELETE)\b", MigrationNames.Options)]
-    private static partial Regex Removal();
-
-    [GeneratedRegex(@"\bDROP SCHEMA (IF EXISTS )?public\b", MigrationNames.Options)]
-    private static partial Regex SchemaRemoval();
-
-    [GeneratedRegex(@"\b(CREATE SCHEMA|GRANT)\b", MigrationNames.Options)]
-    private static partial Regex SchemaRenewal();
 }

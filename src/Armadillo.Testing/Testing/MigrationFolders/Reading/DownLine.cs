@@ -35,6 +35,12 @@ internal sealed record DownLine
     /// <summary>Whether these words continue a sentence, as in "Down migration is not possible".</summary>
     public required bool IsSentence { get; init; }
 
+    /// <summary>Whether these words say that there is no such section, as in "Down migration: by hand".</summary>
+    public required bool DeniesSection { get; init; }
+
+    /// <summary>Whether an unclear line is more likely a marker. Otherwise, taking it for one would lose a part of the migration.</summary>
+    public bool IsLikelyMarker => !DeniesSection && (FollowsUpMarker || !IsAside);
+
     private bool IsHeading => !HasRemark && TouchesCode;
 
     private bool IsAside => KeepsAdding || (QuotesStatements && !PrecedesRemoval);

@@ -19,14 +19,19 @@ internal static partial class DownSections
 
     /// <summary>Removes the down sections of a file whose tool is unknown.</summary>
     /// <param name="text">The file.</param>
-    /// <param name="refusesDoubt">Whether a line that may be a marker or a comment is an error. Otherwise it is a marker.</param>
+    /// <param name="refusesDoubt">Whether an unclear line that reads like a comment is an error. Otherwise it is a marker.</param>
+    /// <param name="guessedLines">Receives the numbers of the unclear lines that were taken for markers.</param>
     /// <exception cref="InvalidDataException">Such a line is refused.</exception>
-    public static string RemoveAny(string text, bool refusesDoubt = true)
+    public static string RemoveAny(string text, bool refusesDoubt = true, List<int>? guessedLines = null)
     {
         var rest = Remove(text, ToolDownMarker(), ToolUpMarker());
-        rest = Remove(rest, ShortDownMarker().Matches(rest, FindIndex(ShortUpMarker(), rest, 0)), ShortUpMarker());
-        return Remove(rest, FindMarkersInWords(rest, refusesDoubt), UpWords());
+        rest = Remove(rest, FindShortMarkers(rest), ShortUpMarker());
+        return Remove(rest, FindMarkersInWords(rest, refusesDoubt, guessedLines), UpWords());
     }
+
+    /// <summary>In a file that only inserts rows, "-- up" and "-- down" describe the data.</summary>
+    private static IEnumerable<Match> FindShortMarkers(string text) => ShortDownMarker().Matches(text, FindIndex(ShortUpMarker(), text, 0))
+        .Where(marker => !Insertion().IsMatch(text, ScriptText.FindCode(text, marker.Index)) || Change().IsMatch(text));
 
     private static string Remove(string text, IEnumerable<Match> downMarkers, Regex? upMarker)
     {
@@ -48,7 +53,7 @@ internal static partial class DownSections
     }
 
     /// <summary>"-- Down migration" is a marker of node-pg-migrate, but also the beginning of an ordinary comment.</summary>
-    private static IEnumerable<Match> FindMarkersInWords(string text, bool refusesDoubt)
+    private static IEnumerable<Match> FindMarkersInWords(string text, bool refusesDoubt, List<int>? guessedLines)
     {
         var lines = DownWords().Matches(text);
         if (lines.Count == 0)
@@ -83,10 +88,21 @@ internal static partial class DownSections
                 KeepsAdding = firstRemoval > line.Index && Addition().IsMatch(text, nextCode),
                 HasRemark = line.Groups["remark"].Success,
                 IsSentence = line.Groups["sentence"].Success,
+                DeniesSection = Denial().IsMatch(line.Value),
             };
             var meaning = context.Interpret();
-            if (meaning == DownLineMeaning.Unclear && refusesDoubt)
+            if (meaning == DownLineMeaning.Unclear && context.IsLikelyMarker)
             {
+                guessedLines?.Add(text.AsSpan(0, line.Index).Count('\n') + 1);
+            }
+            else if (meaning == DownLineMeaning.Unclear && refusesDoubt)
+            {
+                if (line.Value.StartsWith("---", StringComparison.Ordinal))
+                {
+                    // Further dashes decorate a comment.
+                    continue;
+                }
+
                 throw ScriptText.CreateProblem(
                     text,
                     line.Index,
@@ -171,4 +187,13 @@ internal static partial class DownSections
 
     [GeneratedRegex("[A-Za-z]")]
     private static partial Regex Letter();
+
+    [GeneratedRegex(@"\b(by hand|none|not|no|n/a|irreversible|impossible|see)\b|migration:\s*manual", ScriptText.MarkerOptions)]
+    private static partial Regex Denial();
+
+    [GeneratedRegex(@"\GINSERT\b", ScriptText.MarkerOptions)]
+    private static partial Regex Insertion();
+
+    [GeneratedRegex(@"\b(DROP|DELETE|TRUNCATE|UPDATE|ALTER)\b", ScriptText.MarkerOptions)]
+    private static partial Regex Change();
 }

@@ -24,6 +24,11 @@ internal sealed class FolderListing
 
     public bool IsToolNamed { get; }
 
+    /// <summary>Whether the folder has something that only its tool understands. Names that several tools share prove nothing.</summary>
+    public bool IsToolProven { get; set; }
+
+    public bool IsToolGuessed => !IsToolNamed && !IsToolProven;
+
     /// <summary>The files that are not hidden, in text order within each directory.</summary>
     public IReadOnlyList<FolderFile> Files => _files;
 
@@ -70,7 +75,7 @@ internal sealed class FolderListing
         Skip(file, reason);
         if (!IsToolNamed)
         {
-            Warnings.Add($"{file} is skipped ({reason}).");
+            Warnings.Add($"{file} is skipped ({reason}). If it is needed, add SqlMigration.FromFile or SqlMigration.FromCode.");
         }
     }
 
@@ -80,11 +85,27 @@ internal sealed class FolderListing
         Problems.Add(problem);
     }
 
-    /// <summary>Refuses a migration that is no SQL.</summary>
-    public void RefuseUnsupported(FolderFile file) => Refuse(
-        file,
-        $"{file} is a migration that cannot run here: only .sql files can, and .sql.gz files where the tool reads them. "
-        + "Keep it out of the folder's copy, and do its work with SqlMigration.FromFile or SqlMigration.FromCode.");
+    /// <summary>Skips a file that was selected to run.</summary>
+    public void Withdraw(FolderFile file, string reason)
+    {
+        Steps.RemoveAll(step => step.File == file);
+        Skipped.Add(new SkippedFile(file.RelativePath, reason));
+    }
+
+    /// <summary>Refuses a migration that is not SQL. If the tool is only guessed, the file may be a helper, and is skipped.</summary>
+    public void ReportUnsupported(FolderFile file)
+    {
+        if (IsToolGuessed)
+        {
+            SkipWithWarning(file, "may be a migration, but cannot run here");
+            return;
+        }
+
+        Refuse(
+            file,
+            $"{file} is a migration that cannot run here: only .sql files can, and .sql.gz files where the tool reads them. "
+            + "Keep it out of the folder's copy, and do its work with SqlMigration.FromFile or SqlMigration.FromCode.");
+    }
 
     /// <summary>Reports what the tool would reject. Unless the user has named it, the folder may just borrow its conventions.</summary>
     public void ReportViolation(string violation) => (IsToolNamed ? Problems : Warnings).Add(violation);

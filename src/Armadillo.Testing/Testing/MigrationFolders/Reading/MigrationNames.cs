@@ -43,6 +43,14 @@ internal static partial class MigrationNames
     /// <summary>Whether a file that is no <c>.sql</c> file may still fill a database.</summary>
     public static bool MayHoldSql(string name) => OtherSqlFile().IsMatch(name);
 
+    /// <summary>Joins names for a warning, which shows only the first ones.</summary>
+    public static string Join<T>(IReadOnlyCollection<T> names)
+    {
+        const int MaxCount = 10;
+        var shown = string.Join(", ", names.Take(MaxCount));
+        return names.Count > MaxCount ? $"{shown} and {names.Count - MaxCount} more" : shown;
+    }
+
     [GeneratedRegex("^((v|m|script|migration)[_ -]?)?(?<digits>[0-9]+)", Options)]
     private static partial Regex LeadingNumber();
 

@@ -78,8 +78,11 @@ internal sealed record ScriptSettings(MigrationTool Tool)
 {
     public bool IsToolNamed { get; init; }
 
-    /// <summary>Whether nothing in the folder shows its tool, which may then be DbUp.</summary>
-    public bool IsToolUnknown { get; init; }
+    /// <summary>Whether nothing in the folder shows its tool but the name of this file, which follows the convention of DbUp.</summary>
+    public bool HasDbUpName { get; init; }
+
+    /// <summary>Whether a placeholder without a value is ordinary text.</summary>
+    public bool KeepsUnknownPlaceholders { get; init; }
 
     /// <summary>Whether a configuration file turns off the tool's transaction.</summary>
     public bool DisablesTransaction { get; init; }

@@ -40,6 +40,23 @@ internal static partial class UndoScripts
     public static bool MayUndo(FolderFile file) =>
         MentionsUndo(file.Name) || (DownEnding().IsMatch(file.Name) && Drop().IsMatch(file.Text));
 
+    /// <summary>Decides by its statements whether a file that <see cref="MayUndo"/> undoes the others with its number.</summary>
+    public static bool UndoesItsVersion(FolderListing folder, FolderFile file)
+    {
+        var version = MigrationNames.GetVersion(file.Name);
+        var partners = folder.Files
+            .Where(other => other.IsSql && other.Parent == file.Parent && MigrationNames.GetVersion(other.Name) == version)
+            .Where(other => !MayUndo(other)).Select(other => other.Outline).ToList();
+        var script = file.Outline;
+        if (partners.Exists(partner => partner.Created.Overlaps(script.Dropped) || partner.Dropped.Overlaps(script.Created)))
+        {
+            return true;
+        }
+
+        var addsObjects = script.Created.Except(partners.SelectMany(partner => partner.Created)).Any();
+        return partners.Count > 0 && UndoEnding().IsMatch(file.Name) && !addsObjects;
+    }
+
     public static bool IsUndoFolder(string name) => UndoFolder().IsMatch(name);
 
     [GeneratedRegex(
@@ -60,4 +77,7 @@ internal static partial class UndoScripts
 
     [GeneratedRegex("^_?" + Word + "s?$", MigrationNames.Options)]
     private static partial Regex UndoFolder();
+
+    [GeneratedRegex(Word + @"\.sql$", MigrationNames.Options)]
+    private static partial Regex UndoEnding();
 }

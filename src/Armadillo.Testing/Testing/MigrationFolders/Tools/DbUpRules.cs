@@ -10,30 +10,31 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
 {
     public override bool HasPlaceholders => true;
 
-    /// <summary>Refuses a string such as <c>'$Owner$'</c> in a file whose tool is unknown: DbUp replaces it, and others store it.</summary>
-    public static void ThrowIfVariableIsInString(ScriptSource source)
+    public static bool IsTypicalName(string name) => TypicalName().IsMatch(name);
+
+    /// <summary>Refuses a string that is nothing but a variable, such as <c>'$Owner$'</c>. With DbUp's names, it proves the tool.</summary>
+    public static void ThrowIfStringIsVariable(ScriptSource source)
     {
         var text = source.Text;
-        if (!LoneVariable().IsMatch(text) || GeneratedScript().IsMatch(text))
+        foreach (var variable in FindVariablesInStrings(text))
         {
-            return;
-        }
-
-        var strings = ScriptText.FindTokens(text, SqlTokenKind.String).Where(range => text[range.Start] != '$');
-        foreach (var range in strings.Concat(ScriptText.FindTokens(text, SqlTokenKind.QuotedName)))
-        {
-            // Password hashes have further dollar signs, and a dollar quote inside a string has its tag twice.
-            var literal = text[range];
-            var variables = LoneVariable().Matches(literal);
-            if (variables.Count > 0 && variables.DistinctBy(variable => variable.Value).Count() * 2 == literal.AsSpan().Count('$'))
+            if (text[variable.Index - 1] is '\'' or '"' && text.AsSpan(variable.Index + variable.Length) is ['\'' or '"', ..])
             {
                 throw ScriptText.CreateProblem(
-                    text,
-                    range.Start.Value + variables[0].Index,
-                    $"{variables[0].Value} may be a variable of DbUp, or ordinary text. For a variable, write "
-                    + $"{source.Call.With(MigrationTool.DbUp, variables[0].Groups["name"].Value)}. "
-                    + $"For text, write {source.Call.With(MigrationTool.Numbered)}.");
+                    text, variable.Index, $"the variable {variable.Value} has no value. {DescribeChoice(source.Call, variable)}");
             }
+        }
+    }
+
+    /// <summary>Warns about text such as <c>$name$</c> in a folder without a tool: DbUp replaces it, and others store it.</summary>
+    public static void WarnAboutVariables(FolderListing folder)
+    {
+        var files = folder.Steps.Select(step => step.File).Where(file => FindVariablesInStrings(file.Text).Any()).ToList();
+        if (files.Count > 0)
+        {
+            var variable = FindVariablesInStrings(files[0].Text).First();
+            folder.Warnings.Add(
+                $"text such as {variable.Value} stays as written in {MigrationNames.Join(files)}. {DescribeChoice(folder.Call, variable)}");
         }
     }
 
@@ -47,6 +48,36 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
 
     public override IReadOnlyList<ScriptPart> Read(ScriptSource source) =>
         [new(source.ReplaceAll(source.Text, Variable()), ScriptTransaction.IfNeeded)];
+
+    private static string DescribeChoice(FolderCall call, Match variable) =>
+        $"For a variable of DbUp, write {call.With(MigrationTool.DbUp, variable.Groups["name"].Value)}. "
+        + $"For text, write {call.With(MigrationTool.Numbered)}.";
+
+    private static IEnumerable<Match> FindVariablesInStrings(string text)
+    {
+        if (!LoneVariable().IsMatch(text) || GeneratedScript().IsMatch(text))
+        {
+            yield break;
+        }
+
+        var strings = ScriptText.FindTokens(text, SqlTokenKind.String).Where(range => text[range.Start] != '$');
+        foreach (var range in strings.Concat(ScriptText.FindTokens(text, SqlTokenKind.QuotedName)))
+        {
+            // Password hashes have further dollar signs, and a dollar quote inside a string has its tag twice.
+            var literal = text[range];
+            var count = LoneVariable().Matches(literal).DistinctBy(variable => variable.Value).Count();
+            if (count > 0 && count * 2 == literal.AsSpan().Count('$') && !HashPrefix().IsMatch(literal))
+            {
+                yield return LoneVariable().Match(text, range.Start.Value);
+            }
+        }
+    }
+
+    [GeneratedRegex("^Script[0-9]{3}", MigrationNames.Options)]
+    private static partial Regex TypicalName();
+
+    [GeneratedRegex(@"\$((argon2|[bs]crypt|pbkdf2|sha[0-9]|md5|apr1)[\w-]*|[yPHS])\$", RegexOptions.ExplicitCapture)]
+    private static partial Regex HashPrefix();
 
     [GeneratedRegex(@"\$(?<name>[A-Za-z0-9_\x80-\xFF-]+)\$")]
     private static partial Regex Variable();

@@ -16,7 +16,7 @@ internal sealed partial class FlywayCallbacks
     public FlywayCallbacks(FolderListing folder)
     {
         _folder = folder;
-        _files = folder.Files.Where(file => FlywayFile.IsScript(file) && CallbackName().IsMatch(file.Name))
+        _files = folder.Files.Where(IsCallback)
             .OrderBy(file => Path.GetFileNameWithoutExtension(file.Name).Replace('_', ' '), StringComparer.Ordinal)
             .ToLookup(file => CallbackName().Match(file.Name).Groups["event"].Value);
         foreach (var file in _files["beforeEachMigrateStatement"].Concat(_files["afterEachMigrateStatement"]))
@@ -27,19 +27,22 @@ internal sealed partial class FlywayCallbacks
         // Flyway runs these in the session of the migration. Here, each file has its own.
         foreach (var file in _files["afterConnect"].Concat(_files["beforeEachMigrate"]))
         {
-            if (SchemaChoice().IsMatch(file.Text))
+            var choosesSchema = SchemaChoice().IsMatch(file.Text);
+            if (choosesSchema && (folder.IsToolNamed || MovesTables(file)))
             {
                 folder.Refuse(
                     file,
                     $"{file} chooses a schema for the migrations, but here each file has its own session. Keep it out of the folder's "
                     + "copy, and make that schema the default of the database in an earlier migration.");
             }
-            else if (SessionSetting().IsMatch(file.Text))
+            else if (choosesSchema || SessionSetting().IsMatch(file.Text))
             {
                 folder.Warnings.Add($"What {file} sets does not reach the migrations, because here each file has its own session.");
             }
         }
     }
+
+    public static bool IsCallback(FolderFile file) => FlywayFile.IsScript(file) && CallbackName().IsMatch(file.Name);
 
     public void RunBeforeAll() => Array.ForEach(_firstEvents, Run);
 
@@ -71,6 +74,9 @@ internal sealed partial class FlywayCallbacks
         }
     }
 
+    private bool MovesTables(FolderFile callback) =>
+        !DefaultSchemaChoice().IsMatch(callback.Text) && _folder.Files.Any(file => file.IsSql && file.Outline.HasUnqualifiedTable);
+
     private void Run(string eventName)
     {
         foreach (var file in _files[eventName])
@@ -93,4 +99,7 @@ internal sealed partial class FlywayCallbacks
 
     [GeneratedRegex(@"(\A|;|--.*\n)[ \t\r\n]{0,100}SET\s", ScriptText.MarkerOptions)]
     private static partial Regex SessionSetting();
+
+    [GeneratedRegex("""\b(search_path\s*(=|TO)|SET\s+SCHEMA)\s*("\$user"\s*,\s*)?['"]?public\b""", ScriptText.MarkerOptions)]
+    private static partial Regex DefaultSchemaChoice();
 }

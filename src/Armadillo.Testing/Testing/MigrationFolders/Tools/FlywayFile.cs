@@ -26,6 +26,9 @@ internal sealed partial record FlywayFile(FolderFile File, string Prefix, string
     /// <summary>Whether a file is SQL, or code that Flyway runs.</summary>
     public static bool IsScript(FolderFile file) => ScriptExtension().IsMatch(file.Name);
 
+    /// <summary>Returns Flyway's configuration file; null when it is not in the folder.</summary>
+    public static FolderFile? FindConfiguration(FolderListing folder) => folder.Find("flyway.conf") ?? folder.Find("flyway.toml");
+
     /// <summary>Reads the <c>.conf</c> file of a migration or a callback.</summary>
     /// <returns>Null when the file was skipped or refused instead.</returns>
     public static ScriptSettings? Configure(FolderListing folder, FolderFile file)
@@ -52,7 +55,7 @@ internal sealed partial record FlywayFile(FolderFile File, string Prefix, string
 
         if (!file.IsSql)
         {
-            folder.RefuseUnsupported(file);
+            folder.ReportUnsupported(file);
             return null;
         }
 

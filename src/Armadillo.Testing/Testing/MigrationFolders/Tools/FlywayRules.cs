@@ -27,8 +27,17 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
 
         // Beside other scripts, a subfolder with Flyway's names may be an archive or a copy.
         var hasNumberedTop = folder.TopScripts.Any(file => MigrationNames.IsNumbered(file.Name));
-        return hasNumberedTop ? null : scripts.Find(file => !MigrationNames.IsSideFolder(file.Parent));
+        if (hasNumberedTop || folder.TopScripts.Any(file => HoldsSchema(file, scripts)))
+        {
+            return null;
+        }
+
+        return scripts.Find(file => !MigrationNames.IsSideFolder(file.Parent));
     }
+
+    /// <summary>Evolve and users of DbUp have the same names for versions, but no callbacks, baselines or Java migrations.</summary>
+    public override bool IsProven(FolderListing folder) => FlywayFile.FindConfiguration(folder) is not null
+        || folder.Files.Any(file => FlywayCallbacks.IsCallback(file) || ExclusiveName().IsMatch(file.Name));
 
     public override void Select(FolderListing folder)
     {
@@ -57,6 +66,7 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
         }
 
         callbacks.RunAfterAll();
+        FlywayPlaceholders.Settle(folder);
     }
 
     public override IEnumerable<KeyValuePair<string, string>> FindOwnValues(FolderFile file) =>
@@ -64,8 +74,29 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
 
     public override IReadOnlyList<ScriptPart> Read(ScriptSource source)
     {
-        var text = source.Settings.DisablesPlaceholders ? source.Text : source.ReplaceAll(source.Text, Placeholder());
+        var text = FlywayPlaceholders.Replace(source);
+        if (!source.Settings.IsToolNamed && !source.Settings.DisablesTransaction && EvolveWithoutTransaction().IsMatch(text))
+        {
+            return [new(text, ScriptTransaction.IfNeeded)];
+        }
+
         return [CreatePart(text, source.Settings.DisablesTransaction)];
+    }
+
+    /// <summary>Whether a script such as <c>schema.sql</c> cannot run together with the versions, and so must stand for them.</summary>
+    private static bool HoldsSchema(FolderFile script, List<FolderFile> versions)
+    {
+        var outline = script.Outline;
+        var runsAfterVersions = string.CompareOrdinal(script.Name, "V") > 0;
+        if (FlywayCallbacks.IsCallback(script) || UndoScripts.MayUndo(script) || outline.ChangesSchemas || !runsAfterVersions)
+        {
+            return false;
+        }
+
+        var created = versions.SelectMany(file => file.Outline.CreatedTables);
+        var dropped = versions.Append(script).SelectMany(file => file.Outline.Dropped);
+        var missing = versions.SelectMany(file => file.Outline.Used).Except(versions.SelectMany(file => file.Outline.Created));
+        return outline.NewTables.Overlaps(created.Except(dropped)) || outline.CreatedTables.Overlaps(missing);
     }
 
     /// <summary>Flyway allows each version once. A folder that repeats one in another subfolder cannot be one location.</summary>
@@ -122,7 +153,9 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
     [GeneratedRegex("^([VB][0-9]+([._][0-9]+)*|R)__", RegexOptions.ExplicitCapture)]
     private static partial Regex TypicalName();
 
-    /// <summary>A name has no quotes or commas, so JSON in a dollar quote, such as <c>$${"a": 1}$$</c>, is no placeholder.</summary>
-    [GeneratedRegex(@"\$\{(?<name>[^}\n""',]{1,200})\}")]
-    private static partial Regex Placeholder();
+    [GeneratedRegex(@"^[BU][0-9][0-9._]*__|^[VR][0-9._]*__.*\.(java|kt|class|sql\.conf)$", RegexOptions.ExplicitCapture)]
+    private static partial Regex ExclusiveName();
+
+    [GeneratedRegex(@"\A\s*--.*\bevolve-tx-off\b", ScriptText.MarkerOptions)]
+    private static partial Regex EvolveWithoutTransaction();
 }

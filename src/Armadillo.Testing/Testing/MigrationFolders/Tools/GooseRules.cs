@@ -17,7 +17,7 @@ internal sealed partial class GooseRules() : ToolRules(MigrationTool.Goose, "goo
     {
         foreach (var file in FindTopFiles(folder, GoName()))
         {
-            folder.RefuseUnsupported(file);
+            folder.ReportUnsupported(file);
         }
 
         RunByNumber(folder, RequireMarkers(folder, FindTopFiles(folder, FileName()), "-- +goose Up"));

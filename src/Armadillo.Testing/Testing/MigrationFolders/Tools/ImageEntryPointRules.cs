@@ -14,7 +14,7 @@ internal sealed partial class ImageEntryPointRules() : ToolRules(MigrationTool.I
     {
         foreach (var file in FindTopFiles(folder, UnsupportedName()))
         {
-            folder.RefuseUnsupported(file);
+            folder.ReportUnsupported(file);
         }
 
         var scripts = folder.TopFiles.Where(file => file.IsSql || file.IsCompressedSql);

@@ -26,7 +26,7 @@ internal static class KnownTools
     public static ToolRules RecognizeScript(string text) =>
         Array.Find(_byMarkers, rules => rules.HasMarkers(text)) ?? Get(MigrationTool.Numbered);
 
-    /// <summary>Returns the tool of a folder. A folder with the names of two tools gets a problem.</summary>
+    /// <summary>Returns the tool of a folder. A folder with the names of two tools gets a warning.</summary>
     public static ToolRules Recognize(FolderListing folder)
     {
         var named = FindEvidence(folder, [.. _bySubfolders, .. _byName]);
@@ -38,11 +38,20 @@ internal static class KnownTools
             named.RemoveAll(evidence => evidence.File.Depth > 0 && evidence.Rules.Tool == MigrationTool.Flyway);
         }
 
+        // A tool with markers also accepts a name such as 1_name.up.sql.
+        if (marked is [var only] && named is [{ Rules.Tool: MigrationTool.GolangMigrate }] && MarksBothKindsOfNames(folder, only.Rules))
+        {
+            return only.Rules;
+        }
+
         if (named.Count > 1)
         {
+            named = [.. named.OrderBy(evidence => !evidence.Rules.IsProven(folder)).ThenBy(evidence => evidence.File.Depth)];
             var files = named.Select(evidence => $"{evidence.File} is named for {evidence.Rules.Name}");
             var calls = named.Select(evidence => folder.Call.With(evidence.Rules.Tool));
-            folder.Problems.Add($"{string.Join(", and ", files)}. Say which tool reads the folder: {string.Join(" or ", calls)}.");
+            folder.Warnings.Add(
+                $"{string.Join(", and ", files)}. The rules of {named[0].Rules.Name} apply. "
+                + $"Say which tool reads the folder: {string.Join(" or ", calls)}.");
         }
 
         if (named.Count > 0)
@@ -53,6 +62,13 @@ internal static class KnownTools
         // With the markers of several tools, each file is read by its own.
         var others = marked.Count > 0 ? marked : FindEvidence(folder, _byLocation);
         return others.Count == 1 ? others[0].Rules : Get(MigrationTool.Numbered);
+    }
+
+    private static bool MarksBothKindsOfNames(FolderListing folder, ToolRules rules)
+    {
+        var scripts = folder.TopScripts.Where(file => MigrationNames.IsNumbered(file.Name) && !UndoScripts.IsUndo(folder, file))
+            .ToLookup(file => file.Name.Contains(".up.", StringComparison.OrdinalIgnoreCase), file => file.Text);
+        return scripts[true].All(rules.HasMarkers) && scripts[false].Any(rules.HasMarkers);
     }
 
     private static List<ToolEvidence> FindEvidence(FolderListing folder, ToolRules[] tools)

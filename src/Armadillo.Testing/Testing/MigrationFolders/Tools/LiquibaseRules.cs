@@ -15,6 +15,9 @@ internal sealed partial class LiquibaseRules() : ToolRules(MigrationTool.Liquiba
 
     public override FolderFile? FindEvidence(FolderListing folder) => base.FindEvidence(folder) ?? FindChangelogs(folder).FirstOrDefault();
 
+    /// <summary>Markers prove the tool, but the changelog that selects its files is not read.</summary>
+    public override bool IsProven(FolderListing folder) => false;
+
     public override void Select(FolderListing folder)
     {
         foreach (var file in FindChangelogs(folder))

@@ -17,7 +17,7 @@ internal sealed partial class MyBatisRules() : ToolRules(MigrationTool.MyBatis, 
     {
         if (folder.Find("bootstrap.sql") is { } bootstrap && ScriptText.FindCode(bootstrap.Text) < bootstrap.Text.Length)
         {
-            folder.SkipWithWarning(bootstrap, "only 'migrate bootstrap' runs it; put SqlMigration.FromFile first if it is needed");
+            folder.SkipWithWarning(bootstrap, "only 'migrate bootstrap' runs it, before all migrations");
         }
 
         foreach (var file in FindTopFiles(folder, SpecialName()))

@@ -13,7 +13,7 @@ internal sealed partial class NodePgMigrateRules() : ToolRules(MigrationTool.Nod
     {
         foreach (var file in folder.TopFiles.Where(file => MigrationNames.IsUnsupportedScript(file.Name)))
         {
-            folder.RefuseUnsupported(file);
+            folder.ReportUnsupported(file);
         }
 
         RunInOrder(folder, folder.TopScripts.OrderBy(file => MigrationNames.GetNaturalKey(file.Name), StringComparer.Ordinal));

@@ -12,9 +12,9 @@ internal sealed class NumberedRules() : ToolRules(MigrationTool.Numbered, "numbe
     public override IReadOnlyList<ScriptPart> Read(ScriptSource source)
     {
         var text = DownSections.RemoveAny(source.Text);
-        if (source.Settings.IsToolUnknown)
+        if (source.Settings.HasDbUpName)
         {
-            DbUpRules.ThrowIfVariableIsInString(source with { Text = text });
+            DbUpRules.ThrowIfStringIsVariable(source with { Text = text });
         }
 
         return [new(text, SqlxRules.DisablesTransaction(text) ? ScriptTransaction.None : ScriptTransaction.IfNeeded)];

@@ -5,7 +5,7 @@ namespace Armadillo.Testing.MigrationFolders.Tools;
 
 /// <summary>
 /// Selects files by the numbers in their names. A directory without scripts stands for its subfolders. Where the tools that share this
-/// layout would disagree, the folder is refused until the user names one.
+/// layout would disagree, a warning says what was chosen.
 /// </summary>
 internal sealed partial class NumberedSelection(FolderListing folder, ScriptSettings settings)
 {
@@ -16,7 +16,7 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
     private void Select(List<FolderFile> files, int depth)
     {
         var own = files.FindAll(file => file.Depth == depth);
-        RefuseUnsupported(own, files);
+        ReportUnsupported(own, files);
         var scripts = FindScripts(own);
         var nested = files.FindAll(file => file.Depth > depth);
         if (scripts.Count > 0 && !YieldsToSubfolders(scripts, nested, depth))
@@ -27,8 +27,7 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
 
         var subfolders = nested.GroupBy(file => file.RelativePath.Split('/')[depth])
             .OrderBy(subfolder => MigrationNames.GetNaturalKey(subfolder.Key), StringComparer.Ordinal).ToList();
-        RefuseMixedDates([.. subfolders.Where(subfolder => subfolder.Any(file => file.IsSql)).Select(subfolder => subfolder.Key)]);
-        foreach (var subfolder in subfolders)
+        foreach (var subfolder in MixedDates.Sort(folder, subfolders, group => group.Key, group => group))
         {
             if (UndoScripts.IsUndoFolder(subfolder.Key))
             {
@@ -50,7 +49,7 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
         bool HasOwnScripts(IEnumerable<FolderFile> files) => files.Any(file => file.IsSql && file.Depth == depth + 1);
     }
 
-    private void RefuseUnsupported(List<FolderFile> own, List<FolderFile> files)
+    private void ReportUnsupported(List<FolderFile> own, List<FolderFile> files)
     {
         // db-migrate has a JavaScript file for each migration, which only runs the SQL file of the same name.
         var stems = files.Where(file => file.IsSql).Select(file => SqlEnding().Replace(file.Name, "")).ToHashSet(StringComparer.Ordinal);
@@ -62,7 +61,7 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
             }
             else
             {
-                folder.RefuseUnsupported(file);
+                folder.ReportUnsupported(file);
             }
         }
     }
@@ -115,15 +114,27 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
             return numbers.Count == 0;
         }
 
-        var winner = numbers.Count == 0 ? "the subfolders" : "the files beside the subfolders";
-        var otherChoice = numbers.Count == 0
-            ? $"For only the files beside them, in text order, write {folder.Call.With(MigrationTool.ImageEntryPoint)}. "
-            : "";
-        folder.Problems.Add(
-            $"There are scripts both beside the subfolders ({string.Join(", ", scripts.Take(5))}) and in them, such as {rival}. "
-            + $"Tools disagree on which of them run. For only {winner}, write {folder.Call.With(MigrationTool.Numbered)}. "
-            + $"{otherChoice}For all, in the text order of their paths, write {folder.Call.With(MigrationTool.DbUpWithSubfolders)}.");
-        return false;
+        // A backup or a loose script without tables must not hide the subfolders that create the schema.
+        var isFolderPerMigration = MigrationNames.IsNumbered(rival.RelativePath.Split('/')[depth]);
+        var isLoose = isFolderPerMigration && !scripts.Exists(CreatesTables) && nested.Exists(CreatesTables);
+        var yields = !scripts.Exists(file => file.IsSql) || (numbers.Count == 0 && isLoose);
+        var skipped = yields ? scripts : nested.FindAll(file => file.IsSql);
+        skipped.ForEach(file => folder.Skip(file, yields ? "beside the subfolders that run" : "below the scripts that run"));
+        WarnAboutSubfolders(skipped, hasNumberedScripts: numbers.Count > 0);
+        return yields;
+
+        static bool CreatesTables(FolderFile file) => file.IsSql && file.Outline.CreatedTables.Count > 0;
+    }
+
+    private void WarnAboutSubfolders(List<FolderFile> skipped, bool hasNumberedScripts)
+    {
+        var choices = hasNumberedScripts
+            ? $"For only the files beside the subfolders, write {folder.Call.With(MigrationTool.Numbered)}."
+            : $"For only the subfolders, write {folder.Call.With(MigrationTool.Numbered)}. "
+                + $"For only the files beside them, in text order, write {folder.Call.With(MigrationTool.ImageEntryPoint)}.";
+        folder.Warnings.Add(
+            $"there are scripts both beside the subfolders and in them, and these are skipped: {MigrationNames.Join(skipped)}. {choices} "
+            + $"For all, in the text order of their paths, write {folder.Call.With(MigrationTool.DbUpWithSubfolders)}.");
     }
 
     /// <summary>Whether a file in a subfolder is numbered like a further migration, and not like a copy or a helper.</summary>
@@ -143,7 +154,7 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
     private void RunScripts(List<FolderFile> scripts)
     {
         var numbered = scripts.FindAll(file => MigrationNames.IsNumbered(file.Name));
-        RefuseMixedDates(numbered.ConvertAll(file => file.Name));
+        numbered = MixedDates.Sort(folder, numbered, file => file.Name, file => [file]);
         var versions = numbered.Where(file => !UndoScripts.MayUndo(file))
             .Select(file => MigrationNames.GetVersion(file.Name)).ToHashSet(StringComparer.Ordinal);
         foreach (var file in numbered.Count > 0 ? numbered : scripts)
@@ -156,52 +167,32 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
             {
                 folder.Skip(file, UndoScripts.Reason);
             }
+            else if (UndoScripts.UndoesItsVersion(folder, file))
+            {
+                folder.Skip(file, UndoScripts.Reason);
+                folder.Warnings.Add(
+                    $"{file} is skipped, because it seems to undo the migration with the same number. To confirm that, write "
+                    + $"{folder.Call.With(MigrationTool.Numbered)}. To run it, give it a number of its own.");
+            }
             else
             {
-                folder.Refuse(
-                    file,
-                    $"{file} has the number of another migration, and may undo it. To skip it, write "
-                    + $"{folder.Call.With(MigrationTool.Numbered)}. To run it, give it a number of its own.");
+                folder.Run(file, settings);
+                folder.Warnings.Add(
+                    $"{file} runs, but may undo the migration with the same number. To skip it, write "
+                    + $"{folder.Call.With(MigrationTool.Numbered)}. Otherwise, give it a number of its own.");
             }
         }
 
         foreach (var file in scripts.Where(file => folder.IsOpen(file) && file.IsCompressedSql && !folder.IsToolNamed))
         {
-            folder.Refuse(
-                file,
-                $"{file} has no number, so it may be a backup or an init script. To skip it, write "
+            folder.Skip(file, "may be a backup");
+            folder.Warnings.Add(
+                $"{file} is skipped, because it has no number and may be a backup. To confirm that, write "
                 + $"{folder.Call.With(MigrationTool.Numbered)}. To run it, write {folder.Call.With(MigrationTool.ImageEntryPoint)}.");
         }
 
         folder.StrayCandidates.AddRange(scripts.Where(folder.IsOpen));
     }
-
-    /// <summary>As a number, 20250630 comes before 20250105120000. As text, and in time, it comes after it.</summary>
-    /// <param name="names">Names in the order of their numbers.</param>
-    private void RefuseMixedDates(List<string> names)
-    {
-        if (folder.IsToolNamed)
-        {
-            return;
-        }
-
-        var dated = names.FindAll(Date().IsMatch);
-        var conflicts = dated.Zip(dated.Skip(1))
-            .Where(pair => string.CompareOrdinal(GetDateAsText(pair.First), GetDateAsText(pair.Second)) > 0)
-            .Select(pair => $"{pair.First} comes before {pair.Second}").ToList();
-        if (conflicts.Count > 0)
-        {
-            folder.Problems.Add(
-                $"By number, {string.Join(", and ", conflicts)}. As text, it comes after it, and tools disagree on the order. "
-                + $"For text order, write {folder.Call.With(MigrationTool.Supabase)}, or name your tool. "
-                + $"For numeric order, write {folder.Call.With(MigrationTool.Numbered)}.");
-        }
-    }
-
-    private static string GetDateAsText(string name) => Date().Match(name).Value.Replace("-", "", StringComparison.Ordinal) + "_";
-
-    [GeneratedRegex("^(19|20)[0-9]{2}((0[1-9]|1[0-2])[0-3][0-9]+|-[01][0-9]-[0-3][0-9])", RegexOptions.ExplicitCapture)]
-    private static partial Regex Date();
 
     [GeneratedRegex(@"([._-]up)?\.sql$", MigrationNames.Options)]
     private static partial Regex SqlEnding();

@@ -9,12 +9,14 @@ internal sealed partial class PostgratorRules() : ToolRules(MigrationTool.Postgr
 {
     public override FolderFile? FindEvidence(FolderListing folder) => FindTopFiles(folder, DoName()).FirstOrDefault();
 
+    public override bool IsProven(FolderListing folder) => FindEvidence(folder) is not null;
+
     public override void Select(FolderListing folder)
     {
         SkipUndoFiles(folder, UndoName());
         foreach (var file in FindTopFiles(folder, DoName()).Where(file => !file.IsSql))
         {
-            folder.RefuseUnsupported(file);
+            folder.ReportUnsupported(file);
         }
 
         RunByNumber(folder, FindTopFiles(folder, DoName()));

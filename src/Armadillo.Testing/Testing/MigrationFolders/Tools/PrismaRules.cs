@@ -9,13 +9,15 @@ internal sealed class PrismaRules() : ToolRules(MigrationTool.Prisma, "Prisma")
     public override FolderFile? FindEvidence(FolderListing folder)
     {
         var scripts = FindScripts(folder).ToList();
-        if (folder.Find("migration_lock.toml") is not null)
+        if (IsProven(folder))
         {
             return scripts.FirstOrDefault();
         }
 
         return AreMigrationFolders(folder, scripts) ? scripts.Find(file => char.IsAsciiDigit(file.Parent[0])) : null;
     }
+
+    public override bool IsProven(FolderListing folder) => folder.Find("migration_lock.toml") is not null;
 
     public override void Select(FolderListing folder) =>
         RunInOrder(folder, FindScripts(folder).OrderBy(file => GetSortKey(file.Parent), StringComparer.Ordinal));

@@ -30,6 +30,9 @@ internal abstract class ToolRules(MigrationTool tool, string name)
     public virtual FolderFile? FindEvidence(FolderListing folder) =>
         folder.TopScripts.FirstOrDefault(file => HasSections && MigrationNames.IsNumbered(file.Name) && HasMarkers(file.Text));
 
+    /// <summary>Whether a recognized folder has something that only this tool understands.</summary>
+    public virtual bool IsProven(FolderListing folder) => HasSections && folder.TopScripts.Any(file => HasMarkers(file.Text));
+
     /// <summary>Runs, skips or refuses the files that mean something to the tool, and leaves the others open.</summary>
     public abstract void Select(FolderListing folder);
 
@@ -67,6 +70,11 @@ internal abstract class ToolRules(MigrationTool tool, string name)
     {
         foreach (var file in files)
         {
+            if (!folder.IsToolNamed && file.Name.EndsWith(".down.sql", StringComparison.OrdinalIgnoreCase))
+            {
+                continue;
+            }
+
             // An empty or unreadable file is reported when it runs.
             if (HasMarkers(file.Text) || file.Text.Length == 0)
             {

@@ -1,0 +1,85 @@
+using System.Text.RegularExpressions;
+using Armadillo.Testing.MigrationFolders.Reading;
+using Armadillo.Testing.MigrationFolders.Tools;
+
+namespace Armadillo.Testing.MigrationFolders;
+
+/// <summary>
+/// Reviews the files that a guessed tool has selected, but that other tools ignore: those below the level of the migrations, and
+/// compressed ones. They run unless their content speaks against it, and a warning names them either way.
+/// </summary>
+internal sealed partial class ExtraScripts(FolderListing folder, ToolRules rules)
+{
+    public void Review()
+    {
+        var files = folder.Steps.ConvertAll(step => step.File);
+        var migrations = files.FindAll(file => file.IsSql && FlywayFile.Parse(file)?.Prefix != "R");
+        if (!folder.IsToolGuessed || migrations.Count == 0 || rules.Tool == MigrationTool.ImageEntryPoint)
+        {
+            return;
+        }
+
+        // The migrations are at the top, or in its direct subfolders. A deeper layout is clearly meant to be read in full.
+        var depth = migrations.Min(file => file.Depth);
+        if (depth > 1 || files.Exists(file => file.Depth < depth))
+        {
+            return;
+        }
+
+        var extras = files.FindAll(file => file.Depth > depth || (file.IsCompressedSql && !MigrationNames.IsNumbered(file.Name)));
+        var main = files.Except(extras).ToList();
+        var running = new List<FolderFile>();
+        foreach (var group in extras.GroupBy(file => file.Parent).Select(group => group.ToList()))
+        {
+            if (FindReasonToSkip(group, main) is not { } reason)
+            {
+                running.AddRange(group);
+                continue;
+            }
+
+            group.ForEach(file => folder.Withdraw(file, reason));
+            folder.Warnings.Add(
+                $"these files are skipped ({reason}): {MigrationNames.Join(group)}. To run them, write {folder.Call.With(rules.Tool)}.");
+        }
+
+        if (running.Count > 0)
+        {
+            folder.Warnings.Add(
+                $"these files run, although some tools ignore them: {MigrationNames.Join(running)}. To confirm that, write "
+                + $"{folder.Call.With(rules.Tool)}. To skip one, append "
+                + $".Where(step => !step.Name.EndsWith(\"{running[0].Name}\")).ToList().");
+        }
+    }
+
+    private string? FindReasonToSkip(List<FolderFile> group, List<FolderFile> main)
+    {
+        if (RepeatsTable(group, main))
+        {
+            return "a second copy of the schema";
+        }
+
+        // A seed may begin by emptying its tables.
+        var last = group.Skip(group.FindLastIndex(file => file.Outline.Adds) + 1);
+        if (last.Any(file => !file.RelativePath.Split('/').Any(MigrationNames.IsNumbered) && CleanupScripts.Wipes(folder, file)))
+        {
+            return "maintenance that empties the database";
+        }
+
+        return group.TrueForAll(file => IsSampleData(file, main)) ? "sample data outside of the sequence of versions" : null;
+    }
+
+    /// <summary>Whether the server would reject the files together, because both create a table.</summary>
+    private bool RepeatsTable(List<FolderFile> group, List<FolderFile> main)
+    {
+        var scripts = folder.Steps.ConvertAll(step => step.File.Outline);
+        var repeated = group.SelectMany(file => file.Outline.NewTables).Intersect(main.SelectMany(file => file.Outline.NewTables));
+        return repeated.Except(scripts.SelectMany(script => script.Dropped)).Any() && !scripts.Exists(script => script.ChangesSchemas);
+    }
+
+    private static bool IsSampleData(FolderFile file, List<FolderFile> main) =>
+        FlywayFile.Parse(file) is { Prefix: "V" } && SampleFolder().IsMatch(file.Parent) && file.Outline.Created.Count == 0
+        && MigrationNames.GetNumber(file.Name) > 10 * main.Max(other => MigrationNames.GetNumber(other.Name));
+
+    [GeneratedRegex("(^|/)(dev|development|demo|sample|example)s?([_-]?data)?(/|$)", MigrationNames.Options)]
+    private static partial Regex SampleFolder();
+}

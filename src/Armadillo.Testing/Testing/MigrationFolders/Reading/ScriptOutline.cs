@@ -1,0 +1,125 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.MigrationFolders.Reading;
+
+/// <summary>
+/// What a script creates, uses and removes, as evidence where file names do not decide. Strings and function bodies are not read. Names
+/// are in upper case, without quotes and without the schema <c>public</c>.
+/// </summary>
+internal sealed partial class ScriptOutline(string text)
+{
+    private const string Name = @"(?<name>[\w.]+)";
+    private const string Kind = "(TABLE|(MATERIALIZED )?VIEW|(UNIQUE )?INDEX|FUNCTION|PROCEDURE|TYPE|TRIGGER|SEQUENCE|COLUMN|CONSTRAINT)";
+
+    private readonly string _code = Normalize(DownSections.RemoveAny(text, refusesDoubt: false));
+
+    public HashSet<string> CreatedTables => field ??= FindNames(TableCreation());
+
+    /// <summary>The tables whose creation fails if they exist.</summary>
+    public HashSet<string> NewTables => field ??= FindNames(UnconditionalTableCreation());
+
+    /// <summary>Objects of any kind, including columns.</summary>
+    public HashSet<string> Created => field ??= FindNames(Creation());
+
+    /// <summary>Objects of any kind that are dropped or renamed.</summary>
+    public HashSet<string> Dropped => field ??= FindNames(Drop());
+
+    /// <summary>The tables and views that must exist.</summary>
+    public HashSet<string> Used => field ??= FindNames(Use());
+
+    /// <summary>The tables whose rows are copied into another.</summary>
+    public HashSet<string> Sources => field ??= FindNames(Source());
+
+    /// <summary>The tables that are dropped or lose all rows.</summary>
+    public HashSet<string> Emptied => field ??= FindNames(Emptying());
+
+    public HashSet<string> AddedColumns => field ??= FindNames(ColumnAddition());
+
+    public bool EmptiesSchema => SchemaRemoval().IsMatch(_code) && !Addition().IsMatch(SchemaRenewal().Replace(_code, ""));
+
+    public bool Adds => !EmptiesSchema && Addition().IsMatch(_code);
+
+    public bool OnlyRemoves => EmptiesSchema || (!Adds && Removal().IsMatch(_code));
+
+    /// <summary>Whether the script may depend on the default schema, because it names a table without one.</summary>
+    public bool HasUnqualifiedTable => CreatedTables.Concat(Used).Any(table => !table.Contains('.', StringComparison.Ordinal));
+
+    /// <summary>Whether the script selects, drops or renames a schema, after which the same name may mean another table.</summary>
+    public bool ChangesSchemas => SchemaChange().IsMatch(_code);
+
+    public bool Mentions(string name) => _code.Contains($" {name} ", StringComparison.Ordinal);
+
+    /// <summary>Returns the words and symbols with one space after each. The parts of a qualified name stay together.</summary>
+    private static string Normalize(string sql)
+    {
+        var code = new StringBuilder();
+        var position = 0;
+        while (position < sql.Length)
+        {
+            var token = SqlLexer.Read(sql, position, SqlDialect.DollarQuotes);
+            if (token.Kind is not (SqlTokenKind.Comment or SqlTokenKind.String) && sql[position] is > ' ' and not '`')
+            {
+                code.Append(sql.AsSpan(position..token.End).Trim('"')).Append(' ');
+            }
+
+            position = token.End;
+        }
+
+        return code.Replace(" . ", ".").ToString().ToUpperInvariant().Replace(" PUBLIC.", " ", StringComparison.Ordinal);
+    }
+
+    private HashSet<string> FindNames(Regex statement) =>
+        [.. statement.Matches(_code).SelectMany(match => match.Groups["name"].Captures).Select(name => name.Value)];
+
+    [GeneratedRegex($@"\bCREATE (UNLOGGED )?TABLE (IF NOT EXISTS )?{Name}", RegexOptions.ExplicitCapture)]
+    private static partial Regex TableCreation();
+
+    [GeneratedRegex($@"\bCREATE (UNLOGGED )?TABLE (?!IF ){Name}", RegexOptions.ExplicitCapture)]
+    private static partial Regex UnconditionalTableCreation();
+
+    [GeneratedRegex(
+        $@"\b(CREATE (\w+ ){{0,2}}?{Kind}|ADD( {Kind})?|RENAME TO) (CONCURRENTLY )?(IF NOT EXISTS )?{Name}", RegexOptions.ExplicitCapture)]
+    private static partial Regex Creation();
+
+    [GeneratedRegex(
+        $@"\b(DROP|RENAME) ({Kind} )?(CONCURRENTLY )?(IF EXISTS )?{Name}( , (?!DROP ){Name})*| {Name} (RENAME TO|SET SCHEMA) ",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex Drop();
+
+    [GeneratedRegex(
+        $@"\b(ALTER TABLE|INTO|(?<!(ON|DO|FOR|BEFORE|AFTER|OR) )UPDATE|FROM|JOIN|REFERENCES|INDEX (\w+ ){{0,5}}ON) (ONLY )?(?!IF ){Name}",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex Use();
+
+    [GeneratedRegex($@"\b(INSERT|UPDATE|MERGE) ([^;]*? (FROM|JOIN|TABLE|USING) {Name})*[^;]*", RegexOptions.ExplicitCapture)]
+    private static partial Regex Source();
+
+    [GeneratedRegex(
+        $@"\b(DROP TABLE( IF EXISTS)?|TRUNCATE( TABLE)?( ONLY)?) {Name}( , {Name})*|\bDELETE FROM {Name} (;|$)",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex Emptying();
+
+    [GeneratedRegex(
+        $@"\bADD (?!(CONSTRAINT|PRIMARY|FOREIGN|UNIQUE|CHECK|INDEX|KEY|VALUE) )(COLUMN )?(IF NOT EXISTS )?{Name}",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex ColumnAddition();
+
+    [GeneratedRegex(@"\b(CREATE|INSERT|REPLACE|UPDATE|MERGE|COPY|LOAD|ADD|GRANT|CALL|DO|SOURCE|IR?)\b", RegexOptions.ExplicitCapture)]
+    private static partial Regex Addition();
+
+    /// <summary>A script that only lifts constraints or triggers prepares the database for tests, and loses no data.</summary>
+    [GeneratedRegex(
+        @"\b(DROP(?! (CONSTRAINT|FOREIGN KEY|CHECK|NOT NULL|DEFAULT|TRIGGER|POLICY)\b)|TRUNCATE|DELETE)\b", RegexOptions.ExplicitCapture)]
+    private static partial Regex Removal();
+
+    [GeneratedRegex(@"\bDROP SCHEMA (IF EXISTS )?PUBLIC\b", RegexOptions.ExplicitCapture)]
+    private static partial Regex SchemaRemoval();
+
+    [GeneratedRegex(@"\b(CREATE SCHEMA|GRANT)\b", RegexOptions.ExplicitCapture)]
+    private static partial Regex SchemaRenewal();
+
+    [GeneratedRegex(@"\b(SEARCH_PATH|USE|(DROP|ALTER) (SCHEMA|DATABASE)) |\\ C(ONNECT)? ", RegexOptions.ExplicitCapture)]
+    private static partial Regex SchemaChange();
+}

@@ -1,0 +1,177 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MigrationFolders;
+
+namespace Armadillo.Testing.Tests.MigrationFolders;
+
+/// <summary>Folders that do not prove their tool. Each is written as "name: text", with "|" between the files.</summary>
+public sealed class GuessedToolTests : IDisposable
+{
+    private const string Create = "CREATE TABLE a (n int);";
+    private const string Insert = "INSERT INTO a VALUES (1);";
+    private const string Import = "CREATE TABLE b AS SELECT 1; INSERT INTO a TABLE b;";
+
+    private readonly TestFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("V1__a.sql V2__b.sql", "SELECT 'Dear ${name}', '${town}';", MigrationTool.Flyway)]
+    [InlineData("V1__a.sql afterMigrate.sql", "SELECT $$Dear ${name}$$;", MigrationTool.Flyway)]
+    [InlineData("V1__a.sql", "SELECT 'It\\'s ${name}';", MigrationTool.Flyway)]
+    [InlineData("V1__a.sql", "# Greets ${name}\nSELECT 1;", MigrationTool.Flyway)]
+    [InlineData("V1__a.sql", "COPY a FROM stdin;\nDear ${name}\n\\.\n", MigrationTool.Flyway)]
+    [InlineData("1_a.sql 2_b.sql", "SELECT 'Dear $name$', '$town$';", MigrationTool.DbUp)]
+    [InlineData("Script0001.sql", "SELECT 'Dear $name$';", MigrationTool.DbUp)]
+    public void A_possible_placeholder_stays_with_one_warning_unless_the_tool_is_named(string files, string text, MigrationTool tool)
+    {
+        _folder.WriteAll(files, text);
+
+        Assert.All(_folder.Read(), step => Assert.Equal(text, step.FolderMigration!.Read()[0].Text));
+        Assert.Matches($"""{files.Split(' ')[^1]}.*MigrationTool.{tool}, .*\["name"\]""", GetWarning());
+        Assert.Throws<InvalidDataException>(_folder.Read(tool)[0].FolderMigration!.Read);
+    }
+
+    [Theory]
+    [InlineData("1_a.sql: SELECT secret LIKE '$argon2id$%';")]
+    [InlineData("Script0001.sql: SELECT starts_with(secret, '$scrypt$');")]
+    [InlineData("V1__a.sql: SELECT '${name}';|flyway.conf: flyway.placeholderReplacement=false")]
+    public void Text_that_is_known_to_be_no_placeholder_has_no_warning(string files)
+    {
+        Write(files);
+
+        Assert.Contains(_folder.Read()[0].FolderMigration!.Read()[0].Text, files, StringComparison.Ordinal);
+        Assert.Empty(_folder.GetReport().FindWarnings());
+    }
+
+    [Theory]
+    [InlineData("V1__a.sql: SELECT '${flyway:user}';")]
+    [InlineData("V1__a.sql: SELECT '${owner}';|V2__b.sql: SELECT '${flyway:filename}';")]
+    [InlineData("V1__a.sql: SELECT '${owner}';|flyway.conf: flyway.placeholders.owner=ann")]
+    [InlineData("V1__a.sql: CREATE SCHEMA ${owner};")]
+    public void A_proven_placeholder_needs_a_value(string files)
+    {
+        Write(files);
+
+        Assert.Throws<InvalidDataException>(_folder.Read()[0].FolderMigration!.Read);
+    }
+
+    [Theory]
+    [InlineData("1_a.sql|99_done.sh", "1_a.sql", "99_done.sh")]
+    [InlineData("V1__a.sql|V2__b.py", "V1__a.sql", "V2__b.py")]
+    [InlineData("1_a.sql|2_b.sql.xz", "1_a.sql", "2_b.sql.xz")]
+    [InlineData("1_a.sql|backup.sql.gz", "1_a.sql", "backup.sql.gz")]
+    [InlineData($"schema.sql: {Create}|migrations/1_a.sql: {Create}", "schema.sql", "migrations/1_a.sql")]
+    [InlineData($"schema.sql: {Create}|migrations/V1__a.sql: {Create}", "schema.sql", "migrations/V1__a.sql")]
+    [InlineData($"schema.sql: {Create}|migrations/V1__a.sql: {Insert}", "schema.sql", "migrations/V1__a.sql")]
+    [InlineData($"fix.sql|1_a/tables.sql: {Create}", "1_a/tables.sql", "fix.sql")]
+    [InlineData($"1_a/a.sql: {Create}|tools/x/purge.sql: DELETE FROM a;", "1_a/a.sql", "tools/x/purge.sql")]
+    [InlineData($"V1__a.sql: {Create}|dev/V900__b.sql: {Insert}", "V1__a.sql", "dev/V900__b.sql")]
+    [InlineData($"V3__all.sql: {Create}|old/V1__a.sql: {Create}|old/V2__b.sql", "V3__all.sql", "old/V2__b.sql")]
+    [InlineData($"1_a.sql: {Create}|clean.sql: DROP TABLE IF EXISTS x, public.\"a\";", "1_a.sql", "clean.sql")]
+    [InlineData($"V1__a.sql: {Create} CREATE TABLE b ();|wipe.sql: TRUNCATE a;", "V1__a.sql", "wipe.sql")]
+    [InlineData($"V1__a.sql: {Create} {Import}|wipe.sql: TRUNCATE b;", "V1__a.sql", "wipe.sql")]
+    [InlineData("V1__a.sql|new.sql: DROP SCHEMA public; CREATE SCHEMA public; GRANT ALL ON SCHEMA public TO b;", "V1__a.sql", "new.sql")]
+    [InlineData($"1_a.up.sql: {Create}|clean.sql: DELETE FROM a WHERE n = 1;", "1_a.up.sql", "clean.sql")]
+    [InlineData("2_add.sql: ALTER TABLE a ADD mail text;|2_undo_mail.sql: ALTER TABLE a DROP mail;", "2_add.sql", "2_undo_mail.sql")]
+    [InlineData("2_add.sql|2_mail_down.sql: ALTER TABLE a DROP mail;", "2_add.sql", "2_mail_down.sql")]
+    public void A_doubtful_file_that_is_skipped_is_named_with_the_line_that_decides(string files, string expected, string skipped)
+    {
+        Write(files);
+
+        Assert.Equal(expected, _folder.GetOrder());
+        Assert.Matches($@"{skipped}.*SqlMigration\.From", GetWarning());
+    }
+
+    [Theory]
+    [InlineData($"1_a.sql: {Create} {Import}|cleanup.sql: DROP TABLE b;")]
+    [InlineData($"1_a.up.sql: {Create} {Import}|cleanup.sql: DROP TABLE b;")]
+    [InlineData($"V1__a.sql: {Create}|cleanup.sql: DELETE FROM a WHERE n IS NULL;")]
+    [InlineData($"V1__a.sql: {Create}|seed.sql: TRUNCATE a; {Insert}")]
+    [InlineData("2_a.sql|2_undo_log.sql: CREATE TABLE undo_log ();")]
+    [InlineData("2_a.sql|2_drill_down.sql: DROP VIEW IF EXISTS v; CREATE VIEW v AS SELECT 1;")]
+    [InlineData("1_a.up.sql|2_revert_prices.sql: UPDATE a SET n = 1;")]
+    [InlineData($"V1__a.sql: {Create}|more/V900__b.sql: {Insert}")]
+    [InlineData($"V1__a.sql: {Create}|dev/V2__b.sql: {Insert}")]
+    [InlineData($"V1__a.sql: {Create}|more/V2__b.sql: DROP TABLE a; {Create}")]
+    [InlineData($"1_a/a.sql: {Create}|rows/x/b.sql: {Insert}")]
+    [InlineData("2024/1_a.sql|2025/q1/1_b.sql")]
+    [InlineData($"1_a/a.sql: {Create}|rows/x/reset.sql: TRUNCATE a;|rows/x/seed.sql: {Insert}")]
+    [InlineData("a.sql|b.sql.gz")]
+    public void A_doubtful_file_that_runs_is_named_with_the_line_that_decides(string files)
+    {
+        var names = Write(files);
+
+        Assert.Equal(names, _folder.GetOrder().Split(' '));
+        Assert.Matches($@"{names[^1]}.*SqlMigration\.FromTool", GetWarning());
+    }
+
+    [Theory]
+    [InlineData("20250105_a.sql|20250105120000_b.sql|20250630_c.sql")]
+    [InlineData("20250105120000_a/a.sql|20250630_b/b.sql")]
+    [InlineData($"20250630_a.sql: {Create}|20250105120000_b.sql: {Insert}")]
+    [InlineData("20250630_a.sql: ALTER TABLE a ADD m int;|20250105120000_b.sql: UPDATE a SET m = 1;")]
+    [InlineData($"V1__a.sql|R__2_a.sql: {Create}|R__10_b.sql: {Insert}")]
+    [InlineData($"1_schema/V5__a.sql: {Create}|2_rows/V1__b.sql: {Insert}")]
+    [InlineData($"2_a.sql: -- migrate:up\n{Create}|10_b.sql: -- migrate:up\n{Insert}")]
+    public void Of_two_possible_orders_one_runs_that_creates_each_table_before_its_use(string files)
+    {
+        var names = Write(files);
+
+        Assert.Equal(names, _folder.GetOrder().Split(' '));
+        Assert.Contains("order", GetWarning(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_files_of_two_tools_all_run()
+    {
+        var names = Write("1_a.up.sql|V1__b.sql|V1.1__c.sql|R__d.sql");
+
+        Assert.Equal(names, _folder.GetOrder().Split(' '));
+    }
+
+    [Fact]
+    public void Markers_say_more_than_the_names_of_some_files()
+    {
+        _folder.WriteAll("1_a.sql 2_b.up.sql 2_b.down.sql 3_c.sql", "-- +goose Up\n");
+
+        Assert.Equal("1_a.sql 2_b.up.sql 3_c.sql", _folder.GetOrder());
+        Assert.Empty(_folder.GetReport().FindWarnings());
+    }
+
+    [Theory]
+    [InlineData($"V1__a.sql: {Create}|afterConnect.sql: SET search_path TO public;")]
+    [InlineData("V1__a.sql: CREATE TABLE shop.a ();|afterConnect.sql: SET search_path TO shop;")]
+    public void A_callback_may_choose_a_schema_that_moves_no_table(string files)
+    {
+        Write(files);
+
+        Assert.Contains("does not reach the migrations", GetWarning(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("UPDATE a SET n = 2;", "-- Down migration\n-- Restores n.\nUPDATE a SET n = 1;")]
+    [InlineData("DROP TABLE a;", "-- Down migration (rollback)\nCREATE TABLE a ();")]
+    public void A_likely_down_section_is_left_out_with_a_warning(string up, string down)
+    {
+        _folder.Write("1_a.sql", $"{up}\n{down}");
+
+        Assert.Equal(up, _folder.Read()[0].FolderMigration!.Read()[0].Text.TrimEnd());
+        Assert.Equal(up, MigrationFiles.RemoveDownPartOrThrow($"{up}\n{down}").TrimEnd());
+        Assert.Contains("1_a.sql (line 2)", GetWarning(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData($"-- up\n{Insert}\n-- down\n{Insert}")]
+    [InlineData($"{Create}\n---- Down migration: by hand\nDROP TABLE b;")]
+    public void A_comment_that_resembles_a_marker_removes_nothing(string sql) =>
+        Assert.Equal(sql, MigrationFiles.RemoveDownPartOrThrow(sql));
+
+    private string GetWarning() => Assert.Single(_folder.GetReport().FindWarnings());
+
+    private List<string> Write(string files)
+    {
+        var entries = files.Split('|').Select(file => file.Split(": ", 2)).ToList();
+        entries.ForEach(entry => _folder.Write(entry[0], entry.ElementAtOrDefault(1) ?? "SELECT 1;"));
+        return entries.ConvertAll(entry => entry[0]);
+    }
+}

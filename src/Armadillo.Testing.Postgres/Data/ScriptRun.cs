@@ -26,6 +26,50 @@ internal static partial class ScriptRun
                 $"Migration '{migration}' leaves a transaction open at \\connect, so its changes would be rolled back. COMMIT before it.");
         }
 
+        var sequences = await PrepareRetryAsync(migration, script, database, cancellationToken).ConfigureAwait(false);
+        var cause = await RunPsqlAsync(migration, script, programs, database, server, cancellationToken).ConfigureAwait(false);
+        if (cause is not null && sequences is not null && TransactionError().Match(cause) is { Success: true } error
+            && await sequences.TryRestoreAsync(database, cancellationToken).ConfigureAwait(false))
+        {
+            migration.FolderMigration!.Warn(
+                server,
+                $"runs without a transaction, because it fails in one ({error.Value}). SET LOCAL and SET CONSTRAINTS then have no effect. "
+                + "To keep the transaction, name the tool with SqlMigration.FromTool.");
+            script = script.WithoutTransaction();
+            cause = await RunPsqlAsync(migration, script, programs, database, server, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (cause is not null)
+        {
+            throw new MigrationException($"Migration '{migration}' failed: {cause}{FindHint(cause)}{NamedDatabases.FindHint(cause)}");
+        }
+    }
+
+    /// <summary>Only the server can tell whether a script runs in the transaction that was assumed for it.</summary>
+    /// <returns>What to restore before a second run without the transaction; null when there must be none.</returns>
+    private static async Task<SequenceSnapshot?> PrepareRetryAsync(
+        Migration migration, PsqlScript script, PostgresDatabase database, CancellationToken cancellationToken)
+    {
+        var isAssumed = script.HasOneTransaction && migration.FolderMigration is { IsToolNamed: false };
+        if (!isAssumed || TransactionNeeds.ChoosesSchemaLocally(script.Text))
+        {
+            return null;
+        }
+
+        return TransactionNeeds.MayAdvanceSequences(script.Text)
+            ? await SequenceSnapshot.TryCaptureAsync(database, cancellationToken).ConfigureAwait(false)
+            : SequenceSnapshot.Empty;
+    }
+
+    /// <returns>The error of psql; null after a success.</returns>
+    private static async Task<string?> RunPsqlAsync(
+        Migration migration,
+        PsqlScript script,
+        ClientPrograms programs,
+        PostgresDatabase database,
+        Instance server,
+        CancellationToken cancellationToken)
+    {
         var isCopy = migration.FilePath is null || !script.IsOriginal;
         var file = isCopy ? Path.Combine(server.Directories.Temporary, "migration.sql") : migration.FilePath!;
         try
@@ -50,11 +94,12 @@ internal static partial class ScriptRun
                     $"Migration '{migration}' leaves a transaction open, so its changes would be rolled back. End it with COMMIT.");
             }
 
-            if (exitCode != 0)
+            if (exitCode == 0)
             {
-                var cause = FindCause(isCopy ? output.Replace($"psql:{file}:", "line ", StringComparison.Ordinal) : output);
-                throw new MigrationException($"Migration '{migration}' failed: {cause}{FindHint(cause)}{NamedDatabases.FindHint(cause)}");
+                return null;
             }
+
+            return FindCause(isCopy ? output.Replace($"psql:{file}:", "line ", StringComparison.Ordinal) : output);
         }
         finally
         {
@@ -104,4 +149,10 @@ internal static partial class ScriptRun
         """(_prisma_migrations|flyway_schema_history|schema_migrations|goose_db_version|_sqlx_migrations)" does not exist""",
         RegexOptions.ExplicitCapture)]
     private static partial Regex HistoryError();
+
+    [GeneratedRegex(
+        "cannot (run|be executed) (inside|within) a transaction block|invalid transaction termination|pending trigger events"
+        + "|unsafe use of new value|(SET TRANSACTION .*)?before any query|out of shared memory|read-only transaction",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex TransactionError();
 }

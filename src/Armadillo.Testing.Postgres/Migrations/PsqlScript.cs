@@ -21,12 +21,14 @@ internal sealed partial class PsqlScript
     private readonly string _original;
     private readonly bool _beginsTransaction;
     private readonly bool _commits;
+    private readonly int _partCount;
 
     /// <param name="original">The file as it is stored.</param>
     /// <param name="parts">What runs of it.</param>
     public PsqlScript(string original, IReadOnlyList<ScriptPart> parts)
     {
         _original = original;
+        _partCount = parts.Count;
         var text = new StringBuilder();
         foreach (var (index, part) in parts.Index())
         {
@@ -50,6 +52,9 @@ internal sealed partial class PsqlScript
 
     public string Text { get; }
 
+    /// <summary>Whether one transaction is added around the whole script.</summary>
+    public bool HasOneTransaction => _beginsTransaction && _partCount == 1;
+
     /// <summary>Whether psql can run the file itself.</summary>
     public bool IsOriginal => Text == _original;
 
@@ -58,6 +63,8 @@ internal sealed partial class PsqlScript
 
     /// <summary>What stands for it in a cache key.</summary>
     public string Key => Migration.Hash([Text, .. GetArguments("")]);
+
+    public PsqlScript WithoutTransaction() => new(_original, [new ScriptPart(Text, ScriptTransaction.None)]);
 
     /// <summary>Returns the content of a copy that runs in the directory of the original, where \ir would not look.</summary>
     public byte[] CreateCopy() => Encoding.Latin1.GetBytes(RelativeInclude().Replace(Text, @"\i"));

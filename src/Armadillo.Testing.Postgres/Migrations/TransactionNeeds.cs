@@ -25,6 +25,7 @@ internal static partial class TransactionNeeds
         var isNeeded = false;
         var isImpossible = false;
         var isInOwnTransaction = false;
+        var hasCommitted = false;
         foreach (var statement in ReadStatements(part.Text))
         {
             // A new connection would roll the transaction back, and so would an error that the script ignores.
@@ -35,7 +36,14 @@ internal static partial class TransactionNeeds
 
             if (Boundary().Match(statement) is { Success: true } boundary)
             {
+                // Transactions do not nest, so this would also undo the statements before the script's BEGIN.
+                if (isInOwnTransaction && !hasCommitted && boundary.Groups["rollback"].Success)
+                {
+                    return false;
+                }
+
                 isInOwnTransaction = boundary.Groups["begin"].Success;
+                hasCommitted |= !isInOwnTransaction;
             }
 
             isNeeded |= !isInOwnTransaction && NeedsTransaction().IsMatch(statement) && !Tuning().IsMatch(statement);
@@ -68,6 +76,12 @@ internal static partial class TransactionNeeds
 
         return false;
     }
+
+    /// <summary>Whether a script may advance a sequence, which a rollback does not undo.</summary>
+    public static bool MayAdvanceSequences(string sql) => ReadStatements(sql).Any(SequenceUse().IsMatch);
+
+    /// <summary>Whether a script would create its tables in another schema without a transaction.</summary>
+    public static bool ChoosesSchemaLocally(string sql) => ReadStatements(sql).Any(LocalSchemaChoice().IsMatch);
 
     /// <summary>Returns the statements and the commands of psql, without comments and strings. The body of a DO block stays.</summary>
     private static IEnumerable<string> ReadStatements(string sql)
@@ -130,7 +144,7 @@ internal static partial class TransactionNeeds
     [GeneratedRegex(@"^COPY\b.*\bFROM\s+STDIN\b", Options)]
     private static partial Regex CopyFromInput();
 
-    [GeneratedRegex(@"^((?<begin>BEGIN|START\s+TRANSACTION)|COMMIT|END|ROLLBACK(?!.*\bTO\b))\b", Options)]
+    [GeneratedRegex(@"^((?<begin>BEGIN|START\s+TRANSACTION)|COMMIT|END|(?<rollback>ROLLBACK)(?!.*\bTO\b))\b", Options)]
     private static partial Regex Boundary();
 
     [GeneratedRegex(
@@ -155,4 +169,10 @@ internal static partial class TransactionNeeds
         """,
         Options | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex RefusesTransaction();
+
+    [GeneratedRegex(@"^(\\|(INSERT|UPDATE|DELETE|MERGE|COPY|SELECT|WITH|CALL|DO|EXECUTE)\b)|\bnextval\b", Options)]
+    private static partial Regex SequenceUse();
+
+    [GeneratedRegex(@"^SET\s+LOCAL\s+search_path\b(?!\s*(=|TO)[\s,]*public\b)", Options)]
+    private static partial Regex LocalSchemaChoice();
 }

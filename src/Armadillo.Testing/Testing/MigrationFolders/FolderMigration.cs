@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Logs;
 using Armadillo.Testing.MigrationFolders.Reading;
 using Armadillo.Testing.MigrationFolders.Tools;
 
@@ -23,6 +24,9 @@ public sealed class FolderMigration
     /// <summary>The full path of the file.</summary>
     public string FilePath => _path;
 
+    /// <summary>Whether the user has named the tool. Otherwise, the transactions of its parts are an assumption.</summary>
+    public bool IsToolNamed => _settings.IsToolNamed;
+
     [field: FingerprintIgnore]
     internal string RelativePath { get; }
 
@@ -44,5 +48,15 @@ public sealed class FolderMigration
         }
 
         return rules.Read(new ScriptSource(text, _settings, Folder.Call));
+    }
+
+    /// <summary>Writes a warning about how the file runs to the event log and to the console.</summary>
+    /// <param name="server">The server that gets the migration.</param>
+    /// <param name="text">The rest of a sentence that begins with the name of the file.</param>
+    public void Warn(Instance server, string text)
+    {
+        ArgumentNullException.ThrowIfNull(server);
+        server.Parts.Note($"Warning: {RelativePath} {text}");
+        ConsoleLine.WriteAlways($"[{server.Name}] warning: in '{Folder.Call.Path}', {RelativePath} {text}");
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Armadillo.Testing.MigrationFolders.Reading;
 using Armadillo.Testing.MigrationFolders.Tools;
 
@@ -8,7 +7,7 @@ namespace Armadillo.Testing.MigrationFolders;
 /// Reviews the files that a guessed tool has selected, but that other tools ignore: those below the level of the migrations, and
 /// compressed ones. They run unless their content speaks against it, and a warning names them either way.
 /// </summary>
-internal sealed partial class ExtraScripts(FolderListing folder, ToolRules rules)
+internal sealed class ExtraScripts(FolderListing folder, ToolRules rules)
 {
     public void Review()
     {
@@ -65,7 +64,7 @@ internal sealed partial class ExtraScripts(FolderListing folder, ToolRules rules
             return "maintenance that empties the database";
         }
 
-        return group.TrueForAll(file => IsSampleData(file, main)) ? "sample data outside of the sequence of versions" : null;
+        return null;
     }
 
     /// <summary>Whether the server would reject the files together, because both create a table.</summary>
@@ -75,11 +74,4 @@ internal sealed partial class ExtraScripts(FolderListing folder, ToolRules rules
         var repeated = group.SelectMany(file => file.Outline.NewTables).Intersect(main.SelectMany(file => file.Outline.NewTables));
         return repeated.Except(scripts.SelectMany(script => script.Dropped)).Any() && !scripts.Exists(script => script.ChangesSchemas);
     }
-
-    private static bool IsSampleData(FolderFile file, List<FolderFile> main) =>
-        FlywayFile.Parse(file) is { Prefix: "V" } && SampleFolder().IsMatch(file.Parent) && file.Outline.Created.Count == 0
-        && MigrationNames.GetNumber(file.Name) > 10 * main.Max(other => MigrationNames.GetNumber(other.Name));
-
-    [GeneratedRegex("(^|/)(dev|development|demo|sample|example)s?([_-]?data)?(/|$)", MigrationNames.Options)]
-    private static partial Regex SampleFolder();
 }

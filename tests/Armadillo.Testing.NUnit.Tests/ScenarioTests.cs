@@ -53,6 +53,14 @@ public sealed class ScenarioTests(NUnitRun run) : SharedScenarioTests(run), ICla
     }
 
     [Fact]
+    public void A_test_runs_after_the_cleanup_of_the_test_that_it_depends_on() =>
+        Assert.Equal(["Passed", "Passed"], _run.GetOutcomes("Dependent."));
+
+    [Fact]
+    public void A_dependency_between_classes_fails_with_the_reason() =>
+        Assert.Contains("[DependsOnFixture] does not work with", _run["DependentClass.Never_runs"].Message, StringComparison.Ordinal);
+
+    [Fact]
     public void Parallel_tests_do_not_see_each_others_failure_points()
     {
         Assert.Equal(6, _run.GetResults("Parallel.").Count());

@@ -14,7 +14,7 @@ internal static class SuiteScopes
     public static void Create(TestExecutionContext context, AssemblyRun run)
     {
         Create(context.CurrentTest, parent: null, run, context.CurrentTest.TestCaseCount);
-        context.Dispatcher = new Dispatcher(context.Dispatcher);
+        context.Dispatcher = DispatcherProxy.Wrap(context.Dispatcher, new Dispatcher(context.Dispatcher).Dispatch);
         SetUpScope.DefaultFinder = static () => TestTree.FindScope(TestExecutionContext.CurrentContext.CurrentTest);
     }
 
@@ -77,14 +77,8 @@ internal static class SuiteScopes
     /// NUnit dispatches the children of a suite right after its set-up, and its teardown after the last of them. A scope must not hold
     /// servers while its next work item is in a queue, because all workers may be waiting for those servers.
     /// </summary>
-    private sealed class Dispatcher(IWorkItemDispatcher inner) : IWorkItemDispatcher
+    private sealed class Dispatcher(IWorkItemDispatcher inner)
     {
-        public int LevelOfParallelism => inner.LevelOfParallelism;
-
-        public void Start(WorkItem topLevelWorkItem) => inner.Start(topLevelWorkItem);
-
-        public void CancelRun(bool force) => inner.CancelRun(force);
-
         public void Dispatch(WorkItem work)
         {
             var isTearDown = work is CompositeWorkItem.OneTimeTearDownWorkItem;

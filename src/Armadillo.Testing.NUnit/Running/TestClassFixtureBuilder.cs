@@ -25,6 +25,13 @@ internal static class TestClassFixtureBuilder
         // NoTestsAttribute, which the oldest supported version of NUnit does not have.
         fixture.ApplyAttributesToTest(assembly.GetCustomAttributes().Where(a => a.GetType().Name == "NoTestsAttribute").OfType<IApplyToTest>());
         fixture.ApplyAttributesToTest(testClass.Type);
+
+        // NUnit 5 looks for the other class only in the suite around this one, and would blame a filter.
+        if (fixture.Properties.ContainsKey("DependsOnFixture"))
+        {
+            fixture.MakeInvalid("[DependsOnFixture] does not work with [TopologyTests]. Use [Order], or [DependsOnTest] within one class.");
+        }
+
         return fixture;
     }
 }

@@ -82,20 +82,43 @@ fi
 
 results=$(mktemp -d)
 
-# Debian has no MySQL. It stays off PATH, where its programs would hide those of MariaDB.
-mysql=
+# Servers that Debian lacks, and the other ends of the ranges in docs/versions.md. Except for the newest mongod they stay off PATH, where they
+# would hide the servers that most tests use.
+servers=()
 if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects == *.MariaDb.Tests* || $projects == *.Sweeps.Tests* || $projects == *.Containers.Tests* ]]; then
   export MYSQL_SERVER_DIRECTORY=$PWD/artifacts/tools/mysql/bin
-  scripts/install-conda-package.sh mysql mysql-server=9.6.0 mysql-client=9.6.0 &
-  mysql=$!
+  servers+=("mysql mysql-server=9.6.0 mysql-client=9.6.0")
 fi
-
-# Nor has it MongoDB. Only mongod is put on PATH.
-mongodb=
-if ! command -v mongod >/dev/null && grep -qs MongoDB.Driver $(printf '%s/*.csproj ' $projects); then
-  { scripts/install-conda-package.sh mongodb mongodb=8.3.7 && ln -sf mongodb/bin/mongod artifacts/tools/mongod; } &
-  mongodb=$!
+if ! command -v mongod >/dev/null && { [[ $projects == *.Packages.Tests* ]] || grep -qs MongoDB.Driver $(printf '%s/*.csproj ' $projects); }; then
+  servers+=("mongodb mongodb=8.3.7")
 fi
+postgres_tools=
+if [ "${1:-}" != --quick ]; then
+  if [[ $projects == *.MariaDb.Tests* ]]; then
+    export OLDEST_MYSQL_DIRECTORY=$PWD/artifacts/tools/oldest-mysql/bin
+    servers+=("oldest-mysql mysql-server=8.4.2 mysql-client=8.4.2")
+  fi
+  if [[ $projects == *.MongoDb.Tests* ]]; then
+    export OLDEST_MONGODB_DIRECTORY=$PWD/artifacts/tools/oldest-mongodb/bin
+    servers+=("oldest-mongodb mongodb=5.0.3")
+  fi
+  if [[ $projects == *.Postgres.Tests* ]]; then
+    # Under root, PostgreSQL runs as another user, who may have no access to the checkout.
+    postgres_tools=$(mktemp -d) && chmod 755 "$postgres_tools"
+    export NEWEST_POSTGRES_DIRECTORY=$postgres_tools/newest-postgres/bin
+  fi
+fi
+# One at a time, because they share the package cache.
+install_servers() {
+  local server failed=0
+  umask 022
+  for server in "${servers[@]}"; do scripts/install-conda-package.sh $server || failed=1; done
+  command -v mongod >/dev/null || [ ! -x artifacts/tools/mongodb/bin/mongod ] || ln -sf mongodb/bin/mongod artifacts/tools/mongod
+  [ -z "$postgres_tools" ] || CONDA_TOOLS_DIRECTORY=$postgres_tools scripts/install-conda-package.sh newest-postgres postgresql=18.6 || failed=1
+  return $failed
+}
+install_servers &
+installation=$!
 
 # Container tests have their own engine, which starts while everything is built. If it cannot start, they are skipped, and its error is the reason.
 engine=
@@ -106,6 +129,7 @@ fi
 finish() {
   [ -z "$engine" ] || wait "$engine" 2>/dev/null
   [ ! -s "$results/engine" ] || (eval "$(<"$results/engine")" && scripts/container-engine.sh stop)
+  [ -z "$postgres_tools" ] || { wait "$installation" 2>/dev/null; rm -rf "$postgres_tools"; }
   rm -rf "$results"
 }
 trap finish EXIT
@@ -130,8 +154,7 @@ dotnet build "$solution" -c "$configuration" --nologo -v quiet -clp:ErrorsOnly |
 wait $emulator || fail "The build failed."
 wait $format || { head -20 "$results/format"; fail "Run: dotnet format whitespace . --folder"; }
 wait $tools
-[ -z "$mysql" ] || wait "$mysql" || echo "Tests that need MySQL are skipped." >&2
-[ -z "$mongodb" ] || wait "$mongodb" || echo "Tests that need MongoDB are skipped." >&2
+wait $installation || echo "Tests that need these servers are skipped." >&2
 if [ -d emulator/artifacts/native ]; then
   find tests samples emulator/tests -path "*/bin/$configuration/*/arangod-emulator" -type d -exec cp -au emulator/artifacts/native/. {} \;
 fi

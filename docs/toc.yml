@@ -94,6 +94,8 @@
       href: troubleshooting.md
     - name: Platforms
       href: platforms.md
+    - name: Versions
+      href: versions.md
     - name: Measurements
       href: measurements.md
     - name: Changelog

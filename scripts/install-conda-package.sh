@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Installs packages of conda-forge into artifacts/tools/NAME with micromamba, unless they are there already. Their programs are in bin.
 # Usage: scripts/install-conda-package.sh NAME PACKAGE...
+# CONDA_TOOLS_DIRECTORY can be an absolute path to use instead of artifacts/tools.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 [ $# -ge 2 ] && [[ $1 =~ ^[a-z0-9][a-z0-9.-]*$ ]] || { echo "Usage: $0 NAME PACKAGE..." >&2; exit 2; }
-directory=$PWD/artifacts/tools/$1
+directory=${CONDA_TOOLS_DIRECTORY:-$PWD/artifacts/tools}/$1
 shift
 
 # Written last, so that an interrupted installation is repeated.

@@ -41,7 +41,7 @@ jobs:
       - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 10.0.x
-      - name: Install micromamba, with which test.sh installs MySQL and MongoDB
+      - name: Install micromamba, with which test.sh installs the servers that Debian lacks
         uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Armadillo.Testing.MariaDb.Tests;
 
-public sealed class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schema), SqlMigration.FromSql(ExistingServerChecks.ForeignData))
+public class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schema), SqlMigration.FromSql(ExistingServerChecks.ForeignData))
 {
     private const string Schema = """
         CREATE TABLE customers (id int PRIMARY KEY AUTO_INCREMENT, name varchar(50) UNIQUE);

@@ -58,6 +58,22 @@ public sealed class ResetTests(ITestOutputHelper output)
         Log = output.WriteLine,
     }.RunAsync<Seeded>();
 
+    [Fact]
+    [Needs("oldest-mongodb")]
+    public Task The_oldest_server_version_is_reset() => new ResetConformance<MongoDbServer>
+    {
+        Changes =
+        [
+            Fast("{ update: 'products', updates: [{ q: {}, u: { $set: { price: # } } }] }"),
+            Fast("{ insert: 'new#', documents: [{}] }"),
+            Fast("{ configureFailPoint: 'failCommand', mode: 'alwaysOn', data: { failCommands: ['count'], errorCode: 1 } }", "admin"),
+            new("an open transaction", LeaveTransactionAsync) { IsFast = true, MayLeaveNoTrace = true },
+            Slow("{ drop: 'products' }"),
+        ],
+        Rounds = 0,
+        Log = output.WriteLine,
+    }.RunAsync<OldestSeeded>();
+
     private static StateChange<MongoDbServer> Fast(string command, string database = "test") =>
         Slow(command, database) with { IsFast = true };
 
@@ -80,7 +96,12 @@ public sealed class ResetTests(ITestOutputHelper output)
             .InsertOneAsync(session, new("name", random.Next()), cancellationToken: token);
     }
 
-    private sealed class Seeded : MongoDbFixture
+    private sealed class OldestSeeded : Seeded
+    {
+        protected override MongoDbSpec Configure(MongoDbSpec spec) => spec with { Executable = Prerequisites.OldestMongoDbServer };
+    }
+
+    private class Seeded : MongoDbFixture
     {
         protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {

@@ -74,9 +74,31 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
         Assert.Contains("a build without failure points", output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("xunit", "--filter DiskTests|CrashReportTests|ElectionTests|OrderTests")]
+    [InlineData("xunit3", "--filter-class DiskTests CrashReportTests ElectionTests OrderTests")]
+    [InlineData("nunit", "--filter DiskTests|CrashReportTests|ElectionTests|OrderTests")]
+    [Needs("postgres")]
+    public async Task The_examples_of_the_README_pass_on_the_newest_version_of_a_framework(string framework, string filter) =>
+        AssertPassed(4, await RunTestsAsync($"Readme_{framework}", filter.Split(' ')));
+
     [Fact]
-    public async Task The_first_example_of_the_README_passes_when_it_is_pasted_into_a_new_project() =>
-        AssertPassed(3, await RunTestsAsync("Pasted", "--filter", "DiskTests|CrashReportTests|ElectionTests"));
+    public async Task The_newest_NUnit_has_every_member_that_its_adapter_uses() =>
+        AssertPassed(1, await RunTestsAsync("Readme_nunit", "--filter", "BindingTests"));
+
+    [Theory]
+    [InlineData("mstest", "test")]
+    [InlineData("tunit", "run")]
+    [Needs("redis-server")]
+    public async Task A_test_of_the_template_passes_on_the_oldest_version_of_a_framework(string framework, string command) =>
+        AssertPassed(1, await projects[$"Oldest_{framework}"].CheckAsync("dotnet", command, "--no-build"));
+
+    [Theory]
+    [InlineData("OldestDrivers")]
+    [InlineData("NewestDrivers")]
+    [Needs("postgres", "mariadbd", "mongod")]
+    public async Task Drivers_work_at_both_ends_of_their_ranges(string project) =>
+        AssertPassed(5, await RunTestsAsync(project, "--", "xUnit.ParallelizeTestCollections=false"));
 
     [Fact]
     [Needs("mariadbd", "mongod", "rabbitmq-server")]
@@ -90,13 +112,13 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
     public async Task Containers_work_when_their_package_is_added() => AssertPassed(2, await RunTestsAsync("ContainerTests"));
 
     [Fact]
-    [Needs("redis-server")]
+    [Needs("redis-server", "mongod")]
     public async Task The_oldest_versions_of_dependencies_work()
     {
-        AssertPassed(1, await RunTestsAsync("Oldest"));
+        AssertPassed(2, await RunTestsAsync("Oldest"));
 
         var restored = await File.ReadAllTextAsync(Path.Combine(projects["Oldest"].Directory, "obj", "project.assets.json"));
-        Assert.Contains("\"xunit/2.4.2\"", restored, StringComparison.Ordinal);
+        Assert.Contains($"\"xunit/{VersionRange.Of("xunit").Oldest}\"", restored, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -13,6 +13,9 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
     public const string Containers = "Armadillo.Testing.Containers";
     public const string Testcontainers = "Armadillo.Testing.Testcontainers";
 
+    /// <summary>The first version that traces its commands, from which sweeps take their source lines.</summary>
+    private const string TracingMongoDriver = "3.10.0";
+
     private readonly Dictionary<string, Shell> _projects = [];
 
     public static IReadOnlyList<string> TemplateServers { get; } = ["arangodb", "postgres", "redis", "program"];
@@ -40,7 +43,12 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
             await CreateAsync($"With_{framework}", ["--framework", framework, .. allServers]);
         }
 
-        await CreateWithReadmeExampleAsync();
+        await CreateWithReadmeExamplesAsync("xunit");
+        await CreateWithNewestXunitAsync();
+        await CreateWithNewestNUnitAsync();
+        await CreateWithOldestFrameworksAsync();
+        await CreateWithDriversAsync("NewestDrivers", range => range.Newest);
+        SetPackage(await CreateWithDriversAsync("OldestDrivers", range => range.Oldest), "MongoDB.Driver", TracingMongoDriver);
         await CreateWithOldestDependenciesAsync();
         await CreateWithUserTestsAsync("KitTests", KitsBeyondTemplate);
         await CreateWithUserTestsAsync("ChaosTests", Chaos);
@@ -55,12 +63,28 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
     /// <summary>Makes the edit of <c>dotnet add package</c>, which takes seconds. The tutorial runs that command.</summary>
     private static void SetPackage(Shell project, string id, string version)
     {
+        RemovePackage(project, id);
+        AddItem(project, new XElement("PackageReference", new XAttribute("Include", id), new XAttribute("Version", version)));
+    }
+
+    private static void RemovePackage(Shell project, string id) => Edit(
+        project, root => root.Descendants("PackageReference").Where(reference => (string?)reference.Attribute("Include") == id).Remove());
+
+    private static void AddItem(Shell project, XElement item) => Edit(project, root => root.Add(new XElement("ItemGroup", item)));
+
+    private static void Edit(Shell project, Action<XElement> edit)
+    {
         var path = GetProjectFile(project);
         var document = XDocument.Load(path);
-        document.Descendants("PackageReference").Where(reference => (string?)reference.Attribute("Include") == id).Remove();
-        var added = new XElement("PackageReference", new XAttribute("Include", id), new XAttribute("Version", version));
-        document.Root!.Add(new XElement("ItemGroup", added));
+        edit(document.Root!);
         document.Save(path);
+    }
+
+    private static string AddUserTests(Shell project, string file)
+    {
+        var path = Path.Combine(project.Directory, $"{file}.cs");
+        File.Copy(Path.Combine(AppContext.BaseDirectory, "UserTests", $"{file}.cs"), path);
+        return path;
     }
 
     private async Task<Shell> CreateAsync(string name, params string[] options)
@@ -70,31 +94,86 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         return project;
     }
 
-    private async Task CreateWithReadmeExampleAsync()
+    private async Task<Shell> CreateWithReadmeExamplesAsync(string framework)
     {
-        var project = await CreateAsync("Pasted");
-        var readme = await File.ReadAllTextAsync(Path.Combine(Checkout.Root, "README.md"));
-        var example = readme.Split("```csharp")[1].Split("```")[0];
-        await File.WriteAllTextAsync(Path.Combine(project.Directory, "FirstTests.cs"), example);
+        var project = await CreateAsync($"Readme_{framework}", "--framework", framework);
+        SetPackage(project, "Armadillo.Testing.Postgres", installation.Version);
+        AddItem(project, XElement.Parse("""<None Update="schema.sql" CopyToOutputDirectory="PreserveNewest" />"""));
+        await ReadmeExamples.PasteAsync(project.Directory, isNUnit: framework == "nunit");
+        return project;
+    }
+
+    private async Task CreateWithNewestXunitAsync()
+    {
+        var project = await CreateWithReadmeExamplesAsync("xunit3");
+        SetPackage(project, "xunit.v3", VersionRange.Of("xunit.v3").Newest);
+
+        // From version 4 on, this package refuses VSTest.
+        RemovePackage(project, "xunit.runner.visualstudio");
+        RemovePackage(project, "Microsoft.NET.Test.Sdk");
+        await File.WriteAllTextAsync(
+            Path.Combine(project.Directory, "global.json"), """{ "test": { "runner": "Microsoft.Testing.Platform" } }""");
+    }
+
+    private async Task CreateWithNewestNUnitAsync()
+    {
+        var project = await CreateWithReadmeExamplesAsync("nunit");
+        SetPackage(project, "NUnit", VersionRange.Of("NUnit").Newest);
+        SetPackage(project, "NUnit3TestAdapter", "6.3.1");
+        SetPackage(project, "xunit.assert", VersionRange.Of("xunit").Newest);
+        var bindingTests = AddUserTests(project, "BindingTests");
+        await File.WriteAllTextAsync(bindingTests, ReadmeExamples.ToNUnit(await File.ReadAllTextAsync(bindingTests)));
+    }
+
+    /// <summary>The template itself has the oldest versions of xUnit v3 and NUnit.</summary>
+    private async Task CreateWithOldestFrameworksAsync()
+    {
+        var mstest = await CreateAsync("Oldest_mstest", "--framework", "mstest", "--server", "redis");
+        SetPackage(mstest, "MSTest.TestFramework", VersionRange.Of("MSTest.TestFramework").Oldest);
+        SetPackage(mstest, "MSTest.TestAdapter", VersionRange.Of("MSTest.TestFramework").Oldest);
+
+        var tunit = await CreateAsync("Oldest_tunit", "--framework", "tunit", "--server", "redis");
+        SetPackage(tunit, "TUnit", VersionRange.Of("TUnit").Oldest);
     }
 
     private async Task CreateWithOldestDependenciesAsync()
     {
         var project = await CreateAsync("Oldest", "--framework", "xunit", "--server", "redis");
-        SetPackage(project, "xunit", "2.4.2");
-        SetPackage(project, "Microsoft.Extensions.Configuration.Json", "8.0.0");
-        SetPackage(project, "Polly.Core", "8.2.0");
+        AddUserTests(project, "MongoDbTests");
+        SetPackage(project, "Armadillo.Testing.MongoDb", installation.Version);
+        foreach (var package in (string[])["xunit", "Microsoft.Extensions.Configuration.Json", "Polly.Core", "MongoDB.Driver"])
+        {
+            SetPackage(project, package, VersionRange.Of(package).Oldest);
+        }
     }
 
-    private async Task CreateWithUserTestsAsync(string file, params IEnumerable<string> packages)
+    private async Task<Shell> CreateWithDriversAsync(string name, Func<VersionRange, string> chooseVersion)
     {
-        var project = await CreateAsync(file, "--server", "program");
+        var project = await CreateWithoutTestsAsync(
+            name, ["Armadillo.Testing.Postgres", "Armadillo.Testing.MariaDb", "Armadillo.Testing.MongoDb", Containers]);
+        AddUserTests(project, "DriverTests");
+        AddUserTests(project, "BindingTests");
+        foreach (var package in (string[])["Npgsql", "MySqlConnector", "MongoDB.Driver", "YamlDotNet"])
+        {
+            SetPackage(project, package, chooseVersion(VersionRange.Of(package)));
+        }
+
+        return project;
+    }
+
+    private async Task CreateWithUserTestsAsync(string file, params IEnumerable<string> packages) =>
+        AddUserTests(await CreateWithoutTestsAsync(file, packages), file);
+
+    private async Task<Shell> CreateWithoutTestsAsync(string name, IEnumerable<string> packages)
+    {
+        var project = await CreateAsync(name, "--server", "program");
         File.Delete(Path.Combine(project.Directory, "PageTests.cs"));
-        File.Copy(Path.Combine(AppContext.BaseDirectory, "UserTests", $"{file}.cs"), Path.Combine(project.Directory, $"{file}.cs"));
         foreach (var package in packages)
         {
             SetPackage(project, package, installation.Version);
         }
+
+        return project;
     }
 
     private async Task BuildAsync()

@@ -6,17 +6,7 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 /// <summary>A server with one object of most kinds, in two databases, and a change for each kind in PostgreSQL's manual.</summary>
-public sealed class Catalogue() : SystemFixture(new PostgresSpec
-{
-    Name = "db",
-    Migrations = [Migration.FromSql(Schema)],
-    Settings = new Dictionary<string, string>
-    {
-        ["synchronous_commit"] = "off",
-        ["max_prepared_transactions"] = "2",
-        ["wal_level"] = "logical",
-    },
-})
+public class Catalogue : SystemFixture
 {
     private const string Schema = """
         CREATE EXTENSION isn;
@@ -99,6 +89,26 @@ public sealed class Catalogue() : SystemFixture(new PostgresSpec
         "CREATE USER MAPPING FOR reader SERVER files",
         "CREATE OR REPLACE VIEW names AS SELECT name || '#' AS name FROM authors",
     ];
+
+    public Catalogue()
+        : this(new PostgresSpec())
+    {
+    }
+
+    protected Catalogue(PostgresSpec server)
+        : base(server with
+        {
+            Name = "db",
+            Migrations = [Migration.FromSql(Schema)],
+            Settings = new Dictionary<string, string>
+            {
+                ["synchronous_commit"] = "off",
+                ["max_prepared_transactions"] = "2",
+                ["wal_level"] = "logical",
+            },
+        })
+    {
+    }
 
     /// <summary>In each statement, <c>#</c> stands for a random number. A longer run gives each definition a reset of its own.</summary>
     public static IReadOnlyList<StateChange<PostgresServer>> Changes { get; } =

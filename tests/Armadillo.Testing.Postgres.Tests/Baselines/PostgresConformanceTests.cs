@@ -23,4 +23,22 @@ public sealed class PostgresConformanceTests(ITestOutputHelper output)
         output.WriteLine(result.ToString());
         Assert.Equal(0, result.FreshTopologies);
     }
+
+    [Fact]
+    [Needs("newest-postgres")]
+    public async Task The_newest_server_version_is_reset()
+    {
+        var all = Catalogue.Changes;
+        IReadOnlyList<StateChange<PostgresServer>> few = [.. all.Take(3), all.Single(change => change.Name == "a test database"), all[^1]];
+        var suite = new ResetConformance<PostgresServer>
+        {
+            Changes = Matrix.Choose(usual: few, inMatrix: all),
+            Rounds = 0,
+            Log = output.WriteLine,
+        };
+
+        Assert.Equal(0, (await suite.RunAsync<NewestCatalogue>()).FreshTopologies);
+    }
+
+    private sealed class NewestCatalogue() : Catalogue(new PostgresSpec { Executable = Prerequisites.NewestPostgresServer });
 }

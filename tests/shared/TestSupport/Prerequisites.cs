@@ -10,6 +10,12 @@ public static class Prerequisites
     /// <summary>MySQL is not on PATH, where it would hide MariaDB.</summary>
     public static string MySqlServer => $"{Environment.GetEnvironmentVariable("MYSQL_SERVER_DIRECTORY")}/mysqld";
 
+    public static string OldestMySqlServer => $"{Environment.GetEnvironmentVariable("OLDEST_MYSQL_DIRECTORY")}/mysqld";
+
+    public static string OldestMongoDbServer => $"{Environment.GetEnvironmentVariable("OLDEST_MONGODB_DIRECTORY")}/mongod";
+
+    public static string NewestPostgresServer => $"{Environment.GetEnvironmentVariable("NEWEST_POSTGRES_DIRECTORY")}/postgres";
+
     public static string? Chromium => Find("chromium") ?? Find("chromium-browser") ?? Find("google-chrome");
 
     private static string Platform => $"linux-{RuntimeInformation.OSArchitecture.ToString().ToLowerInvariant()}";
@@ -40,6 +46,9 @@ public static class Prerequisites
         {
             "root" => (Environment.IsPrivilegedProcess, "root"),
             "mysql" => (File.Exists(MySqlServer) || HasImage("mariadbd"), "MYSQL_SERVER_DIRECTORY, the directory of mysqld"),
+            "oldest-mysql" => (File.Exists(OldestMySqlServer), "OLDEST_MYSQL_DIRECTORY, the directory of mysqld"),
+            "oldest-mongodb" => (File.Exists(OldestMongoDbServer), "OLDEST_MONGODB_DIRECTORY, the directory of mongod"),
+            "newest-postgres" => (File.Exists(NewestPostgresServer), "NEWEST_POSTGRES_DIRECTORY, the directory of postgres"),
             "chromium" => (Chromium is not null, name),
             "wine" => (RuntimeInformation.OSArchitecture == Architecture.X64 && File.Exists(WineLoader), "Wine on x86-64"),
             "container-engine" => CheckContainerEngine(),

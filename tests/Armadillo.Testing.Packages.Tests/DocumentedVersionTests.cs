@@ -1,0 +1,67 @@
+using System.Globalization;
+using Armadillo.Testing.Commands;
+
+namespace Armadillo.Testing.Packages.Tests;
+
+/// <summary>
+/// Compares docs/versions.md with the versions that other files pin or promise. <see cref="NewProjects"/> reads the remaining ones from
+/// that page.
+/// </summary>
+public sealed class DocumentedVersionTests
+{
+    private const string Template = "templates/armadillo-tests/ServerTests1.csproj";
+    private const string EfCore8 = "tests/Armadillo.Testing.Postgres.EfCore8.Tests/Armadillo.Testing.Postgres.EfCore8.Tests.csproj";
+
+    [Theory]
+    [InlineData("xunit")]
+    [InlineData("xunit.v3", "xunit.v3.mtp-off")]
+    [InlineData("NUnit")]
+    [InlineData("MSTest.TestFramework")]
+    [InlineData("TUnit")]
+    [InlineData("Npgsql")]
+    [InlineData("Npgsql.EntityFrameworkCore.PostgreSQL")]
+    [InlineData("MongoDB.Driver")]
+    [InlineData("Testcontainers")]
+    [InlineData("Microsoft.Extensions.Configuration.Json")]
+    [InlineData("Polly.Core")]
+    [InlineData("YamlDotNet")]
+    public void The_repository_uses_the_newest_version(string name, string? package = null) =>
+        AssertContains("Directory.Packages.props", $"\"{package ?? name}\" Version=\"{VersionRange.Of(name).Newest}\"");
+
+    [Theory]
+    [InlineData("xunit.v3", Template, "Version")]
+    [InlineData("NUnit", Template, "Version")]
+    [InlineData("Npgsql.EntityFrameworkCore.PostgreSQL", EfCore8, "VersionOverride")]
+    [InlineData("Testcontainers", "Directory.Packages.props", "Version")]
+    public void A_tested_project_uses_the_oldest_version(string name, string file, string attribute) =>
+        AssertContains(file, $"\"{name}\" {attribute}=\"{VersionRange.Of(name).Oldest}\"");
+
+    [Fact]
+    public void The_test_script_installs_the_servers_that_Debian_lacks()
+    {
+        AssertContains("test.sh", $"postgresql={VersionRange.Of("PostgreSQL").Newest}");
+        AssertContains("test.sh", $"mysql-server={VersionRange.Of("MySQL").Oldest}");
+        AssertContains("test.sh", $"mysql-server={VersionRange.Of("MySQL").Newest}");
+        AssertContains("test.sh", $"mongodb={VersionRange.Of("MongoDB").Oldest}");
+        AssertContains("test.sh", $"mongodb={VersionRange.Of("MongoDB").Newest}");
+    }
+
+    [Theory]
+    [InlineData("xunit", "test-frameworks", "xUnit v2, {0} to {1}")]
+    [InlineData("xunit.v3", "test-frameworks", "xUnit v3, {0} to {1}")]
+    [InlineData("NUnit", "test-frameworks", "NUnit {0} to {1}")]
+    [InlineData("MSTest.TestFramework", "test-frameworks", "MSTest {0} to {1}")]
+    [InlineData("TUnit", "test-frameworks", "TUnit {0} to {1}")]
+    [InlineData("MongoDB.Driver", "mongodb", "`MongoDB.Driver` {0} or later")]
+    [InlineData("PostgreSQL", "postgres", "PostgreSQL {0} or later")]
+    public void Other_pages_name_the_same_versions(string name, string page, string format)
+    {
+        var range = VersionRange.Of(name);
+
+        AssertContains($"docs/{page}.md", string.Format(CultureInfo.InvariantCulture, format, range.Oldest, range.Newest));
+    }
+
+    private static void AssertContains(string file, string text) => Assert.True(
+        File.ReadAllText(Path.Combine(Checkout.Root, file)).Contains(text, StringComparison.Ordinal),
+        $"{file} does not agree with docs/versions.md, which calls for: {text}");
+}

@@ -1,0 +1,18 @@
+using Armadillo.Testing.MongoDb;
+using MongoDB.Bson;
+using MongoDB.Driver;
+using Xunit;
+
+public sealed class MongoDbTests(TestMongoDb database) : IClassFixture<MongoDbFixture>
+{
+    [Fact]
+    public async Task An_order_is_stored()
+    {
+        using var client = new MongoClient(database.ConnectionString);
+        var orders = client.GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
+
+        await orders.InsertOneAsync(new BsonDocument("product", "tea"));
+
+        Assert.Equal(1, await orders.CountDocumentsAsync("{}"));
+    }
+}

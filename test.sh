@@ -1,177 +1,185 @@
 #!/usr/bin/env bash
-# Builds everything and runs all tests. Installs the Debian packages that the tests need when run as root, otherwise names them.
-# Reruns each failed test alone, three times; up to three tests that then pass are reported as flaky and do not fail the run.
-# Ends with the names of failed and flaky tests and one line: N passed, N failed, N skipped. With CI set, a skipped test is a failure.
-# Usage: ./test.sh [--strict] [--matrix] [--quick | NAME | --changed [COMMIT]]
-#   --strict             Does not rerun failed tests.
-#   --matrix             Repeats tests for other versions, frameworks, images and seeds.
-#   --quick              Builds and runs only the fast tests of the core, the kits, the sweeps and one adapter.
-#   NAME                 Builds and runs only the test projects with NAME in their name.
-#   --changed [COMMIT]   Builds and runs only those that a change since COMMIT (default: the last commit) can affect.
+# Builds and runs the basic tests, which need only the .NET SDK.
+# Usage: ./test.sh [--strict] [--matrix] [--all | --quick | NAME | --changed [COMMIT]]
+#   --all                Then installs the servers and runs all other tests. Installing needs root.
+#   --quick              Runs the tests of the core, the kits, the sweeps and one adapter, except for the slow ones.
+#   NAME                 Runs the test projects with NAME in their name.
+#   --changed [COMMIT]   Runs those that a change since COMMIT (default: the last commit) can affect.
+#   --matrix             Repeats tests for other versions, frameworks, images and seeds. Without a selection, it implies --all.
+#   --strict             Does not rerun failed tests. Otherwise up to three that then pass alone are reported as flaky.
+# The three selections install servers as --all does. The last line is: N passed, N failed, N skipped. With CI set, a skip is a failure.
 set -uo pipefail
 cd "$(dirname "$0")"
+source scripts/test-servers.sh
+source scripts/test-engine.sh
 
-fail() { echo "$1" >&2; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
+main() {
+  local argument selection=() is_all=false
+  for argument; do
+    case $argument in
+      -h | --help) sed -n '2,/^set /s/^# //p' test.sh; exit ;;
+      --all) is_all=true ;;
+      --strict) runner_options+=(--strict) ;;
+      --matrix) is_all=true; export TEST_MATRIX=1 TEST_RESET_ROUNDS=${TEST_RESET_ROUNDS:-20} ;;
+      *) selection+=("$argument") ;;
+    esac
+  done
 
-options=() selection=()
-for argument; do
-  case $argument in
-    --strict) options+=(--strict) ;;
-    --matrix) export TEST_MATRIX=1 TEST_RESET_ROUNDS=${TEST_RESET_ROUNDS:-20} ;;
-    *) selection+=("$argument") ;;
-  esac
-done
-set -- "${selection[@]}"
-
-command -v dotnet >/dev/null || fail "dotnet was not found. Install the .NET SDK that global.json names and put it on PATH."
-
-# Wide lines that are older than this commit may stay.
-scripts/check-line-width.sh 28be43793502e3576276863f03003c4d0f030e3b || fail "Wrap these lines."
-
-# program:package of every server and tool that tests start
-needed="redis-server:redis-server etcd:etcd-server nginx:nginx-light pg_ctlcluster:postgresql pgbouncer:pgbouncer gdb:gdb g++:g++ eu-stack:elfutils valgrind:valgrind zstd:zstd xz:xz-utils tcpdump:tcpdump chromium:chromium setsid:util-linux ps:procps ip:iproute2 node:nodejs npm:npm python3:python3 javac:default-jdk-headless dockerd:docker.io docker-registry:docker-registry curl:curl ssh:openssh-client sshd:openssh-server mariadbd:mariadb-server rabbitmq-server:rabbitmq-server nats-server:nats-server /usr/lib/wine/wine64:wine64"
-missing=""
-for pair in $needed; do
-  command -v "${pair%%:*}" >/dev/null || [ -x "/usr/sbin/${pair%%:*}" ] || missing="$missing ${pair##*:}"
-done
-if [ -n "$missing" ]; then
-  if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
-    echo "Installing:$missing"
-    export DEBIAN_FRONTEND=noninteractive
-    # Keeps installed services from starting: Docker's would change the firewall.
-    policy=/usr/sbin/policy-rc.d
-    if [ -e $policy ]; then policy=; else printf '#!/bin/sh\nexit 101\n' > $policy && chmod +x $policy; fi
-    apt-get update -qq && apt-get install -y -qq --no-install-recommends $missing >/dev/null
-    installed=$?
-    [ -z "$policy" ] || rm -f $policy
-    [ $installed = 0 ] || fail "apt-get could not install:$missing"
-  elif [ -n "${CI:-}" ]; then
-    fail "Missing Debian packages:$missing. Install them, or run this as root."
+  prepare
+  if [ ${#selection[@]} -gt 0 ]; then
+    export RunAnalyzersDuringBuild=true
+    test_selection "${selection[@]}"
+  elif $is_all; then
+    export RunAnalyzersDuringBuild=true
+    check_formatting
+    test_basic_tier
+    test_extended_tier
   else
-    echo "Missing Debian packages:$missing. Tests that need them are skipped. Install them with: apt-get install$missing" >&2
+    test_basic_tier
   fi
-fi
+  finish 0
+}
 
-# Shows the functions of .NET programs that hang.
-[ -x artifacts/tools/dotnet-dump ] || dotnet tool install dotnet-dump --version 10.0.750501 --tool-path artifacts/tools >/dev/null &
-tools=$!
-export PATH="$PWD/artifacts/tools:$PATH"
-
-# Most tests wait for servers, so several projects share the processors. The longest ones start first, so that none runs alone at the end.
-longest="emulator/tests/Armadillo.ArangodEmulator.Tests $(printf 'tests/Armadillo.Testing.%s.Tests ' Containers Packages Postgres Sweeps Applications SuiteSweeps Testcontainers RabbitMq MariaDb Kits Examples)"
-longest="$longest tests/Armadillo.Testing.Tests samples/Chaos samples/Outbox/Outbox.Tests"
-projects="$longest $(printf '%s\n' tests/*.Tests $(grep -rl --include='*.csproj' Microsoft.NET.Test.Sdk samples | xargs -n 1 dirname | sort) | grep -vxF "$(tr ' ' '\n' <<<"$longest")")"
-case "${1:-}" in
-  "") ;;
-  --quick)
-    projects=$(printf 'tests/Armadillo.Testing.%sTests ' Sweeps. "" Postgres. MariaDb. ArangoDb. NUnit. MongoDb. RabbitMq. Redis. Kits.)
-    options+=(--filter "$(sed -n 's/^\([A-Za-z._]\)/FullyQualifiedName!~\1/p' tests/slow-tests.txt | paste -sd '&')") ;;
-  --changed) projects=$(printf '%s\n' $projects | scripts/affected-tests.sh "${2:-HEAD}") ;;
-  *) projects=$(for project in $projects; do case $(basename "$project") in *"$1"*) echo "$project" ;; esac; done) ;;
-esac
-[ -n "$projects" ] || fail "No test project $([ "$1" = --changed ] && echo "is affected by the changes" || echo "has '$1' in its name")."
-
-# Some projects are built without the others.
-solution=Armadillo.Testing.sln
-if [ -n "${1:-}" ]; then
+prepare() {
+  command -v dotnet >/dev/null || fail "dotnet was not found. Install the .NET SDK that global.json names and put it on PATH."
+  results=$(mktemp -d)
+  trap 'stop_engine; remove_temporary_downloads; rm -rf "$results"' EXIT
   mkdir -p artifacts
-  solution=artifacts/selection.slnf
-  printf '{ "solution": { "path": "../Armadillo.Testing.sln", "projects": [%s] } }\n' \
-    "$(for project in $projects tests/shared/TestRunner; do printf '"%s", ' "$(ls "$project"/*.csproj)"; done | sed 's/, $//')" > $solution
-fi
+  rm -f artifacts/flaky.txt artifacts/test-times.tsv
+  all_projects=$(scripts/test-projects.sh)
+  basic_projects=$(grep -l '<TestTier>Basic<' $(printf '%s/*.csproj ' $all_projects) | xargs -n 1 dirname)
 
-results=$(mktemp -d)
+  # Instrumentation for optimization costs more than it saves in processes that live for seconds.
+  export DOTNET_TieredPGO=0
+  # Mapping compiled code twice slows down every start, and idle threads that spin take the CPUs from those with work.
+  export DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 
-# Servers that Debian lacks, and the other ends of the ranges in docs/versions.md. Except for the newest mongod they stay off PATH, where they
-# would hide the servers that most tests use.
-servers=()
-if [ -z "${MYSQL_SERVER_DIRECTORY:-}" ] && [[ $projects == *.MariaDb.Tests* || $projects == *.Sweeps.Tests* || $projects == *.Containers.Tests* ]]; then
-  export MYSQL_SERVER_DIRECTORY=$PWD/artifacts/tools/mysql/bin
-  servers+=("mysql mysql-server=9.6.0 mysql-client=9.6.0")
-fi
-if ! command -v mongod >/dev/null && { [[ $projects == *.Packages.Tests* ]] || grep -qs MongoDB.Driver $(printf '%s/*.csproj ' $projects); }; then
-  servers+=("mongodb mongodb=8.3.7")
-fi
-postgres_tools=
-if [ "${1:-}" != --quick ]; then
-  if [[ $projects == *.MariaDb.Tests* ]]; then
-    export OLDEST_MYSQL_DIRECTORY=$PWD/artifacts/tools/oldest-mysql/bin
-    servers+=("oldest-mysql mysql-server=8.4.2 mysql-client=8.4.2")
-  fi
-  if [[ $projects == *.MongoDb.Tests* ]]; then
-    export OLDEST_MONGODB_DIRECTORY=$PWD/artifacts/tools/oldest-mongodb/bin
-    servers+=("oldest-mongodb mongodb=5.0.3")
-  fi
-  if [[ $projects == *.Postgres.Tests* ]]; then
-    # Under root, PostgreSQL runs as another user, who may have no access to the checkout.
-    postgres_tools=$(mktemp -d) && chmod 755 "$postgres_tools"
-    export NEWEST_POSTGRES_DIRECTORY=$postgres_tools/newest-postgres/bin
-  fi
-fi
-# One at a time, because they share the package cache.
-install_servers() {
-  local server failed=0
-  umask 022
-  for server in "${servers[@]}"; do scripts/install-conda-package.sh $server || failed=1; done
-  command -v mongod >/dev/null || [ ! -x artifacts/tools/mongodb/bin/mongod ] || ln -sf mongodb/bin/mongod artifacts/tools/mongod
-  [ -z "$postgres_tools" ] || CONDA_TOOLS_DIRECTORY=$postgres_tools scripts/install-conda-package.sh newest-postgres postgresql=18.6 || failed=1
-  return $failed
+  # Wide lines that are older than this commit may stay.
+  scripts/check-line-width.sh 28be43793502e3576276863f03003c4d0f030e3b || fail "Wrap these lines."
 }
-install_servers &
-installation=$!
 
-# Container tests have their own engine, which starts while everything is built. If it cannot start, they are skipped, and its error is the reason.
-engine=
-if grep -rqs --include='*.cs' --include='*.csproj' container-engine $projects; then
-  scripts/container-engine.sh start > "$results/engine" 2> "$results/engine.log" &
-  engine=$!
-fi
+# Style and analyzers are errors of the build, so only white space is left to check.
+check_formatting() {
+  say "Checking the formatting"
+  dotnet format whitespace . --folder --verify-no-changes 2>&1 | head -20 || fail "Run: dotnet format whitespace . --folder"
+}
+
+test_basic_tier() {
+  left_out="Left to ./test.sh --all: the tests that need real servers, containers or other tools, the slow tests, and these projects:
+$(grep -vxF "$basic_projects" <<<"$all_projects" | sed -E 's/^tests.(Armadillo.Testing.)?//; s/[.]Tests$//' | xargs | fold -sw 120)"
+  say "Building the basic tests. The first time, this takes a few minutes."
+  build_native src/Armadillo.Testing.Guardian emulator/src/Armadillo.ArangodEmulator || echo "The portable executables are used instead."
+  build "$(write_solution_filter $basic_projects)"
+  say "Running the basic tests"
+  run_tests "$basic_projects" --filter Tier=Basic
+}
+
+# A test without a tier belongs to this one, so that none can drop out.
+test_extended_tier() {
+  left_out=
+  [ -n "${TEST_MATRIX:-}" ] || left_out="Each behaviour was tested once. --matrix adds other versions, frameworks, images and seeds."
+  build_with_servers "$all_projects" Armadillo.Testing.sln true emulator/src/Armadillo.ArangodEmulator
+  say "Running all other tests"
+  run_tests "$all_projects" --filter 'Tier!=Basic' $(sed 's|.*/|--may-be-empty |' <<<"$basic_projects")
+}
+
+test_selection() {
+  local projects filter=() with_other_versions=true emulator=
+  case $1 in
+    --quick)
+      projects=$(printf 'tests/Armadillo.Testing.%sTests\n' Sweeps. "" Postgres. MariaDb. ArangoDb. NUnit. MongoDb. RabbitMq. Redis. Kits.)
+      filter=(--filter 'Speed!=Slow')
+      with_other_versions=false ;;
+    --changed)
+      projects=$(scripts/affected-tests.sh "${2:-HEAD}" <<<"$all_projects")
+      [ -n "$projects" ] || fail "No test project is affected by the changes." ;;
+    *)
+      projects=$(awk -F / -v name="$1" 'index($NF, name)' <<<"$all_projects")
+      [ -n "$projects" ] || fail "No test project has '$1' in its name." ;;
+  esac
+
+  # The portable emulator will do until somebody has compiled the native one.
+  [ ! -d emulator/artifacts/native ] || emulator=emulator/src/Armadillo.ArangodEmulator
+  build_with_servers "$projects" "$(write_solution_filter $projects)" $with_other_versions "$emulator"
+  say "Running the tests"
+  run_tests "$projects" "${filter[@]}"
+}
+
+build_with_servers() {
+  local projects=$1 solution=$2 with_other_versions=$3 native_emulator=$4
+  say "Installing the servers, and building the tests that use them"
+  install_debian_packages
+  begin_downloads "$projects" "$with_other_versions"
+  begin_engine $projects
+  build_native src/Armadillo.Testing.Guardian $native_emulator || fail "The build failed."
+  build "$solution"
+
+  # Before the tests start, because a compiler beside them would make servers miss their deadlines.
+  if [[ $projects == *.Packages.Tests* ]]; then
+    say "Packing"
+    export TESTED_PACKAGES=$results/packages
+    scripts/pack.sh "$TESTED_PACKAGES" > "$results/pack" 2>&1 || { cat "$results/pack"; fail "Packing failed."; }
+  fi
+  await_downloads
+  await_engine
+}
+
+# Compiles executables that start several times faster. It does nothing when they are up to date, or without a C compiler.
+build_native() {
+  local project
+  for project; do
+    dotnet msbuild "$project" -t:BuildNative -nologo -v:quiet || { echo "The native code of $project could not be built." >&2; return 1; }
+  done
+}
+
+# Prints the path of a solution filter with these projects and the runner.
+write_solution_filter() {
+  local files=$(printf '"%s",' $(printf '%s/*.csproj ' "$@" tests/shared/TestRunner))
+  echo "{ \"solution\": { \"path\": \"../Armadillo.Testing.sln\", \"projects\": [${files%,}] } }" > artifacts/selection.slnf
+  echo artifacts/selection.slnf
+}
+
+build() {
+  dotnet build "$1" -c "$configuration" --nologo -tl:off -v minimal -clp:NoSummary \
+    | sed -uE '/^ *(Restored .*)?$/d; s/^  ([^ ]+) -> .*/  built \1/' || fail "The build failed."
+  if [ -d emulator/artifacts/native ]; then
+    find tests samples emulator/tests -path "*/bin/$configuration/*/arangod-emulator" -type d -exec cp -au emulator/artifacts/native/. {} \;
+  fi
+}
+
+# Runs the tests of some projects, and adds their counts to the totals. The remaining arguments are for the runner.
+run_tests() {
+  local project assemblies=()
+  for project in $1; do assemblies+=("$project/bin/$configuration/net10.0/${project##*/}.dll"); done
+
+  # Most test processes live for seconds: compiling their busy methods a second time costs more than it saves.
+  local counts='^([0-9]+) passed, ([0-9]+) failed, ([0-9]+) skipped$'
+  DOTNET_TC_CallCountingDelayMs=EA60 dotnet "tests/shared/TestRunner/bin/$configuration/net10.0/TestRunner.dll" "${assemblies[@]}" \
+    "${@:2}" "${runner_options[@]}" --jobs "${JOBS:-3}" --flaky-file "$results/flaky" --times-file artifacts/test-times.tsv \
+    | tee "$results/output" | sed -uE "/$counts/d"
+  local status=$?
+  [ ! -e "$results/flaky" ] || cat "$results/flaky" >> artifacts/flaky.txt
+  [[ $(tail -1 "$results/output") =~ $counts ]] || fail "The test runner has ended without a result."
+  passed=$((passed + BASH_REMATCH[1])) failed=$((failed + BASH_REMATCH[2])) skipped=$((skipped + BASH_REMATCH[3]))
+  [ $status = 0 ] || finish 1
+  flaky=$((flaky + $(grep -c '^FLAKY ' "$results/output")))
+  [ $flaky -le 3 ] || fail "More than 3 tests of the two tiers are flaky; see artifacts/flaky.txt."
+}
+
+say() { printf '[%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"; }
+
+fail() {
+  echo "$1" >&2
+  failed=$((failed + 1)) left_out=
+  finish 1
+}
+
 finish() {
-  [ -z "$engine" ] || wait "$engine" 2>/dev/null
-  [ ! -s "$results/engine" ] || (eval "$(<"$results/engine")" && scripts/container-engine.sh stop)
-  [ -z "$postgres_tools" ] || { wait "$installation" 2>/dev/null; rm -rf "$postgres_tools"; }
-  rm -rf "$results"
+  [ -z "$left_out" ] || say "$left_out"
+  echo "$passed passed, $failed failed, $skipped skipped"
+  exit "$1"
 }
-trap finish EXIT
 
-configuration="${CONFIGURATION:-Debug}"
-# Instrumentation for optimization costs more than it saves in processes that live for seconds.
-export DOTNET_TieredPGO=0
-# Mapping compiled code twice slows down every start, and idle threads that spin take the CPUs from those with work.
-export DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
-export RunAnalyzersDuringBuild=true
-# Compiles native code after a change of these programs, otherwise does nothing. The guardian becomes a part of the library; the emulator takes a
-# minute, during which everything else is built.
-build_native() { dotnet msbuild "$1" -t:BuildNative -nologo -v:quiet || { echo "The native code of $1 could not be built." >&2; return 1; }; }
-# For a selection, the portable emulator will do until somebody has compiled the native one.
-if [ -z "${1:-}" ] || [ -d emulator/artifacts/native ]; then build_native emulator/src/Armadillo.ArangodEmulator & else true & fi
-emulator=$!
-# Style and analyzers are errors of the build; only white space is left to check.
-if [ -z "${1:-}" ]; then dotnet format whitespace . --folder --verify-no-changes > "$results/format" 2>&1 & else true & fi
-format=$!
-build_native src/Armadillo.Testing.Guardian || fail "The build failed."
-dotnet build "$solution" -c "$configuration" --nologo -v quiet -clp:ErrorsOnly || fail "The build failed."
-wait $emulator || fail "The build failed."
-wait $format || { head -20 "$results/format"; fail "Run: dotnet format whitespace . --folder"; }
-wait $tools
-wait $installation || echo "Tests that need these servers are skipped." >&2
-if [ -d emulator/artifacts/native ]; then
-  find tests samples emulator/tests -path "*/bin/$configuration/*/arangod-emulator" -type d -exec cp -au emulator/artifacts/native/. {} \;
-fi
-
-# Before the tests start, because a compiler beside them would make servers miss their deadlines.
-if [[ $projects == *.Packages.Tests* ]]; then
-  export TESTED_PACKAGES=$results/packages
-  scripts/pack.sh "$TESTED_PACKAGES" > "$results/pack" 2>&1 || { cat "$results/pack"; fail "Packing failed."; }
-fi
-
-# Most test processes live for seconds: compiling their busy methods a second time costs more than it saves.
-export DOTNET_TC_CallCountingDelayMs=EA60
-
-[ -z "$engine" ] || if wait "$engine"; then eval "$(<"$results/engine")"; cat "$results/engine.log" >&2; else export CONTAINER_TESTS="$(tail -1 "$results/engine.log")"; fi
-
-[ -n "${TEST_MATRIX:-}" ] || echo "Each behaviour is tested once. --matrix adds other versions, frameworks, images and seeds."
-assemblies=()
-for project in $projects; do assemblies+=("$project/bin/$configuration/net10.0/${project##*/}.dll"); done
-dotnet "tests/shared/TestRunner/bin/$configuration/net10.0/TestRunner.dll" "${assemblies[@]}" "${options[@]}" \
-  --jobs "${JOBS:-3}" --flaky-file artifacts/flaky.txt --times-file artifacts/test-times.tsv
+configuration=${CONFIGURATION:-Debug}
+runner_options=() passed=0 failed=0 skipped=0 flaky=0 left_out=
+main "$@"

@@ -63,7 +63,7 @@ jobs:
           done
           exit 1
       # The repetitions run before a release.
-      - run: ./test.sh --strict ${{ startsWith(github.ref, 'refs/tags/v') && '--matrix' || '' }}
+      - run: ./test.sh --all --strict ${{ startsWith(github.ref, 'refs/tags/v') && '--matrix' || '' }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

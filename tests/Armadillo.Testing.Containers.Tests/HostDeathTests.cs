@@ -10,6 +10,7 @@ namespace Armadillo.Testing.Containers.Tests;
 /// No container outlives its test host. The variable HOST_DEATH_ROUNDS repeats the test, and HOST_DEATH_LOG names a file that gets a line for each
 /// death, with the time until all containers were gone (scripts/container-host-death.sh).
 /// </summary>
+[Slow]
 public sealed class HostDeathTests(ITestOutputHelper output) : ContainerTest
 {
     private const int Containers = 5;

@@ -2,6 +2,7 @@ using Armadillo.Testing.SuiteRuns;
 
 namespace Armadillo.Testing.Containers.Tests;
 
+[Slow]
 public sealed class OtherSystemTests
 {
     [Fact]

@@ -52,6 +52,7 @@ public sealed class MariaDbConformanceTests(ITestOutputHelper output)
     private readonly List<MySqlConnection> _abandoned = [];
 
     [Fact]
+    [Slow]
     public async Task Every_kind_of_change_is_reset()
     {
         var conformance = new ResetConformance<MariaDbServer>

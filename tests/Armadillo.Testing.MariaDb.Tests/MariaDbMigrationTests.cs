@@ -64,6 +64,7 @@ public sealed class MariaDbMigrationTests : IAsyncLifetime
     }
 
     [Fact]
+    [NeedsNoServer]
     public void Included_files_are_inputs_of_the_spec()
     {
         Write("rows.csv", "1", Encoding.UTF8);

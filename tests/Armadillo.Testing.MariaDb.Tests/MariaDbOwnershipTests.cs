@@ -4,6 +4,7 @@ using MySqlConnector;
 namespace Armadillo.Testing.MariaDb.Tests;
 
 /// <summary>On an existing server, the kit changes only what it can prove it created.</summary>
+[Slow]
 public sealed class MariaDbOwnershipTests(MariaDbServer host) : IClassFixture<ForeignMariaDb>
 {
     private readonly ExistingServerChecks _checks = new(host, "mariadb-dump");

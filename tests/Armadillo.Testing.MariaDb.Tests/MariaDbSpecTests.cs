@@ -76,6 +76,7 @@ public sealed class MariaDbSpecTests
     }
 
     [Fact]
+    [NeedsNoServer]
     public void All_problems_are_named_at_once_and_without_the_password()
     {
         var spec = new MariaDbSpec

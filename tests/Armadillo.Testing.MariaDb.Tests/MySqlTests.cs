@@ -35,6 +35,7 @@ public class FurnishedMySql() : MariaDbFixture(SqlMigration.FromSql(Schema), Sql
 }
 
 [Needs("mysql")]
+[Slow]
 public sealed class MySqlTests(FurnishedMySql fixture, ITestOutputHelper output) : IClassFixture<FurnishedMySql>
 {
     private FurnishedMySql MySql => fixture;

@@ -3,6 +3,7 @@ using Xunit.Abstractions;
 
 namespace Armadillo.Testing.MariaDb.Tests;
 
+[Slow]
 public sealed class OldestMySqlTests(ITestOutputHelper output)
 {
     [Fact]

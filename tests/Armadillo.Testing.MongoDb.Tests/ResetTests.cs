@@ -9,6 +9,7 @@ public sealed class ResetTests(ITestOutputHelper output)
 {
     [Fact]
     [Needs("mongod")]
+    [Slow]
     public async Task Every_kind_of_change_is_undone()
     {
         var suite = new ResetConformance<MongoDbServer>
@@ -60,6 +61,7 @@ public sealed class ResetTests(ITestOutputHelper output)
 
     [Fact]
     [Needs("oldest-mongodb")]
+    [Slow]
     public Task The_oldest_server_version_is_reset() => new ResetConformance<MongoDbServer>
     {
         Changes =

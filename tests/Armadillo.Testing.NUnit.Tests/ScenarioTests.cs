@@ -2,9 +2,11 @@ using Armadillo.Testing.SuiteRuns;
 
 namespace Armadillo.Testing.NUnit.Tests;
 
+[Slow]
 public sealed class NUnitInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.NUnit.Scenarios");
 
 [MatrixOnly("XunitHungRunTests")]
+[Slow]
 public sealed class NUnitHungRunTests() : HungRunTests("Armadillo.Testing.NUnit.Scenarios");
 
 /// <summary>Checks the scenarios that all adapters share and those that are specific to NUnit.</summary>

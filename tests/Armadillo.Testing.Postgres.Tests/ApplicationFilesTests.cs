@@ -99,6 +99,7 @@ public sealed class ApplicationFilesTests : IDisposable
     }
 
     [Fact]
+    [NeedsNoServer]
     public void A_description_may_have_Latin_1_only_in_comments()
     {
         var path = Path.Combine(Source, "app.json");

@@ -5,6 +5,7 @@ using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
+[Slow]
 public sealed class ChosenNamesTests : ServerTestBase
 {
     private const string Identity = "SELECT concat_ws('|', current_database(), current_user, current_setting('is_superuser'))";

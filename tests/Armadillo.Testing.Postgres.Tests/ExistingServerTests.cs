@@ -5,6 +5,7 @@ using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
+[Slow]
 public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<ForeignServer>, IAsyncLifetime
 {
     private const string Count = "SELECT count(*) FROM notes";
@@ -191,6 +192,7 @@ public sealed class ExistingServerTests(ForeignServer foreign) : IClassFixture<F
     }
 }
 
+[Slow]
 public sealed class ExistingServerAddressTests
 {
     [Theory]

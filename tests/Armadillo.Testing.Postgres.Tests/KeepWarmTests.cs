@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Postgres.Tests;
 
 /// <summary>Runs one after the other, as a developer starts them, without a test framework.</summary>
+[Slow]
 public sealed class KeepWarmTests : IAsyncLifetime
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-keep-warm-").FullName;

@@ -2,6 +2,7 @@ using System.Diagnostics;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
+[Slow]
 public sealed class KilledHostTests : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("armadillo-killed-").FullName;

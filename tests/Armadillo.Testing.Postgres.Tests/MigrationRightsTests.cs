@@ -2,6 +2,7 @@ using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests;
 
+[Slow]
 public sealed class MigrationRightsTests : ServerTestBase
 {
     [Fact]

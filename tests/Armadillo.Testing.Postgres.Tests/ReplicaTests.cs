@@ -28,6 +28,7 @@ public sealed class ReplicatedDatabaseTests(TestDatabase database) : IClassFixtu
     }
 }
 
+[Slow]
 public sealed class ReplicaTests
 {
     private const string Insert = "INSERT INTO products (name, price) VALUES ('cocoa', 1)";

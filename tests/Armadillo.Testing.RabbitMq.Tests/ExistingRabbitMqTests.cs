@@ -6,6 +6,7 @@ using RabbitMQ.Client;
 namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>All tests use one server, which has a queue, a message and a connection of others. Each must leave it as it was.</summary>
+[Slow]
 public sealed partial class ExistingRabbitMqTests(ExistingRabbitMqTests.ForeignServer foreign)
     : IClassFixture<ExistingRabbitMqTests.ForeignServer>, IAsyncLifetime
 {

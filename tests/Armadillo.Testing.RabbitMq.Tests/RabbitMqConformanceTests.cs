@@ -9,6 +9,7 @@ namespace Armadillo.Testing.RabbitMq.Tests;
 public sealed class RabbitMqConformanceTests(ITestOutputHelper output)
 {
     [Fact]
+    [Slow]
     public async Task Every_kind_of_change_is_undone()
     {
         var suite = new ResetConformance<RabbitMqServer>

@@ -6,6 +6,7 @@ using RabbitMQ.Client.Events;
 namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>What clients notice of a reset. Each test is a series on one server, because a start takes seconds.</summary>
+[Slow]
 public sealed class RabbitMqResetTests
 {
     private static readonly byte[] _large = [.. Enumerable.Range(0, 300_000).Select(number => (byte)number)];

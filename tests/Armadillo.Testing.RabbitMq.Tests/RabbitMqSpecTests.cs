@@ -30,6 +30,7 @@ public sealed class RabbitMqSpecTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Fact]
+    [Slow]
     public async Task Plugins_and_definitions_are_there_from_the_start_and_after_each_reset()
     {
         await using var tests = new TestSeries<RabbitMqFixture>(() => new Configured(new RabbitMqSpec
@@ -71,6 +72,7 @@ public sealed class RabbitMqSpecTests : IDisposable
     }
 
     [Fact]
+    [Slow]
     public async Task A_plugin_that_has_not_started_fails_the_start()
     {
         var spec = new RabbitMqSpec { Plugins = ["rabbitmq_top", "rabbitmq_typo"] }.ToTopologySpec();
@@ -88,6 +90,7 @@ public sealed class RabbitMqSpecTests : IDisposable
     }
 
     [Fact]
+    [NeedsNoServer]
     public void What_cannot_work_is_refused_by_name()
     {
         AssertRefused(new() { Password = "hidden", Settings = ["default_pass = other"] }, "Password and the setting 'default_pass' differ");
@@ -118,6 +121,7 @@ public sealed class RabbitMqSpecTests : IDisposable
     }
 
     [Fact]
+    [NeedsNoServer]
     public void Lists_can_be_configured_as_arrays_or_with_semicolons()
     {
         var services = new ServiceCollection().AddArmadillo().AddArmadilloSection<RabbitMqSpec>("RabbitMq");

@@ -5,6 +5,7 @@ using RabbitMQ.Client.Events;
 namespace Armadillo.Testing.RabbitMq.Tests;
 
 /// <summary>Resets beside a worker. The test is a series on one server, because a start takes seconds.</summary>
+[Slow]
 public sealed class RabbitMqWorkerTests
 {
     [Fact]

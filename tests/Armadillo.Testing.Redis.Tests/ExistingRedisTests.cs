@@ -5,6 +5,7 @@ using StackExchange.Redis;
 namespace Armadillo.Testing.Redis.Tests;
 
 /// <summary>The server has keys of others in the databases 0 and 4. Its user may do nothing that affects the whole server.</summary>
+[Slow]
 public sealed class ExistingRedisTests : IAsyncLifetime
 {
     private KitTopology _foreign = null!;

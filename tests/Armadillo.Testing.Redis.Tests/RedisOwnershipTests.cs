@@ -4,6 +4,7 @@ using StackExchange.Redis;
 namespace Armadillo.Testing.Redis.Tests;
 
 /// <summary>A developer's applications use the same server as the tests, as its default user.</summary>
+[Slow]
 public sealed class RedisOwnershipTests : IAsyncLifetime
 {
     private readonly List<ConnectionMultiplexer> _applications = [];

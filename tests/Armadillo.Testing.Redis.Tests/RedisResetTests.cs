@@ -11,6 +11,7 @@ public sealed class RedisResetTests(ITestOutputHelper output)
 
     /// <summary>Compares the server with <c>DEBUG DIGEST</c> after a change of each data type and of everything else.</summary>
     [Fact]
+    [Slow]
     public async Task Every_kind_of_change_is_undone()
     {
         var suite = new ResetConformance<RedisServer>

@@ -37,6 +37,7 @@ public sealed class RedisSpecTests
     }
 
     [Fact]
+    [NeedsNoServer]
     public void What_cannot_work_is_refused_by_name()
     {
         AssertRefused(new() { Password = "hidden", Arguments = ["--requirepass", "other"] }, "different passwords");
@@ -53,6 +54,7 @@ public sealed class RedisSpecTests
 
     [Theory]
     [MemberData(nameof(Addresses))]
+    [NeedsNoServer]
     public void An_address_that_cannot_be_used_is_refused_without_repeating_it(string address, string cause) =>
         AssertRefused(new() { ExistingServer = address }, cause);
 

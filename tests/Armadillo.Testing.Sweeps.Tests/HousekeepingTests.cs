@@ -3,6 +3,7 @@ using Armadillo.Testing.SweptProgram;
 
 namespace Armadillo.Testing.Sweeps.Tests;
 
+[Slow]
 public sealed class HousekeepingTests(BusyShop shop, TestDatabase database) : IClassFixture<BusyShop>
 {
     [Fact]

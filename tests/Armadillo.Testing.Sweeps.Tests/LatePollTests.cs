@@ -8,6 +8,7 @@ namespace Armadillo.Testing.Sweeps.Tests;
 /// until the system counts as idle, and then keeps polling, so a sweep that is delayed still sees it.
 /// </summary>
 [Needs("postgres")]
+[Slow]
 public sealed class LatePollTests
 {
     private const string LearnedPoll = "housekeeping, which also happens without the action: UPDATE heartbeats";

@@ -42,6 +42,7 @@ public sealed class MariaDbTests(Maria maria) : IClassFixture<Maria>
     }
 }
 
+[Slow]
 public sealed class MySqlTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using MySqlConnector;
 namespace Armadillo.Testing.Sweeps.Tests;
 
 [Needs("mariadbd")]
+[Slow]
 public sealed class MariaDbTlsTests(Maria maria) : IClassFixture<Maria>
 {
     [Fact]

@@ -4,6 +4,7 @@ using MongoDB.Driver;
 
 namespace Armadillo.Testing.Sweeps.Tests;
 
+[Slow]
 public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
 {
     [Fact]

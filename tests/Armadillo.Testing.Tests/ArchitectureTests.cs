@@ -74,9 +74,21 @@ public sealed partial class ArchitectureTests
         foreach (var project in Directory.GetDirectories(_sources))
         {
             var uses = FindUses(project);
-            var cycle = uses.Keys.Select(folder => FindCycle(uses, [folder])).FirstOrDefault(cycle => cycle is not null);
+            var cycle = uses.Keys.Select(folder => FindCycle(uses, [folder], visited: [])).FirstOrDefault(cycle => cycle is not null);
             Assert.True(cycle is null, string.Join('\n', cycle ?? []));
         }
+    }
+
+    [Fact]
+    public void A_cycle_is_found_behind_a_folder_that_two_paths_reach()
+    {
+        var uses = new Dictionary<string, Dictionary<string, string>>
+        {
+            ["A"] = new() { ["B"] = "b", ["C"] = "c" },
+            ["C"] = new() { ["B"] = "b", ["A"] = "a" },
+        };
+
+        Assert.Equal(["A uses C: c", "C uses A: a"], FindCycle(uses, ["A"], visited: []));
     }
 
     [Fact]
@@ -133,7 +145,8 @@ public sealed partial class ArchitectureTests
     }
 
     /// <summary>Returns one line for each dependency in a cycle back to the first folder, or null.</summary>
-    private static IReadOnlyList<string>? FindCycle(Dictionary<string, Dictionary<string, string>> uses, IReadOnlyList<string> path)
+    private static IReadOnlyList<string>? FindCycle(
+        Dictionary<string, Dictionary<string, string>> uses, IReadOnlyList<string> path, HashSet<string> visited)
     {
         foreach (var next in uses.TryGetValue(path[^1], out var used) ? used.Keys.ToList() : [])
         {
@@ -142,7 +155,7 @@ public sealed partial class ArchitectureTests
                 return [.. path.Zip([.. path.Skip(1), next], (from, to) => $"{from} uses {to}: {uses[from][to]}")];
             }
 
-            if (!path.Contains(next) && FindCycle(uses, [.. path, next]) is { } cycle)
+            if (visited.Add(next) && FindCycle(uses, [.. path, next], visited) is { } cycle)
             {
                 return cycle;
             }

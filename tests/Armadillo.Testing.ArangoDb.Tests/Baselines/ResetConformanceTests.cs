@@ -10,6 +10,7 @@ namespace Armadillo.Testing.ArangoDb.Tests.Baselines;
 public sealed class ResetConformanceTests(ITestOutputHelper output)
 {
     [Fact]
+    [Slow]
     public async Task Every_kind_of_change_to_a_single_server_is_undone()
     {
         var result = await RunAsync<Shop.OnSingleServer>([.. Shop.FastChanges, .. Shop.SlowChanges], rounds: 4);
@@ -19,6 +20,7 @@ public sealed class ResetConformanceTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Slow]
     public async Task Every_kind_of_change_to_a_cluster_is_undone_in_place()
     {
         var result = await RunAsync<Shop.OnCluster>(Shop.FastChanges, rounds: 4);
@@ -27,6 +29,7 @@ public sealed class ResetConformanceTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Slow]
     public async Task Every_kind_of_change_to_an_agency_is_undone_in_place()
     {
         StateChange<ArangoTopology>[] changes =

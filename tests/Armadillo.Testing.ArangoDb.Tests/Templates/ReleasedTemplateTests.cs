@@ -4,6 +4,7 @@ namespace Armadillo.Testing.ArangoDb.Tests.Templates;
 
 /// <summary>Templates that the first release has written. They open in every later version.</summary>
 [Trait(Needs.Trait, Needs.Emulator)]
+[Slow]
 public sealed class ReleasedTemplateTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();

@@ -8,6 +8,7 @@ namespace Armadillo.Testing.Kits.Tests.Faults;
 
 /// <summary>What reaches the data of a server during a fault, and that nothing of it reaches the next test.</summary>
 [Needs("postgres", "redis-server")]
+[Slow]
 public sealed class LostCommitTests
 {
     [Fact]

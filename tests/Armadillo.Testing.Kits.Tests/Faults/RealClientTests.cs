@@ -68,6 +68,7 @@ public sealed class RealClientTests(LinkedServers servers, IFaults faults) : ICl
 
     [Theory]
     [MemberData(nameof(Servers))]
+    [Slow]
     public async Task A_long_delay_is_a_timeout(string server)
     {
         await using var client = await ConnectAsync(server);
@@ -76,6 +77,7 @@ public sealed class RealClientTests(LinkedServers servers, IFaults faults) : ICl
     }
 
     [Fact]
+    [Slow]
     public async Task A_block_is_a_timeout()
     {
         await using var client = await ConnectAsync("db");
@@ -86,6 +88,7 @@ public sealed class RealClientTests(LinkedServers servers, IFaults faults) : ICl
     [Theory]
     [InlineData("cache")]
     [InlineData("web")]
+    [Slow]
     public async Task A_low_bandwidth_is_a_timeout(string server)
     {
         await using var client = await ConnectAsync(server);
@@ -119,6 +122,7 @@ public sealed class RealClientTests(LinkedServers servers, IFaults faults) : ICl
 
     [Theory]
     [MemberData(nameof(Servers))]
+    [Slow]
     public async Task A_suspension_is_a_timeout(string server)
     {
         await using var client = await ConnectAsync(server);

@@ -11,6 +11,7 @@ using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
+[Slow]
 public sealed partial class InProcessApplicationTests
 {
     private const string Count = "SELECT count(*) FROM notes";

@@ -8,6 +8,7 @@ namespace Armadillo.Testing.Postgres.Tests.Baselines;
 public sealed class PostgresConformanceTests(ITestOutputHelper output)
 {
     [Fact]
+    [Slow]
     public async Task Every_kind_of_change_is_undone()
     {
         var suite = new ResetConformance<PostgresServer>
@@ -26,6 +27,7 @@ public sealed class PostgresConformanceTests(ITestOutputHelper output)
 
     [Fact]
     [Needs("newest-postgres")]
+    [Slow]
     public async Task The_newest_server_version_is_reset()
     {
         var all = Catalogue.Changes;

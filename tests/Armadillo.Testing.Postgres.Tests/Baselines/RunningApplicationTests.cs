@@ -5,6 +5,7 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
 /// <summary>What applications notice of a reset: as processes of the topology, and as connections of the fixture.</summary>
+[Slow]
 public sealed class RunningApplicationTests
 {
     private const string Schema = """

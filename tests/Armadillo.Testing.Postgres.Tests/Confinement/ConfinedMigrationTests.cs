@@ -7,6 +7,7 @@ using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 namespace Armadillo.Testing.Postgres.Tests.Confinement;
 
 /// <summary>The server has the database <c>test_1</c> and the roles <c>tester</c> and <c>accountant</c> of others.</summary>
+[Slow]
 public sealed class ConfinedMigrationTests(ForeignServer foreign) : IClassFixture<ForeignServer>, IAsyncLifetime
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-confined-").FullName;

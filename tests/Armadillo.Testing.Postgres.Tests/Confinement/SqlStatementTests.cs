@@ -2,6 +2,7 @@ using Armadillo.Testing.Postgres.Confinement;
 
 namespace Armadillo.Testing.Postgres.Tests.Confinement;
 
+[NeedsNoServer]
 public sealed class SqlStatementTests
 {
     /// <summary>Each with its content if it is a string.</summary>

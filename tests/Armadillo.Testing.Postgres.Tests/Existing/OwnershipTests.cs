@@ -5,6 +5,7 @@ using static Armadillo.Testing.Postgres.Tests.ChosenNamesTests;
 namespace Armadillo.Testing.Postgres.Tests.Existing;
 
 /// <summary>A developer uses the same server as the tests. Each test has its own server, because much of this stays on it.</summary>
+[Slow]
 public sealed class OwnershipTests : IAsyncLifetime
 {
     private const string CreateOwner = "DO $$ BEGIN IF to_regrole('shop_owner') IS NULL THEN CREATE ROLE shop_owner; END IF; END $$";

@@ -3,6 +3,7 @@ using Npgsql;
 
 namespace Armadillo.Testing.Postgres.Tests.Migrations;
 
+[Slow]
 public sealed class MigrationCacheTests : ServerTestBase
 {
     [Theory]

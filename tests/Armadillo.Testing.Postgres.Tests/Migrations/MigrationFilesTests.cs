@@ -3,6 +3,7 @@ using Armadillo.Testing.Postgres.Migrations;
 
 namespace Armadillo.Testing.Postgres.Tests.Migrations;
 
+[NeedsNoServer]
 public sealed class MigrationFilesTests() : TestsInDirectory("armadillo-migrations-")
 {
     [Theory]

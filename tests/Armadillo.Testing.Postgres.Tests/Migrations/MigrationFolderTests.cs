@@ -85,6 +85,7 @@ public sealed class MigrationFolderTests : ServerTestBase
     [Theory]
     [InlineData("BEGIN; CREATE TABLE t ();\n\\connect other\n", true)]
     [InlineData("BEGIN; SELECT 1 AS n \\gset\nCOMMIT;\n\\c other\nBEGIN;\n\\copy t from 'a.csv'\nCOMMIT;", false)]
+    [NeedsNoServer]
     public void A_new_connection_inside_a_transaction_is_noticed(string sql, bool expected) =>
         Assert.Equal(expected, TransactionNeeds.ReconnectsInTransaction(sql));
 
@@ -131,6 +132,7 @@ public sealed class MigrationFolderTests : ServerTestBase
     [InlineData(ScriptTransaction.IfNeeded, "LOCK TABLE t;", true)]
     [InlineData(ScriptTransaction.IfNeeded, "VACUUM; BEGIN; LOCK TABLE t; COMMIT;", false)]
     [InlineData(ScriptTransaction.None, "LOCK TABLE t;", false)]
+    [NeedsNoServer]
     public void The_statements_decide_where_the_tool_leaves_a_choice(ScriptTransaction transaction, string sql, bool expected) =>
         Assert.Equal(expected, TransactionNeeds.GetsTransaction(new ScriptPart(sql, transaction)));
 }

@@ -46,6 +46,7 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
     }
 
     [Fact]
+    [Slow]
     public async Task A_transaction_has_two_points_and_a_client_that_retries_meets_the_new_process()
     {
         var failure = await Assert.ThrowsAsync<SweepException>(() => shop.SweepAsync(
@@ -66,6 +67,7 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
     }
 
     [Fact]
+    [Slow]
     public async Task Parallel_writes_are_tried_in_each_order()
     {
         var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync("/parallel", Options));
@@ -96,6 +98,7 @@ public sealed class CrashSweepTests(Shop shop, TestDatabase database) : IClassFi
     }
 
     [Fact]
+    [Slow]
     public async Task Without_an_invariant_half_done_work_is_found_and_so_is_a_repetition_that_stores_twice()
     {
         var options = Options with { Only = "after INSERT orders" };

@@ -2,6 +2,7 @@ using Armadillo.Testing.Postgres;
 
 namespace Armadillo.Testing.Sweeps.Tests.Effects;
 
+[Slow]
 public sealed class InterruptedWorkTests(Worker worker, TestDatabase database) : IClassFixture<Worker>
 {
     [Fact]

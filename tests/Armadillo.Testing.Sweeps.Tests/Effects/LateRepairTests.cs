@@ -1,6 +1,7 @@
 namespace Armadillo.Testing.Sweeps.Tests.Effects;
 
 [Needs("postgres")]
+[Slow]
 public sealed class LateRepairTests
 {
     private const string Advice = "for a repair, and saw no request";

@@ -58,6 +58,7 @@ public sealed class LostResponseTests(Backend backend, TestDatabase database) : 
     }
 }
 
+[Slow]
 public sealed class SweepLimitTests(Stores stores, RedisServer cache) : IClassFixture<Stores>
 {
     [Fact]

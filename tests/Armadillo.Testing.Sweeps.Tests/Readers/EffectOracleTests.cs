@@ -7,6 +7,7 @@ namespace Armadillo.Testing.Sweeps.Tests.Readers;
 /// <summary>
 /// Sends random requests. Whenever a second connection sees other data afterwards, the reader must have reported an effect.
 /// </summary>
+[Slow]
 public sealed class EffectOracleTests(Stores postgres, Maria maria) : IClassFixture<Stores>, IClassFixture<Maria>
 {
     private const int RequestCount = 600;

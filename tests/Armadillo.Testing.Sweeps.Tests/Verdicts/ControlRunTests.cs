@@ -6,6 +6,7 @@ using StackExchange.Redis;
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
 /// <summary>What controls show only on real servers.</summary>
+[Slow]
 public sealed class ControlRunTests(Stores stores, TestDatabase database) : IClassFixture<Stores>
 {
     private static readonly RaceOptions _races = new() { FreeRuns = 0 };
@@ -255,6 +256,7 @@ public sealed class ControlRunTests(Stores stores, TestDatabase database) : ICla
 }
 
 /// <summary>What controls show about an application that runs as a process.</summary>
+[Slow]
 public sealed class ApplicationControlTests(StartingShop shop) : IClassFixture<StartingShop>
 {
     private static readonly SweepOptions _options = new() { RecoveryTimeout = TimeSpan.Zero };

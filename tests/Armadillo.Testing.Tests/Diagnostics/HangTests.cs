@@ -7,6 +7,7 @@ using Armadillo.Testing.Tests.Programs;
 namespace Armadillo.Testing.Tests.Diagnostics;
 
 /// <summary>Reports about servers that are running but hang.</summary>
+[Slow]
 public sealed class HangTests : IAsyncLifetime
 {
     private readonly TestServiceContainer _container = new();

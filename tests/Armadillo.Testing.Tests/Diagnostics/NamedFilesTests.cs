@@ -10,6 +10,7 @@ using static Armadillo.Testing.Tests.Shells;
 namespace Armadillo.Testing.Tests.Diagnostics;
 
 /// <summary>People read the messages of a failed test after the run has ended. Every file that they name must still be there.</summary>
+[Slow]
 public sealed class NamedFilesTests() : TestsInDirectory("armadillo-named-")
 {
     private static readonly Condition _never = Condition.LogLine("never");

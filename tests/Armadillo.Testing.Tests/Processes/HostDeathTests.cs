@@ -9,6 +9,7 @@ namespace Armadillo.Testing.Tests.Processes;
 /// Nothing outlives the test host. The variable HOST_DEATH_ROUNDS repeats each case (scripts/host-death.sh), and
 /// HOST_DEATH_LOG names a file that gets one line per death, with the time until all processes were gone.
 /// </summary>
+[Slow]
 public sealed class HostDeathTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("HOST_DEATH_ROUNDS") ?? "1", CultureInfo.InvariantCulture);

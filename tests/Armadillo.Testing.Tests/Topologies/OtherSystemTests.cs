@@ -2,6 +2,7 @@ using Armadillo.Testing.SuiteRuns;
 
 namespace Armadillo.Testing.Tests.Topologies;
 
+[Slow]
 public sealed class OtherSystemTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Tests.Topologies;
 
 /// <summary>The option SilenceTimeout.</summary>
+[Slow]
 public sealed class SilenceTests
 {
     private static readonly TimeSpan SilenceTimeout = TimeSpan.FromHours(1);

@@ -13,8 +13,10 @@ public sealed class ScopedRun() : SuiteRun("Armadillo.Testing.Xunit.ScopedScenar
     protected override string Filter => "FullyQualifiedName!~Debugged";
 }
 
+[Slow]
 public sealed class XunitInterruptedRunTests() : InterruptedRunTests("Armadillo.Testing.Xunit.ScopedScenarios");
 
+[Slow]
 public sealed class XunitHungRunTests() : HungRunTests("Armadillo.Testing.Xunit.ScopedScenarios");
 
 /// <summary>A run in which servers are being debugged.</summary>

@@ -6,16 +6,20 @@ var strict = new Option<bool>("--strict") { Description = "Do not rerun failed t
 var jobs = new Option<int>("--jobs") { Description = "How many assemblies run at the same time", DefaultValueFactory = _ => 3 };
 var timeout = new Option<int>("--timeout") { Description = "Seconds after which a test host is stopped", DefaultValueFactory = _ => 1500 };
 var filter = new Option<string>("--filter") { Description = "Selects tests, as for dotnet test" };
+var mayBeEmpty = new Option<string[]>("--may-be-empty") { Description = "Name of an assembly of which the filter may select no test" };
 var flakyFile = new Option<FileInfo>("--flaky-file") { Description = "Receives the failures of flaky tests", Required = true };
 var timesFile = new Option<FileInfo>("--times-file") { Description = "Receives the time of each test" };
 var command = new RootCommand("Runs test assemblies and ends with one line: N passed, N failed, N skipped.")
 {
-    assemblies, strict, jobs, timeout, filter, flakyFile, timesFile,
+    assemblies, strict, jobs, timeout, filter, mayBeEmpty, flakyFile, timesFile,
 };
 command.SetAction(async arguments =>
 {
     var allowsSkips = Environment.GetEnvironmentVariable("CI") is null or "";
-    var verdict = new Verdict(arguments.GetRequiredValue(flakyFile), allowsSkips, Console.Out);
+    var verdict = new Verdict(arguments.GetRequiredValue(flakyFile), allowsSkips, Console.Out)
+    {
+        MayBeEmpty = arguments.GetValue(mayBeEmpty) ?? [],
+    };
     using var host = new TestHost(TimeSpan.FromSeconds(arguments.GetValue(timeout)), arguments.GetValue(filter));
     var runs = await Schedule.RunAsync(host, arguments.GetRequiredValue(assemblies), arguments.GetValue(jobs));
     if (arguments.GetValue(timesFile) is { } times)

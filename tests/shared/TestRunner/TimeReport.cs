@@ -7,14 +7,14 @@ internal static class TimeReport
 {
     private const int ShownMethods = 10;
 
-    /// <summary>Writes the time of every test to a file, slowest first, and prints the slowest methods.</summary>
+    /// <summary>Adds the time of every test to a file, slowest first, and prints the slowest methods.</summary>
     public static void Write(IReadOnlyList<AssemblyRun> runs, FileInfo file)
     {
         var tests = runs.SelectMany(run => run.Results, (run, result) => (Project: run.Name, Result: result)).ToList();
         var lines = tests.OrderByDescending(test => test.Result.Duration)
             .Select(test => $"{Format(test.Result.Duration)}\t{test.Project}\t{test.Result.Name.ReplaceLineEndings(" ")}");
         file.Directory!.Create();
-        File.WriteAllLines(file.FullName, lines.Prepend("seconds\tproject\ttest"));
+        File.AppendAllLines(file.FullName, file.Exists ? lines : lines.Prepend("seconds\tproject\ttest"));
 
         Console.WriteLine($"The slowest tests, with all rows of a theory together ({file} has every test):");
         var methods = tests.GroupBy(test => (test.Project, test.Result.Method))

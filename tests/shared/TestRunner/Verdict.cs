@@ -21,6 +21,9 @@ internal sealed class Verdict
         flakyFile.Delete();
     }
 
+    /// <summary>The names of the assemblies whose tests may all have run in an earlier tier.</summary>
+    public IReadOnlyList<string> MayBeEmpty { get; init; } = [];
+
     /// <summary>Prints the names of the failed and flaky tests, then the count.</summary>
     /// <param name="runs">The first run of each assembly.</param>
     /// <param name="flaky">The failures of the tests that have passed every rerun.</param>
@@ -58,8 +61,15 @@ internal sealed class Verdict
         return runs.Count > 0 && failedCount == 0 && (_allowsSkips || skipped.Count == 0);
     }
 
-    private static string? DescribeProblem(AssemblyRun run) =>
-        (run.Problem ?? (run.Results.Count == 0 ? "no test ran" : null)) is { } problem ? $"ABORTED {run.Name}: {problem}" : null;
+    private string? DescribeProblem(AssemblyRun run)
+    {
+        if (run.Problem is { } problem)
+        {
+            return $"ABORTED {run.Name}: {problem}";
+        }
+
+        return run.Results.Count == 0 && !MayBeEmpty.Contains(run.Name) ? $"ABORTED {run.Name}: no test ran" : null;
+    }
 
     private void Print(List<string> lines)
     {

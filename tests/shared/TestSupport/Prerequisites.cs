@@ -37,7 +37,7 @@ public static class Prerequisites
     public static string? DescribeMissing(IEnumerable<string> names)
     {
         var missing = names.Distinct().Select(DescribeIfMissing).OfType<string>().ToList();
-        return missing.Count == 0 ? null : $"needs {string.Join(", ", missing)}; ./test.sh installs what the tests need";
+        return missing.Count == 0 ? null : $"needs {string.Join(", ", missing)}; ./test.sh --all installs what the tests need";
     }
 
     private static string? DescribeIfMissing(string name)

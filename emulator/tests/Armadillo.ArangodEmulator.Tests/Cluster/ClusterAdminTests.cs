@@ -2,6 +2,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Cluster;
 
+[Slow]
 public sealed class ClusterAdminTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Cluster;
 
+[Slow]
 public sealed class ClusterLifeTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Cluster;
 
+[Slow]
 public sealed class ClusterQuestionTests(OneCluster one) : IClassFixture<OneCluster>
 {
     private readonly TestCluster _cluster = one.Running;

@@ -3,6 +3,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Cluster;
 
+[Slow]
 public sealed class InterruptedStartTests
 {
     private static readonly string[] DbServers = ["db1", "db2"];

@@ -3,6 +3,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Cluster;
 
+[Slow]
 public sealed class ServerJobTests
 {
     private const string Admin = "/_admin/cluster";

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Armadillo.ArangodEmulator.Tests.Cluster;
 
+[Slow]
 public sealed class ServerRemovalTests
 {
     private const string Route = "/_admin/cluster/removeServer";

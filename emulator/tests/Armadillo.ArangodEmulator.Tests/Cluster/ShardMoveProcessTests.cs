@@ -4,6 +4,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 namespace Armadillo.ArangodEmulator.Tests.Cluster;
 
 /// <summary>The supervision's jobs with real DB servers that hold real documents.</summary>
+[Slow]
 public sealed class ShardMoveProcessTests
 {
     private const string Admin = "/_admin/cluster";

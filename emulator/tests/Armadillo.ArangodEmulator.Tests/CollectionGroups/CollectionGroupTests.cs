@@ -4,6 +4,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 namespace Armadillo.ArangodEmulator.Tests.CollectionGroups;
 
 /// <summary>Collections of a database with replication version 2. Each test gives back the servers as it found them.</summary>
+[Slow]
 public sealed class CollectionGroupTests(GroupCluster cluster) : IClassFixture<GroupCluster>
 {
 

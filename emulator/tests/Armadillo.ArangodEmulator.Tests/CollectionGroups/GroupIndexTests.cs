@@ -2,6 +2,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.CollectionGroups;
 
+[Slow]
 public sealed class GroupIndexTests(GroupCluster cluster) : IClassFixture<GroupCluster>
 {
     [Fact]

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace Armadillo.ArangodEmulator.Tests.CollectionGroups;
 
 /// <summary>What happens to the shards of a log when somebody else writes into it, and when its leader changes.</summary>
+[Slow]
 public sealed class GroupLogTests(GroupCluster cluster) : IClassFixture<GroupCluster>
 {
     [Fact]

@@ -4,6 +4,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 namespace Armadillo.ArangodEmulator.Tests.CollectionGroups;
 
 /// <summary>Jobs of the supervision about shards that logs carry.</summary>
+[Slow]
 public sealed class GroupMoveTests(GroupCluster cluster) : IClassFixture<GroupCluster>
 {
     [Fact]

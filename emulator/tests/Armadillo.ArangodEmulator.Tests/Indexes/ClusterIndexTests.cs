@@ -5,6 +5,7 @@ using static Armadillo.ArangodEmulator.Tests.Sharding.ClusterCollectionTests;
 
 namespace Armadillo.ArangodEmulator.Tests.Indexes;
 
+[Slow]
 public sealed class ClusterIndexTests
 {
     [Fact]

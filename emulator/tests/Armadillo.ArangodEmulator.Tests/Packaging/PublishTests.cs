@@ -5,6 +5,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 namespace Armadillo.ArangodEmulator.Tests.Packaging;
 
 /// <summary>A project that uses the emulator finds it beside what it publishes, ready to run.</summary>
+[Slow]
 public sealed class PublishTests : IDisposable
 {
     private static readonly string _emulator = EmulatorBuild.Metadata("Repository");

@@ -7,6 +7,7 @@ using Armadillo.ArangodEmulator.Tests.Sharding;
 namespace Armadillo.ArangodEmulator.Tests.PlanExecution;
 
 /// <summary>Anybody may write anything into the agency: a server does what it can of it and says what it cannot.</summary>
+[Slow]
 public sealed class UnsoundPlanTests
 {
     [Fact]

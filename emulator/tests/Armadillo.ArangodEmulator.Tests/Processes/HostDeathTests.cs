@@ -4,6 +4,7 @@ using Armadillo.ArangodEmulator.Tests.Agency;
 
 namespace Armadillo.ArangodEmulator.Tests.Processes;
 
+[Slow]
 public sealed class HostDeathTests
 {
     [Fact]

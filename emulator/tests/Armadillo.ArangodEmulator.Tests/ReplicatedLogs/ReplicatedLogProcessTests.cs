@@ -5,6 +5,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 namespace Armadillo.ArangodEmulator.Tests.ReplicatedLogs;
 
 /// <summary>Three agents, DB servers and a coordinator as processes.</summary>
+[Slow]
 public sealed class ReplicatedLogProcessTests
 {
     private const string Api = "/_db/logs/_api/log";

@@ -9,6 +9,7 @@ using static Armadillo.ArangodEmulator.Tests.Sharding.ClusterCollectionTests;
 namespace Armadillo.ArangodEmulator.Tests.Replication;
 
 /// <summary>Leaders and followers of shards that die, resign, come and go. Mostly the plan is changed as the supervision would.</summary>
+[Slow]
 public sealed class FailoverTests
 {
     private static readonly string[] _dbServers = ["db1", "db2", "db3"];

@@ -8,6 +8,7 @@ using static Armadillo.ArangodEmulator.Tests.Sharding.ClusterCollectionTests;
 namespace Armadillo.ArangodEmulator.Tests.Replication;
 
 /// <summary>What a server still has from the time when it led a shard, and what it says and does about it afterwards.</summary>
+[Slow]
 public sealed class LeadershipChangeTests
 {
     private const string Documents = "/_api/document/products";

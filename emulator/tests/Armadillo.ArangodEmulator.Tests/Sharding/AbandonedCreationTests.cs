@@ -6,6 +6,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Sharding;
 
+[Slow]
 public sealed class AbandonedCreationTests
 {
     [Fact]

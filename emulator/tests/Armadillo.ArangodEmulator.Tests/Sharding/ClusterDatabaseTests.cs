@@ -4,6 +4,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Sharding;
 
+[Slow]
 public sealed class ClusterDatabaseTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using static Armadillo.ArangodEmulator.Tests.Sharding.ClusterCollectionTests;
 
 namespace Armadillo.ArangodEmulator.Tests.Sharding;
 
+[Slow]
 public sealed class ClusterDocumentTests
 {
     private const string Path = "/_api/document/products";

@@ -3,6 +3,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Sharding;
 
+[Slow]
 public sealed class ClusterQueryTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Armadillo.ArangodEmulator.Tests.Cluster;
 
 namespace Armadillo.ArangodEmulator.Tests.Sharding;
 
+[Slow]
 public sealed class SatelliteTests
 {
     [Fact]

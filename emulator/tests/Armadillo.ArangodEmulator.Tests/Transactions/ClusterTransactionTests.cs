@@ -5,6 +5,7 @@ using static Armadillo.ArangodEmulator.Tests.Sharding.ClusterCollectionTests;
 
 namespace Armadillo.ArangodEmulator.Tests.Transactions;
 
+[Slow]
 public sealed class ClusterTransactionTests : IAsyncLifetime
 {
     private const string Documents = "/_api/document/products";

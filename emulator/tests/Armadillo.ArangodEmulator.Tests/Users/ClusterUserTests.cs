@@ -3,6 +3,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Users;
 
+[Slow]
 public sealed class ClusterUserTests
 {
     [Fact]

@@ -13,6 +13,6 @@ public sealed class SkippingFactDiscoverer(IMessageSink sink) : FactDiscoverer(s
 {
     public override IEnumerable<IXunitTestCase> Discover(
         ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo factAttribute) =>
-        TestSelection.FindReplacement(DiagnosticMessageSink, discoveryOptions, testMethod)
-        ?? base.Discover(discoveryOptions, testMethod, factAttribute);
+        TestSelection.Discover(
+            DiagnosticMessageSink, discoveryOptions, testMethod, () => base.Discover(discoveryOptions, testMethod, factAttribute));
 }

@@ -1,4 +1,3 @@
-using System.Reflection;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -7,29 +6,27 @@ namespace Armadillo.TestSupport.Discovery;
 internal static class TestSelection
 {
     /// <summary>
-    /// Returns what takes the place of a test that does not run: nothing for a repetition, because a skipped test fails CI, and one
-    /// skipped test case if a need is not met. Returns null for a test that runs.
+    /// Returns the cases of a test, with the traits of its tier. There are none for a repetition, because a skipped test fails CI, and
+    /// there is one skipped case if a need is not met.
     /// </summary>
-    public static IEnumerable<IXunitTestCase>? FindReplacement(
-        IMessageSink sink, ITestFrameworkDiscoveryOptions options, ITestMethod test)
+    public static List<IXunitTestCase> Discover(
+        IMessageSink sink, ITestFrameworkDiscoveryOptions options, ITestMethod test, Func<IEnumerable<IXunitTestCase>> discoverCases)
     {
-        var type = test.TestClass.Class.ToRuntimeType();
-        var method = test.Method.ToRuntimeMethod();
-        if (!Matrix.IsRequested && (method.IsDefined(typeof(MatrixOnlyAttribute)) || type.IsDefined(typeof(MatrixOnlyAttribute))))
+        var marks = new TestMarks(test.TestClass.Class.ToRuntimeType(), test.Method.ToRuntimeMethod());
+        if (marks.IsRepetition && !Matrix.IsRequested)
         {
             return [];
         }
 
-        var ofAssembly = type.Assembly.GetCustomAttributes<NeedsAttribute>()
-            .Where(needs => type.FullName!.Contains(needs.In, StringComparison.Ordinal));
-        var all = method.GetCustomAttributes<NeedsAttribute>()
-            .Concat(type.GetCustomAttributes<NeedsAttribute>())
-            .Concat(ofAssembly);
-        if (Prerequisites.DescribeMissing(all.SelectMany(needs => needs.Prerequisites)) is not { } reason)
+        List<IXunitTestCase> cases = Prerequisites.DescribeMissing(marks.Needs) is { } reason
+            ? [new XunitSkippedDataRowTestCase(sink, options.MethodDisplayOrDefault(), TestMethodDisplayOptions.None, test, reason)]
+            : [.. discoverCases()];
+        foreach (var testCase in cases)
         {
-            return null;
+            testCase.Traits["Tier"] = [marks.IsBasic ? "Basic" : "Extended"];
+            testCase.Traits["Speed"] = [marks.IsSlow ? "Slow" : "Normal"];
         }
 
-        return [new XunitSkippedDataRowTestCase(sink, options.MethodDisplayOrDefault(), TestMethodDisplayOptions.None, test, reason)];
+        return cases;
     }
 }

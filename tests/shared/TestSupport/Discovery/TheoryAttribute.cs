@@ -13,6 +13,6 @@ public sealed class SkippingTheoryDiscoverer(IMessageSink sink) : TheoryDiscover
 {
     public override IEnumerable<IXunitTestCase> Discover(
         ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo theoryAttribute) =>
-        TestSelection.FindReplacement(DiagnosticMessageSink, discoveryOptions, testMethod)
-        ?? base.Discover(discoveryOptions, testMethod, theoryAttribute);
+        TestSelection.Discover(
+            DiagnosticMessageSink, discoveryOptions, testMethod, () => base.Discover(discoveryOptions, testMethod, theoryAttribute));
 }

@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 
 namespace Armadillo.ArangodEmulator.Tests.Agency.Raft;
 
+[Slow]
 public sealed class AcknowledgedWritesTests(ITestOutputHelper output)
 {
     [Fact]

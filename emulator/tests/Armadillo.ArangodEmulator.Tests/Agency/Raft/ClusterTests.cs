@@ -1,5 +1,6 @@
 namespace Armadillo.ArangodEmulator.Tests.Agency.Raft;
 
+[Slow]
 public sealed class ClusterTests
 {
     [Fact]

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Armadillo.ArangodEmulator.Tests.Agency.Raft;
 
+[Slow]
 public sealed class MembershipTests
 {
     [Fact]

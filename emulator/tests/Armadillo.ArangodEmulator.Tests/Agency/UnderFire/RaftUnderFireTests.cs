@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Armadillo.ArangodEmulator.Tests.Agency.UnderFire;
 
 /// <summary>The long form is scripts/raft-under-fire.sh.</summary>
+[Slow]
 public sealed class RaftUnderFireTests(ITestOutputHelper output)
 {
     private readonly List<string> _report = [];

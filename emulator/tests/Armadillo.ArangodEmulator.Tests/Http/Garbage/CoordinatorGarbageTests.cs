@@ -3,6 +3,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Http.Garbage;
 
+[Slow]
 public sealed class CoordinatorGarbageTests(CoordinatorGarbageTests.Deployment deployment)
     : GarbageTests, IClassFixture<CoordinatorGarbageTests.Deployment>
 {

@@ -2,6 +2,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Http.Garbage;
 
+[Slow]
 public sealed class SingleServerGarbageTests(SingleServerGarbageTests.Server server) : GarbageTests, IClassFixture<SingleServerGarbageTests.Server>
 {
     protected override int Port => server.Port;
@@ -13,6 +14,7 @@ public sealed class SingleServerGarbageTests(SingleServerGarbageTests.Server ser
     public sealed class Server() : GarbageServer("--server.authentication", "false");
 }
 
+[Slow]
 public sealed class AgentGarbageTests(AgentGarbageTests.Server server) : GarbageTests, IClassFixture<AgentGarbageTests.Server>
 {
     protected override int Port => server.Port;

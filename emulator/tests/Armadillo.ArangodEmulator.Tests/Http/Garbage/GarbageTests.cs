@@ -5,6 +5,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 namespace Armadillo.ArangodEmulator.Tests.Http.Garbage;
 
 /// <summary>What comes over the wire and is no proper request is refused, and the server goes on. The same for each kind of role.</summary>
+[Slow]
 public abstract class GarbageTests
 {
     private const string Version = "GET /_api/version HTTP/1.1\r\nHost: x\r\n\r\n";

@@ -6,6 +6,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 
 namespace Armadillo.ArangodEmulator.Tests.Http.Garbage;
 
+[Slow]
 public sealed class SilentConnectionTests
 {
     [Theory]

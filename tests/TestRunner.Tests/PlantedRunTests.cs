@@ -98,6 +98,20 @@ public sealed class PlantedRunTests : IDisposable
         Assert.Equal(seconds.OrderDescending(), seconds);
     }
 
+    [Theory]
+    [InlineData("TestRunner.Planted", 0)]
+    [InlineData("Another.Assembly", 1)]
+    public async Task An_assembly_without_a_selected_test_fails_the_run_unless_it_may_be_empty(string mayBeEmpty, int failures)
+    {
+        var result = await RunAsync("--filter", "Tier=Basic", "--may-be-empty", mayBeEmpty);
+
+        AssertEnd(result, exitCode: failures, $"0 passed, {failures} failed, 0 skipped");
+    }
+
+    [Fact]
+    public async Task A_test_without_a_tier_is_in_the_full_run() =>
+        AssertEnd(await RunAsync("--filter", "Tier!=Basic"), exitCode: 0, "5 passed, 0 failed, 0 skipped");
+
     [Fact]
     public async Task Strict_turns_reruns_off()
     {

@@ -31,13 +31,14 @@ public sealed class TimeSummaryTests
 
     private static List<string> Describe(int resetCount, int slowCount, double secondsEach, TimeLoss? loss = null)
     {
+        loss ??= new TimeLoss("the schema changed", "Add the line.");
         var summary = new TimeSummary();
         for (var reset = 0; reset < resetCount; reset++)
         {
             summary.CountReset("Shop");
             if (reset < slowCount)
             {
-                summary.AddSlowReset("Shop", loss ?? new TimeLoss("the schema changed", "Add the line."), TimeSpan.FromSeconds(secondsEach));
+                summary.AddSlowReset("Shop", loss, TimeSpan.FromSeconds(secondsEach));
             }
         }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Plants thirty failures, one after another, and makes a numbered folder for each: message.txt, as the test result shows it, and bundle.zip. Give the folders to somebody who has not
 # seen this script, and ask for the causes.
-# Usage: scripts/planted-failures.sh FOLDER [NUMBER...]     Needs redis-server, node, g++ and PostgreSQL; test.sh installs them.
+# Usage: scripts/planted-failures.sh FOLDER [NUMBER...]     Needs redis-server, node, g++ and PostgreSQL; test.sh --all installs them.
 set -euo pipefail
 [ $# -ge 1 ] || { echo "Usage: scripts/planted-failures.sh FOLDER [NUMBER...]" >&2; exit 64; }
 mkdir -p "$1"

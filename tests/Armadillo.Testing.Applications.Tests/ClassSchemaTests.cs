@@ -106,6 +106,25 @@ public sealed class ClassSchemaTests
     }
 
     [Fact]
+    public async Task On_an_existing_server_the_database_of_a_class_is_there_for_each_of_its_tests()
+    {
+        await using var owner = new ShopDatabase(CreateSpec(isMariaDb: false)) { VerifyReset = false };
+        var spec = new PostgresSpec { ExistingServer = owner.ConnectionString };
+        await using var tests = new TestSeries<ShopDatabase>(() => new(spec) { VerifyReset = false });
+        var series = new ClassSeries<ShopDatabase>(tests, "First");
+        var own = $"{tests.Fixture.ConnectionString};Database=own";
+
+        await series.SetUpAsync(async () =>
+        {
+            await tests.Fixture.RunAsync("CREATE DATABASE own");
+            await RunAsync(own, Seed("tea"));
+        });
+
+        await series.RunAsync(() => RunAsync(own, "INSERT INTO orders VALUES ('milk')"));
+        await series.RunAsync(async () => Assert.Equal("tea", await RunAsync(own, Products)));
+    }
+
+    [Fact]
     public async Task With_PerClass_an_existing_server_refuses_the_test_that_would_see_the_data_of_another_class()
     {
         await using var owner = new ShopDatabase(CreateSpec(isMariaDb: false)) { VerifyReset = false };

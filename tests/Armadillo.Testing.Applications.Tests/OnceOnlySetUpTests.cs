@@ -1,6 +1,7 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.Hosting;
 using Npgsql;
 using static Armadillo.Testing.Applications.Tests.ShopDatabase;
 
@@ -64,6 +65,37 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
 
             await series.RunAsync(() => ExpectAsync($"{own},tea"));
         }
+    }
+
+    [Fact]
+    public async Task All_work_after_a_flag_is_shared_and_the_rows_that_its_caller_adds_are_not()
+    {
+        foreach (var own in new[] { "rice", "salt" })
+        {
+            var series = Create(own, typeof(FlagFirst));
+            await series.SetUpAsync(() => FlagFirst.InitializeAsync(Address, own));
+
+            await series.RunAsync(() => ExpectAsync($"ham,milk,{own},tea"));
+        }
+    }
+
+    [Fact]
+    public async Task A_static_application_that_writes_nothing_does_not_share_the_rows_from_before_its_start()
+    {
+        using var host = CreateHost(Address, "SELECT 1");
+        foreach (var own in new[] { "rice", "salt" })
+        {
+            var series = Create(own, typeof(StartedOnce));
+            await series.SetUpAsync(async () =>
+            {
+                await InsertAsync(Address, own);
+                await StartedOnce.StartAsync(host);
+            });
+
+            await series.RunAsync(() => ExpectAsync($"{own},tea"));
+        }
+
+        await host.StopAsync();
     }
 
     [Fact]
@@ -185,6 +217,34 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
                 IsDone = true;
             }
         }
+    }
+
+    private static class FlagFirst
+    {
+        private static bool _hasBegun;
+
+        public static async Task InitializeAsync(string address, string product)
+        {
+            await SeedAsync(address);
+            await InsertAsync(address, product);
+        }
+
+        private static async Task SeedAsync(string address)
+        {
+            if (!_hasBegun)
+            {
+                _hasBegun = true;
+                await InsertAsync(address, "ham");
+                await InsertAsync(address, "milk");
+            }
+        }
+    }
+
+    private static class StartedOnce
+    {
+        private static Task? _start;
+
+        public static Task StartAsync(IHost host) => _start ??= host.StartAsync();
     }
 
     private static class Login

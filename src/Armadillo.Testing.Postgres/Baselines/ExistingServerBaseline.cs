@@ -22,7 +22,10 @@ internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBa
     public override async Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken)
     {
         var file = Path.Combine(StorageDirectory, "dump.sql");
-        var lines = new List<string>();
+
+        // A database that has been created since the capture has no dump, and is a change too.
+        var state = await ReadServerStateAsync(cancellationToken).ConfigureAwait(false);
+        List<string> lines = [.. state.Where(entry => entry.Kind == "databases").Select(entry => $"database {entry.Item}")];
         foreach (var database in OpenDatabases)
         {
             lines.AddRange(await PostgresDump.ReadDatabaseAsync(Server, database.Name, file, cancellationToken).ConfigureAwait(false));

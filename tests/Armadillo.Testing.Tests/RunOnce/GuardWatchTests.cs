@@ -24,6 +24,9 @@ public sealed class GuardWatchTests
     [InlineData(typeof(SetUpForms.ConcurrentCache))]
     [InlineData(typeof(SetUpForms.CacheInLoop))]
     [InlineData(typeof(SetUpForms.Singleton))]
+    [InlineData(typeof(SetUpForms.Sentinel))]
+    [InlineData(typeof(SetUpForms.CompletionSource))]
+    [InlineData(typeof(SetUpForms.DisposalAfterFlag))]
     public async Task Work_is_complete_when_its_field_is_set_and_only_the_first_run_has_done_it(Type setUp)
     {
         var (first, second) = (Watch(setUp), Watch(setUp));
@@ -43,7 +46,7 @@ public sealed class GuardWatchTests
     [InlineData(typeof(SetUpForms.ExchangedFlag))]
     [InlineData(typeof(SetUpForms.UserCount))]
     [InlineData(typeof(SetUpForms.SetOfNames))]
-    public async Task Work_that_sets_its_field_first_lasts_until_the_set_up_ends(Type setUp)
+    public async Task Work_that_sets_its_field_first_is_not_complete_when_the_field_is_set(Type setUp)
     {
         var watch = Watch(setUp);
 
@@ -82,6 +85,7 @@ public sealed class GuardWatchTests
     }
 
     [Fact]
+    [Slow]
     public void The_search_reads_every_class_of_a_large_assembly()
     {
         var types = typeof(GuardWatchTests).Assembly.GetTypes().Where(type => type.IsPublic || type == typeof(SetUpForms.Flag));

@@ -180,6 +180,48 @@ internal static class SetUpForms
         public static void Run() => _seeder.Seed();
     }
 
+    public static class Sentinel
+    {
+        private static long _id = -1;
+
+        public static void Run()
+        {
+            if (_id < 0)
+            {
+                _id = Write().Length;
+            }
+        }
+    }
+
+    public static class CompletionSource
+    {
+        private static readonly TaskCompletionSource _done = new();
+
+        public static void Run()
+        {
+            if (!_done.Task.IsCompleted)
+            {
+                Write();
+                _done.SetResult();
+            }
+        }
+    }
+
+    public static class DisposalAfterFlag
+    {
+        private static bool _isDone;
+
+        public static async Task RunAsync()
+        {
+            if (!_isDone)
+            {
+                await using var connection = new MemoryStream();
+                await WriteAsync();
+                _isDone = true;
+            }
+        }
+    }
+
     public static class FlagFirst
     {
         private static bool _isDone;

@@ -207,6 +207,7 @@ public sealed class SetUpScope
     internal async Task OpenAsync(ITopologyFixture fixture, TestBed testBed)
     {
         _taken[fixture] = true;
+        SetUp.Guards.NoteCaller();
         await SaveOnceOnlyWorkAsync().ConfigureAwait(false);
         if (SetUp.Servers.Find(testBed) is not { IsOpen: true })
         {

@@ -58,6 +58,12 @@ internal sealed class CallGraph
             return [callee, .. ListOverrides(owner)];
         }
 
+        if (callee.IsGenericMethod && !IsUserCode(callee))
+        {
+            // A service container creates the types that it is given.
+            return callee.GetGenericArguments().SelectMany(ListOverrides);
+        }
+
         // The override that such a call reaches is an entry point, and the overridden method does not run.
         var isDispatched = instruction.Code == OpCodes.Callvirt && callee.IsVirtual && types.Any(owner.IsAssignableFrom);
         return isDispatched ? [] : [callee];

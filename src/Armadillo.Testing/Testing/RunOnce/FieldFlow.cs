@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Reflection;
-using System.Reflection.Emit;
 
 namespace Armadillo.Testing.RunOnce;
 
@@ -38,7 +37,7 @@ internal sealed class FieldFlow
         arrivals.ForEach(MergeStack);
         var inputs = _inputs[index] = Pop(instruction.PopCount);
         var result = Evaluate(instruction, inputs);
-        if (instruction.Code == OpCodes.Ldc_I4_0 || instruction.Code == OpCodes.Ldc_I4_1)
+        if (instruction.Constant is 0 or 1)
         {
             // A debug build computes `a && b` by jumping to a constant.
             result = [.. arrivals.SelectMany(jump => jump.Condition)];

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
@@ -7,8 +8,8 @@ namespace Armadillo.Testing.RunOnce;
 /// <summary>A flag, a cached result, a task or a lazy value.</summary>
 /// <param name="root">The static field.</param>
 /// <param name="member">The field of the singleton in <paramref name="root"/>; null when that is the guard itself.</param>
-/// <param name="isInitiallyTrue">Whether it is a flag that the first run sets to false.</param>
-internal sealed class FieldGuard(FieldInfo root, FieldInfo? member, bool isInitiallyTrue) : OnceGuard
+/// <param name="initialValue">The value of a number or flag before the first run.</param>
+internal sealed class FieldGuard(FieldInfo root, FieldInfo? member, int initialValue) : OnceGuard
 {
     private const BindingFlags Instance = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
 
@@ -35,8 +36,10 @@ internal sealed class FieldGuard(FieldInfo root, FieldInfo? member, bool isIniti
                 return countsUnfinished || task.IsCompleted ? 1 : 0;
             case not null when IsDeferred(value!.GetType()):
                 return 1;
-            case bool flag:
-                return flag == isInitiallyTrue ? 0 : 1;
+            case bool or int or long or Enum:
+                return Convert.ToDecimal(value, CultureInfo.InvariantCulture) == initialValue ? 0 : 1;
+            case { } source when source.GetType().Name.StartsWith(nameof(TaskCompletionSource), StringComparison.Ordinal):
+                return source.GetType().GetProperty(nameof(Task))?.GetValue(source) is Task { IsCompleted: true } ? 1 : 0;
             case ValueType number:
                 return number.Equals(RuntimeHelpers.GetUninitializedObject(number.GetType())) ? 0 : 1;
             case IDictionary cache when !countsUnfinished:

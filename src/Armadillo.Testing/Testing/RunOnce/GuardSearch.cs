@@ -6,7 +6,13 @@ namespace Armadillo.Testing.RunOnce;
 /// <summary>A field that makes later runs of some code skip a call which can write to a server.</summary>
 /// <param name="Field">The field.</param>
 /// <param name="RemainingWork">What the guarded code still does after it has set the field.</param>
-internal sealed record GuardField(FieldInfo Field, ServerEffect RemainingWork);
+/// <param name="Method">The method that checks the field.</param>
+/// <param name="EndOffset">The offset of the last guarded call in that method.</param>
+internal sealed record GuardField(FieldInfo Field, ServerEffect RemainingWork, MethodBase Method, int EndOffset)
+{
+    /// <summary>The most that the guarded code can do.</summary>
+    public ServerEffect Work { get; init; } = ServerEffect.MayWrite;
+}
 
 /// <summary>
 /// Finds the guard fields of methods. A field that each run assigns, counts up or appends to is none, because it skips nothing. It is not
@@ -29,9 +35,9 @@ internal sealed class GuardSearch(CallGraph calls)
         return guards;
     }
 
-    /// <summary>Returns whether a flag is true until the work is done, as <c>_isFirstRun</c> is.</summary>
-    public bool IsInitiallyTrue(FieldInfo field) =>
-        field.FieldType == typeof(bool) && ReadInitializer(field).LastOrDefault()?.Code == OpCodes.Ldc_I4_1;
+    /// <summary>Returns the constant that a number or flag has until the work is done, such as 1 for <c>_isFirst = true</c>.</summary>
+    public int FindInitialValue(FieldInfo field) =>
+        ReadInitializer(field).LastOrDefault(instruction => instruction.Code != OpCodes.Conv_I8)?.Constant ?? 0;
 
     /// <summary>Returns the indexes of the instructions that can follow one side of a branch before the branch runs again.</summary>
     private static HashSet<int> FindFollowers(IlInstruction[] body, int branch, int side)
@@ -69,8 +75,8 @@ internal sealed class GuardSearch(CallGraph calls)
         {
             case { Code.FlowControl: FlowControl.Cond_Branch, Targets: [var target] }:
                 return GetInputs(method, index).SelectMany(field => FindAtBranch(method, field, index, target));
-            case { Member: FieldInfo field, StoresField: false } when IsInitializedWithWork(field):
-                return [new GuardField(field, ServerEffect.None)];
+            case { Member: FieldInfo field, StoresField: false } when FindInitialWork(field) != ServerEffect.None:
+                return [new GuardField(field, ServerEffect.None, method, body[index].Offset) { Work = FindInitialWork(field) }];
             case { Callee: { } callee } when TakesFactory(callee):
                 var factory = body.Take(index).LastOrDefault(other => other.DelegateTarget is not null);
                 if (factory is not null && calls.FindEffect(factory) == ServerEffect.None)
@@ -80,7 +86,7 @@ internal sealed class GuardSearch(CallGraph calls)
 
                 // Unlike those of .NET, a method of the user may set the field before it calls the factory.
                 var remainingWork = calls.IsUserCode(callee) ? ServerEffect.MayWrite : ServerEffect.None;
-                return GetInputs(method, index).Select(field => new GuardField(field, remainingWork));
+                return GetInputs(method, index).Select(field => new GuardField(field, remainingWork, method, body[index].Offset));
             default:
                 return [];
         }
@@ -93,7 +99,8 @@ internal sealed class GuardSearch(CallGraph calls)
         var ofNext = FindFollowers(body, branch, branch + 1);
         foreach (var block in new[] { ofJump.Except(ofNext).Order().ToList(), ofNext.Except(ofJump).Order().ToList() })
         {
-            if (block.TrueForAll(index => calls.FindEffect(body[index]) == ServerEffect.None))
+            var work = block.ConvertAll(index => body[index]).FindAll(instruction => calls.FindEffect(instruction) != ServerEffect.None);
+            if (work.Count == 0)
             {
                 continue;
             }
@@ -105,7 +112,9 @@ internal sealed class GuardSearch(CallGraph calls)
             var afterBlock = field.FieldType == typeof(bool) ? rest : rest.Take(1).Where(index => body[index].StoresField);
             if (inBlock.IsSet || Trace(method, afterBlock, field, []).IsSet)
             {
-                yield return new GuardField(field, inBlock.RemainingWork);
+                // A delegate runs at some later call of the block.
+                var end = work.Exists(instruction => instruction.Callee is null) ? body[block[^1]] : work[^1];
+                yield return new GuardField(field, inBlock.RemainingWork, method, end.Offset) { Work = work.Max(calls.FindEffect) };
             }
         }
     }
@@ -146,7 +155,8 @@ internal sealed class GuardSearch(CallGraph calls)
 
         var changesArgument = body[index].Callee is
         {
-            Name: "Add" or "TryAdd" or "set_Item" or "Exchange" or "CompareExchange" or "Increment" or "Write",
+            Name: "Add" or "AddRange" or "TryAdd" or "set_Item" or "Exchange" or "CompareExchange" or "Increment" or "Write"
+                or "SetResult" or "TrySetResult",
         } callee && !calls.IsUserCode(callee);
         return changesArgument && GetInputs(method, index).Contains(field);
     }
@@ -154,12 +164,16 @@ internal sealed class GuardSearch(CallGraph calls)
     /// <summary>Returns whether the value of an assignment is the initial one, as in a teardown that deletes a row and its ID.</summary>
     private bool Clears(IlInstruction[] body, int index, FieldInfo field)
     {
-        var value = body.Take(index).LastOrDefault(other => other.Code != OpCodes.Volatile)?.Code;
-        return value == OpCodes.Ldnull || value == (IsInitiallyTrue(field) ? OpCodes.Ldc_I4_1 : OpCodes.Ldc_I4_0);
+        var value = body.Take(index).LastOrDefault(other => other.Code != OpCodes.Volatile);
+        return value?.Code == OpCodes.Ldnull || value?.Constant == FindInitialValue(field);
     }
 
-    private bool IsInitializedWithWork(FieldInfo field) => calls.IsUserField(field) && FieldGuard.IsDeferred(field.FieldType)
-        && ReadInitializer(field).Any(instruction => calls.FindEffect(instruction) != ServerEffect.None);
+    /// <summary>Returns what the task or the lazy value in a field can do.</summary>
+    private ServerEffect FindInitialWork(FieldInfo field)
+    {
+        var isDeferred = calls.IsUserField(field) && FieldGuard.IsDeferred(field.FieldType);
+        return isDeferred ? ReadInitializer(field).Select(calls.FindEffect).DefaultIfEmpty().Max() : ServerEffect.None;
+    }
 
     /// <summary>Returns the instructions of a constructor that compute the first value of a field.</summary>
     private IlInstruction[] ReadInitializer(FieldInfo field)

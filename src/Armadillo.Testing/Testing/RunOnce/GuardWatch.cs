@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Armadillo.Testing.Callbacks;
@@ -7,13 +8,16 @@ namespace Armadillo.Testing.RunOnce;
 /// <summary>Notices when one set-up has completed work that runs only once.</summary>
 /// <param name="findGuards">Reads the code of the set-up. It is called only for a class that uses shared servers.</param>
 [SuppressMessage("Design", "CA1001", Justification = "StopListening disposes the listener when the set-up ends.")]
-internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, ServerEffect>> findGuards)
+internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, GuardedCode>> findGuards)
 {
-    private readonly Lazy<IReadOnlyDictionary<OnceGuard, ServerEffect>> _guards = new(findGuards);
+    private readonly Lazy<IReadOnlyDictionary<OnceGuard, GuardedCode>> _guards = new(findGuards);
     private readonly Lock _lock = new();
 
     /// <summary>How often the code of each guard had run when the set-up last took or skipped it.</summary>
     private readonly Dictionary<OnceGuard, int> _knownRuns = [];
+
+    /// <summary>The guards that are set before their work, and whose code the set-up has left behind.</summary>
+    private readonly ConcurrentDictionary<OnceGuard, bool> _passed = [];
     private ActivityListener? _listener;
     private volatile bool _hasStopped;
 
@@ -33,6 +37,18 @@ internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, ServerEffec
 
     /// <summary>Leaves out the work that was completed before the set-up had any servers.</summary>
     public void SkipCompleted(ServerEffect finishedWork) => Remember(FindCompleted(finishedWork));
+
+    /// <summary>Looks at the stack of the set-up's code for the end of work that has set its guard first.</summary>
+    public void NoteCaller()
+    {
+        foreach (var (guard, _) in _hasStopped ? [] : FindCompleted(ServerEffect.MayWrite))
+        {
+            if (_guards.Value[guard] is { RemainingWork: not ServerEffect.None } code && code.IsBehindCaller())
+            {
+                _passed[guard] = true;
+            }
+        }
+    }
 
     public void ForgetCleared()
     {
@@ -81,6 +97,7 @@ internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, ServerEffec
         lock (_lock)
         {
             completed.ForEach(entry => _knownRuns[entry.Guard] = entry.Runs);
+            completed.ForEach(entry => _passed.TryRemove(entry.Guard, out _));
         }
     }
 
@@ -96,6 +113,7 @@ internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, ServerEffec
             guard.NoteRequest();
         }
 
+        NoteCaller();
         if (HasCompleted)
         {
             onRequest(source);
@@ -104,7 +122,7 @@ internal sealed class GuardWatch(Func<IReadOnlyDictionary<OnceGuard, ServerEffec
 
     private List<(OnceGuard Guard, int Runs)> FindCompleted(ServerEffect finishedWork)
     {
-        var counts = _guards.Value.Where(guard => guard.Value <= finishedWork)
+        var counts = _guards.Value.Where(guard => guard.Value.RemainingWork <= finishedWork || _passed.ContainsKey(guard.Key))
             .Select(guard => (Guard: guard.Key, Runs: guard.Key.CountRuns(countsUnfinished: finishedWork == ServerEffect.MayWrite)))
             .ToList();
         lock (_lock)

@@ -13,6 +13,23 @@ internal sealed record IlInstruction(OpCode Code, int Operand, MemberInfo? Membe
     private static readonly OpCode[] _numberedLoads = [OpCodes.Ldloc_0, OpCodes.Ldloc_1, OpCodes.Ldloc_2, OpCodes.Ldloc_3];
     private static readonly OpCode[] _numberedStores = [OpCodes.Stloc_0, OpCodes.Stloc_1, OpCodes.Stloc_2, OpCodes.Stloc_3];
 
+    /// <summary>Its position in bytes, as a stack frame reports it.</summary>
+    public int Offset { get; init; }
+
+    /// <summary>The integer or Boolean constant that it loads; null for other instructions.</summary>
+    public int? Constant
+    {
+        get
+        {
+            if (Code.Value >= OpCodes.Ldc_I4_M1.Value && Code.Value <= OpCodes.Ldc_I4_8.Value)
+            {
+                return Code.Value - OpCodes.Ldc_I4_0.Value;
+            }
+
+            return Code == OpCodes.Ldc_I4 || Code == OpCodes.Ldc_I4_S ? Operand : null;
+        }
+    }
+
     public bool FallsThrough => Code.FlowControl is not (FlowControl.Branch or FlowControl.Return or FlowControl.Throw);
 
     public bool StoresField => Code == OpCodes.Stsfld || Code == OpCodes.Stfld;

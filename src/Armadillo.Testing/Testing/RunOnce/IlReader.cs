@@ -13,7 +13,10 @@ internal static class IlReader
         typeof(OpCodes).GetFields().Select(field => field.GetValue(null)).OfType<OpCode>().ToDictionary(code => code.Value);
 
     /// <summary>Returns the instructions of a method, or of its state machine if it has one; none when it cannot be loaded.</summary>
-    public static IlInstruction[] Read(MethodBase method) => TryLoad(() => Decode(FindStateMachine(method) ?? method)) ?? [];
+    public static IlInstruction[] Read(MethodBase method) => TryLoad(() => Decode(FindCompiled(method))) ?? [];
+
+    /// <summary>Returns the method that has the instructions of another, and appears on the stack in its place.</summary>
+    public static MethodBase FindCompiled(MethodBase method) => FindStateMachine(method) ?? method;
 
     /// <summary>Returns null for metadata that cannot be loaded. Code that never runs may refer to an assembly that is missing.</summary>
     public static T? TryLoad<T>(Func<T> load)
@@ -51,7 +54,8 @@ internal static class IlReader
         var instructions = new List<IlInstruction>();
         while (body.Position < body.Length)
         {
-            indexByOffset[(int)body.Position] = instructions.Count;
+            var start = (int)body.Position;
+            indexByOffset[start] = instructions.Count;
             var first = reader.ReadByte();
             var code = _codes[first == TwoBytePrefix ? (short)((first << 8) | reader.ReadByte()) : first];
             var operand = ReadOperand(reader, code.OperandType);
@@ -63,7 +67,8 @@ internal static class IlReader
             };
             var hasMember = code.OperandType is OperandType.InlineField or OperandType.InlineMethod;
             var member = hasMember ? TryLoad(() => Resolve(method, operand)) : null;
-            instructions.Add(new IlInstruction(code, operand, member, [.. distances.Select(distance => (int)body.Position + distance)]));
+            var targets = Array.ConvertAll(distances, distance => (int)body.Position + distance);
+            instructions.Add(new IlInstruction(code, operand, member, targets) { Offset = start });
         }
 
         return [.. instructions.Select(read => read with { Targets = [.. read.Targets.Select(offset => indexByOffset[offset])] })];

@@ -12,6 +12,9 @@ internal abstract class OnceGuard
     /// <summary>Identifies it in messages, for example <c>Host._isReady</c>.</summary>
     public abstract string Name { get; }
 
+    /// <summary>Whether the guarded code can write in some other way than by starting an application.</summary>
+    public bool MayWrite { get; set; }
+
     /// <summary>Changes when the state is cleared, after which the code runs again.</summary>
     public int Generation => _generation;
 

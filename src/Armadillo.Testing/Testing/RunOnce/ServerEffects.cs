@@ -18,12 +18,12 @@ internal static class ServerEffects
     private static readonly string[] _hostingNamespaces =
         ["Microsoft.AspNetCore.Mvc.Testing", "Microsoft.AspNetCore.TestHost", "Microsoft.Extensions.Hosting"];
 
-    private static readonly string[] _writingNamespaces = ["System.Data", "System.Net", "System.IO"];
+    private static readonly string[] _writingNamespaces = ["System.Data", "System.Net"];
 
     private static readonly string[] _localNamespaces =
     [
         "System", "Microsoft.AspNetCore.Hosting", "Microsoft.Extensions.Configuration", "Microsoft.Extensions.DependencyInjection",
-        "Microsoft.Extensions.Logging",
+        "Microsoft.Extensions.Logging", "Microsoft.VisualStudio.TestTools", "NUnit", "TUnit", "Xunit",
     ];
 
     public static ServerEffect Of(MethodBase method)
@@ -46,18 +46,32 @@ internal static class ServerEffects
         }
 
         var runsUnknownCode = type.IsAssignableTo(typeof(Delegate)) || type == typeof(MethodBase) || type == typeof(Process);
-        var mayWrite = runsUnknownCode || IsIn(type, _writingNamespaces) || !IsIn(type, _localNamespaces);
+        var writesFile = type == typeof(File) || type.IsAssignableTo(typeof(Stream));
+        var mayWrite = runsUnknownCode || writesFile || IsIn(type, _writingNamespaces) || !IsIn(type, _localNamespaces);
         return mayWrite ? ServerEffect.MayWrite : ServerEffect.None;
     }
 
     private static bool OnlyConnectsOrReads(Type type, MethodBase method)
     {
-        if (type.IsAssignableTo(typeof(IDbConnection)))
+        if (method.Name is "Dispose" or "DisposeAsync" || type.Namespace == "System.Net.Http.Headers")
         {
-            return method.Name is "Open" or "OpenAsync";
+            return true;
         }
 
-        return type == typeof(Path) || (type == typeof(File) && method.Name.StartsWith("Read", StringComparison.Ordinal));
+        if (type.IsAssignableTo(typeof(IDbConnection)))
+        {
+            return method.Name is "Open" or "OpenAsync" or "Close" or "CloseAsync";
+        }
+
+        return type.FullName switch
+        {
+            "System.IO.File" => method.Name.StartsWith("Read", StringComparison.Ordinal),
+            "Respawn.Respawner" => method.Name == "CreateAsync",
+            "Microsoft.EntityFrameworkCore.DbContext" => method.Name == "Set",
+            "Microsoft.EntityFrameworkCore.EntityFrameworkQueryableExtensions" =>
+                !method.Name.StartsWith("Execute", StringComparison.Ordinal),
+            _ => false,
+        };
     }
 
     private static bool IsIn(Type type, string[] namespaces) =>

@@ -12,14 +12,12 @@ internal sealed class StaticStateSearch
 
     public StaticStateSearch() => _search = new GuardSearch(_calls);
 
-    /// <summary>Returns the guards in the code of some types, each with the work that remains when it has been set.</summary>
-    public IReadOnlyDictionary<OnceGuard, ServerEffect> FindGuards(IReadOnlyList<Type> types)
+    /// <summary>Returns the guards in the code of some types.</summary>
+    public IReadOnlyDictionary<OnceGuard, GuardedCode> FindGuards(IReadOnlyList<Type> types)
     {
         lock (_lock)
         {
-            return IlReader.TryLoad(() => ListGuards(_calls.FindReachable(types))
-                .GroupBy(use => use.Guard, use => use.RemainingWork)
-                .ToDictionary(uses => uses.Key, uses => uses.Max())) ?? [];
+            return IlReader.TryLoad(() => FindGuards(_calls.FindReachable(types))) ?? [];
         }
     }
 
@@ -45,19 +43,25 @@ internal sealed class StaticStateSearch
         || (fieldType.IsInterface && singleton.IsAssignableTo(fieldType))
         || (FieldGuard.IsDeferred(fieldType) && Array.Exists(fieldType.GenericTypeArguments, type => CanHold(type, singleton)));
 
-    private IEnumerable<(OnceGuard Guard, ServerEffect RemainingWork)> ListGuards(List<MethodBase> methods)
+    private Dictionary<OnceGuard, GuardedCode> FindGuards(List<MethodBase> methods)
     {
+        var found = new Dictionary<OnceGuard, GuardedCode>();
         var members = ListMembers(methods);
         var staticFields = ListStaticFields(members);
-        foreach (var (field, remainingWork) in methods.SelectMany(_search.Find))
+        var callers = methods.SelectMany(_calls.Read, (method, instruction) => (instruction.Callee, Call: (method, instruction.Offset)))
+            .Where(entry => entry.Callee is not null)
+            .ToLookup(entry => entry.Callee!, entry => entry.Call);
+        foreach (var place in methods.SelectMany(_search.Find))
         {
-            // A task shows by itself when the work is done.
-            var work = FieldGuard.IsDeferred(field.FieldType) ? ServerEffect.None : remainingWork;
+            var field = place.Field;
             var member = field.IsStatic ? null : field;
             foreach (var root in field.IsStatic ? [field] : staticFields.FindAll(root => IsSingleton(root, field.DeclaringType!, methods)))
             {
-                _guards.TryAdd((root, member), new FieldGuard(root, member, _search.IsInitiallyTrue(field)));
-                yield return (_guards[(root, member)], work);
+                _guards.TryAdd((root, member), new FieldGuard(root, member, _search.FindInitialValue(field)));
+                var guard = _guards[(root, member)];
+                guard.MayWrite |= place.Work == ServerEffect.MayWrite;
+                found.TryAdd(guard, new GuardedCode());
+                found[guard].Add(place, callers);
             }
         }
 
@@ -66,10 +70,12 @@ internal sealed class StaticStateSearch
             if (type is { ContainsGenericParameters: false, TypeInitializer: { } initializer } && _calls.Read(initializer)
                 .Any(instruction => instruction.Callee is not null && _calls.FindEffect(instruction) != ServerEffect.None))
             {
-                _guards.TryAdd((type, null), new InitializerGuard(type));
-                yield return (_guards[(type, null)], ServerEffect.None);
+                _guards.TryAdd((type, null), new InitializerGuard(type) { MayWrite = true });
+                found[_guards[(type, null)]] = new GuardedCode();
             }
         }
+
+        return found;
     }
 
     /// <summary>A method that assigns a static field without reading it first gives each class a new object.</summary>

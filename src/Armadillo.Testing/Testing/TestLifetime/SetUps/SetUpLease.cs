@@ -164,10 +164,15 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
     /// <summary>Gives what has been saved so far to the other classes that use one of the guards.</summary>
     public void Share(List<OnceGuard> guards)
     {
-        if (guards.Count > 0 && _saves is [.., var last])
+        foreach (var guard in guards)
         {
-            _guardedSaveCount = _saves.Length;
-            _sharedWork = [.. _sharedWork, .. guards.Select(guard => SharedWork.Behind(guard, this, last.After))];
+            // An application that has written nothing at startup has done no work for others.
+            var last = Array.FindLastIndex(_saves, save => guard.MayWrite || save.Application is not null);
+            if (last >= 0)
+            {
+                _guardedSaveCount = Math.Max(_guardedSaveCount, last + 1);
+                _sharedWork = [.. _sharedWork, SharedWork.Behind(guard, this, _saves[last].After)];
+            }
         }
     }
 

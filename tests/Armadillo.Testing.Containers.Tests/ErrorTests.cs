@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Containers.Tests;
 
 /// <summary>Errors are reported immediately, with their cause and a solution.</summary>
+[Slow]
 public sealed class ErrorTests : ContainerTest
 {
     [Fact]

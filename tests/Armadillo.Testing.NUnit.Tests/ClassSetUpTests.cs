@@ -2,6 +2,7 @@ using Armadillo.Testing.SuiteRuns;
 
 namespace Armadillo.Testing.NUnit.Tests;
 
+[Slow]
 public sealed class ClassSetUpTests
 {
     [Theory]

@@ -90,7 +90,6 @@ public sealed class RabbitMqSpecTests : IDisposable
     }
 
     [Fact]
-    [NeedsNoServer]
     public void What_cannot_work_is_refused_by_name()
     {
         AssertRefused(new() { Password = "hidden", Settings = ["default_pass = other"] }, "Password and the setting 'default_pass' differ");

@@ -40,6 +40,7 @@ public sealed class IdleCallTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(10)]
+    [Slow]
     public void A_poll_stays_housekeeping_when_its_random_parts_change(int sampleCount)
     {
         for (var seed = 0; seed < 300; seed++)

@@ -14,6 +14,7 @@ public sealed partial class CommandTests
     }
 
     [Fact]
+    [Slow]
     public async Task Removing_a_topology_deletes_its_kept_directory()
     {
         var root = Directory.CreateDirectory(Path.Combine(_root, "kept")).FullName;

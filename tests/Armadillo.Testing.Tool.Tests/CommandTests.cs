@@ -32,6 +32,8 @@ public sealed partial class CommandTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("kill")]
+    [Slow]
     public async Task Servers_can_be_started_listed_killed_and_stopped()
     {
         // As in a script that is interrupted later: Ctrl-C reaches all of its process group.
@@ -72,6 +74,7 @@ public sealed partial class CommandTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Servers_that_wait_for_a_test_run_are_listed_and_ended()
     {
         // A process and a socket take the place of the guardian, which ends when somebody connects and says nothing.
@@ -110,6 +113,7 @@ public sealed partial class CommandTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("kill")]
     public async Task Ctrl_C_stops_everything()
     {
         using var up = Start(ToolPath, "up", Spec);
@@ -208,6 +212,7 @@ public sealed partial class CommandTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task The_exit_code_tells_a_wrong_description_from_a_failed_start()
     {
         await File.WriteAllTextAsync(Spec, """{ "program": "no-such-program" }""");

@@ -2,6 +2,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Agency;
 
+[Slow]
 public sealed class AgencySettingsTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();

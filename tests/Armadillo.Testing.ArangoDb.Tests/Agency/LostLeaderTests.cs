@@ -5,6 +5,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 namespace Armadillo.Testing.ArangoDb.Tests.Agency;
 
 /// <summary>Clients write, increment and watch while the leader is killed, suspended and isolated. The agency's log must match their results.</summary>
+[Slow]
 public sealed class LostLeaderTests : IAsyncLifetime
 {
     private static readonly AgencyPath Items = "testing/items";

@@ -160,6 +160,7 @@ public sealed class OperationsTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Concurrent_updates_are_not_lost_and_reserved_ids_are_unique()
     {
         var updates = Enumerable.Range(0, 20).Select(_ => Agency.UpdateAsync(Key, value => (value?.GetValue<int>() ?? 0) + 1));

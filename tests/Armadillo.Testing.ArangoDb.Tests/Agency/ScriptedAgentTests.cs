@@ -61,6 +61,7 @@ public sealed class ScriptedAgentTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_single_agent_that_leaves_a_poll_without_an_answer_is_asked_again()
     {
         Answer("poll", (200, """{"result":{"commitIndex":1,"firstIndex":1,"readDB":[{"arango":{"x":1}}]}}"""), (0, null), (200, """{"result":{"commitIndex":2,"firstIndex":2,"log":[{"index":2,"query":{"/arango/x":{"op":"set","new":2}}}]}}"""));

@@ -15,6 +15,7 @@ public sealed class JwtRotationTests : IAsyncLifetime
 
     [Fact]
     [Trait(Needs.Trait, Needs.Enterprise)]
+    [Slow]
     public async Task Both_tokens_are_valid_until_the_rotation_is_complete_and_servers_start_with_the_new_secret()
     {
         await using var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Agents = 1, RotatableJwtSecret = true });

@@ -12,6 +12,7 @@ public sealed class ResetTests
     private const string Orders = "/_db/shop/_api/document/orders";
 
     [Fact]
+    [Slow]
     public async Task Edited_documents_and_a_killed_single_server_leave_nothing_for_the_next_test()
     {
         await using var tests = new TestSeries<Shop.OnSingleServer>(() => new());
@@ -28,6 +29,7 @@ public sealed class ResetTests
     }
 
     [Fact]
+    [Slow]
     public async Task Edited_documents_and_a_killed_database_server_leave_nothing_for_the_next_test()
     {
         await using var tests = new TestSeries<Shop.OnCluster>(() => new());
@@ -57,6 +59,7 @@ public sealed class ResetTests
     }
 
     [Fact]
+    [Slow]
     public async Task Without_the_reset_a_follower_that_missed_a_write_is_in_sync_before_the_next_test()
     {
         await using var tests = new TestSeries<ClusterWithoutReset>(() => new());
@@ -75,6 +78,7 @@ public sealed class ResetTests
 
     [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
+    [Slow]
     public async Task A_test_that_changes_nothing_costs_no_request_about_a_collection()
     {
         await using var tests = new TestSeries<Unverified>(() => new());
@@ -98,6 +102,7 @@ public sealed class ResetTests
     }
 
     [Fact]
+    [Slow]
     public async Task Without_the_reset_documents_stay()
     {
         await using var tests = new TestSeries<WithoutReset>(() => new());
@@ -129,6 +134,7 @@ public sealed class ResetTests
     }
 
     [Fact]
+    [Slow]
     public async Task Excluded_keys_of_an_agency_stay()
     {
         await using var tests = new TestSeries<AgencyWithExclusions>(() => new());
@@ -179,6 +185,7 @@ public sealed class ResetTests
     }
 
     [Fact]
+    [Slow]
     public async Task The_transaction_of_a_killed_application_does_not_block_the_wait()
     {
         await using var system = new WithWorker();

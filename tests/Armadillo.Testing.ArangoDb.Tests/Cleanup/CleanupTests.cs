@@ -25,6 +25,7 @@ public sealed class CleanupTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_killed_dbserver_and_a_suspended_coordinator_are_healthy_after_the_test()
     {
         var scope = await BeginAsync("disturbs");
@@ -39,6 +40,7 @@ public sealed class CleanupTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_cluster_forgets_an_added_server_without_calling_it_failed_first()
     {
         var scope = await BeginAsync("adds");
@@ -53,6 +55,7 @@ public sealed class CleanupTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Each_test_gets_its_own_database_which_is_dropped_afterwards()
     {
         var scopes = new[] { await BeginAsync("first", typeof(AsksForDatabase)), await BeginAsync("second", typeof(AsksForDatabase)) };
@@ -84,6 +87,7 @@ public sealed class CleanupTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Maintenance_of_a_failed_server_ends_and_maintenance_that_has_run_out_does_not_count()
     {
         var server = _fixture.DbServers[1].Id!;
@@ -99,6 +103,7 @@ public sealed class CleanupTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_test_that_leaves_maintenance_mode_on_fails_and_the_mode_is_turned_off()
     {
         var scope = await BeginAsync("maintains");
@@ -115,6 +120,7 @@ public sealed class CleanupTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_test_that_leaves_a_transaction_and_a_graph_fails_and_both_are_removed()
     {
         var scope = await BeginAsync("forgets");
@@ -154,6 +160,7 @@ public sealed class CleanupTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task The_bundle_of_a_crash_contains_metrics_and_agency_changes()
     {
         var test = new FakeTest("breaks");

@@ -26,6 +26,7 @@ public sealed class ForeignStateTests(ForeignStateTests.Deployment shared) : ICl
     }
 
     [Fact]
+    [Slow]
     public async Task Foreign_data_survives_overlapping_and_killed_runs()
     {
         var random = new Random(7);

@@ -42,6 +42,7 @@ public sealed class RunningDeploymentTests(SharedCluster shared) : IClassFixture
     }
 
     [Fact]
+    [Slow]
     public async Task Databases_that_others_create_during_a_test_are_kept()
     {
         await using var run = new AssemblyRun(static _ => { });
@@ -70,6 +71,7 @@ public sealed class RunningDeploymentTests(SharedCluster shared) : IClassFixture
     }
 
     [Fact]
+    [Slow]
     public async Task A_user_is_logged_in_again_before_the_token_expires()
     {
         await using var server = await _lab.Starter.StartAsync(Lab.SingleServer with { Options = StartupOptions.None.With("server.session-timeout", "6") });

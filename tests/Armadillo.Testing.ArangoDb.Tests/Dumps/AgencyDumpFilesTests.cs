@@ -11,6 +11,7 @@ public sealed class AgencyDumpFilesTests : IAsyncLifetime
     public Task DisposeAsync() => _lab.DisposeAsync().AsTask();
 
     [Fact]
+    [Slow]
     public async Task The_state_of_each_agent_is_saved_at_a_crash_and_before_the_stop()
     {
         var arango = await _lab.Starter.StartAsync(Lab.Agency);

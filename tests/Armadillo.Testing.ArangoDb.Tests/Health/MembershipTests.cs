@@ -2,6 +2,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Health;
 
+[Slow]
 public sealed class MembershipTests(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private ArangoCluster Cluster => shared.Cluster;

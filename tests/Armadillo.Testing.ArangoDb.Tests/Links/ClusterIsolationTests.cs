@@ -11,6 +11,7 @@ public sealed class ClusterIsolationTests : IAsyncLifetime
     public Task DisposeAsync() => _lab.DisposeAsync().AsTask();
 
     [Fact]
+    [Slow]
     public async Task An_isolated_dbserver_fails_stays_reachable_from_the_test_and_recovers()
     {
         // One agent only: after a change of its leader, the agency reports no server as FAILED for a minute.

@@ -4,6 +4,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 namespace Armadillo.Testing.ArangoDb.Tests.Operations;
 
 [Trait(Needs.Trait, Needs.Emulator)]
+[Slow]
 public sealed class RollingChangeTests : IAsyncLifetime
 {
     private static readonly Arangod Newer = Arangod.Emulator();

@@ -2,6 +2,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Operations;
 
+[Slow]
 public sealed class TemporaryChangeTests(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private ArangoCluster Cluster => shared.Cluster;

@@ -25,6 +25,7 @@ public sealed class ReplicatedLogTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_log_can_be_reconfigured_and_deleted()
     {
         var servers = _cluster.DbServers;
@@ -75,6 +76,7 @@ public sealed class ReplicatedLogTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task The_logs_of_a_collection_are_found_and_recovered()
     {
         Assert.Equal(200, (await _cluster.Coordinators[0].SendAsync(

@@ -3,6 +3,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Servers;
 
+[Slow]
 public sealed class ConnectionTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();

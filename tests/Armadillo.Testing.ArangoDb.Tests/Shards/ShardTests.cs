@@ -72,6 +72,7 @@ public sealed class ShardTests(SharedCluster shared) : IClassFixture<SharedClust
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Slow]
     public async Task A_stopped_server_is_replaced_by_a_failover_unless_it_has_resigned(bool resigns)
     {
         await using var shortLimits = await shared.DetectFailuresSoonAsync();
@@ -123,6 +124,7 @@ public sealed class ShardTests(SharedCluster shared) : IClassFixture<SharedClust
     }
 
     [Fact]
+    [Slow]
     public async Task A_timeout_names_the_shards_that_are_not_in_sync()
     {
         await using var waiting = await shared.CreateCollectionAsync("waiting", shards: 1, copies: 3);

@@ -44,6 +44,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Every_agent_gets_the_endpoints_of_all_agents()
     {
         using var plan = await _lab.PlanAsync(_real);
@@ -78,6 +79,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_dbserver_gets_its_role_its_address_and_all_agents()
     {
         using var plan = await _lab.PlanAsync(_real);
@@ -103,6 +105,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_coordinator_gets_its_role_and_updates_Foxx_at_startup()
     {
         using var plan = await _lab.PlanAsync(_real);
@@ -133,6 +136,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Real_agents_get_short_election_timeouts_only_on_request()
     {
         var real = _real with { FastFailover = false };
@@ -152,6 +156,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Only_emulated_servers_send_frequent_heartbeats()
     {
         using var emulated = await _lab.PlanAsync(Lab.Cluster);
@@ -166,6 +171,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
     [InlineData("3.11.14", "3.11")]
     [InlineData("3.12.5", "3.12")]
     [InlineData("4.0.0", "4.0")]
+    [Slow]
     public async Task Every_role_of_every_version_gets_only_options_that_it_knows(string version, string series)
     {
         // The emulator's table has the roles in its third column, one letter each; P (primary) is the DB server.
@@ -188,6 +194,7 @@ public sealed class ArgumentVectorTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task The_system_needs_no_more_copies_than_there_are_database_servers()
     {
         using var plan = await _lab.PlanAsync(_real with { DbServers = 1 });

@@ -3,6 +3,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Templates;
 
+[Slow]
 public sealed class TemplateTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();

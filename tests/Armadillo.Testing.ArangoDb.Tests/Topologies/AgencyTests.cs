@@ -12,6 +12,7 @@ public sealed class AgencyTests : IAsyncLifetime
     public Task DisposeAsync() => _lab.DisposeAsync().AsTask();
 
     [Fact]
+    [Slow]
     public async Task A_value_can_be_set_read_and_deleted()
     {
         await using var arango = await _lab.Starter.StartAsync(Lab.Agency);
@@ -28,6 +29,7 @@ public sealed class AgencyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_write_whose_precondition_does_not_hold_changes_nothing()
     {
         await using var arango = await _lab.Starter.StartAsync(Lab.Agency with { Agents = 1 });
@@ -42,6 +44,7 @@ public sealed class AgencyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task After_the_leader_stops_a_new_one_takes_over_and_the_old_one_can_rejoin()
     {
         await using var arango = await _lab.Starter.StartAsync(Lab.Agency);

@@ -3,6 +3,7 @@ using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 
+[Slow]
 public sealed class ClusterTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();

@@ -15,6 +15,7 @@ public sealed class CrashTests : IAsyncLifetime
 
     [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
+    [Slow]
     public async Task A_crash_ends_pending_waits_and_requests_with_the_crash_report()
     {
         var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { DbServers = 3 });
@@ -66,6 +67,7 @@ public sealed class CrashTests : IAsyncLifetime
 
     [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
+    [Slow]
     public async Task A_server_that_ignores_SIGTERM_is_killed_after_the_grace_period_and_its_data_is_kept()
     {
         var single = await _lab.Starter.StartAsync(Lab.SingleServer with

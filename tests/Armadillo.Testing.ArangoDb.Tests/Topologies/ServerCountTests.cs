@@ -2,6 +2,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 
+[Slow]
 public sealed class ServerCountTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();

@@ -5,6 +5,7 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 
+[Slow]
 public sealed class SingleServerTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();

@@ -6,6 +6,7 @@ using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 
+[Slow]
 public sealed class StartFailureTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 namespace Armadillo.Testing.Chaos.Tests.Checking;
 
 /// <summary>Compares the checker with a search that tries every order, on random histories of which about half are wrong.</summary>
+[Slow]
 public sealed class BruteForceTests
 {
     private static readonly Model<ImmutableList<int>, int, int> _queue = Model.Create(

@@ -80,6 +80,7 @@ public sealed class LinearizabilityTests
     [InlineData(20, true)]
     [InlineData(100, true)]
     [InlineData(1000, true)]
+    [Slow]
     public void Unique_values_are_decided_for_any_number_of_clients(int clients, bool hasSwaps)
     {
         for (var seed = 0; seed < 50; seed++)

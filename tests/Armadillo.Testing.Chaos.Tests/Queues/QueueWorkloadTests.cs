@@ -67,6 +67,7 @@ public sealed class QueueWorkloadTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    [Slow]
     public async Task Messages_behind_a_consumer_that_has_stopped_are_not_called_lost()
     {
         var workload = Workload.QueueConsumer(AtLeastOnce, PublishAsync, (_, _) => Task.FromResult(_queue.Take(1)));

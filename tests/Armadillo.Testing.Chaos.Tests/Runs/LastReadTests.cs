@@ -65,6 +65,7 @@ public sealed class LastReadTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    [Slow]
     public async Task A_reader_that_stays_behind_fails_the_run_or_is_named_if_that_is_allowed()
     {
         var workload = Workload.Set(
@@ -91,6 +92,7 @@ public sealed class LastReadTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    [Slow]
     public async Task A_slow_last_read_gets_more_time_and_one_that_is_too_slow_names_the_options()
     {
         var options = Quick with { OperationTimeout = TimeSpan.FromMilliseconds(200) };
@@ -110,6 +112,7 @@ public sealed class LastReadTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    [Slow]
     public async Task Clients_that_never_succeed_keep_the_run_from_passing_or_are_named_if_that_is_allowed()
     {
         var workload = Workload.Set(

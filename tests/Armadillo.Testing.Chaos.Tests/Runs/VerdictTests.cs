@@ -22,6 +22,7 @@ public sealed class VerdictTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    [Slow]
     public async Task The_message_has_the_read_the_write_that_it_missed_the_fault_and_the_seed()
     {
         var (writeCount, staleReads) = (0, 0);
@@ -78,6 +79,7 @@ public sealed class VerdictTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    [Slow]
     public async Task A_run_in_which_no_fault_took_effect_is_inconclusive()
     {
         var report = await FailAsync(Chaos.On(nodes.Topology).With(Nemesis.Partition(Target.Leader)).Run(_store.Register));
@@ -126,6 +128,7 @@ public sealed class VerdictTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    [Slow]
     public async Task A_system_whose_writes_do_not_recover_fails_although_it_can_be_read()
     {
         var isBroken = false;
@@ -147,6 +150,7 @@ public sealed class VerdictTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    [Slow]
     public async Task A_crash_ends_the_run_at_once_with_its_seed()
     {
         await using var tests = new TestSeries<Nodes>(() => new Nodes());
@@ -168,6 +172,7 @@ public sealed class VerdictTests(Nodes nodes) : IClassFixture<Nodes>
     }
 
     [Fact]
+    [Slow]
     public async Task A_client_that_never_recovers_fails_the_run_unless_that_is_allowed()
     {
         var (isBroken, successes) = (false, 0);

@@ -68,6 +68,7 @@ public sealed class AnomalyTests
         Assert.Equal([0, 3], ListAppendChecker.Check(Parse("x+1; y+1; y+2; x="), StrictSerializable).Evidence);
 
     [Fact]
+    [Slow]
     public void A_cycle_through_50000_transactions_is_found()
     {
         const int Count = 50_000;

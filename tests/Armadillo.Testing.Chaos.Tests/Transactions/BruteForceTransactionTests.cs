@@ -5,6 +5,7 @@ using Lists = System.Collections.Immutable.ImmutableDictionary<string, System.Co
 namespace Armadillo.Testing.Chaos.Tests.Transactions;
 
 /// <summary>Compares the checker with a search that runs the transactions in every order, and that knows nothing about graphs.</summary>
+[Slow]
 public sealed class BruteForceTransactionTests
 {
     private static readonly int _count = Matrix.Choose(usual: 1250, inMatrix: 5000);

@@ -11,6 +11,7 @@ public sealed class RaceSchedulerTests
     [Theory]
     [InlineData(2, 5)]
     [InlineData(3, 3)]
+    [Slow]
     public void The_search_finds_the_results_of_all_orders_within_the_bound_despite_jitter_and_a_poller(int actionCount, int maxLength)
     {
         for (var seed = 0; seed < 60; seed++)
@@ -26,6 +27,7 @@ public sealed class RaceSchedulerTests
     }
 
     [Fact]
+    [Slow]
     public void The_search_finds_the_results_of_all_orders_of_parallel_requests_and_locks()
     {
         for (var seed = 0; seed < 40; seed++)
@@ -40,6 +42,7 @@ public sealed class RaceSchedulerTests
     }
 
     [Fact]
+    [Slow]
     public void The_orders_that_the_first_of_two_copies_begins_have_all_results_together_with_their_mirror_images()
     {
         for (var seed = 0; seed < 60; seed++)

@@ -9,6 +9,7 @@ public sealed class GeneratedSuiteTests
     private const int SeedCount = 150;
 
     [Fact]
+    [Slow]
     public async Task The_rows_are_the_same_in_any_order_of_the_tests()
     {
         foreach (var seed in Enumerable.Range(1, SeedCount))

@@ -9,6 +9,7 @@ using static Armadillo.Testing.Sweeps.Tests.Verdicts.Sample;
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
 /// <summary>However a value is encoded, a change beside its random parts is a finding, a named tolerance or a named blind spot.</summary>
+[Slow]
 public sealed class EncodingTests
 {
     private const int Rounds = 6;

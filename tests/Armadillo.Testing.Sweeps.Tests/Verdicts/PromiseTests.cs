@@ -4,6 +4,7 @@ using static Armadillo.Testing.Sweeps.Tests.Verdicts.Sample;
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
 /// <summary>Every difference between a run and the allowed results is either a finding, or is named in the summary.</summary>
+[Slow]
 public sealed class PromiseTests
 {
     private static readonly string?[] _otherValues =

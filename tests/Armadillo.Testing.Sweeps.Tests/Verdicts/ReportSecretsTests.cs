@@ -40,6 +40,7 @@ public sealed class ReportSecretsTests
     }
 }
 
+[Needs("postgres", "redis-server")]
 public sealed class ReportedSecretTests(Stores stores) : IClassFixture<Stores>
 {
     [Theory]

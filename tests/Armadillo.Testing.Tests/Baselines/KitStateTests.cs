@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Tests.Baselines;
 
 /// <summary>Released kits may use <c>WithState</c>, which the built-in ones no longer do.</summary>
+[Slow]
 public sealed class KitStateTests
 {
     [Fact]

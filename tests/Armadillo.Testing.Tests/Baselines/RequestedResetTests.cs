@@ -1,6 +1,7 @@
 namespace Armadillo.Testing.Tests.Baselines;
 
 /// <summary>Fixtures that code starts and resets itself.</summary>
+[Slow]
 public sealed class RequestedResetTests
 {
     [Fact]

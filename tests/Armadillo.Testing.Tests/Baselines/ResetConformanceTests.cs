@@ -6,6 +6,7 @@ namespace Armadillo.Testing.Tests.Baselines;
 public sealed class ResetConformanceTests
 {
     [Fact]
+    [Slow]
     public async Task A_correct_kit_passes_and_a_seed_repeats_its_rounds()
     {
         List<string>[] logs = [[], []];

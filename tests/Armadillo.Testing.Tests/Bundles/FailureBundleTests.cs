@@ -104,6 +104,7 @@ public sealed class FailureBundleTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("kill")]
     public async Task A_crash_is_the_headline_and_what_the_test_saw_comes_second()
     {
         await RunAsync(new FakeTest("Orders.are stored"), TestOutcome.Failed, new HttpRequestException("An error occurred while sending the request."), during: topology =>

@@ -4,6 +4,7 @@ using Armadillo.Testing.Tests.Processes;
 namespace Armadillo.Testing.Tests.Debugging;
 
 /// <summary>Starts a test host that pauses for a debugger, and runs the commands that it prints, as a user would.</summary>
+[Slow]
 public sealed class DebuggerPauseTests() : TestsInDirectory("armadillo-tests-")
 {
     private const int ServerCount = 4;

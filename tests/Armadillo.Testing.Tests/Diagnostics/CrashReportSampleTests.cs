@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace Armadillo.Testing.Tests.Diagnostics;
 
 /// <summary>Runs samples/CrashReport with arbitrary programs.</summary>
+[Slow]
 public sealed class CrashReportSampleTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("armadillo-sample-").FullName;

@@ -44,6 +44,7 @@ public sealed class ParserFuzzTests(ITestOutputHelper output)
     public void Sanitizers(string file) => Fuzz(SanitizerOutputTests.ReadRecording(file), text => SanitizerOutput.Parse(text).Sum(report => report.Text.Length + (report.ToString().Length / 4)));
 
     [Fact]
+    [Slow]
     public void Failure_messages() => Fuzz(string.Join('\n', FailureMessagesTests.Samples), text => FailureMessages.Find(text.Split('\n')).Sum(message => message.Lines.Sum(line => line.Length)));
 
     [Fact]

@@ -60,6 +60,7 @@ public sealed class EventLogTests
     }
 
     [Fact]
+    [Slow]
     public void Every_kind_of_event_round_trips_through_JSON_lines()
     {
         var log = new EventLog(_time) { CurrentTest = "test \"quoted\"" };

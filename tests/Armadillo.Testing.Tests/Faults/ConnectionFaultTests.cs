@@ -134,6 +134,7 @@ public sealed class ConnectionFaultTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public Task A_wait_for_an_effect_explains_why_there_is_none() => _series.RunAsync(async () =>
     {
         var fault = (await Faults.BlockAsync(Echo)).AllowNoEffect();
@@ -146,6 +147,7 @@ public sealed class ConnectionFaultTests : IAsyncLifetime
     });
 
     [Fact]
+    [Slow]
     public Task A_refusal_without_an_effect_points_to_pooled_connections() => _series.RunAsync(async () =>
     {
         var fault = (await Faults.RefuseConnectionsAsync(Echo)).AllowNoEffect();
@@ -189,6 +191,7 @@ public sealed class ConnectionFaultTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Outside_of_tests_the_end_of_a_fault_without_an_effect_throws()
     {
         var fault = await Faults.SliceAsync(Echo, size: 10);

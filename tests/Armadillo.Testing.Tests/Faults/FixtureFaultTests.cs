@@ -30,6 +30,7 @@ public sealed class FixtureFaultTests
     }
 
     [Fact]
+    [Slow]
     public async Task The_next_test_finds_a_fault_that_a_test_has_ended()
     {
         await using var series = new TestSeries<Distant>(static () => new Distant(TimeSpan.FromMilliseconds(50)));

@@ -26,6 +26,7 @@ public sealed class FullDiskTests
     };
 
     [Fact]
+    [Slow]
     public async Task Writes_to_the_data_directory_fail_until_the_fault_ends_also_after_a_restart()
     {
         await using var container = CreateContainer();
@@ -129,6 +130,7 @@ public sealed class FullDiskTests
     }
 
     [Fact]
+    [Slow]
     public async Task An_added_server_gets_a_disk_whatever_the_directory_is_called()
     {
         await using var container = new TestServiceContainer(options =>

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Armadillo.Testing.Tests.Faults;
 
 /// <summary>What is left of faults when they have ended.</summary>
+[Slow]
 public sealed class HealingTests
 {
     [Fact]

@@ -35,6 +35,7 @@ public sealed class HealthTests : IAsyncLifetime
     }
 
     [Fact]
+    [Needs("kill")]
     public async Task A_server_without_a_health_spec_that_is_suspended_from_outside_raises_an_alert()
     {
         await using var container = new TestServiceContainer(options => options.Lifecycle.HealthInterval = TimeSpan.FromMilliseconds(50));
@@ -115,6 +116,7 @@ public sealed class HealthTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_suspended_instance_is_not_probed()
     {
         var (checks, otherChecks) = (0, 0);
@@ -135,6 +137,7 @@ public sealed class HealthTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task An_unhealthy_instance_is_restarted_according_to_its_policy()
     {
         await using var topology = await _container.Starter.StartAsync(Topology(Shell("one", "echo $$ > pid; exec sleep 1000") with

@@ -105,6 +105,7 @@ public sealed class UserCodeTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_stop_request_that_never_returns_is_followed_by_the_signal()
     {
         var topology = await StartAsync(Shell("deaf", "exec sleep 1000") with
@@ -139,6 +140,7 @@ public sealed class UserCodeTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_wait_times_out_even_when_its_condition_ignores_cancellation()
     {
         var topology = await StartAsync(Shell("one", "exec sleep 1000"));

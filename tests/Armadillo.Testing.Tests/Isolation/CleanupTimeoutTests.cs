@@ -4,6 +4,7 @@ using static Armadillo.Testing.Tests.Shells;
 
 namespace Armadillo.Testing.Tests.Isolation;
 
+[Slow]
 public sealed class CleanupTimeoutTests() : TestsInDirectory("armadillo-cleanup-timeout-")
 {
     [Fact]

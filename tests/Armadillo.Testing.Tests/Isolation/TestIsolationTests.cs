@@ -38,6 +38,7 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Tests_that_use_two_topologies_in_opposite_order_do_not_deadlock()
     {
         using var entered = _run.Enter();
@@ -55,6 +56,7 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Cleanup_heals_link_faults_of_the_test_but_not_those_of_the_fixture()
     {
         using var entered = _run.Enter();
@@ -256,6 +258,7 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task An_added_server_is_judged_by_its_own_log_lines()
     {
         using var entered = _run.Enter();
@@ -272,6 +275,7 @@ public sealed partial class TestIsolationTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Ambiguous_and_unknown_services_are_rejected_with_an_explanation()
     {
         using var entered = _run.Enter();

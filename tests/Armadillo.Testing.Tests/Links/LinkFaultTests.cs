@@ -8,6 +8,7 @@ using Armadillo.Testing.Tests.Processes;
 namespace Armadillo.Testing.Tests.Links;
 
 /// <summary>Applies link faults between real processes that communicate with each other.</summary>
+[Slow]
 public sealed class LinkFaultTests : IAsyncLifetime
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);

@@ -111,6 +111,7 @@ public sealed class TopologyLinksTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Slow]
     public async Task A_slow_receiver_slows_the_sender_down_and_no_data_is_lost(bool blocked)
     {
         const int TotalBytes = 64 * 1024 * 1024;
@@ -186,6 +187,7 @@ public sealed class TopologyLinksTests
     }
 
     [Fact]
+    [Slow]
     public async Task Three_hundred_connections_leak_no_socket_however_they_are_closed()
     {
         var unobserved = new ConcurrentQueue<string>();

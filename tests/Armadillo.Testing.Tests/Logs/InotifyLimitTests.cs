@@ -5,6 +5,7 @@ using Armadillo.Testing.Tests.Processes;
 namespace Armadillo.Testing.Tests.Logs;
 
 /// <summary>Runs another test host in a user namespace, which has its own inotify limits, so that other processes are not affected.</summary>
+[Slow]
 public sealed class InotifyLimitTests() : TestsInDirectory("armadillo-tests-")
 {
     [Theory]

@@ -4,6 +4,7 @@ using Armadillo.Testing.MigrationFolders.Tools;
 
 namespace Armadillo.Testing.Tests.MigrationFolders;
 
+[Slow]
 public sealed class FileAccountingTests
 {
     /// <summary>The names that each tool gives, with # for a number.</summary>

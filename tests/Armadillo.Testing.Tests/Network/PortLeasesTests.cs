@@ -41,6 +41,7 @@ public sealed class PortLeasesTests
     }
 
     [Fact]
+    [Slow]
     public void A_released_port_can_be_leased_again_while_processes_are_starting()
     {
         using var enough = new CancellationTokenSource();
@@ -98,6 +99,7 @@ public sealed class PortLeasesTests
     }
 
     [Fact]
+    [Slow]
     public async Task A_stopped_instance_keeps_its_port_until_its_topology_stops()
     {
         await using var one = new TestServiceContainer();
@@ -117,6 +119,7 @@ public sealed class PortLeasesTests
     }
 
     [Fact]
+    [Slow]
     public async Task All_busy_fixed_ports_are_reported_together_and_other_leases_are_released()
     {
         await using var container = new TestServiceContainer();

@@ -112,6 +112,7 @@ public sealed class GuardianTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Launchers_do_not_leak_descriptors_of_the_host()
     {
         await Cycle();

@@ -3,6 +3,7 @@ using Armadillo.Testing.Secrets;
 namespace Armadillo.Testing.Tests.Secrets;
 
 /// <summary>Secrets consist of capitals and digits, and the text around them has neither, so every character that leaks is seen.</summary>
+[Slow]
 public sealed class CutSecretTests
 {
     private const string SecretCharacters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";

@@ -8,6 +8,7 @@ using static Armadillo.Testing.Tests.Shells;
 namespace Armadillo.Testing.Tests.Standby;
 
 [SupportedOSPlatform("linux")]
+[Slow]
 public sealed class StandbyTopologyTests : IAsyncLifetime
 {
     private readonly string _root = Directory.CreateTempSubdirectory("armadillo-standby-").FullName;

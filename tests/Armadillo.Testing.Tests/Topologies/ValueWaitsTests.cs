@@ -86,6 +86,7 @@ public sealed class ValueWaitsTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Killed_and_suspended_members_are_not_asked()
     {
         await using var topology = await StartAsync();

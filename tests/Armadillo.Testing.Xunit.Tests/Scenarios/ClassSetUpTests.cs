@@ -2,6 +2,7 @@ using Armadillo.Testing.SuiteRuns;
 
 namespace Armadillo.Testing.Xunit.Tests.Scenarios;
 
+[Slow]
 public sealed class ClassSetUpTests
 {
     [Theory]

@@ -55,6 +55,7 @@ public sealed class DatabaseTests
     }
 
     [Fact]
+    [Slow]
     public async Task A_line_that_was_cut_off_is_dropped_and_what_came_before_it_stays()
     {
         await using var server = await SingleServer.ReadyAsync("--server.authentication", "false");

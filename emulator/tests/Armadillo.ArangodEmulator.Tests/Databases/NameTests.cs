@@ -60,6 +60,7 @@ public sealed class NameTests
     }
 
     [Fact]
+    [Slow]
     public async Task A_cluster_takes_the_same_names()
     {
         await using var cluster = new TestCluster();

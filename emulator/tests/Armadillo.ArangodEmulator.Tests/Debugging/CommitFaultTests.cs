@@ -37,6 +37,7 @@ public sealed class CommitFaultTests
     }
 
     [Fact]
+    [Slow]
     public async Task A_leader_that_dies_after_the_commit_has_the_document_on_all_copies_when_it_is_back()
     {
         await using var cluster = new TestCluster();

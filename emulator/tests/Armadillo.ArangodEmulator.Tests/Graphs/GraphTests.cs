@@ -15,6 +15,7 @@ public sealed class GraphTests
     }
 
     [Fact]
+    [Slow]
     public async Task Graphs_of_a_cluster_live_the_same_way_and_say_how_they_are_spread()
     {
         await using var cluster = new TestCluster();

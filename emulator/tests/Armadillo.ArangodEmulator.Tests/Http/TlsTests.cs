@@ -7,6 +7,7 @@ using Armadillo.ArangodEmulator.Tests.Processes;
 namespace Armadillo.ArangodEmulator.Tests.Http;
 
 [SuppressMessage("Security", "CA5359", Justification = "The certificates of the test are signed by themselves.")]
+[Slow]
 public sealed class TlsTests
 {
     [Fact]

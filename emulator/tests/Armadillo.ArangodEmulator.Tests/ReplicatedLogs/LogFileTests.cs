@@ -3,6 +3,7 @@ using Armadillo.ArangodEmulator.Tests.Cluster;
 
 namespace Armadillo.ArangodEmulator.Tests.ReplicatedLogs;
 
+[Slow]
 public sealed class LogFileTests
 {
     [Fact]

@@ -49,6 +49,7 @@ public sealed class LogSupervisionTests
     }
 
     [Fact]
+    [Slow]
     public async Task Without_a_quorum_nobody_is_elected_and_the_status_says_so()
     {
         await using var agency = await LogAgency.StartedAsync(3);

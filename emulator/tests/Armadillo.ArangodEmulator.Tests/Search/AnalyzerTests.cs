@@ -19,6 +19,7 @@ public sealed class AnalyzerTests
     }
 
     [Fact]
+    [Slow]
     public async Task Analyzers_of_a_cluster_live_the_same_way_and_the_plan_counts_their_changes()
     {
         await using var cluster = new TestCluster();

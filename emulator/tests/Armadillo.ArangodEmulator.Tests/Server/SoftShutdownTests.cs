@@ -2,6 +2,7 @@ using Armadillo.ArangodEmulator.Tests.Cluster;
 
 namespace Armadillo.ArangodEmulator.Tests.Server;
 
+[Slow]
 public sealed class SoftShutdownTests
 {
     [Fact]

@@ -7,6 +7,7 @@ public sealed class MaintenanceTests
     private const string DbServer = "PRMR-1";
 
     [Fact]
+    [Slow]
     public async Task Under_maintenance_nobody_is_declared_failed()
     {
         await using var cluster = await SupervisedCluster.StartedAsync();

@@ -1,6 +1,7 @@
 namespace Armadillo.ArangodEmulator.Tests.Agency.Persistence;
 
 /// <summary>JSON is read to 64 levels everywhere, so the tree must not become deeper than what is written around it leaves for it.</summary>
+[Slow]
 public sealed class DeepTreeTests
 {
     private const int MostLevels = 50;

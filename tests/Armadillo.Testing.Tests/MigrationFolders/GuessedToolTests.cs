@@ -8,6 +8,7 @@ public sealed class GuessedToolTests : IDisposable
 {
     private const string Create = "CREATE TABLE a (n int);";
     private const string Insert = "INSERT INTO a VALUES (1);";
+    private const string Other = "CREATE TABLE b (n int PRIMARY KEY);";
     private const string Import = "CREATE TABLE b AS SELECT 1; INSERT INTO a TABLE b;";
 
     private readonly TestFolder _folder = new();
@@ -73,6 +74,16 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData($"1_a.up.sql: {Create}|clean.sql: DELETE FROM a WHERE n = 1;", "1_a.up.sql", "clean.sql")]
     [InlineData("2_add.sql: ALTER TABLE a ADD mail text;|2_undo_mail.sql: ALTER TABLE a DROP mail;", "2_add.sql", "2_undo_mail.sql")]
     [InlineData("2_add.sql|2_mail_down.sql: ALTER TABLE a DROP mail;", "2_add.sql", "2_mail_down.sql")]
+    [InlineData($"1_a.sql: {Create} {Insert} {Other}|clean.sql: TRUNCATE a;", "1_a.sql", "clean.sql")]
+    [InlineData($"1_a.sql: {Create} {Other}|drop.sql: DROP TABLE IF EXISTS b CASCADE;", "1_a.sql", "drop.sql")]
+    [InlineData($"1_a/a.sql: {Create} {Insert} {Other}|tools/x/clean.sql: DELETE FROM a;", "1_a/a.sql", "tools/x/clean.sql")]
+    [InlineData("1_a.sql: CREATE TABLE app.a ();|drop_all.sql: DROP SCHEMA app CASCADE;", "1_a.sql", "drop_all.sql")]
+    [InlineData($"1_a.sql: CREATE SCHEMA s; SET search_path = s; {Create}|new.sql: DROP SCHEMA s; CREATE SCHEMA s;", "1_a.sql", "new.sql")]
+    [InlineData($"1_a.up.sql: {Create} {Other} INSERT INTO a TABLE b;|cleanup.sql: DELETE FROM b;", "1_a.up.sql", "cleanup.sql")]
+    [InlineData($"2_add.sql: {Insert}|2_rollback_admin.sql: DELETE FROM a WHERE n = 1;", "2_add.sql", "2_rollback_admin.sql")]
+    [InlineData($"check.sql|migrations/1_a.sql: {Create}", "migrations/1_a.sql", "check.sql")]
+    [InlineData($"seed.sql: {Insert}|migrations/1_a.sql: {Create}", "seed.sql", "migrations/1_a.sql")]
+    [InlineData($"all.sql: DO $$ BEGIN {Create} END $$;|migrations/1_a.sql: {Create}", "all.sql", "migrations/1_a.sql")]
     public void A_doubtful_file_that_is_skipped_is_named_with_the_line_that_decides(string files, string expected, string skipped)
     {
         Write(files);
@@ -96,6 +107,11 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData("2024/1_a.sql|2025/q1/1_b.sql")]
     [InlineData($"1_a/a.sql: {Create}|rows/x/reset.sql: TRUNCATE a;|rows/x/seed.sql: {Insert}")]
     [InlineData("a.sql|b.sql.gz")]
+    [InlineData($"1_a.sql: {Create} {Import}|cleanup.sql: TRUNCATE b;")]
+    [InlineData($"1_a.sql: {Create} CREATE TABLE raw.b (); INSERT INTO a TABLE raw.b;|cleanup.sql: DROP SCHEMA raw CASCADE;")]
+    [InlineData($"2_add.sql: {Insert}|2_revert_prices.sql: DELETE FROM prices;")]
+    [InlineData($"V1__a.sql: {Create}|2024/V2__b.sql: DO $$ BEGIN DROP TABLE a; END $$; {Create}|2024/V3__c.sql: {Insert}")]
+    [InlineData($"V1__a.sql: {Create}|2024/V2__b.sql: DO $$ BEGIN EXECUTE format('DROP TABLE %I', 'a'); END $$; {Create}")]
     public void A_doubtful_file_that_runs_is_named_with_the_line_that_decides(string files)
     {
         var names = Write(files);
@@ -150,6 +166,7 @@ public sealed class GuessedToolTests : IDisposable
     [Theory]
     [InlineData("UPDATE a SET n = 2;", "-- Down migration\n-- Restores n.\nUPDATE a SET n = 1;")]
     [InlineData("DROP TABLE a;", "-- Down migration (rollback)\nCREATE TABLE a ();")]
+    [InlineData(Create + Insert, "--- Down migration: do not run\nDELETE FROM a;")]
     public void A_likely_down_section_is_left_out_with_a_warning(string up, string down)
     {
         _folder.Write("1_a.sql", $"{up}\n{down}");
@@ -164,6 +181,37 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData($"{Create}\n---- Down migration: by hand\nDROP TABLE b;")]
     public void A_comment_that_resembles_a_marker_removes_nothing(string sql) =>
         Assert.Equal(sql, MigrationFiles.RemoveDownPartOrThrow(sql));
+
+    [Fact]
+    public void What_runs_after_an_unclear_comment_has_a_warning()
+    {
+        Write($"1_a.sql: {Create}\n--- Down migration: by hand\nDELETE FROM a;");
+
+        Assert.Contains("runs in 1_a.sql (line 2)", GetWarning(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData($"extensions.sql: CREATE EXTENSION citext;|migrations/1_a.sql: {Create}")]
+    [InlineData($"1_a.sql: {Create} {Insert} {Other}|clean.sql: TRUNCATE a;|seed.sql: {Insert}")]
+    public void A_script_that_prepares_for_another_runs_before_it(string files)
+    {
+        var names = Write(files);
+
+        Assert.Equal(names, _folder.GetOrder().Split(' '));
+        Assert.Matches($"{names[^2]}.*but it runs", _folder.GetReport().FindWarnings()[0]);
+    }
+
+    [Theory]
+    [InlineData("extract(year FROM m)")]
+    [InlineData("substring(lower(s) FROM m)")]
+    [InlineData("n IS DISTINCT FROM m")]
+    public void A_column_after_FROM_does_not_change_the_order(string expression)
+    {
+        var names = Write($"a/V1__a.sql: {Create}|b/V2__b.sql: SELECT {expression} FROM b;|a/V3__c.sql: ALTER TABLE a ADD m date;");
+
+        Assert.Equal(names, _folder.GetOrder().Split(' '));
+        Assert.Empty(_folder.GetReport().FindWarnings());
+    }
 
     private string GetWarning() => Assert.Single(_folder.GetReport().FindWarnings());
 

@@ -59,7 +59,9 @@ internal sealed class ExtraScripts(FolderListing folder, ToolRules rules)
 
         // A seed may begin by emptying its tables.
         var last = group.Skip(group.FindLastIndex(file => file.Outline.Adds) + 1);
-        if (last.Any(file => !file.RelativePath.Split('/').Any(MigrationNames.IsNumbered) && CleanupScripts.Wipes(folder, file)))
+        var isSeed = group.Exists(file => file.Outline.Adds);
+        if (last.Where(file => !file.RelativePath.Split('/').Any(MigrationNames.IsNumbered))
+            .Any(file => isSeed ? CleanupScripts.Wipes(folder, file) : CleanupScripts.LosesData(folder, file)))
         {
             return "maintenance that empties the database";
         }
@@ -72,6 +74,13 @@ internal sealed class ExtraScripts(FolderListing folder, ToolRules rules)
     {
         var scripts = folder.Steps.ConvertAll(step => step.File.Outline);
         var repeated = group.SelectMany(file => file.Outline.NewTables).Intersect(main.SelectMany(file => file.Outline.NewTables));
+
+        // An archive comes before the migrations that replace it. Later files may build a table anew.
+        if (folder.Steps.TakeWhile(step => step.File != group[0]).Any(step => main.Contains(step.File)))
+        {
+            repeated = repeated.Where(table => !scripts.Exists(script => script.MayDropIndirectly(table)));
+        }
+
         return repeated.Except(scripts.SelectMany(script => script.Dropped)).Any() && !scripts.Exists(script => script.ChangesSchemas);
     }
 }

@@ -66,14 +66,22 @@ internal static class FolderReader
     private static void WarnAboutDownLines(FolderListing folder, List<FolderStep> steps)
     {
         var places = new List<string>();
+        var comments = new List<string>();
         foreach (var (file, settings) in steps.DistinctBy(step => step.File))
         {
             if (settings.Tool == MigrationTool.Numbered || (!folder.IsToolNamed && !KnownTools.Get(settings.Tool).HasSections))
             {
-                var lines = new List<int>();
+                var lines = new List<(int Number, bool IsMarker)>();
                 DownSections.RemoveAny(file.Text, refusesDoubt: false, lines);
-                places.AddRange(lines.Select(line => $"{file} (line {line})"));
+                lines.ForEach(line => (line.IsMarker ? places : comments).Add($"{file} (line {line.Number})"));
             }
+        }
+
+        if (comments.Count > 0)
+        {
+            folder.Warnings.Add(
+                $"what follows '--- Down migration' runs in {MigrationNames.Join(comments)}. To skip it, write the lines "
+                + "'-- Up Migration' and '-- Down Migration' without further words. For a comment, begin it with other words.");
         }
 
         if (places.Count > 0)

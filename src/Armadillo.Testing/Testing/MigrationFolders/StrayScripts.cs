@@ -12,6 +12,7 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
 {
     private readonly bool _hasTopScripts = folder.TopScripts.Any(file => !UndoScripts.IsUndo(folder, file));
     private readonly HashSet<FolderFile> _candidates = [.. folder.StrayCandidates];
+    private readonly HashSet<string> _migrationDirectories = [.. folder.Steps.Select(step => step.File.Parent)];
     private readonly string _reason =
         rules.Tool == MigrationTool.Numbered ? "not among the numbered files" : $"not a migration to {rules.Name}";
 
@@ -70,7 +71,7 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
     private bool IsDestructive(FolderFile file)
     {
         var mayRunEveryFile = folder.IsToolGuessed && rules.Tool is MigrationTool.Numbered or MigrationTool.Flyway;
-        return mayRunEveryFile ? CleanupScripts.Wipes(folder, file) : CleanupScripts.MayLoseData(folder, file);
+        return mayRunEveryFile ? CleanupScripts.LosesData(folder, file) : CleanupScripts.MayLoseData(folder, file);
     }
 
     private void SkipOtherFile(FolderFile file)
@@ -134,6 +135,12 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
 
     private string GetKey(FolderFile file)
     {
+        // A script above the migrations only runs if it creates what they need, so it comes first.
+        if (_candidates.Contains(file) && !_migrationDirectories.Contains(file.Parent) && file.Outline.Prepares)
+        {
+            return "";
+        }
+
         // Among other names, Flyway's baselines count as versions, and its repeatable migrations follow them.
         var name = FlywayFile.Parse(file)?.Prefix switch
         {

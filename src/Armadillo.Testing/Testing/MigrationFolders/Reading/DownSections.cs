@@ -20,9 +20,9 @@ internal static partial class DownSections
     /// <summary>Removes the down sections of a file whose tool is unknown.</summary>
     /// <param name="text">The file.</param>
     /// <param name="refusesDoubt">Whether an unclear line that reads like a comment is an error. Otherwise it is a marker.</param>
-    /// <param name="guessedLines">Receives the numbers of the unclear lines that were taken for markers.</param>
+    /// <param name="guessedLines">Receives the unclear lines that are not refused, and what they are taken for.</param>
     /// <exception cref="InvalidDataException">Such a line is refused.</exception>
-    public static string RemoveAny(string text, bool refusesDoubt = true, List<int>? guessedLines = null)
+    public static string RemoveAny(string text, bool refusesDoubt = true, List<(int Number, bool IsMarker)>? guessedLines = null)
     {
         var rest = Remove(text, ToolDownMarker(), ToolUpMarker());
         rest = Remove(rest, FindShortMarkers(rest), ShortUpMarker());
@@ -53,7 +53,7 @@ internal static partial class DownSections
     }
 
     /// <summary>"-- Down migration" is a marker of node-pg-migrate, but also the beginning of an ordinary comment.</summary>
-    private static IEnumerable<Match> FindMarkersInWords(string text, bool refusesDoubt, List<int>? guessedLines)
+    private static IEnumerable<Match> FindMarkersInWords(string text, bool refusesDoubt, List<(int Number, bool IsMarker)>? guessedLines)
     {
         var lines = DownWords().Matches(text);
         if (lines.Count == 0)
@@ -91,13 +91,15 @@ internal static partial class DownSections
                 DeniesSection = Denial().IsMatch(line.Value),
             };
             var meaning = context.Interpret();
-            if (meaning == DownLineMeaning.Unclear && context.IsLikelyMarker)
+            var isDecorated = line.Value.StartsWith("---", StringComparison.Ordinal);
+            if (meaning == DownLineMeaning.Unclear && (context.IsLikelyMarker || isDecorated))
             {
-                guessedLines?.Add(text.AsSpan(0, line.Index).Count('\n') + 1);
+                guessedLines?.Add((text.AsSpan(0, line.Index).Count('\n') + 1, context.IsLikelyMarker));
             }
-            else if (meaning == DownLineMeaning.Unclear && refusesDoubt)
+
+            if (meaning == DownLineMeaning.Unclear && !context.IsLikelyMarker && refusesDoubt)
             {
-                if (line.Value.StartsWith("---", StringComparison.Ordinal))
+                if (isDecorated)
                 {
                     // Further dashes decorate a comment.
                     continue;
@@ -188,7 +190,9 @@ internal static partial class DownSections
     [GeneratedRegex("[A-Za-z]")]
     private static partial Regex Letter();
 
-    [GeneratedRegex(@"\b(by hand|none|not|no|n/a|irreversible|impossible|see)\b|migration:\s*manual", ScriptText.MarkerOptions)]
+    /// <summary>"Do not run" speaks of a section that exists.</summary>
+    [GeneratedRegex(
+        @"\b(by hand|none|(?<!\b(do|must) )not|no|n/a|irreversible|impossible|see)\b|migration:\s*manual", ScriptText.MarkerOptions)]
     private static partial Regex Denial();
 
     [GeneratedRegex(@"\GINSERT\b", ScriptText.MarkerOptions)]

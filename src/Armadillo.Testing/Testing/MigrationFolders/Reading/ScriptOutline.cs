@@ -5,15 +5,22 @@ using Armadillo.Testing.Protocols;
 namespace Armadillo.Testing.MigrationFolders.Reading;
 
 /// <summary>
-/// What a script creates, uses and removes, as evidence where file names do not decide. Strings and function bodies are not read. Names
-/// are in upper case, without quotes and without the schema <c>public</c>.
+/// What a script creates, uses and removes, as evidence where file names do not decide. Only <see cref="MayDropIndirectly"/> reads
+/// strings and function bodies. Names are in upper case, without quotes and without the schema <c>public</c>.
 /// </summary>
-internal sealed partial class ScriptOutline(string text)
+internal sealed partial class ScriptOutline
 {
     private const string Name = @"(?<name>[\w.]+)";
     private const string Kind = "(TABLE|(MATERIALIZED )?VIEW|(UNIQUE )?INDEX|FUNCTION|PROCEDURE|TYPE|TRIGGER|SEQUENCE|COLUMN|CONSTRAINT)";
 
-    private readonly string _code = Normalize(DownSections.RemoveAny(text, refusesDoubt: false));
+    private readonly string _sql;
+    private readonly string _code;
+
+    public ScriptOutline(string text)
+    {
+        _sql = DownSections.RemoveAny(text, refusesDoubt: false);
+        _code = FromInExpression().Replace(Normalize(_sql), "${start}");
+    }
 
     public HashSet<string> CreatedTables => field ??= FindNames(TableCreation());
 
@@ -37,11 +44,24 @@ internal sealed partial class ScriptOutline(string text)
 
     public HashSet<string> AddedColumns => field ??= FindNames(ColumnAddition());
 
-    public bool EmptiesSchema => SchemaRemoval().IsMatch(_code) && !Addition().IsMatch(SchemaRenewal().Replace(_code, ""));
+    /// <summary>The tables that get rows.</summary>
+    public HashSet<string> Filled => field ??= FindNames(Filling());
 
-    public bool Adds => !EmptiesSchema && Addition().IsMatch(_code);
+    /// <summary>The tables that get a primary key, or that a foreign key refers to.</summary>
+    public HashSet<string> Keyed => field ??= FindNames(Key());
 
-    public bool OnlyRemoves => EmptiesSchema || (!Adds && Removal().IsMatch(_code));
+    public HashSet<string> CreatedSchemas => field ??= FindNames(SchemaCreation());
+
+    /// <summary>The schemas that are dropped, unless the script does more afterwards than to create them again.</summary>
+    public HashSet<string> EmptiedSchemas =>
+        field ??= Addition().IsMatch(SchemaRenewal().Replace(_code, "")) ? [] : FindNames(SchemaRemoval());
+
+    public bool Adds => EmptiedSchemas.Count == 0 && Addition().IsMatch(_code);
+
+    public bool OnlyRemoves => !Adds && Removal().IsMatch(_code);
+
+    /// <summary>Whether the script creates extensions, schemas or roles, and needs no table.</summary>
+    public bool Prepares => Preparation().IsMatch(_code) && Used.Count == 0 && !Removal().IsMatch(_code);
 
     /// <summary>Whether the script may depend on the default schema, because it names a table without one.</summary>
     public bool HasUnqualifiedTable => CreatedTables.Concat(Used).Any(table => !table.Contains('.', StringComparison.Ordinal));
@@ -50,6 +70,12 @@ internal sealed partial class ScriptOutline(string text)
     public bool ChangesSchemas => SchemaChange().IsMatch(_code);
 
     public bool Mentions(string name) => _code.Contains($" {name} ", StringComparison.Ordinal);
+
+    /// <summary>Whether a block, a function or dynamic SQL may drop or rename a table.</summary>
+    public bool MayDropIndirectly(string table) => ScriptText.FindTokens(_sql, SqlTokenKind.String)
+        .SelectMany(range => IndirectDrop().Matches(_sql[range]))
+        .Any(drop => drop.ValueSpan.ContainsAny('%', '|')
+            || NonWord().Split(drop.Value).Contains(table.Split('.')[^1], StringComparer.OrdinalIgnoreCase));
 
     /// <summary>Returns the words and symbols with one space after each. The parts of a qualified name stay together.</summary>
     private static string Normalize(string sql)
@@ -93,7 +119,8 @@ internal sealed partial class ScriptOutline(string text)
         RegexOptions.ExplicitCapture)]
     private static partial Regex Use();
 
-    [GeneratedRegex($@"\b(INSERT|UPDATE|MERGE) ([^;]*? (FROM|JOIN|TABLE|USING) {Name})*[^;]*", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        $@"\b(INSERT|UPDATE|MERGE|CREATE TABLE|DELETE FROM) ([^;]*? (FROM|JOIN|TABLE|USING) {Name})*[^;]*", RegexOptions.ExplicitCapture)]
     private static partial Regex Source();
 
     [GeneratedRegex(
@@ -114,7 +141,29 @@ internal sealed partial class ScriptOutline(string text)
         @"\b(DROP(?! (CONSTRAINT|FOREIGN KEY|CHECK|NOT NULL|DEFAULT|TRIGGER|POLICY)\b)|TRUNCATE|DELETE)\b", RegexOptions.ExplicitCapture)]
     private static partial Regex Removal();
 
-    [GeneratedRegex(@"\bDROP SCHEMA (IF EXISTS )?PUBLIC\b", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"\b(?<start>(EXTRACT|SUBSTRING|TRIM|OVERLAY) \( ([^();]|\([^();]*\))*?|IS (NOT )?DISTINCT )\bFROM ", RegexOptions.ExplicitCapture)]
+    private static partial Regex FromInExpression();
+
+    [GeneratedRegex($@"\b(INTO( TABLE)?|COPY) {Name}", RegexOptions.ExplicitCapture)]
+    private static partial Regex Filling();
+
+    [GeneratedRegex($@"\bTABLE (IF NOT EXISTS |ONLY )?{Name} (?=[^;]*\bPRIMARY KEY )|\bREFERENCES {Name}", RegexOptions.ExplicitCapture)]
+    private static partial Regex Key();
+
+    [GeneratedRegex(@"\bCREATE (EXTENSION|SCHEMA|ROLE|USER) ", RegexOptions.ExplicitCapture)]
+    private static partial Regex Preparation();
+
+    [GeneratedRegex(@"\b(DROP|RENAME)\s+TABLE\b[^;]*|\bALTER\s+TABLE\b[^;]*\b(RENAME\s+TO|SET\s+SCHEMA)\b", MigrationNames.Options)]
+    private static partial Regex IndirectDrop();
+
+    [GeneratedRegex(@"\W+")]
+    private static partial Regex NonWord();
+
+    [GeneratedRegex($@"\bCREATE SCHEMA (IF NOT EXISTS )?{Name}", RegexOptions.ExplicitCapture)]
+    private static partial Regex SchemaCreation();
+
+    [GeneratedRegex($@"\bDROP SCHEMA (IF EXISTS )?{Name}( , {Name})*", RegexOptions.ExplicitCapture)]
     private static partial Regex SchemaRemoval();
 
     [GeneratedRegex(@"\b(CREATE SCHEMA|GRANT)\b", RegexOptions.ExplicitCapture)]

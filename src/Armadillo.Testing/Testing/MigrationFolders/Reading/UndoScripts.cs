@@ -53,6 +53,11 @@ internal static partial class UndoScripts
             return true;
         }
 
+        if (script.OnlyRemoves && partners.Exists(partner => partner.Filled.Overlaps(script.Used.Concat(script.Emptied))))
+        {
+            return true;
+        }
+
         var addsObjects = script.Created.Except(partners.SelectMany(partner => partner.Created)).Any();
         return partners.Count > 0 && UndoEnding().IsMatch(file.Name) && !addsObjects;
     }

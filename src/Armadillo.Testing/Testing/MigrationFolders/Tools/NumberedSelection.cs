@@ -116,14 +116,23 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
 
         // A backup or a loose script without tables must not hide the subfolders that create the schema.
         var isFolderPerMigration = MigrationNames.IsNumbered(rival.RelativePath.Split('/')[depth]);
-        var isLoose = isFolderPerMigration && !scripts.Exists(CreatesTables) && nested.Exists(CreatesTables);
-        var yields = !scripts.Exists(file => file.IsSql) || (numbers.Count == 0 && isLoose);
-        var skipped = yields ? scripts : nested.FindAll(file => file.IsSql);
-        skipped.ForEach(file => folder.Skip(file, yields ? "beside the subfolders that run" : "below the scripts that run"));
-        WarnAboutSubfolders(skipped, hasNumberedScripts: numbers.Count > 0);
-        return yields;
+        var tables = nested.Where(file => file.IsSql).SelectMany(file => file.Outline.CreatedTables).ToHashSet();
+        var plainScripts = scripts.FindAll(file => file.IsSql);
 
-        static bool CreatesTables(FolderFile file) => file.IsSql && file.Outline.CreatedTables.Count > 0;
+        // A seed beside migrations/ may be read by a call of its own, after another call has read that subfolder.
+        var isLoose = tables.Count > 0 && !plainScripts.Exists(file => TableCreation().IsMatch(file.Text))
+            && (isFolderPerMigration || !plainScripts.Exists(file => tables.Any(file.Outline.Mentions)));
+        var yields = plainScripts.Count == 0 || (numbers.Count == 0 && isLoose);
+        var preparations = plainScripts.FindAll(file => yields && file.Outline.Prepares);
+        folder.StrayCandidates.AddRange(preparations);
+        var skipped = yields ? [.. scripts.Except(preparations)] : nested.FindAll(file => file.IsSql);
+        skipped.ForEach(file => folder.Skip(file, yields ? "beside the subfolders that run" : "below the scripts that run"));
+        if (skipped.Count > 0)
+        {
+            WarnAboutSubfolders(skipped, hasNumberedScripts: numbers.Count > 0);
+        }
+
+        return yields;
     }
 
     private void WarnAboutSubfolders(List<FolderFile> skipped, bool hasNumberedScripts)
@@ -193,6 +202,10 @@ internal sealed partial class NumberedSelection(FolderListing folder, ScriptSett
 
         folder.StrayCandidates.AddRange(scripts.Where(folder.IsOpen));
     }
+
+    /// <summary>Unlike the outline, this sees into the blocks of an idempotent script.</summary>
+    [GeneratedRegex(@"\bCREATE(?<!--.*)\s+(UNLOGGED\s+|OR\s+REPLACE\s+)?TABLE\b", MigrationNames.Options)]
+    private static partial Regex TableCreation();
 
     [GeneratedRegex(@"([._-]up)?\.sql$", MigrationNames.Options)]
     private static partial Regex SqlEnding();

@@ -10,7 +10,7 @@ public sealed class WithoutOtherApplications;
 
 /// <summary>The undisturbed runs of a suite's sweep may share one quiet period only if no action leaves work behind.</summary>
 [Collection(nameof(WithoutOtherApplications))]
-[Needs("postgres")]
+[Needs("postgres", "redis-server")]
 public sealed class SharedQuietPeriodTests(Stores stores, TestDatabase database) : IClassFixture<Stores>, IAsyncLifetime
 {
     private const string LateWrite = "INSERT INTO lines DEFAULT VALUES";

@@ -140,7 +140,7 @@ write_solution_filter() {
 }
 
 build() {
-  dotnet build "$1" -c "$configuration" --nologo -tl:off -v minimal -clp:NoSummary \
+  dotnet build "$1" -c "$configuration" --nologo -tl:off -v minimal \
     | sed -uE '/^ *(Restored .*)?$/d; s/^  ([^ ]+) -> .*/  built \1/' || fail "The build failed."
   if [ -d emulator/artifacts/native ]; then
     find tests samples emulator/tests -path "*/bin/$configuration/*/arangod-emulator" -type d -exec cp -au emulator/artifacts/native/. {} \;

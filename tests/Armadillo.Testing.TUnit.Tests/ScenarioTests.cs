@@ -18,7 +18,7 @@ public sealed class ScenarioTests(TUnitRun run) : SharedScenarioTests(run), ICla
     private readonly TUnitRun _run = run;
 
     [Fact]
-    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "Hook", testCount: 4);
+    public void Only_the_tests_of_a_class_find_what_its_set_up_wrote() => ClassSetUpRun.Check(_run, "Hook", testCount: 6);
 
     [Fact]
     public void Each_data_row_is_a_separate_test()

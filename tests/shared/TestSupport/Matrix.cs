@@ -1,7 +1,7 @@
 namespace Armadillo.TestSupport;
 
 /// <summary>
-/// The default run tests each behaviour once. <c>./test.sh --matrix</c> repeats it for other versions, frameworks, images and seeds.
+/// The full run tests each behaviour once. <c>./test.sh --matrix</c> repeats it for other versions, frameworks, images and seeds.
 /// </summary>
 public static class Matrix
 {

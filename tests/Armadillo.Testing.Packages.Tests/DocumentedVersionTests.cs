@@ -9,6 +9,7 @@ namespace Armadillo.Testing.Packages.Tests;
 /// </summary>
 public sealed class DocumentedVersionTests
 {
+    private const string ServerScript = "scripts/test-servers.sh";
     private const string Template = "templates/armadillo-tests/ServerTests1.csproj";
     private const string EfCore8 = "tests/Armadillo.Testing.Postgres.EfCore8.Tests/Armadillo.Testing.Postgres.EfCore8.Tests.csproj";
 
@@ -39,11 +40,11 @@ public sealed class DocumentedVersionTests
     [Fact]
     public void The_test_script_installs_the_servers_that_Debian_lacks()
     {
-        AssertContains("test.sh", $"postgresql={VersionRange.Of("PostgreSQL").Newest}");
-        AssertContains("test.sh", $"mysql-server={VersionRange.Of("MySQL").Oldest}");
-        AssertContains("test.sh", $"mysql-server={VersionRange.Of("MySQL").Newest}");
-        AssertContains("test.sh", $"mongodb={VersionRange.Of("MongoDB").Oldest}");
-        AssertContains("test.sh", $"mongodb={VersionRange.Of("MongoDB").Newest}");
+        AssertContains(ServerScript, $"postgresql={VersionRange.Of("PostgreSQL").Newest}");
+        AssertContains(ServerScript, $"mysql-server={VersionRange.Of("MySQL").Oldest}");
+        AssertContains(ServerScript, $"mysql-server={VersionRange.Of("MySQL").Newest}");
+        AssertContains(ServerScript, $"mongodb={VersionRange.Of("MongoDB").Oldest}");
+        AssertContains(ServerScript, $"mongodb={VersionRange.Of("MongoDB").Newest}");
     }
 
     [Theory]

@@ -45,6 +45,9 @@ internal static partial class ManagedStackOutput
         return threads;
     }
 
+    /// <summary>Returns whether <c>dumpasync</c> gave up, as it does with a dump written during a garbage collection.</summary>
+    internal static bool IsHeapUnreadable(string text) => text.Contains("Unable to examine the heap.", StringComparison.Ordinal);
+
     private static ReadOnlySpan<char> FirstWord(ReadOnlySpan<char> text) => text.IndexOf(' ') is > 0 and var end ? text[..end] : text;
 
     /// <summary>The name in the source: the compiler makes a class of each async method.</summary>

@@ -93,12 +93,15 @@ internal sealed class StackReader(IProcessLauncher launcher, TimeProvider time, 
         {
             var (threads, problem) = await new ManagedStackReader(runner)
                 .ReadAsync(target.Core, target.Pid, timeout / 2, cancellationToken).ConfigureAwait(false);
+            if (problem is not null)
+            {
+                problems.Add(problem);
+            }
+
             if (threads.Count > 0)
             {
                 return CreateResult() with { Pid = target.Pid, Tool = ManagedStackReader.Tool, Threads = threads };
             }
-
-            problems.Add(problem!);
         }
 
         foreach (var tool in tools ?? StackTool.All)

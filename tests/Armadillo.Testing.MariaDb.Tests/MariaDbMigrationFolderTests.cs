@@ -23,6 +23,19 @@ public sealed class MariaDbMigrationFolderTests : IAsyncLifetime
     [MatrixOnly(nameof(A_transaction_is_committed_where_the_tool_does_so_and_otherwise_fails_the_start))]
     public Task MySQL_ends_transactions_in_the_same_way() => CheckTransactionsAsync(Prerequisites.MySqlServer);
 
+    [Fact]
+    [NeedsNoServer]
+    public void A_file_that_a_folder_and_its_subfolder_both_supply_runs_once()
+    {
+        var subfolder = Directory.CreateDirectory(Path.Combine(_directory, "rows")).FullName;
+        File.WriteAllText(Path.Combine(_directory, "V1__a.sql"), "SELECT 1;");
+        File.WriteAllText(Path.Combine(subfolder, "V2__b.sql"), "SELECT 2;");
+
+        var spec = new MariaDbSpec { Migrations = [.. SqlMigration.FromDirectory(_directory), .. SqlMigration.FromDirectory(subfolder)] };
+
+        Assert.Equal(["V1__a.sql", "V2__b.sql"], spec.Migrations.Select(migration => Path.GetFileName(migration.Name)));
+    }
+
     private async Task CheckTransactionsAsync(string? executable)
     {
         await File.WriteAllTextAsync(

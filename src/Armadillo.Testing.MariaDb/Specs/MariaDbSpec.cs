@@ -54,7 +54,11 @@ public sealed record MariaDbSpec : ITopologySpec
     /// send it. It cannot use <c>source</c>, and a failure names only the file.</description></item>
     /// </list>
     /// </remarks>
-    public IReadOnlyList<MariaDbMigration> Migrations { get; init; } = [];
+    public IReadOnlyList<MariaDbMigration> Migrations
+    {
+        get;
+        init => field = FolderMigration.RemoveOverlap(value, migration => migration.FolderMigration);
+    } = [];
 
     /// <summary>The name of the main database. Default: <c>app</c>; a unique name on an <see cref="ExistingServer"/>.</summary>
     public string? Database { get; init => field = _assigned.Add(value); }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.MigrationFolders;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Postgres.Programs;
 using Armadillo.Testing.Postgres.Replication;
@@ -36,7 +37,11 @@ public sealed record PostgresSpec : ITopologySpec
     /// <c>SET client_encoding = 'LATIN1'</c>. Invalid text is an error, and so is a UTF-16 file.
     /// </para>
     /// </remarks>
-    public IReadOnlyList<Migration> Migrations { get; init; } = [];
+    public IReadOnlyList<Migration> Migrations
+    {
+        get;
+        init => field = FolderMigration.RemoveOverlap(value, migration => migration.FolderMigration);
+    } = [];
 
     /// <summary>Extensions that the migrations need, for example <c>pg_trgm</c>; created before them. Default: none.</summary>
     public IReadOnlyList<string> Extensions { get; init; } = [];

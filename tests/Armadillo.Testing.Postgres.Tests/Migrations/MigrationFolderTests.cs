@@ -9,6 +9,18 @@ public sealed class MigrationFolderTests : ServerTestBase
     private string Folder => Path.Combine(Root, "db");
 
     [Fact]
+    public async Task A_file_that_a_folder_and_its_subfolder_both_supply_runs_once()
+    {
+        await WriteFileAsync("db/V1__a.sql", "CREATE TABLE t (n int);");
+        await WriteFileAsync("db/rows/V2__b.sql", "INSERT INTO t VALUES (1);");
+
+        await using var server = await StartAsync([.. Migration.FromDirectory(Folder), .. Migration.FromDirectory($"{Folder}/rows")]);
+        await using var database = await server.CreateDatabaseAsync();
+
+        Assert.Equal(1, await database.ExecuteScalarAsync<long>("SELECT count(*) FROM t"));
+    }
+
+    [Fact]
     public async Task Each_file_gets_the_transaction_of_its_tool_and_a_new_value_is_not_served_from_the_cache()
     {
         await WriteFileAsync("db/V1__a.sql", "CREATE SCHEMA shop; SET LOCAL search_path = shop; CREATE TABLE t (name text)");

@@ -86,7 +86,7 @@ public sealed class FileAccountingTests
         (tool is { } named ? KnownTools.Get(named) : KnownTools.Recognize(listing)).Select(listing);
         foreach (var stray in running.Except(listing.Steps.Select(step => step.File.RelativePath)))
         {
-            Assert.True(tool is null && summary.Warnings.Any(warning => warning.StartsWith(stray, StringComparison.Ordinal)), context);
+            Assert.True(tool is null && summary.Warnings.Any(warning => warning.Contains(stray, StringComparison.Ordinal)), context);
         }
 
         return true;

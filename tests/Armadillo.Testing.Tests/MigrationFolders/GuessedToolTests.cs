@@ -23,6 +23,8 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData("V1__a.sql", "COPY a FROM stdin;\nDear ${name}\n\\.\n", MigrationTool.Flyway)]
     [InlineData("1_a.sql 2_b.sql", "SELECT 'Dear $name$', '$town$';", MigrationTool.DbUp)]
     [InlineData("Script0001.sql", "SELECT 'Dear $name$';", MigrationTool.DbUp)]
+    [InlineData("Script0001.sql", "SELECT '<a href=\"$name$\">';", MigrationTool.DbUp)]
+    [InlineData("1_a/a.sql", "SELECT 'Dear $name$';", MigrationTool.DbUpWithSubfolders)]
     public void A_possible_placeholder_stays_with_one_warning_unless_the_tool_is_named(string files, string text, MigrationTool tool)
     {
         _folder.WriteAll(files, text);
@@ -36,6 +38,7 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData("1_a.sql: SELECT secret LIKE '$argon2id$%';")]
     [InlineData("Script0001.sql: SELECT starts_with(secret, '$scrypt$');")]
     [InlineData("V1__a.sql: SELECT '${name}';|flyway.conf: flyway.placeholderReplacement=false")]
+    [InlineData("V1__a.sql: SELECT '${name}';|flyway.conf: flyway.placeholderPrefix=#[\nflyway.placeholders.owner=ann")]
     public void Text_that_is_known_to_be_no_placeholder_has_no_warning(string files)
     {
         Write(files);
@@ -84,6 +87,14 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData($"check.sql|migrations/1_a.sql: {Create}", "migrations/1_a.sql", "check.sql")]
     [InlineData($"seed.sql: {Insert}|migrations/1_a.sql: {Create}", "seed.sql", "migrations/1_a.sql")]
     [InlineData($"all.sql: DO $$ BEGIN {Create} END $$;|migrations/1_a.sql: {Create}", "all.sql", "migrations/1_a.sql")]
+    [InlineData($"Schema.sql: {Create}|Migrations/V1__a.sql: {Create}", "Schema.sql", "Migrations/V1__a.sql")]
+    [InlineData($"schema.sql: SET search_path = public; {Create}|more/V1__a.sql: {Create}", "schema.sql", "more/V1__a.sql")]
+    [InlineData($"V3__all.sql: {Create}|old/V1__a.sql: CREATE TABLE IF NOT EXISTS a ();", "V3__all.sql", "old/V1__a.sql")]
+    [InlineData($"V3__all.sql: {Create}|old/V1__a.sql: DROP TABLE IF EXISTS a; {Create}", "V3__all.sql", "old/V1__a.sql")]
+    [InlineData($"V3__all.sql: {Create}|old/2023/V1__a.sql: {Create}|old/2024/V2__b.sql", "V3__all.sql", "old/2024/V2__b.sql")]
+    [InlineData($"V3__all.sql: {Create}|old/V1__a.sql: {Create}|flyway.conf", "V3__all.sql", "old/V1__a.sql")]
+    [InlineData($"schema/1_a.sql: {Create}|queries/a/get.sql: SELECT * FROM a;", "schema/1_a.sql", "queries/a/get.sql")]
+    [InlineData($"V1__a.sql|createSchema.sql: {Create}", "V1__a.sql", "createSchema.sql")]
     public void A_doubtful_file_that_is_skipped_is_named_with_the_line_that_decides(string files, string expected, string skipped)
     {
         Write(files);
@@ -112,6 +123,14 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData($"2_add.sql: {Insert}|2_revert_prices.sql: DELETE FROM prices;")]
     [InlineData($"V1__a.sql: {Create}|2024/V2__b.sql: DO $$ BEGIN DROP TABLE a; END $$; {Create}|2024/V3__c.sql: {Insert}")]
     [InlineData($"V1__a.sql: {Create}|2024/V2__b.sql: DO $$ BEGIN EXECUTE format('DROP TABLE %I', 'a'); END $$; {Create}")]
+    [InlineData("V1__a.sql: CREATE TABLE \"a-b\".x ();|2025/V2__b.sql: CREATE TABLE \"a-b\".y ();")]
+    [InlineData("V1__a.sql: CREATE TABLE \"Order\" ();|2025/V2__b.sql: CREATE TABLE \"Order Details\" ();")]
+    [InlineData($"V1__a.sql: CREATE TABLE \"A\" ();|2025/V2__b.sql: {Create}")]
+    [InlineData($"V1__a.sql: {Create} DROP TABLE a;|2025/V2__b.sql: {Create}")]
+    [InlineData($"V1__a.sql: {Create}|2025/V2__b.sql: SET search_path = s; {Create}")]
+    [InlineData("V1__a.sql: CREATE TABLE p PARTITION OF a; DROP TABLE a;|2025/V2__b.sql: CREATE TABLE p PARTITION OF b;")]
+    [InlineData("1_a.sql|20240101_dump.sql.gz")]
+    [InlineData("1_a.sql|a.sql|b.sql|c.sql")]
     public void A_doubtful_file_that_runs_is_named_with_the_line_that_decides(string files)
     {
         var names = Write(files);
@@ -134,6 +153,81 @@ public sealed class GuessedToolTests : IDisposable
 
         Assert.Equal(names, _folder.GetOrder().Split(' '));
         Assert.Contains("order", GetWarning(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("20250105120000_a.sql|20250630_b.sql", true)]
+    [InlineData("20250105120000-a.sql|20250630-b.sql", false)]
+    [InlineData("20250105120000_a/a.sql|20250630_b/b.sql", false)]
+    [InlineData("20200105120000_init.sql|20200630_b.sql", false)]
+    public void The_line_for_the_order_of_dates_is_offered_only_if_it_keeps_all_files(string files, bool isOffered)
+    {
+        Write(files);
+
+        Assert.Equal(isOffered, GetWarning().Contains("MigrationTool.Supabase", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_offered_filter_removes_one_file_and_its_warning()
+    {
+        Write($"1_schema/a.sql: {Create}|2_rows/seed.sql: {Insert}|3_local/demo/seed.sql: {Insert}");
+
+        var steps = _folder.Read()
+            .Where(step => !step.Name.Replace('\\', '/').EndsWith("/3_local/demo/seed.sql", StringComparison.Ordinal)).ToList();
+
+        const string Offered = """.Where(step => !step.Name.Replace('\\', '/').EndsWith("/3_local/demo/seed.sql")).ToList()""";
+        Assert.Contains(Offered, GetWarning(), StringComparison.Ordinal);
+        Assert.Equal(["1_schema/a.sql", "2_rows/seed.sql"], steps.Select(step => step.FolderMigration!.RelativePath));
+        Assert.Empty(new MigrationReport(steps.Select(step => step.FolderMigration!)).FindWarnings());
+    }
+
+    [Fact]
+    public void A_deep_archive_does_not_decide_the_tool()
+    {
+        Write($"1_schema/a.sql: {Create}|2_rows/a.sql: {Insert}|archive/flyway/V1__a.sql: {Create}");
+
+        Assert.Equal("1_schema/a.sql 2_rows/a.sql", _folder.GetOrder());
+    }
+
+    [Fact]
+    public void A_migration_beside_a_script_that_empties_the_database_runs()
+    {
+        Write($"V1__a.sql: {Create}|more/R__a.sql|more/R__reset.sql: TRUNCATE a;");
+
+        Assert.Equal("V1__a.sql more/R__a.sql", _folder.GetOrder());
+    }
+
+    [Fact]
+    public void Deep_samples_that_run_are_named()
+    {
+        Write($"1_schema/a.sql: {Create}|samples/demo/V1__a.sql: {Insert}");
+
+        Assert.Contains("these files run, although some tools ignore them: samples/demo/V1__a.sql", _folder.GetReport().FindWarnings()[0]);
+    }
+
+    [Fact]
+    public void A_file_that_two_calls_find_runs_where_its_own_folder_is_read()
+    {
+        Write("V1__a.sql|V3__c.sql|rows/V2__b.sql");
+        List<SqlMigration> both = [.. _folder.Read(), .. SqlMigration.FromDirectory(Path.Combine(_folder.FullPath, "rows"))];
+        List<SqlMigration> twice = [.. _folder.Read(), .. _folder.Read()];
+
+        var kept = FolderMigration.RemoveOverlap(both, step => step.FolderMigration).Select(step => step.FolderMigration!).ToList();
+
+        Assert.Equal(["V1__a.sql", "V3__c.sql", "V2__b.sql"], kept.Select(step => step.RelativePath));
+        Assert.Empty(new MigrationReport(kept).FindWarnings());
+        Assert.Same(twice, FolderMigration.RemoveOverlap(twice, step => step.FolderMigration));
+    }
+
+    [Theory]
+    [InlineData("deployment.sql|deployment_rollback.sql: CREATE TABLE deployment_rollback ();")]
+    [InlineData("a/V1__a.sql|b/V2__b.sql: WITH v AS (SELECT 1) INSERT INTO a SELECT * FROM v;|a/V3__c.sql: CREATE VIEW v AS SELECT 1;")]
+    public void A_name_that_only_resembles_another_changes_nothing(string files)
+    {
+        var names = Write(files);
+
+        Assert.Equal(names, _folder.GetOrder().Split(' '));
+        Assert.Empty(_folder.GetReport().FindWarnings());
     }
 
     [Fact]
@@ -167,6 +261,8 @@ public sealed class GuessedToolTests : IDisposable
     [InlineData("UPDATE a SET n = 2;", "-- Down migration\n-- Restores n.\nUPDATE a SET n = 1;")]
     [InlineData("DROP TABLE a;", "-- Down migration (rollback)\nCREATE TABLE a ();")]
     [InlineData(Create + Insert, "--- Down migration: do not run\nDELETE FROM a;")]
+    [InlineData("UPDATE a SET n = 2;", "-- Down migration (not run automatically)\nUPDATE a SET n = 1;")]
+    [InlineData("UPDATE a SET n = 2;", "-- DOWN MIGRATION: for rollback only, see README\nUPDATE a SET n = 1;")]
     public void A_likely_down_section_is_left_out_with_a_warning(string up, string down)
     {
         _folder.Write("1_a.sql", $"{up}\n{down}");
@@ -179,13 +275,21 @@ public sealed class GuessedToolTests : IDisposable
     [Theory]
     [InlineData($"-- up\n{Insert}\n-- down\n{Insert}")]
     [InlineData($"{Create}\n---- Down migration: by hand\nDROP TABLE b;")]
+    [InlineData($"CREATE TABLE v (n int REFERENCES a ON DELETE CASCADE);\n-- up\n{Insert}\n-- down\n{Insert}")]
+    [InlineData($"{Insert}\n-- Down migration: none, the rows stay\nSELECT 1;")]
     public void A_comment_that_resembles_a_marker_removes_nothing(string sql) =>
         Assert.Equal(sql, MigrationFiles.RemoveDownPartOrThrow(sql));
 
     [Fact]
-    public void What_runs_after_an_unclear_comment_has_a_warning()
+    public void A_down_section_may_insert_what_a_routine_has_removed() =>
+        Assert.Equal("-- Up\nCALL retire();", MigrationFiles.RemoveDownPartOrThrow($"-- Up\nCALL retire();\n-- Down\n{Insert}").TrimEnd());
+
+    [Theory]
+    [InlineData("--- Down migration: by hand\nDELETE FROM a;")]
+    [InlineData($"-- Down migration: bring the old row back\n{Insert}")]
+    public void What_runs_after_an_unclear_comment_has_a_warning(string rest)
     {
-        Write($"1_a.sql: {Create}\n--- Down migration: by hand\nDELETE FROM a;");
+        Write($"1_a.sql: {Create}\n{rest}");
 
         Assert.Contains("runs in 1_a.sql (line 2)", GetWarning(), StringComparison.Ordinal);
     }

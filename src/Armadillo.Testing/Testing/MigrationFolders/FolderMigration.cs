@@ -33,6 +33,21 @@ public sealed class FolderMigration
     [field: FingerprintIgnore]
     internal FolderSummary Folder { get; }
 
+    /// <summary>Returns a spec's migrations without each file that a folder has found, but that its own subfolder supplies too.</summary>
+    /// <param name="migrations">All migrations. Unless one is removed, this list itself is returned.</param>
+    /// <param name="getFile">Returns the file of a migration; <see langword="null"/> if it comes from no folder.</param>
+    public static IReadOnlyList<T> RemoveOverlap<T>(IReadOnlyList<T> migrations, Func<T, FolderMigration?> getFile)
+    {
+        ArgumentNullException.ThrowIfNull(migrations);
+        ArgumentNullException.ThrowIfNull(getFile);
+        var readings = migrations.Select(getFile).OfType<FolderMigration>().ToLookup(file => file.FilePath);
+        var kept = migrations.Where(migration => getFile(migration) is not { } file || !IsSuppliedBySubfolder(file)).ToList();
+        return kept.Count == migrations.Count ? migrations : kept;
+
+        bool IsSuppliedBySubfolder(FolderMigration file) =>
+            readings[file.FilePath].Any(other => other.RelativePath.Length < file.RelativePath.Length);
+    }
+
     /// <summary>Reads the file, and returns what its tool runs of it: without down sections, and with the values of placeholders.</summary>
     /// <exception cref="InvalidDataException">The file cannot run. The message begins with the line, as in "line 3: ".</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>

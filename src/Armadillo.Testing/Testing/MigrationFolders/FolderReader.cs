@@ -48,7 +48,7 @@ internal static class FolderReader
         WarnAboutDownLines(folder, steps);
         var summary = new FolderSummary(
             directory, folder.Call, rules.Name, [.. steps.Select(step => step.File.RelativePath).Distinct()], folder.Skipped,
-            [.. folder.Warnings.Distinct()]);
+            [.. folder.Warnings.Distinct()], folder.WarnedFiles);
         if (steps.Count == 0)
         {
             string[] sentences =
@@ -80,7 +80,7 @@ internal static class FolderReader
         if (comments.Count > 0)
         {
             folder.Warnings.Add(
-                $"what follows '--- Down migration' runs in {MigrationNames.Join(comments)}. To skip it, write the lines "
+                $"what follows '-- Down migration' runs in {MigrationNames.Join(comments)}. To skip it, write the lines "
                 + "'-- Up Migration' and '-- Down Migration' without further words. For a comment, begin it with other words.");
         }
 
@@ -124,10 +124,12 @@ internal static class FolderReader
 /// <param name="Selected">The relative paths of the files that are to run.</param>
 /// <param name="Skipped">All other files.</param>
 /// <param name="Warnings">What the user may not expect.</param>
+/// <param name="WarnedFiles">The files of each warning which says that they run.</param>
 internal sealed record FolderSummary(
     string Directory,
     FolderCall Call,
     string ToolName,
     IReadOnlyList<string> Selected,
     IReadOnlyList<SkippedFile> Skipped,
-    IReadOnlyList<string> Warnings);
+    IReadOnlyList<string> Warnings,
+    IReadOnlyDictionary<string, List<string>> WarnedFiles);

@@ -59,8 +59,11 @@ public sealed class MigrationReport(IEnumerable<FolderMigration> migrations)
 
     private static IEnumerable<string> FindWarnings(List<FolderMigration> steps)
     {
-        var removed = FindRemoved(steps).Select(path => $"{path} ").ToList();
-        return steps[0].Folder.Warnings.Where(warning => !removed.Exists(path => warning.StartsWith(path, StringComparison.Ordinal)));
+        var folder = steps[0].Folder;
+        var removed = FindRemoved(steps).ToHashSet(StringComparer.Ordinal);
+        return folder.Warnings.Where(warning => folder.WarnedFiles.TryGetValue(warning, out var files)
+            ? !removed.IsSupersetOf(files)
+            : !removed.Any(path => warning.StartsWith($"{path} ", StringComparison.Ordinal)));
     }
 
     private static IEnumerable<string> FindRemoved(List<FolderMigration> steps) =>

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Armadillo.Testing.MigrationFolders.Reading;
 using Armadillo.Testing.MigrationFolders.Tools;
 
@@ -8,7 +7,7 @@ namespace Armadillo.Testing.MigrationFolders;
 /// Settles the files that mean nothing to the tool. An SQL file beside the migrations still runs, with a warning, unless the user has
 /// named the tool. Its place in the order is that of its name.
 /// </summary>
-internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules)
+internal sealed class StrayScripts(FolderListing folder, ToolRules rules)
 {
     private readonly bool _hasTopScripts = folder.TopScripts.Any(file => !UndoScripts.IsUndo(folder, file));
     private readonly HashSet<FolderFile> _candidates = [.. folder.StrayCandidates];
@@ -30,15 +29,29 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
         var migrations = folder.Steps.ToList();
         folder.Steps.Clear();
         RunAmong(migrations, strays);
+        Warn(strays);
+    }
+
+    /// <summary>One warning names all, because the console shows only the first warnings.</summary>
+    private void Warn(List<FolderFile> strays)
+    {
+        var call = folder.Call.With(rules.Tool);
+        if (strays is [var only])
+        {
+            folder.WarnAboutRunning(strays, $"{only} is {_reason}, but it runs. To skip it, write {call}.");
+        }
+        else if (strays.Count > 1)
+        {
+            var names = MigrationNames.Join(strays);
+            folder.WarnAboutRunning(strays, $"each of {names} is {_reason}, but it runs. To skip them, write {call}.");
+        }
     }
 
     /// <returns>False for a script that must run.</returns>
     private bool TrySettle(FolderFile file)
     {
         var isNumbered = MigrationNames.IsNumbered(file.Name);
-
-        // A file such as undo_log.sql is named after its table.
-        var mentionsUndo = UndoScripts.MentionsUndo(file.Name) && !CreatesTableOfItsName(file);
+        var mentionsUndo = UndoScripts.MentionsUndo(file.Name) && !UndoScripts.CreatesTableOfItsName(file);
         if (!file.IsSql)
         {
             SkipOtherFile(file);
@@ -127,7 +140,6 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
             }
 
             folder.Run(stray, new ScriptSettings(MigrationTool.Numbered));
-            folder.Warnings.Add($"{stray} is {_reason}, but it runs. To skip it, write {folder.Call.With(rules.Tool)}.");
         }
 
         folder.Steps.AddRange(migrations.Skip(next));
@@ -150,11 +162,4 @@ internal sealed partial class StrayScripts(FolderListing folder, ToolRules rules
         };
         return MigrationNames.GetNaturalKey(_hasTopScripts ? name : $"{file.Parent}\0{name}");
     }
-
-    private static bool CreatesTableOfItsName(FolderFile file) => NewTable().Matches(file.Text)
-        .Select(match => match.Groups["name"].Value)
-        .Any(table => UndoScripts.MentionsUndo($"{table}.") && file.Name.Contains(table, StringComparison.OrdinalIgnoreCase));
-
-    [GeneratedRegex(@"\bCREATE\s+TABLE\s+(IF\s+NOT\s+EXISTS\s+)?([^\s.(]+\.)?[`""]?(?<name>\w+)", MigrationNames.Options)]
-    private static partial Regex NewTable();
 }

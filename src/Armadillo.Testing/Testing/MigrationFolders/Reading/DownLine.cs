@@ -8,7 +8,7 @@ internal sealed record DownLine
 
     public required bool PrecedesUpMarker { get; init; }
 
-    /// <summary>Whether an earlier statement changes something. <c>BEGIN</c>, <c>COMMIT</c> and <c>SET</c> do not count.</summary>
+    /// <summary>Whether an earlier statement changes something. <c>BEGIN</c>, <c>SET</c> and <c>SELECT 1</c> do not.</summary>
     public required bool FollowsCode { get; init; }
 
     /// <summary>Whether such a statement follows, before the next up marker.</summary>
@@ -40,6 +40,9 @@ internal sealed record DownLine
 
     /// <summary>Whether an unclear line is more likely a marker. Otherwise, taking it for one would lose a part of the migration.</summary>
     public bool IsLikelyMarker => !DeniesSection && (FollowsUpMarker || !IsAside);
+
+    /// <summary>Whether a line that is taken for a comment stands where a section would begin, and does not say otherwise.</summary>
+    public bool MayHideSection => FollowsCode && PrecedesCode && !IsSentence && !DeniesSection && !QuotesStatements;
 
     private bool IsHeading => !HasRemark && TouchesCode;
 

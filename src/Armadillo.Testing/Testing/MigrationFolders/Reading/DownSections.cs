@@ -30,8 +30,14 @@ internal static partial class DownSections
     }
 
     /// <summary>In a file that only inserts rows, "-- up" and "-- down" describe the data.</summary>
-    private static IEnumerable<Match> FindShortMarkers(string text) => ShortDownMarker().Matches(text, FindIndex(ShortUpMarker(), text, 0))
-        .Where(marker => !Insertion().IsMatch(text, ScriptText.FindCode(text, marker.Index)) || Change().IsMatch(text));
+    private static IEnumerable<Match> FindShortMarkers(string text)
+    {
+        var upMarker = FindIndex(ShortUpMarker(), text, 0);
+        return ShortDownMarker().Matches(text, upMarker)
+            .Where(marker => !Inserts(upMarker) || !Inserts(marker.Index) || Change().IsMatch(text));
+
+        bool Inserts(int position) => Insertion().IsMatch(text, ScriptText.FindCode(text, position));
+    }
 
     private static string Remove(string text, IEnumerable<Match> downMarkers, Regex? upMarker)
     {
@@ -88,13 +94,17 @@ internal static partial class DownSections
                 KeepsAdding = firstRemoval > line.Index && Addition().IsMatch(text, nextCode),
                 HasRemark = line.Groups["remark"].Success,
                 IsSentence = line.Groups["sentence"].Success,
-                DeniesSection = Denial().IsMatch(line.Value),
+                DeniesSection = Denial().IsMatch(line.Value) && !Restriction().IsMatch(line.Value),
             };
             var meaning = context.Interpret();
             var isDecorated = line.Value.StartsWith("---", StringComparison.Ordinal);
             if (meaning == DownLineMeaning.Unclear && (context.IsLikelyMarker || isDecorated))
             {
-                guessedLines?.Add((text.AsSpan(0, line.Index).Count('\n') + 1, context.IsLikelyMarker));
+                guessedLines?.Add((GetLineNumber(text, line), context.IsLikelyMarker));
+            }
+            else if (meaning == DownLineMeaning.Comment && context.MayHideSection)
+            {
+                guessedLines?.Add((GetLineNumber(text, line), IsMarker: false));
             }
 
             if (meaning == DownLineMeaning.Unclear && !context.IsLikelyMarker && refusesDoubt)
@@ -138,6 +148,8 @@ internal static partial class DownSections
     private static int FindIndex(Regex regex, string text, int start) =>
         regex.Match(text, start) is { Success: true } match ? match.Index : text.Length;
 
+    private static int GetLineNumber(string text, Match line) => text.AsSpan(0, line.Index).Count('\n') + 1;
+
     private static bool Contains(Range range, int index) => range.Start.Value < index && index < range.End.Value;
 
     private static string GetName(Match statement) => statement.Groups["name"].Value;
@@ -169,7 +181,7 @@ internal static partial class DownSections
     [GeneratedRegex(LineStart + @"--[ \t-]*up[ \t]+migration\b", ScriptText.MarkerOptions)]
     private static partial Regex UpWords();
 
-    [GeneratedRegex(@"\G(BEGIN|START\s+TRANSACTION|COMMIT|SET\s[^;]{1,200})\s*;", ScriptText.MarkerOptions)]
+    [GeneratedRegex(@"\G(BEGIN|START\s+TRANSACTION|COMMIT|SELECT\s+1|SET\s[^;]{1,200})\s*;", ScriptText.MarkerOptions)]
     private static partial Regex Preamble();
 
     [GeneratedRegex(@"\G(DELETE\b|TRUNCATE\b|(ALTER\s[^;]{1,200}?\s)?DROP\b(" + ObjectName + ")?)", ScriptText.MarkerOptions)]
@@ -190,14 +202,16 @@ internal static partial class DownSections
     [GeneratedRegex("[A-Za-z]")]
     private static partial Regex Letter();
 
-    /// <summary>"Do not run" speaks of a section that exists.</summary>
-    [GeneratedRegex(
-        @"\b(by hand|none|(?<!\b(do|must) )not|no|n/a|irreversible|impossible|see)\b|migration:\s*manual", ScriptText.MarkerOptions)]
+    [GeneratedRegex(@"\b(by hand|none|not|no|n/a|irreversible|impossible|see)\b|migration:\s*manual", ScriptText.MarkerOptions)]
     private static partial Regex Denial();
+
+    /// <summary>"Do not run" and "for rollback only" speak of a section that exists.</summary>
+    [GeneratedRegex(@"\b((do|must) not|not (run|executed|applied)|(rollback|reference) only)\b", ScriptText.MarkerOptions)]
+    private static partial Regex Restriction();
 
     [GeneratedRegex(@"\GINSERT\b", ScriptText.MarkerOptions)]
     private static partial Regex Insertion();
 
-    [GeneratedRegex(@"\b(DROP|DELETE|TRUNCATE|UPDATE|ALTER)\b", ScriptText.MarkerOptions)]
+    [GeneratedRegex(@"\b(?<!\bON\s+)(DROP|DELETE|TRUNCATE|UPDATE|ALTER)\b", ScriptText.MarkerOptions)]
     private static partial Regex Change();
 }

@@ -48,6 +48,9 @@ internal sealed class FolderListing
 
     public List<string> Warnings { get; } = [];
 
+    /// <summary>For a warning that files run: their relative paths. It is void once the user has taken them all out.</summary>
+    public Dictionary<string, List<string>> WarnedFiles { get; } = [];
+
     /// <summary>The reasons to refuse the folder.</summary>
     public List<string> Problems { get; } = [];
 
@@ -77,6 +80,12 @@ internal sealed class FolderListing
         {
             Warnings.Add($"{file} is skipped ({reason}). If it is needed, add SqlMigration.FromFile or SqlMigration.FromCode.");
         }
+    }
+
+    public void WarnAboutRunning(List<FolderFile> files, string warning)
+    {
+        Warnings.Add(warning);
+        WarnedFiles[warning] = files.ConvertAll(file => file.RelativePath);
     }
 
     public void Refuse(FolderFile file, string problem)

@@ -6,11 +6,12 @@ namespace Armadillo.Testing.MigrationFolders.Reading;
 
 /// <summary>
 /// What a script creates, uses and removes, as evidence where file names do not decide. Only <see cref="MayDropIndirectly"/> reads
-/// strings and function bodies. Names are in upper case, without quotes and without the schema <c>public</c>.
+/// strings and function bodies. Names are in upper case, without quotes and without the schema <c>public</c>. A capital
+/// letter in quotes is in lower case, because <c>"Users"</c> is not <c>users</c>.
 /// </summary>
 internal sealed partial class ScriptOutline
 {
-    private const string Name = @"(?<name>[\w.]+)";
+    private const string Name = @"(?<name>[\w.\x80-\xFF]+)";
     private const string Kind = "(TABLE|(MATERIALIZED )?VIEW|(UNIQUE )?INDEX|FUNCTION|PROCEDURE|TYPE|TRIGGER|SEQUENCE|COLUMN|CONSTRAINT)";
 
     private readonly string _sql;
@@ -27,6 +28,9 @@ internal sealed partial class ScriptOutline
     /// <summary>The tables whose creation fails if they exist.</summary>
     public HashSet<string> NewTables => field ??= FindNames(UnconditionalTableCreation());
 
+    /// <summary>The created tables that the script does not drop again. Partitions, which go with their parent, are left out.</summary>
+    public HashSet<string> RemainingTables => field ??= FindRemainingTables();
+
     /// <summary>Objects of any kind, including columns.</summary>
     public HashSet<string> Created => field ??= FindNames(Creation());
 
@@ -34,7 +38,7 @@ internal sealed partial class ScriptOutline
     public HashSet<string> Dropped => field ??= FindNames(Drop());
 
     /// <summary>The tables and views that must exist.</summary>
-    public HashSet<string> Used => field ??= FindNames(Use());
+    public HashSet<string> Used => field ??= [.. FindNames(Use()).Except(FindNames(CommonTableExpression()))];
 
     /// <summary>The tables whose rows are copied into another.</summary>
     public HashSet<string> Sources => field ??= FindNames(Source());
@@ -85,15 +89,49 @@ internal sealed partial class ScriptOutline
         while (position < sql.Length)
         {
             var token = SqlLexer.Read(sql, position, SqlDialect.DollarQuotes);
-            if (token.Kind is not (SqlTokenKind.Comment or SqlTokenKind.String) && sql[position] is > ' ' and not '`')
+            var text = sql.AsSpan(position..token.End);
+            if (token.Kind == SqlTokenKind.QuotedName)
             {
-                code.Append(sql.AsSpan(position..token.End).Trim('"')).Append(' ');
+                AppendQuotedName(code, text.Trim('"'));
+            }
+            else if (token.Kind is not (SqlTokenKind.Comment or SqlTokenKind.String) && sql[position] is > ' ' and not '`')
+            {
+                code.Append(text.ToString().ToUpperInvariant()).Append(' ');
             }
 
             position = token.End;
         }
 
-        return code.Replace(" . ", ".").ToString().ToUpperInvariant().Replace(" PUBLIC.", " ", StringComparison.Ordinal);
+        return code.Replace(" . ", ".").Replace(" PUBLIC.", " ").ToString();
+    }
+
+    private static void AppendQuotedName(StringBuilder code, ReadOnlySpan<char> name)
+    {
+        foreach (var character in name)
+        {
+            code.Append(character switch
+            {
+                _ when char.IsAscii(character) && !char.IsAsciiLetterOrDigit(character) => '_',
+                _ when char.IsAsciiLetterUpper(character) => char.ToLowerInvariant(character),
+                _ => char.ToUpperInvariant(character),
+            });
+        }
+
+        code.Append(' ');
+    }
+
+    private HashSet<string> FindRemainingTables()
+    {
+        var lastDrops = new Dictionary<string, int>();
+        foreach (var name in Drop().Matches(_code).SelectMany(match => match.Groups["name"].Captures))
+        {
+            lastDrops[name.Value] = name.Index;
+        }
+
+        var names = TableCreation().Matches(_code).Select(match => match.Groups["name"])
+            .Where(name => name.Index > lastDrops.GetValueOrDefault(name.Value, -1))
+            .Where(name => !_code.AsSpan(name.Index + name.Length).StartsWith(" PARTITION OF ", StringComparison.Ordinal));
+        return [.. names.Select(name => name.Value)];
     }
 
     private HashSet<string> FindNames(Regex statement) =>
@@ -118,6 +156,9 @@ internal sealed partial class ScriptOutline
         $@"\b(ALTER TABLE|INTO|(?<!(ON|DO|FOR|BEFORE|AFTER|OR) )UPDATE|FROM|JOIN|REFERENCES|INDEX (\w+ ){{0,5}}ON) (ONLY )?(?!IF ){Name}",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Use();
+
+    [GeneratedRegex(@"(\bWITH( RECURSIVE)?|\) ,) (?<name>\w+) (\( [\w ,]*\) )?AS (NOT )?(MATERIALIZED )?\(", RegexOptions.ExplicitCapture)]
+    private static partial Regex CommonTableExpression();
 
     [GeneratedRegex(
         $@"\b(INSERT|UPDATE|MERGE|CREATE TABLE|DELETE FROM) ([^;]*? (FROM|JOIN|TABLE|USING) {Name})*[^;]*", RegexOptions.ExplicitCapture)]
@@ -169,6 +210,8 @@ internal sealed partial class ScriptOutline
     [GeneratedRegex(@"\b(CREATE SCHEMA|GRANT)\b", RegexOptions.ExplicitCapture)]
     private static partial Regex SchemaRenewal();
 
-    [GeneratedRegex(@"\b(SEARCH_PATH|USE|(DROP|ALTER) (SCHEMA|DATABASE)) |\\ C(ONNECT)? ", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"\b(SEARCH_PATH(?! (=|TO) PUBLIC (, PG_CATALOG )?;)|USE|(DROP|ALTER) (SCHEMA|DATABASE)) |\\ C(ONNECT)? ",
+        RegexOptions.ExplicitCapture)]
     private static partial Regex SchemaChange();
 }

@@ -104,6 +104,10 @@ internal sealed record FolderCall(string Path)
         $"SqlMigration.FromTool(MigrationTool.{tool}, {Quote(Path)}, "
         + $"new Dictionary<string, string> {{ [{Quote(placeholder)}] = \"...\" }})";
 
+    /// <summary>Returns the filter that takes one file out of the result. Other subfolders may have a file of the same name.</summary>
+    public static string Without(FolderFile file) =>
+        $".Where(step => !step.Name.Replace('\\\\', '/').EndsWith({Quote($"/{file.RelativePath}")})).ToList()";
+
     private static string Quote(string text) =>
         $"\"{text.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 }

@@ -26,7 +26,7 @@ internal static partial class UndoScripts
             var isSuffix = word.Index == stem.Length;
             var hasPlainPartner = (isSuffix || MigrationNames.IsNumbered(stem)) && endings.Any(end => Exists(stem + end));
             return hasPlainPartner || (MigrationNames.IsNumbered(stem) && Exists(ReplaceWithUp(file.Name, word.Groups["word"])));
-        });
+        }) && !CreatesTableOfItsName(file);
 
         bool Exists(string name) => folder.Find(prefix + name) is not null;
 
@@ -62,6 +62,11 @@ internal static partial class UndoScripts
         return partners.Count > 0 && UndoEnding().IsMatch(file.Name) && !addsObjects;
     }
 
+    /// <summary>Whether a file such as <c>undo_log.sql</c> is named after its table.</summary>
+    public static bool CreatesTableOfItsName(FolderFile file) => NewTable().Matches(file.Text)
+        .Select(match => match.Groups["name"].Value)
+        .Any(table => MentionsUndo($"{table}.") && file.Name.Contains(table, StringComparison.OrdinalIgnoreCase));
+
     public static bool IsUndoFolder(string name) => UndoFolder().IsMatch(name);
 
     [GeneratedRegex(
@@ -85,4 +90,7 @@ internal static partial class UndoScripts
 
     [GeneratedRegex(Word + @"\.sql$", MigrationNames.Options)]
     private static partial Regex UndoEnding();
+
+    [GeneratedRegex(@"\bCREATE\s+TABLE\s+(IF\s+NOT\s+EXISTS\s+)?([^\s.(]+\.)?[`""]?(?<name>\w+)", MigrationNames.Options)]
+    private static partial Regex NewTable();
 }

@@ -16,12 +16,12 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
     public static void ThrowIfStringIsVariable(ScriptSource source)
     {
         var text = source.Text;
-        foreach (var variable in FindVariablesInStrings(text))
+        foreach (var (variable, literal) in FindVariablesInStrings(text))
         {
-            if (text[variable.Index - 1] is '\'' or '"' && text.AsSpan(variable.Index + variable.Length) is ['\'' or '"', ..])
+            if (text.AsSpan(literal).TrimStart("EeNn").Length == variable.Length + "''".Length)
             {
-                throw ScriptText.CreateProblem(
-                    text, variable.Index, $"the variable {variable.Value} has no value. {DescribeChoice(source.Call, variable)}");
+                var choice = DescribeChoice(source.Call, MigrationTool.DbUp, variable);
+                throw ScriptText.CreateProblem(text, variable.Index, $"the variable {variable.Value} has no value. {choice}");
             }
         }
     }
@@ -32,9 +32,10 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
         var files = folder.Steps.Select(step => step.File).Where(file => FindVariablesInStrings(file.Text).Any()).ToList();
         if (files.Count > 0)
         {
-            var variable = FindVariablesInStrings(files[0].Text).First();
-            folder.Warnings.Add(
-                $"text such as {variable.Value} stays as written in {MigrationNames.Join(files)}. {DescribeChoice(folder.Call, variable)}");
+            var variable = FindVariablesInStrings(files[0].Text).First().Variable;
+            var named = folder.Steps.Exists(step => step.File.Depth > 0) ? MigrationTool.DbUpWithSubfolders : MigrationTool.DbUp;
+            var choice = DescribeChoice(folder.Call, named, variable);
+            folder.Warnings.Add($"text such as {variable.Value} stays as written in {MigrationNames.Join(files)}. {choice}");
         }
     }
 
@@ -49,11 +50,11 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
     public override IReadOnlyList<ScriptPart> Read(ScriptSource source) =>
         [new(source.ReplaceAll(source.Text, Variable()), ScriptTransaction.IfNeeded)];
 
-    private static string DescribeChoice(FolderCall call, Match variable) =>
-        $"For a variable of DbUp, write {call.With(MigrationTool.DbUp, variable.Groups["name"].Value)}. "
+    private static string DescribeChoice(FolderCall call, MigrationTool named, Match variable) =>
+        $"For a variable of DbUp, write {call.With(named, variable.Groups["name"].Value)}. "
         + $"For text, write {call.With(MigrationTool.Numbered)}.";
 
-    private static IEnumerable<Match> FindVariablesInStrings(string text)
+    private static IEnumerable<(Match Variable, Range Literal)> FindVariablesInStrings(string text)
     {
         if (!LoneVariable().IsMatch(text) || GeneratedScript().IsMatch(text))
         {
@@ -68,7 +69,7 @@ internal sealed partial class DbUpRules(MigrationTool tool) : ToolRules(tool, "D
             var count = LoneVariable().Matches(literal).DistinctBy(variable => variable.Value).Count();
             if (count > 0 && count * 2 == literal.AsSpan().Count('$') && !HashPrefix().IsMatch(literal))
             {
-                yield return LoneVariable().Match(text, range.Start.Value);
+                yield return (LoneVariable().Match(text, range.Start.Value), range);
             }
         }
     }

@@ -68,6 +68,13 @@ internal sealed partial class FlywayCallbacks
     public void RunAfterAll()
     {
         Array.ForEach(_lastEvents, Run);
+
+        // An ordinary script may have this name by chance.
+        foreach (var file in _files["createSchema"])
+        {
+            _folder.SkipWithWarning(file, "a callback for the schemas that Flyway itself creates");
+        }
+
         foreach (var file in _files.SelectMany(files => files))
         {
             _folder.Skip(file, "a callback whose event does not occur in 'flyway migrate'");

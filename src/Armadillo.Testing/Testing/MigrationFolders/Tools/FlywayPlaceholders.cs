@@ -16,7 +16,7 @@ internal static partial class FlywayPlaceholders
         var files = folder.Steps.Where(step => !step.Settings.DisablesPlaceholders && Find(step.File.Text).Any())
             .Select(step => step.File).Distinct().ToList();
         var configuration = FlywayFile.FindConfiguration(folder)?.Text ?? "";
-        var isOff = ReplacementOff().IsMatch(configuration);
+        var isOff = ReplacementOff().IsMatch(configuration) || OtherPrefix().IsMatch(configuration);
         var isOn = folder.IsToolNamed || ConfiguredValue().IsMatch(configuration) || files.Exists(file => ProvesReplacement(file.Text));
         if (files.Count == 0 || (isOn && !isOff))
         {
@@ -84,6 +84,9 @@ internal static partial class FlywayPlaceholders
 
     [GeneratedRegex(@"^[ \t]*(flyway\.)?placeholderReplacement[ \t]*=[ \t]*false", ScriptText.MarkerOptions)]
     private static partial Regex ReplacementOff();
+
+    [GeneratedRegex(@"^[ \t]*(flyway\.)?placeholderPrefix[ \t]*=(?![ \t""']*\$\{)", ScriptText.MarkerOptions)]
+    private static partial Regex OtherPrefix();
 
     [GeneratedRegex(@"^[ \t\[]*(flyway\.)?placeholders\b", ScriptText.MarkerOptions)]
     private static partial Regex ConfiguredValue();

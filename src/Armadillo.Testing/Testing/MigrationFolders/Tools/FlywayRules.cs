@@ -20,12 +20,18 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
     public override FolderFile? FindEvidence(FolderListing folder)
     {
         var scripts = folder.Files.Where(file => file.IsSql && TypicalName().IsMatch(file.Name)).OrderBy(file => file.Depth).ToList();
-        if (scripts is [] or [{ Depth: 0 }, ..] || !folder.TopScripts.Any())
+        if (scripts is [] or [{ Depth: 0 }, ..])
         {
             return scripts.FirstOrDefault();
         }
 
         // Beside other scripts, a subfolder with Flyway's names may be an archive or a copy.
+        if (!folder.TopScripts.Any())
+        {
+            var above = folder.Files.Where(file => file is { IsSql: true, Depth: 1 } && scripts[0].Depth > 1);
+            return above.Any(file => HoldsSchema(file, scripts)) ? null : scripts[0];
+        }
+
         var hasNumberedTop = folder.TopScripts.Any(file => MigrationNames.IsNumbered(file.Name));
         if (hasNumberedTop || folder.TopScripts.Any(file => HoldsSchema(file, scripts)))
         {
@@ -87,10 +93,17 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
     private static bool HoldsSchema(FolderFile script, List<FolderFile> versions)
     {
         var outline = script.Outline;
-        var runsAfterVersions = string.CompareOrdinal(script.Name, "V") > 0;
-        if (FlywayCallbacks.IsCallback(script) || UndoScripts.MayUndo(script) || outline.ChangesSchemas || !runsAfterVersions)
+        if (FlywayCallbacks.IsCallback(script) || UndoScripts.MayUndo(script) || outline.ChangesSchemas)
         {
             return false;
+        }
+
+        var runsAfterVersions = script.Depth == 0
+            ? string.CompareOrdinal(script.Name, "V") > 0
+            : string.CompareOrdinal(script.Parent, versions[0].Parent) > 0;
+        if (!runsAfterVersions)
+        {
+            return CreationConflicts.Find([script, .. SortByVersion(versions)]).Exists(conflict => conflict.Earlier == script);
         }
 
         var created = versions.SelectMany(file => file.Outline.CreatedTables);
@@ -98,6 +111,9 @@ internal sealed partial class FlywayRules() : ToolRules(MigrationTool.Flyway, "F
         var missing = versions.SelectMany(file => file.Outline.Used).Except(versions.SelectMany(file => file.Outline.Created));
         return outline.NewTables.Overlaps(created.Except(dropped)) || outline.CreatedTables.Overlaps(missing);
     }
+
+    private static IEnumerable<FolderFile> SortByVersion(List<FolderFile> files) => files.Select(FlywayFile.Parse).OfType<FlywayFile>()
+        .OrderBy(file => file.Prefix == "R").ThenBy(file => file.Version, StringComparer.Ordinal).Select(file => file.File);
 
     /// <summary>Flyway allows each version once. A folder that repeats one in another subfolder cannot be one location.</summary>
     private static List<List<FlywayFile>> FindLocations(FolderListing folder, List<FlywayFile> migrations)

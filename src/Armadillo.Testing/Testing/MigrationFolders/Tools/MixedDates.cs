@@ -22,10 +22,12 @@ internal static partial class MixedDates
         var sorted = new Queue<T>(dated.OrderBy(GetDate, StringComparer.Ordinal));
         var byDate = byNumber.ConvertAll(item => IsDated(item) ? sorted.Dequeue() : item);
         var needsNumbers = CreationOrder.IsBetterWithColumns([.. byNumber.SelectMany(GetScripts)], [.. byDate.SelectMany(GetScripts)]);
+        var forDates = SupabaseRules.RunsAll([.. byNumber.SelectMany(GetScripts)])
+            ? $"For text order, write {folder.Call.With(MigrationTool.Supabase)}, or name your tool."
+            : "For the order of time, give the dates the same length, or name your tool.";
         folder.Warnings.Add(
             $"tools disagree on the order of {MigrationNames.Join(conflicts)}. They run by {(needsNumbers ? "number" : "date")}. "
-            + $"For text order, write {folder.Call.With(MigrationTool.Supabase)}, or name your tool. "
-            + $"For numeric order, write {folder.Call.With(MigrationTool.Numbered)}.");
+            + $"{forDates} For numeric order, write {folder.Call.With(MigrationTool.Numbered)}.");
         return needsNumbers ? byNumber : byDate;
 
         bool IsDated(T item) => Date().IsMatch(getName(item)) && GetScripts(item).Any();

@@ -10,6 +10,9 @@ internal sealed partial class SupabaseRules() : ToolRules(MigrationTool.Supabase
     /// <summary>Until this version, the CLI wrote the platform's own schema into a first file named "init".</summary>
     private const long FirstOwnInitVersion = 20211209000000;
 
+    public static bool RunsAll(List<FolderFile> files) =>
+        files.TrueForAll(file => file.Depth == 0 && FileName().IsMatch(file.Name) && !IsPlatformSchema(file));
+
     public override FolderFile? FindEvidence(FolderListing folder)
     {
         var isInProject = string.Equals(folder.Directory.Parent?.Name, "supabase", StringComparison.OrdinalIgnoreCase);
@@ -18,8 +21,7 @@ internal sealed partial class SupabaseRules() : ToolRules(MigrationTool.Supabase
 
     public override void Select(FolderListing folder)
     {
-        if (folder.TopFiles.FirstOrDefault() is { } first && InitName().IsMatch(first.Name)
-            && MigrationNames.GetNumber(first.Name) < FirstOwnInitVersion)
+        if (folder.TopFiles.FirstOrDefault() is { } first && IsPlatformSchema(first))
         {
             folder.SkipWithWarning(first, "Supabase skips a first migration named init from before 2021-12-09");
         }
@@ -34,6 +36,9 @@ internal sealed partial class SupabaseRules() : ToolRules(MigrationTool.Supabase
 
         RunInOrder(folder, FindTopFiles(folder, FileName()));
     }
+
+    private static bool IsPlatformSchema(FolderFile file) =>
+        InitName().IsMatch(file.Name) && MigrationNames.GetNumber(file.Name) < FirstOwnInitVersion;
 
     [GeneratedRegex(@"^[0-9]+_.*\.sql$", MigrationNames.Options)]
     private static partial Regex FileName();

@@ -1,6 +1,7 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
 using static Armadillo.Testing.Applications.Tests.ShopDatabase;
@@ -64,6 +65,34 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
             await series.SetUpAsync(() => CachedSource.InsertAsync(Address, own));
 
             await series.RunAsync(() => ExpectAsync($"{own},tea"));
+        }
+    }
+
+    [Fact]
+    public async Task A_static_data_source_does_not_share_the_rows_from_before_its_creation()
+    {
+        foreach (var own in new[] { "rice", "salt" })
+        {
+            var series = Create(own, typeof(LateSource));
+            await series.SetUpAsync(async () =>
+            {
+                await InsertAsync(Address, own);
+                LateSource.Get(Address);
+            });
+
+            await series.RunAsync(() => ExpectAsync($"{own},tea"));
+        }
+    }
+
+    [Fact]
+    public async Task A_login_in_a_static_memory_cache_serves_later_classes()
+    {
+        foreach (var name in new[] { "First", "Second" })
+        {
+            var series = Create(name, typeof(CachedLogin));
+            await series.SetUpAsync(() => CachedLogin.GetAsync(Address));
+
+            await series.RunAsync(() => ExpectAsync("admin,tea"));
         }
     }
 
@@ -269,6 +298,24 @@ public sealed class OnceOnlySetUpTests : IAsyncLifetime
             await using var command = _source.CreateCommand($"INSERT INTO orders VALUES ('{product}')");
             await command.ExecuteNonQueryAsync();
         }
+    }
+
+    private static class LateSource
+    {
+        private static NpgsqlDataSource? _source;
+
+        public static NpgsqlDataSource Get(string address) => _source ??= new NpgsqlDataSourceBuilder(address).Build();
+    }
+
+    private static class CachedLogin
+    {
+        private static readonly MemoryCache _cache = new(new MemoryCacheOptions());
+
+        public static Task<string?> GetAsync(string address) => _cache.GetOrCreateAsync("admin", async _ =>
+        {
+            await InsertAsync(address, "admin");
+            return "token";
+        });
     }
 
     private static class FlagInTransaction

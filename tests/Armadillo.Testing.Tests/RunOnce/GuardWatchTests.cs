@@ -27,6 +27,10 @@ public sealed class GuardWatchTests
     [InlineData(typeof(SetUpForms.Sentinel))]
     [InlineData(typeof(SetUpForms.CompletionSource))]
     [InlineData(typeof(SetUpForms.DisposalAfterFlag))]
+    [InlineData(typeof(SetUpForms.HeaderOfClient))]
+    [InlineData(typeof(SetUpForms.BehindInterface))]
+    [InlineData(typeof(SetUpForms.BehindBaseClass))]
+    [InlineData(typeof(SetUpForms.InsideSingleton))]
     public async Task Work_is_complete_when_its_field_is_set_and_only_the_first_run_has_done_it(Type setUp)
     {
         var (first, second) = (Watch(setUp), Watch(setUp));
@@ -65,6 +69,9 @@ public sealed class GuardWatchTests
     [InlineData(typeof(SetUpForms.CachedOptions))]
     [InlineData(typeof(SetUpForms.InitializerWithoutRequest))]
     [InlineData(typeof(SetUpForms.SingletonOfEachRun))]
+    [InlineData(typeof(SetUpForms.CachedConnectionString))]
+    [InlineData(typeof(SetUpForms.ReplacedInsideSingleton))]
+    [InlineData(typeof(SetUpForms.LoginOfEachRun))]
     public async Task A_static_field_that_skips_no_write_shares_nothing(Type setUp)
     {
         var watch = Watch(setUp);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Armadillo.Testing.Tests.RunOnce;
@@ -222,6 +223,72 @@ internal static class SetUpForms
         }
     }
 
+    public static class HeaderOfClient
+    {
+        private static readonly HttpClient _client = new();
+
+        public static async Task RunAsync()
+        {
+            if (_client.DefaultRequestHeaders.Authorization is null)
+            {
+                var token = await WriteAsync();
+                _client.DefaultRequestHeaders.Authorization = new("Bearer", token);
+            }
+        }
+    }
+
+    public static class BehindInterface
+    {
+        private static readonly ISeeder[] _seeders = [new Admins()];
+        private static bool _isDone;
+
+        private interface ISeeder
+        {
+            void Seed();
+        }
+
+        public static void Run() => Array.ForEach(_seeders, seeder => seeder.Seed());
+
+        private sealed class Admins : ISeeder
+        {
+            public void Seed()
+            {
+                if (!_isDone)
+                {
+                    Write();
+                    _isDone = true;
+                }
+            }
+        }
+    }
+
+    public static class BehindBaseClass
+    {
+        [SuppressMessage("Performance", "CA1859", Justification = "The declared type is under test.")]
+        private static readonly Base _seeder = new Admins();
+
+        public static void Run() => _seeder.Seed();
+
+        private abstract class Base
+        {
+            public abstract void Seed();
+        }
+
+        private sealed class Admins : Base
+        {
+            private string? _token;
+
+            public override void Seed() => _token ??= Write();
+        }
+    }
+
+    public static class InsideSingleton
+    {
+        private static readonly Context _context = new();
+
+        public static void Run() => _context.Seeder.Seed();
+    }
+
     public static class FlagFirst
     {
         private static bool _isDone;
@@ -378,6 +445,47 @@ internal static class SetUpForms
             _seeder = new Seeder();
             _seeder.Seed();
         }
+    }
+
+    public static class CachedConnectionString
+    {
+        private static readonly Lazy<string> _address = new(() =>
+        {
+            var builder = new DbConnectionStringBuilder();
+            builder.Add("Host", "127.0.0.1");
+            return builder.ConnectionString;
+        });
+
+        public static void Run() => GC.KeepAlive(Write() + _address.Value);
+    }
+
+    public static class LoginOfEachRun
+    {
+        private static readonly HttpClient _client = new();
+
+        public static void Run()
+        {
+            if (_client.BaseAddress is null)
+            {
+                _client.DefaultRequestHeaders.Authorization = new("Bearer", Write());
+            }
+        }
+    }
+
+    public static class ReplacedInsideSingleton
+    {
+        private static readonly Context _context = new();
+
+        public static void Run()
+        {
+            _context.Seeder = new Seeder();
+            _context.Seeder.Seed();
+        }
+    }
+
+    private sealed class Context
+    {
+        public Seeder Seeder { get; set; } = new();
     }
 
     private sealed class Seeder

@@ -48,6 +48,11 @@ internal sealed class CallGraph
     /// <summary>Returns the methods of the user that can run when a test framework uses some types.</summary>
     public List<MethodBase> FindReachable(IReadOnlyList<Type> types) => Follow(types.SelectMany(ListEntryPoints), instruction =>
     {
+        if (instruction.Member is FieldInfo { IsStatic: true } field)
+        {
+            return ListInitialTypes(field).SelectMany(ListOverrides);
+        }
+
         if (instruction.Member is not MethodBase { DeclaringType: { } owner } callee)
         {
             return [];
@@ -124,6 +129,23 @@ internal sealed class CallGraph
         .. ListMethods(type).Where(method => method.DeclaringType == type || HasFrameworkAttribute(method)),
         .. ListOverrides(type),
     ];
+
+    /// <summary>Returns the types that a static initializer may have put into a field, or into the collection in that field.</summary>
+    private IEnumerable<Type> ListInitialTypes(FieldInfo field)
+    {
+        if (!IsUserField(field) || field.DeclaringType!.TypeInitializer is not { } initializer)
+        {
+            return [];
+        }
+
+        var declared = field.FieldType.GenericTypeArguments.Append(field.FieldType.GetElementType() ?? field.FieldType)
+            .Where(type => type.IsAbstract && IsUserCode(type)).ToList();
+        return declared.Count == 0
+            ? []
+            : ReadWithCallees(initializer).Where(instruction => instruction.Code == OpCodes.Newobj)
+                .Select(instruction => instruction.Member?.DeclaringType).OfType<Type>()
+                .Where(type => declared.Exists(type.IsAssignableTo));
+    }
 
     private IEnumerable<MethodInfo> ListOverrides(Type type) =>
         ListMethods(type).Where(method => method.IsVirtual).DistinctBy(method => method.GetBaseDefinition());

@@ -7,9 +7,9 @@ namespace Armadillo.Testing.RunOnce;
 
 /// <summary>A flag, a cached result, a task or a lazy value.</summary>
 /// <param name="root">The static field.</param>
-/// <param name="member">The field of the singleton in <paramref name="root"/>; null when that is the guard itself.</param>
+/// <param name="path">The fields that lead from the singleton in <paramref name="root"/> to the guard; none if that is the guard.</param>
 /// <param name="initialValue">The value of a number or flag before the first run.</param>
-internal sealed class FieldGuard(FieldInfo root, FieldInfo? member, int initialValue) : OnceGuard
+internal sealed class FieldGuard(FieldInfo root, IReadOnlyList<FieldInfo> path, int initialValue) : OnceGuard
 {
     private const BindingFlags Instance = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
 
@@ -19,13 +19,21 @@ internal sealed class FieldGuard(FieldInfo root, FieldInfo? member, int initialV
     /// <summary>Returns whether objects of a type exist before their work is done.</summary>
     public static bool IsDeferred(Type type) => type.IsAssignableTo(typeof(Task)) || IsLazy(type) || FindWrappedLazy(type) is not null;
 
+    /// <summary>Whether the guard is the <c>Authorization</c> header of the client in the field.</summary>
+    public bool IsLogin { get; init; }
+
     public override int CountRuns(bool countsUnfinished)
     {
         var value = StaticFields.Peek(root);
-        if (member is not null)
+        foreach (var member in path)
         {
             var singleton = member.DeclaringType!.IsInstanceOfType(value) ? value : Unwrap(value);
             value = member.DeclaringType.IsInstanceOfType(singleton) ? member.GetValue(singleton) : null;
+        }
+
+        if (IsLogin)
+        {
+            return Unwrap(value) is HttpClient { DefaultRequestHeaders.Authorization: not null } ? 1 : 0;
         }
 
         switch (Unwrap(value))
@@ -45,6 +53,8 @@ internal sealed class FieldGuard(FieldInfo root, FieldInfo? member, int initialV
             case IDictionary cache when !countsUnfinished:
                 return CountFinished(cache);
             case IEnumerable items when items.GetType().GetProperty(nameof(ICollection.Count))?.GetValue(items) is int count:
+                return count;
+            case { } cache when cache.GetType() is { Name: "MemoryCache" } type && type.GetProperty("Count")?.GetValue(cache) is int count:
                 return count;
             default:
                 return 1;

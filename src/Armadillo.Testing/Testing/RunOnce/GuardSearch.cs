@@ -12,6 +12,9 @@ internal sealed record GuardField(FieldInfo Field, ServerEffect RemainingWork, M
 {
     /// <summary>The most that the guarded code can do.</summary>
     public ServerEffect Work { get; init; } = ServerEffect.MayWrite;
+
+    /// <summary>Whether the code checks the <c>Authorization</c> header of the client in the field, and not the field itself.</summary>
+    public bool IsLogin { get; init; }
 }
 
 /// <summary>
@@ -64,7 +67,8 @@ internal sealed class GuardSearch(CallGraph calls)
     private static bool TakesFactory(MethodBase method)
     {
         var types = Array.ConvertAll(method.GetParameters(), parameter => parameter.ParameterType);
-        var takesPlace = method.Name == "GetOrAdd" || Array.Exists(types, type => type.IsByRef);
+        var takesPlace = method.Name is "GetOrAdd" or "GetOrCreate" or "GetOrCreateAsync"
+            || Array.Exists(types, type => type.IsByRef);
         return takesPlace && Array.Exists(types, type => type.IsAssignableTo(typeof(Delegate)));
     }
 
@@ -95,6 +99,8 @@ internal sealed class GuardSearch(CallGraph calls)
     private IEnumerable<GuardField> FindAtBranch(MethodBase method, FieldInfo field, int branch, int target)
     {
         var body = calls.Read(method);
+        var isLogin = body.Take(branch).LastOrDefault(other => other.Callee is not null)?.Callee!.Name == "get_Authorization";
+        var state = new CheckedState(field, isLogin);
         var ofJump = FindFollowers(body, branch, target);
         var ofNext = FindFollowers(body, branch, branch + 1);
         foreach (var block in new[] { ofJump.Except(ofNext).Order().ToList(), ofNext.Except(ofJump).Order().ToList() })
@@ -106,22 +112,26 @@ internal sealed class GuardSearch(CallGraph calls)
             }
 
             // `if (Done.Add(name))` sets the field in its condition, and `_x = _x ?? Create()` right after the block.
-            var isSetFirst = Trace(method, Enumerable.Range(0, branch), field, []).IsSet;
-            var inBlock = Trace(method, block, field, [], new Progress(isSetFirst, ServerEffect.None));
+            var isSetFirst = Trace(method, Enumerable.Range(0, branch), state, []).IsSet;
+            var inBlock = Trace(method, block, state, [], new Progress(isSetFirst, ServerEffect.None));
             var rest = Enumerable.Range(0, body.Length).Skip(block[^1] + 1);
             var afterBlock = field.FieldType == typeof(bool) ? rest : rest.Take(1).Where(index => body[index].StoresField);
-            if (inBlock.IsSet || Trace(method, afterBlock, field, []).IsSet)
+            if (inBlock.IsSet || Trace(method, afterBlock, state, []).IsSet)
             {
                 // A delegate runs at some later call of the block.
                 var end = work.Exists(instruction => instruction.Callee is null) ? body[block[^1]] : work[^1];
-                yield return new GuardField(field, inBlock.RemainingWork, method, end.Offset) { Work = work.Max(calls.FindEffect) };
+                yield return new GuardField(field, inBlock.RemainingWork, method, end.Offset)
+                {
+                    Work = work.Max(calls.FindEffect),
+                    IsLogin = isLogin,
+                };
             }
         }
     }
 
     /// <summary>Goes through instructions and into their calls, to find out whether they set a field and what they do afterwards.</summary>
     private Progress Trace(
-        MethodBase method, IEnumerable<int> indexes, FieldInfo field, HashSet<MethodBase> visited, Progress progress = default)
+        MethodBase method, IEnumerable<int> indexes, CheckedState state, HashSet<MethodBase> visited, Progress progress = default)
     {
         const int MaxMethods = 500;
         var body = calls.Read(method);
@@ -131,14 +141,14 @@ internal sealed class GuardSearch(CallGraph calls)
             {
                 progress = progress.Add(calls.FindEffect(body[index]));
             }
-            else if (Sets(method, index, field))
+            else if (state.IsLogin ? body[index].Callee?.Name == "set_Authorization" : Sets(method, index, state.Field))
             {
                 progress = progress with { IsSet = true };
             }
             else if (body[index].Member is MethodBase callee && calls.IsUserCode(callee) && visited.Count < MaxMethods
-                && !(callee.IsSpecialName && Clears(body, index, field)) && visited.Add(callee))
+                && !(callee.IsSpecialName && Clears(body, index, state.Field)) && visited.Add(callee))
             {
-                progress = Trace(callee, Enumerable.Range(0, calls.Read(callee).Length), field, visited);
+                progress = Trace(callee, Enumerable.Range(0, calls.Read(callee).Length), state, visited);
             }
         }
 
@@ -204,6 +214,9 @@ internal sealed class GuardSearch(CallGraph calls)
 
         return flow.GetInputs(index);
     }
+
+    /// <summary>What a branch depends on: a field, or the <c>Authorization</c> header of the client in it.</summary>
+    private readonly record struct CheckedState(FieldInfo Field, bool IsLogin);
 
     private readonly record struct Progress(bool IsSet, ServerEffect RemainingWork)
     {

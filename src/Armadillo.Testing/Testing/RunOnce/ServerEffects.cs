@@ -1,4 +1,5 @@
 using System.Data;
+using System.Data.Common;
 using System.Diagnostics;
 using System.Reflection;
 
@@ -24,6 +25,7 @@ internal static class ServerEffects
     [
         "System", "Microsoft.AspNetCore.Hosting", "Microsoft.Extensions.Configuration", "Microsoft.Extensions.DependencyInjection",
         "Microsoft.Extensions.Logging", "Microsoft.VisualStudio.TestTools", "NUnit", "TUnit", "Xunit",
+        "AutoFixture", "AutoMapper", "Bogus", "FluentAssertions", "Moq", "Newtonsoft.Json", "NLog", "NSubstitute", "Serilog",
     ];
 
     public static ServerEffect Of(MethodBase method)
@@ -40,7 +42,7 @@ internal static class ServerEffects
 
         var isAccessor = method.IsSpecialName;
         var startsFixture = type.Assembly == typeof(ServerEffects).Assembly && method.Name == "StartAsync";
-        if (isAccessor || startsFixture || OnlyConnectsOrReads(type, method))
+        if (isAccessor || startsFixture || OnlyConfigures(type, method) || OnlyConnectsOrReads(type, method))
         {
             return ServerEffect.None;
         }
@@ -49,6 +51,16 @@ internal static class ServerEffects
         var writesFile = type == typeof(File) || type.IsAssignableTo(typeof(Stream));
         var mayWrite = runsUnknownCode || writesFile || IsIn(type, _writingNamespaces) || !IsIn(type, _localNamespaces);
         return mayWrite ? ServerEffect.MayWrite : ServerEffect.None;
+    }
+
+    /// <summary>Returns whether a method configures a serializer, or belongs to a builder of options or of a data source.</summary>
+    private static bool OnlyConfigures(Type type, MethodBase method)
+    {
+        var receiver = method.IsStatic && method.GetParameters() is [var first, ..] ? first.ParameterType : type;
+        return type.Namespace?.Contains(".Bson.Serialization", StringComparison.Ordinal) is true
+            || receiver.IsAssignableTo(typeof(DbConnectionStringBuilder))
+            || receiver.Name.Contains("DbContextOptionsBuilder", StringComparison.Ordinal)
+            || receiver.Name.EndsWith("DataSourceBuilder", StringComparison.Ordinal);
     }
 
     private static bool OnlyConnectsOrReads(Type type, MethodBase method)
@@ -63,8 +75,16 @@ internal static class ServerEffects
             return method.Name is "Open" or "OpenAsync" or "Close" or "CloseAsync";
         }
 
+        var getsConnection = method.Name is "Connect" or "ConnectAsync" or "CreateConnection" or "CreateConnectionAsync" or "OpenConnection"
+            or "OpenConnectionAsync" or "GetDatabase" or "GetCollection";
+        if (getsConnection || (method.Name == "Create" && type.IsAssignableTo(typeof(DbDataSource))))
+        {
+            return true;
+        }
+
         return type.FullName switch
         {
+            "Dapper.SqlMapper" => method.Name.Contains("TypeHandler", StringComparison.Ordinal) || method.Name == "SetTypeMap",
             "System.IO.File" => method.Name.StartsWith("Read", StringComparison.Ordinal),
             "Respawn.Respawner" => method.Name == "CreateAsync",
             "Microsoft.EntityFrameworkCore.DbContext" => method.Name == "Set",

@@ -8,7 +8,8 @@ internal sealed class StaticStateSearch
     private readonly Lock _lock = new();
     private readonly CallGraph _calls = new();
     private readonly GuardSearch _search;
-    private readonly Dictionary<(MemberInfo Root, FieldInfo? Member), OnceGuard> _guards = [];
+    private readonly Dictionary<GuardLocation, OnceGuard> _guards = [];
+    private readonly Dictionary<Type, OnceGuard> _initializers = [];
 
     public StaticStateSearch() => _search = new GuardSearch(_calls);
 
@@ -40,25 +41,24 @@ internal sealed class StaticStateSearch
         || type?.Name.Contains("Semaphore", StringComparison.Ordinal) is true;
 
     private static bool CanHold(Type fieldType, Type singleton) => fieldType.IsAssignableTo(singleton)
-        || (fieldType.IsInterface && singleton.IsAssignableTo(fieldType))
+        || (fieldType.IsAbstract && singleton.IsAssignableTo(fieldType))
         || (FieldGuard.IsDeferred(fieldType) && Array.Exists(fieldType.GenericTypeArguments, type => CanHold(type, singleton)));
 
     private Dictionary<OnceGuard, GuardedCode> FindGuards(List<MethodBase> methods)
     {
         var found = new Dictionary<OnceGuard, GuardedCode>();
         var members = ListMembers(methods);
-        var staticFields = ListStaticFields(members);
+        var fields = members.OfType<FieldInfo>().Where(_calls.IsUserField).ToList();
         var callers = methods.SelectMany(_calls.Read, (method, instruction) => (instruction.Callee, Call: (method, instruction.Offset)))
             .Where(entry => entry.Callee is not null)
             .ToLookup(entry => entry.Callee!, entry => entry.Call);
         foreach (var place in methods.SelectMany(_search.Find))
         {
-            var field = place.Field;
-            var member = field.IsStatic ? null : field;
-            foreach (var root in field.IsStatic ? [field] : staticFields.FindAll(root => IsSingleton(root, field.DeclaringType!, methods)))
+            foreach (var location in Locate(place, fields, methods))
             {
-                _guards.TryAdd((root, member), new FieldGuard(root, member, _search.FindInitialValue(field)));
-                var guard = _guards[(root, member)];
+                var initialValue = _search.FindInitialValue(place.Field);
+                _guards.TryAdd(location, new FieldGuard(location.Root, location.Path, initialValue) { IsLogin = location.IsLogin });
+                var guard = _guards[location];
                 guard.MayWrite |= place.Work == ServerEffect.MayWrite;
                 found.TryAdd(guard, new GuardedCode());
                 found[guard].Add(place, callers);
@@ -70,21 +70,50 @@ internal sealed class StaticStateSearch
             if (type is { ContainsGenericParameters: false, TypeInitializer: { } initializer } && _calls.Read(initializer)
                 .Any(instruction => instruction.Callee is not null && _calls.FindEffect(instruction) != ServerEffect.None))
             {
-                _guards.TryAdd((type, null), new InitializerGuard(type) { MayWrite = true });
-                found[_guards[(type, null)]] = new GuardedCode();
+                _initializers.TryAdd(type, new InitializerGuard(type) { MayWrite = true });
+                found[_initializers[type]] = new GuardedCode();
             }
         }
 
         return found;
     }
 
-    /// <summary>A method that assigns a static field without reading it first gives each class a new object.</summary>
-    private bool IsSingleton(FieldInfo root, Type type, List<MethodBase> methods) => CanHold(root.FieldType, type)
-        && !methods.Exists(method => Array.Find(_calls.Read(method), other => root.Equals(other.Member)) is { StoresField: true });
+    /// <summary>Returns the ways from a static field to a guard: itself, a singleton, or an object that a singleton holds.</summary>
+    private IEnumerable<GuardLocation> Locate(GuardField place, List<FieldInfo> fields, List<MethodBase> methods)
+    {
+        if (place.Field.IsStatic)
+        {
+            return [new GuardLocation(place.Field, Holder: null, Member: null, place.IsLogin)];
+        }
+
+        var holders = fields.FindAll(field => KeepsObject(field, place.Field.DeclaringType!, methods));
+        var direct = holders.Where(root => root.IsStatic).Select(root => new GuardLocation(root, Holder: null, place.Field, place.IsLogin));
+        var nested =
+            from holder in holders
+            where !holder.IsStatic
+            from root in fields
+            where root.IsStatic && KeepsObject(root, holder.DeclaringType!, methods)
+            select new GuardLocation(root, holder, place.Field, place.IsLogin);
+        return direct.Concat(nested);
+    }
+
+    /// <summary>A method that assigns a field without reading it first gives each class a new object.</summary>
+    private bool KeepsObject(FieldInfo field, Type type, List<MethodBase> methods) => CanHold(field.FieldType, type) && !methods
+        .Where(method => field.IsStatic || !method.IsConstructor)
+        .Any(method => Array.Find(_calls.Read(method), other => field.Equals(other.Member)) is { StoresField: true });
 
     private List<MemberInfo> ListMembers(List<MethodBase> methods) =>
         [.. methods.SelectMany(_calls.Read).Select(instruction => instruction.Member).OfType<MemberInfo>().Distinct()];
 
     private List<FieldInfo> ListStaticFields(List<MemberInfo> members) =>
         [.. members.OfType<FieldInfo>().Where(field => field.IsStatic && _calls.IsUserField(field))];
+
+    /// <param name="Root">The static field.</param>
+    /// <param name="Holder">The field of the singleton with the object that has the guard; null if the singleton has it.</param>
+    /// <param name="Member">The guard in that object; null if the static field is the guard.</param>
+    /// <param name="IsLogin">Whether the guard is a header of the client in that field.</param>
+    private sealed record GuardLocation(FieldInfo Root, FieldInfo? Holder, FieldInfo? Member, bool IsLogin)
+    {
+        public List<FieldInfo> Path => [.. new[] { Holder, Member }.OfType<FieldInfo>()];
+    }
 }

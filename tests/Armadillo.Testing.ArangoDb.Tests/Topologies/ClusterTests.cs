@@ -3,7 +3,6 @@ using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 
-[Slow]
 public sealed class ClusterTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();
@@ -13,6 +12,7 @@ public sealed class ClusterTests : IAsyncLifetime
     public Task DisposeAsync() => _lab.DisposeAsync().AsTask();
 
     [Fact]
+    [Slow]
     public async Task Coordinators_start_after_the_database_servers_when_asked_to()
     {
         await using var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Agents = 1, StartCoordinatorsLast = true });
@@ -24,6 +24,7 @@ public sealed class ClusterTests : IAsyncLifetime
 
     [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
+    [Slow]
     public async Task Installed_servers_start_as_a_cluster_and_are_upgraded_from_the_oldest_to_the_newest_version()
     {
         var older = InstalledArangod.Create(Path.Combine(_lab.Root, "older"), "3.11.14");
@@ -63,6 +64,7 @@ public sealed class ClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task An_added_instance_starts_with_the_cluster_but_is_not_one_of_its_servers()
     {
         var proxy = new InstanceSpec { Name = "proxy", Role = "proxy", Program = "sleep", Arguments = _ => ["1000"], Stop = new StopSpec { IsSignalExitClean = true } };
@@ -74,6 +76,7 @@ public sealed class ClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Killed_and_suspended_dbservers_fail_and_recover()
     {
         // One agent only: after a change of its leader, the agency reports no server as FAILED for a minute.
@@ -101,6 +104,7 @@ public sealed class ClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task The_only_coordinator_fails_and_recovers()
     {
         await using var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Agents = 1 });
@@ -114,6 +118,7 @@ public sealed class ClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_cluster_without_authentication_accepts_anonymous_requests()
     {
         await using var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Agents = 1, Authentication = false });
@@ -128,6 +133,7 @@ public sealed class ClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_timeout_while_waiting_for_health_reports_the_health_of_all_servers()
     {
         await using var cluster = await _lab.Starter.StartAsync(Lab.Cluster with { Agents = 1 });

@@ -5,7 +5,6 @@ using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 
-[Slow]
 public sealed class SingleServerTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();
@@ -32,6 +31,7 @@ public sealed class SingleServerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Its_metrics_are_available_by_name()
     {
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer);
@@ -57,6 +57,7 @@ public sealed class SingleServerTests : IAsyncLifetime
 
     [Fact]
     [Trait(Needs.Trait, Needs.Process)]
+    [Slow]
     public async Task Its_secret_appears_neither_in_the_process_table_nor_in_any_log()
     {
         var directory = "";
@@ -77,6 +78,7 @@ public sealed class SingleServerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Tokens_are_checked_against_the_configured_secret_file()
     {
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer with { JwtSecretFile = _lab.Write("given", "a shared secret\n") });
@@ -89,6 +91,7 @@ public sealed class SingleServerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_spec_that_is_started_twice_gives_each_topology_its_own_token()
     {
         var spec = Lab.SingleServer.ToTopologySpec();
@@ -106,6 +109,7 @@ public sealed class SingleServerTests : IAsyncLifetime
     [InlineData("", "")]
     [InlineData("from option", "ignored")]
     [InlineData("", "from environment")]
+    [Slow]
     public async Task The_code_under_test_can_connect_with_HttpClient_or_with_user_and_password(string option, string variable)
     {
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer with
@@ -124,6 +128,7 @@ public sealed class SingleServerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_request_to_a_stopped_server_fails_at_once_with_its_name_and_state()
     {
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer);
@@ -135,6 +140,7 @@ public sealed class SingleServerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_request_to_a_suspended_server_fails_with_its_name_and_state()
     {
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer);
@@ -146,6 +152,7 @@ public sealed class SingleServerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task TimeoutMultiplier_applies_to_requests()
     {
         await using var hurried = new Lab(timeoutMultiplier: 0.1);
@@ -158,6 +165,7 @@ public sealed class SingleServerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task Without_authentication_no_token_is_needed()
     {
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer with { Authentication = false });
@@ -167,6 +175,7 @@ public sealed class SingleServerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task It_uses_TLS_when_a_key_file_is_configured()
     {
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer with { TlsKeyFile = _lab.WriteCertificate() });

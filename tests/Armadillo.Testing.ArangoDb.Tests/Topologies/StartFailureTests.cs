@@ -6,7 +6,6 @@ using Armadillo.Testing.Tests.Time;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Topologies;
 
-[Slow]
 public sealed class StartFailureTests : IAsyncLifetime
 {
     private readonly Lab _lab = new();
@@ -27,6 +26,7 @@ public sealed class StartFailureTests : IAsyncLifetime
     }
 
     [Fact]
+    [Slow]
     public async Task A_port_in_use_is_reported_before_the_start()
     {
         using var holder = new TcpListener(IPAddress.Loopback, 0);
@@ -45,6 +45,7 @@ public sealed class StartFailureTests : IAsyncLifetime
 
     [Fact]
     [Trait(Needs.Trait, Needs.Process)]
+    [Slow]
     public async Task A_port_taken_after_planning_is_explained_by_the_exit_code()
     {
         using var holder = new Holder();
@@ -78,6 +79,7 @@ public sealed class StartFailureTests : IAsyncLifetime
 
     [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
+    [Slow]
     public async Task A_start_timeout_reports_the_condition_the_last_check_and_the_log()
     {
         var spec = Lab.SingleServer with { Options = StartupOptions.None.With("emulator.ready-never", "true") };
@@ -101,6 +103,7 @@ public sealed class StartFailureTests : IAsyncLifetime
 
     [Fact]
     [Trait(Needs.Trait, Needs.Emulator)]
+    [Slow]
     public async Task A_cancelled_start_leaves_nothing_running()
     {
         using var cancellation = new CancellationTokenSource();

@@ -72,6 +72,7 @@ public sealed class GuardWatchTests
     [InlineData(typeof(SetUpForms.CachedConnectionString))]
     [InlineData(typeof(SetUpForms.ReplacedInsideSingleton))]
     [InlineData(typeof(SetUpForms.LoginOfEachRun))]
+    [InlineData(typeof(SetUpForms.ClientOfEachRun))]
     public async Task A_static_field_that_skips_no_write_shares_nothing(Type setUp)
     {
         var watch = Watch(setUp);

@@ -225,10 +225,11 @@ internal static class SetUpForms
 
     public static class HeaderOfClient
     {
-        private static readonly HttpClient _client = new();
+        private static HttpClient? _client;
 
         public static async Task RunAsync()
         {
+            _client ??= new HttpClient();
             if (_client.DefaultRequestHeaders.Authorization is null)
             {
                 var token = await WriteAsync();
@@ -466,6 +467,20 @@ internal static class SetUpForms
         public static void Run()
         {
             if (_client.BaseAddress is null)
+            {
+                _client.DefaultRequestHeaders.Authorization = new("Bearer", Write());
+            }
+        }
+    }
+
+    public static class ClientOfEachRun
+    {
+        private static HttpClient? _client;
+
+        public static void Run()
+        {
+            _client = new HttpClient();
+            if (_client.DefaultRequestHeaders.Authorization is null)
             {
                 _client.DefaultRequestHeaders.Authorization = new("Bearer", Write());
             }

@@ -78,7 +78,7 @@ internal sealed class GuardSearch(CallGraph calls)
         switch (body[index])
         {
             case { Code.FlowControl: FlowControl.Cond_Branch, Targets: [var target] }:
-                return GetInputs(method, index).SelectMany(field => FindAtBranch(method, field, index, target));
+                return ListCheckedStates(method, index).SelectMany(state => FindAtBranch(method, state, index, target));
             case { Member: FieldInfo field, StoresField: false } when FindInitialWork(field) != ServerEffect.None:
                 return [new GuardField(field, ServerEffect.None, method, body[index].Offset) { Work = FindInitialWork(field) }];
             case { Callee: { } callee } when TakesFactory(callee):
@@ -96,11 +96,24 @@ internal sealed class GuardSearch(CallGraph calls)
         }
     }
 
-    private IEnumerable<GuardField> FindAtBranch(MethodBase method, FieldInfo field, int branch, int target)
+    private IEnumerable<CheckedState> ListCheckedStates(MethodBase method, int branch)
+    {
+        var before = calls.Read(method).Take(branch);
+        if (before.LastOrDefault(other => other.Callee is not null)?.Callee!.Name != "get_Authorization")
+        {
+            return GetInputs(method, branch).Select(field => new CheckedState(field, IsLogin: false));
+        }
+
+        // The flow loses a field that the method has assigned, as with `_client ??= CreateClient()`.
+        var lastClient = before.Select(other => other.Member).OfType<FieldInfo>()
+            .Where(field => field.FieldType == typeof(HttpClient) && calls.IsUserField(field)).TakeLast(1);
+        return GetInputs(method, branch).Union(lastClient).Select(field => new CheckedState(field, IsLogin: true));
+    }
+
+    private IEnumerable<GuardField> FindAtBranch(MethodBase method, CheckedState state, int branch, int target)
     {
         var body = calls.Read(method);
-        var isLogin = body.Take(branch).LastOrDefault(other => other.Callee is not null)?.Callee!.Name == "get_Authorization";
-        var state = new CheckedState(field, isLogin);
+        var field = state.Field;
         var ofJump = FindFollowers(body, branch, target);
         var ofNext = FindFollowers(body, branch, branch + 1);
         foreach (var block in new[] { ofJump.Except(ofNext).Order().ToList(), ofNext.Except(ofJump).Order().ToList() })
@@ -123,7 +136,7 @@ internal sealed class GuardSearch(CallGraph calls)
                 yield return new GuardField(field, inBlock.RemainingWork, method, end.Offset)
                 {
                     Work = work.Max(calls.FindEffect),
-                    IsLogin = isLogin,
+                    IsLogin = state.IsLogin,
                 };
             }
         }

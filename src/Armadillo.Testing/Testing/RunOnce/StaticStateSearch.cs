@@ -81,6 +81,11 @@ internal sealed class StaticStateSearch
     /// <summary>Returns the ways from a static field to a guard: itself, a singleton, or an object that a singleton holds.</summary>
     private IEnumerable<GuardLocation> Locate(GuardField place, List<FieldInfo> fields, List<MethodBase> methods)
     {
+        if (place.IsLogin && !KeepsObject(place.Field, typeof(HttpClient), methods))
+        {
+            return [];
+        }
+
         if (place.Field.IsStatic)
         {
             return [new GuardLocation(place.Field, Holder: null, Member: null, place.IsLogin)];

@@ -61,6 +61,12 @@ public sealed class GroupLogTests(GroupCluster cluster) : IClassFixture<GroupClu
         var next = participants.Single(p => p != cluster.Servers.IdOf(not));
         var set = await cluster.SendAsync(HttpMethod.Post, $"/_api/log/{log}/leader/{next}");
         Assert.True(set.Status is 200 or 202, $"{set.Status} {set.Text}");
+
+        // The shard map follows the log one round later. A coordinator that then has a write on its way to the old leader returns 503.
+        await Agency.Eventually.Async(
+            async () => (string?)(await cluster.PlanAsync(collection))["shards"]!.AsObject().Single().Value![0] == next);
+
+        // This also makes the coordinator read the plan.
         await Agency.Eventually.Async(async () => await cluster.LeaderAsync(collection) == cluster.Servers.NameOf(next));
     }
 }

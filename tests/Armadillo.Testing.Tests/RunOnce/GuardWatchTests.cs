@@ -28,6 +28,7 @@ public sealed class GuardWatchTests
     [InlineData(typeof(SetUpForms.CompletionSource))]
     [InlineData(typeof(SetUpForms.DisposalAfterFlag))]
     [InlineData(typeof(SetUpForms.HeaderOfClient))]
+    [InlineData(typeof(SetUpForms.FlagAfterHeader))]
     [InlineData(typeof(SetUpForms.BehindInterface))]
     [InlineData(typeof(SetUpForms.BehindBaseClass))]
     [InlineData(typeof(SetUpForms.InsideSingleton))]

@@ -238,6 +238,24 @@ internal static class SetUpForms
         }
     }
 
+    public static class FlagAfterHeader
+    {
+        private static bool _isDone;
+
+        public static void Run()
+        {
+            using var client = new HttpClient();
+            var previous = client.DefaultRequestHeaders.Authorization;
+            if (!_isDone)
+            {
+                Write();
+                _isDone = true;
+            }
+
+            client.DefaultRequestHeaders.Authorization = previous;
+        }
+    }
+
     public static class BehindInterface
     {
         private static readonly ISeeder[] _seeders = [new Admins()];

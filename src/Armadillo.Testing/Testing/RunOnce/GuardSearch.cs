@@ -98,16 +98,17 @@ internal sealed class GuardSearch(CallGraph calls)
 
     private IEnumerable<CheckedState> ListCheckedStates(MethodBase method, int branch)
     {
+        var fields = GetInputs(method, branch).Select(field => new CheckedState(field, IsLogin: false));
         var before = calls.Read(method).Take(branch);
         if (before.LastOrDefault(other => other.Callee is not null)?.Callee!.Name != "get_Authorization")
         {
-            return GetInputs(method, branch).Select(field => new CheckedState(field, IsLogin: false));
+            return fields;
         }
 
         // The flow loses a field that the method has assigned, as with `_client ??= CreateClient()`.
         var lastClient = before.Select(other => other.Member).OfType<FieldInfo>()
             .Where(field => field.FieldType == typeof(HttpClient) && calls.IsUserField(field)).TakeLast(1);
-        return GetInputs(method, branch).Union(lastClient).Select(field => new CheckedState(field, IsLogin: true));
+        return fields.Concat(GetInputs(method, branch).Union(lastClient).Select(field => new CheckedState(field, IsLogin: true)));
     }
 
     private IEnumerable<GuardField> FindAtBranch(MethodBase method, CheckedState state, int branch, int target)

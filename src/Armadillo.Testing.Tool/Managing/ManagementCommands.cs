@@ -54,12 +54,14 @@ internal static class ManagementCommands
         var follow = new Option<bool>("--follow", "-f") { Description = "Keep printing new lines until Ctrl-C" };
         var lines = new Option<int?>("--lines", "-n") { Description = "Only so many of the last lines. Default: all that are in memory" };
         var errors = new Option<bool>("--err") { Description = "Only standard error" };
-        var command = new Command("logs", "Prints the last log lines of a server.") { server, topology, follow, lines, errors };
+        var timestamps = new Option<bool>("--timestamps") { Description = "Prefix each line with its time in UTC" };
+        var command = new Command("logs", "Prints the last log lines of a server.") { server, topology, follow, lines, errors, timestamps };
         command.SetAction(async (parseResult, cancellationToken) =>
         {
             var page = RunningTopologies.Choose(parseResult.GetValue(topology));
             var name = parseResult.GetValue(server)!;
             var lastLineTime = -1.0;
+            var maxLines = parseResult.GetValue(lines) ?? int.MaxValue;
             do
             {
                 var data = await RunningTopologies.ReadAsync(page, cancellationToken);
@@ -69,12 +71,14 @@ internal static class ManagementCommands
                 }
 
                 var newLines = data.Lines.Where(line => line.Instance == name && line.At > lastLineTime && (line.IsError || !parseResult.GetValue(errors))).ToList();
-                foreach (var line in newLines.TakeLast(lastLineTime < 0 ? parseResult.GetValue(lines) ?? int.MaxValue : int.MaxValue))
+                foreach (var line in newLines.TakeLast(maxLines))
                 {
-                    Console.WriteLine(line.Text);
-                    lastLineTime = line.At;
+                    Console.WriteLine(parseResult.GetValue(timestamps) ? LogTimestamps.Prefix(line, data.StartedAt) : line.Text);
                 }
 
+                // The limit applies only to the lines that were there at first.
+                maxLines = int.MaxValue;
+                lastLineTime = newLines.LastOrDefault()?.At ?? lastLineTime;
                 await Task.Delay(parseResult.GetValue(follow) ? _pollInterval : TimeSpan.Zero, TimeProvider.System, cancellationToken);
             }
             while (parseResult.GetValue(follow));

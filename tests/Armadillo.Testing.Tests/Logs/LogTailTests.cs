@@ -37,6 +37,18 @@ public sealed class LogTailTests : IDisposable
     }
 
     [Fact]
+    public void Only_lines_that_were_complete_before_the_file_was_followed_are_backlog()
+    {
+        Write("old\nbeg");
+        using var lateTail = new LogTail(_path, LogSource.Output, _log, new ManualTime());
+        Write("un\nnew\n");
+
+        Assert.True(lateTail.TryReadToEnd());
+
+        Assert.Equal([("old", true), ("begun", false), ("new", false)], _log.Tail(10).Select(line => (line.Text, line.IsBacklog)));
+    }
+
+    [Fact]
     public void A_carriage_return_ends_a_line_with_or_without_a_line_feed()
     {
         Write("one\r\ntwo\r");

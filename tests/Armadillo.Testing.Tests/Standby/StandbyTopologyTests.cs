@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Bundles;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Standby;
 using Armadillo.Testing.Tests.Isolation;
@@ -93,6 +94,28 @@ public sealed class StandbyTopologyTests : IAsyncLifetime
 
         Assert.False(next.WasRunning);
         await WaitUntilEndedAsync(old);
+    }
+
+    [Fact]
+    public async Task The_time_of_a_line_is_unknown_when_it_was_written_before_the_reuse()
+    {
+        var server = Shell("server", "echo up; exec sleep 1000") with { Readiness = Condition.LogLine("^up$") };
+        await RunAsync(TimeSpan.FromMinutes(5), server);
+        await using var run = new AssemblyRun(static _ => { });
+        using var entered = run.Enter();
+        await using var fixture = new ShellFixture(_root, server)
+        {
+            Options = options => (options.KeepWarm, options.IsCi) = (TimeSpan.FromMinutes(5), false),
+        };
+        await fixture.StartAsync();
+
+        var instance = fixture.Topology["server"];
+        await instance.RestartAsync();
+        var isRead = Condition.When("both lines are read", (_, _) => ValueTask.FromResult((instance.Log.Tail(2).Count == 2, "fewer")));
+        await fixture.Topology.WaitAsync(isRead, TimeSpan.FromMinutes(1));
+
+        var lines = BundleSnapshot.Take(fixture.Topology, fixture.Topology.Parts.Secrets, test: null, failure: null, []).Lines;
+        Assert.Equal([("up", true), ("up", false)], lines.Select(line => (line.Text, line.IsTimeUnknown)));
     }
 
     [Fact]

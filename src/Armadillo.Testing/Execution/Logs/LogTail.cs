@@ -27,6 +27,10 @@ internal sealed class LogTail : IDisposable
     private readonly TimeProvider _time;
     private readonly StringBuilder _partialLine = new();
     private readonly Decoder _decoder = new UTF8Encoding(false, false).GetDecoder();
+
+    /// <summary>The length of the file before it was followed. A reused server has written that much at unknown times.</summary>
+    private readonly long _backlogLength;
+    private bool _isReadingBacklog;
     private bool _endedWithCarriageReturn;
     private bool _disposed;
 
@@ -37,6 +41,7 @@ internal sealed class LogTail : IDisposable
         _log = log;
         _time = time;
         _file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 1);
+        _backlogLength = _file.Length;
         log.SetUnfinishedLine(source, ReadUnfinishedLine);
     }
 
@@ -100,7 +105,7 @@ internal sealed class LogTail : IDisposable
         try
         {
             var total = 0L;
-            for (int read; total < maxBytes && (read = _file.Read(bytes, 0, BufferSize)) > 0; total += read)
+            for (int read; total < maxBytes && (read = ReadChunk(bytes)) > 0; total += read)
             {
                 Split(chars.AsSpan(0, _decoder.GetChars(bytes, 0, read, chars, 0, flush: false)));
             }
@@ -117,6 +122,19 @@ internal sealed class LogTail : IDisposable
             ArrayPool<byte>.Shared.Return(bytes);
             ArrayPool<char>.Shared.Return(chars);
         }
+    }
+
+    /// <summary>Reads either from the backlog or from what follows it, never from both.</summary>
+    private int ReadChunk(byte[] bytes)
+    {
+        var unreadBacklog = _backlogLength - _file.Position;
+        var read = _file.Read(bytes, 0, unreadBacklog is > 0 and < BufferSize ? (int)unreadBacklog : BufferSize);
+        if (read > 0)
+        {
+            _isReadingBacklog = unreadBacklog > 0;
+        }
+
+        return read;
     }
 
     private void SkipMiddle()
@@ -158,7 +176,7 @@ internal sealed class LogTail : IDisposable
 
     private void Emit()
     {
-        var line = new LogLine(_time.GetUtcNow(), _source, TerminalText.Clean(_partialLine.ToString()));
+        var line = new LogLine(_time.GetUtcNow(), _source, TerminalText.Clean(_partialLine.ToString())) { IsBacklog = _isReadingBacklog };
         _partialLine.Clear();
         _log.Append(line);
     }

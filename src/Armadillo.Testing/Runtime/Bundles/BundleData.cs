@@ -52,7 +52,12 @@ internal sealed record BundleSample(double At, double Memory, double Processors)
 
 internal sealed record BundleEvent(double At, string? Instance, string? Test, string Kind, string Text);
 
-internal sealed record BundleLogLine(double At, string Instance, bool IsImportant, string Text, bool IsError = false);
+internal sealed record BundleLogLine(double At, string Instance, bool IsImportant, string Text, bool IsError = false)
+{
+    /// <summary>Whether <see cref="At"/> only orders the line, because it was written before the server was reused.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTimeUnknown { get; init; }
+}
 
 /// <param name="At">When it was sent.</param>
 /// <param name="Duration">Milliseconds until the response.</param>

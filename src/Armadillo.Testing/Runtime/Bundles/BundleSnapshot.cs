@@ -24,7 +24,7 @@ internal static class BundleSnapshot
             Events = [.. events.Skip(Math.Max(0, events.Count - MaxEvents)).Select(e => new BundleEvent(ToOffset(e.Time), e.Instance, e.Test, GetKind(e), mask.Apply(e.Describe())))],
             Lines =
             [
-                .. topology.Instances.SelectMany(instance => instance.Log.Tail(int.MaxValue).Select(line => new BundleLogLine(ToOffset(line.Time), instance.Name, instance.Parts.IsImportant(line), mask.Apply(line.Text), line.Source == LogSource.Error)))
+                .. topology.Instances.SelectMany(instance => instance.Log.Tail(int.MaxValue).Select(line => DescribeLine(instance, line)))
                     .OrderBy(line => line.At),
             ],
             Requests =
@@ -42,6 +42,12 @@ internal static class BundleSnapshot
         };
 
         double ToOffset(DateTimeOffset time) => Math.Round((time - startedAt).TotalMilliseconds, 3);
+
+        BundleLogLine DescribeLine(Instance instance, LogLine line) => new(
+            ToOffset(line.Time), instance.Name, instance.Parts.IsImportant(line), mask.Apply(line.Text), line.Source == LogSource.Error)
+        {
+            IsTimeUnknown = line.IsBacklog,
+        };
     }
 
     /// <summary>The crash comes first, then what the test saw of it.</summary>

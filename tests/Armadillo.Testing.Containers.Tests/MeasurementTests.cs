@@ -1,4 +1,7 @@
 using System.Diagnostics.Metrics;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Containers.Tests;
@@ -6,6 +9,60 @@ namespace Armadillo.Testing.Containers.Tests;
 /// <summary>The resource usage of containers, as metrics and alerts.</summary>
 public sealed class MeasurementTests : ContainerTest
 {
+    private static readonly string LargeCommand = $"SET key {new string('x', 50_000)}";
+
+    [Fact]
+    [Needs("container-engine")]
+    public async Task A_container_with_its_own_network_counts_closed_connections()
+    {
+        await using var topology = await Starter.StartAsync(new ServerSpec { Name = "store", Container = new(RedisImage, port: 6379) });
+        var before = (await topology["store"].MeasureAsync())!;
+
+        Assert.Equal("+OK", await AskRedisAsync(topology["store"].Address, LargeCommand));
+
+        var change = (await topology["store"].MeasureAsync())!.Subtract(before);
+        Assert.True(change.BytesReceived > LargeCommand.Length, $"{change}");
+        Assert.InRange(change.BytesSent!.Value, "+OK".Length, LargeCommand.Length);
+    }
+
+    [Fact]
+    [Needs("container-engine")]
+    public async Task A_container_on_the_hosts_network_counts_its_own_connections()
+    {
+        await using var topology = await Starter.StartAsync(new ServerSpec
+        {
+            Name = "store",
+            Container = new(RedisImage) { Network = ContainerNetwork.Host },
+            Arguments = ["--port", "{port}", "--bind", "127.0.0.1"],
+        });
+        using var client = new TcpClient();
+        await client.ConnectAsync(IPEndPoint.Parse(topology["store"].Address));
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(LargeCommand + "\r\n"));
+        await client.GetStream().ReadExactlyAsync(new byte["+OK\r\n".Length]);
+
+        var usage = (await topology["store"].MeasureAsync())!;
+
+        Assert.Equal("+OK\r\n".Length, usage.BytesSent);
+        Assert.Equal(LargeCommand.Length + 2, usage.BytesReceived);
+    }
+
+    [Fact]
+    [Needs("container-engine")]
+    public async Task The_traffic_of_a_shared_network_namespace_is_not_attributed_to_a_container()
+    {
+        await using var topology = await Starter.StartAsync(new ServerSpec
+        {
+            Name = "store",
+            Container = new(RedisImage) { Network = ContainerNetwork.SharedNamespace },
+            Arguments = ["--port", "{port}"],
+        });
+
+        var usage = (await topology["store"].MeasureAsync())!;
+
+        Assert.Null(usage.BytesSent);
+        Assert.Null(usage.BytesReceived);
+    }
+
     [Fact]
     [Needs("container-engine")]
     public async Task Reaching_resource_limits_raises_alerts_and_usage_is_measured()

@@ -67,7 +67,7 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
         {
             // Attached before the start, so that the log is complete even if the program exits at once.
             var output = await ContainerOutput.AttachAsync(connection.Client, id, launch, cancellationToken).ConfigureAwait(false);
-            attachments = new ContainerAttachments(output, network != ContainerNetwork.Host);
+            attachments = CreateAttachments(output, launch, network);
             var startTask = Containers.StartContainerAsync(id, new ContainerStartParameters(), CancellationToken.None);
             attachments.ExitWatcher =
                 connection.IsOnThisMachine ? await MainProcessFinder.FindAsync(id, startTask).ConfigureAwait(false) : null;
@@ -132,7 +132,8 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
             var exitWatcher = ContainerExitWatcher.TryOpen((int)state.Pid, id)
                 ?? throw LaunchErrors.Create(launch, "its process is not visible.");
             var output = await ContainerOutput.AttachAsync(connection.Client, id, launch, cancellationToken).ConfigureAwait(false);
-            var attachments = new ContainerAttachments(output, network != ContainerNetwork.Host) { ExitWatcher = exitWatcher };
+            var attachments = CreateAttachments(output, launch, network);
+            attachments.ExitWatcher = exitWatcher;
             var process = new ContainerProcess(connection, id, launch, time, attachments);
             _processes.Add(process);
             return process;
@@ -142,6 +143,11 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
             throw LaunchErrors.FromEngineError(launch, e);
         }
     }
+
+    private ContainerAttachments CreateAttachments(ContainerOutput output, ProcessLaunch launch, ContainerNetwork network) => new(
+        output,
+        HasPublishedPorts: network != ContainerNetwork.Host,
+        HasOwnNetwork: () => network == ContainerNetwork.Topology && !_created.SharesNetwork(launch));
 
     /// <summary>Ends the program of a failed launch, which may have started. The next launch would otherwise find it running.</summary>
     private async Task KillContainerAsync(string id)

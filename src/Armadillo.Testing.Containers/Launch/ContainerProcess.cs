@@ -217,7 +217,8 @@ internal sealed class ContainerProcess : IServerProcess
     }
 
     /// <inheritdoc/>
-    public Task<ProcessUsage?> MeasureAsync(bool withSockets, CancellationToken cancellationToken) => ContainerUsage.MeasureAsync(Containers, _id, cancellationToken);
+    public Task<ProcessUsage?> MeasureAsync(bool withSockets, CancellationToken cancellationToken) =>
+        ContainerUsage.MeasureAsync(Containers, _id, withNetwork: withSockets && _attachments.HasOwnNetwork(), cancellationToken);
 
     /// <summary>Sends a request. Returns <see langword="false"/> when the container is not in the right state.</summary>
     private static async Task<bool> TryAsync(Func<Task> request)
@@ -279,7 +280,8 @@ internal sealed class ContainerProcess : IServerProcess
 /// <summary>What connects this process to one start of a container.</summary>
 /// <param name="Output">Copies what it prints.</param>
 /// <param name="HasPublishedPorts">Whether clients reach it through ports of the engine.</param>
-internal sealed record ContainerAttachments(ContainerOutput Output, bool HasPublishedPorts) : IDisposable
+/// <param name="HasOwnNetwork">Tells whether it is alone in its network namespace. The engine counts the traffic of the namespace.</param>
+internal sealed record ContainerAttachments(ContainerOutput Output, bool HasPublishedPorts, Func<bool> HasOwnNetwork) : IDisposable
 {
     /// <summary>Learns of its exit from the kernel; null when only the engine can tell.</summary>
     public ContainerExitWatcher? ExitWatcher { get; set; }

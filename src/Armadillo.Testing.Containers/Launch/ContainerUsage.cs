@@ -10,7 +10,8 @@ internal static class ContainerUsage
     /// <summary>Names of the file cache in both versions of control groups. The kernel frees it when memory runs low.</summary>
     private static readonly string[] FileCacheKeys = ["total_inactive_file", "inactive_file"];
 
-    internal static async Task<ProcessUsage?> MeasureAsync(IContainerOperations containers, string id, CancellationToken cancellationToken)
+    internal static async Task<ProcessUsage?> MeasureAsync(
+        IContainerOperations containers, string id, bool withNetwork, CancellationToken cancellationToken)
     {
         var receiver = new StatsReceiver();
         try
@@ -29,12 +30,15 @@ internal static class ContainerUsage
         }
 
         var fileCacheBytes = FileCacheKeys.Select(name => memory.Stats?.TryGetValue(name, out var bytes) == true ? bytes : 0).Max();
+        var interfaces = withNetwork && receiver.Value.Networks is { Count: > 0 } networks ? networks.Values : null;
         return new ProcessUsage((long)(memory.Usage - fileCacheBytes), TimeSpan.FromMicroseconds(cpuUsage.TotalUsage / 1000d))
         {
             PeakMemoryBytes = memory.MaxUsage > 0 ? (long)memory.MaxUsage : null,
             ThreadCount = receiver.Value.PidsStats is { Current: > 0 } threads ? (int)threads.Current : null,
             BytesRead = SumDiskBytes(receiver.Value, "read"),
             BytesWritten = SumDiskBytes(receiver.Value, "write"),
+            BytesSent = interfaces?.Sum(counters => (long)counters.TxBytes),
+            BytesReceived = interfaces?.Sum(counters => (long)counters.RxBytes),
         };
     }
 

@@ -172,6 +172,16 @@ internal sealed class CreatedContainers(EngineConnection connection, string topo
                 : throw LaunchErrors.Create(launch, $"it shares what belongs to the container of '{name}', which has not been started."));
     }
 
+    /// <summary>Returns whether a Compose <c>network_mode</c> puts the container and another one into one network namespace.</summary>
+    internal bool SharesNetwork(ProcessLaunch launch) =>
+        FindNetworkOwner(launch) is not null
+        || _containers.Values.Select(other => FindNetworkOwner(other.Launch)).OfType<string>()
+            .Any(owner => owner == launch.Name || launch.Container!.Spec.Aliases.Contains(owner));
+
+    /// <summary>Returns the name in <c>service:NAME</c> or <c>container:NAME</c>; null for other network modes.</summary>
+    private static string? FindNetworkOwner(ProcessLaunch launch) =>
+        (launch.Container!.Spec.Settings as EngineSettings)?.NetworkMode?.Split(':', 2) is [_, var name] ? name : null;
+
     /// <summary>Returns the container of an instance that runs already; null when there is none, or it was returned before.</summary>
     internal string? TakeRunning(ProcessLaunch launch)
     {

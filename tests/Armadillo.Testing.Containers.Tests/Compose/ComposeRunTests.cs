@@ -58,6 +58,11 @@ public sealed class ComposeRunTests : ContainerTest
 
         Assert.Equal("+PONG", await AskRedisAsync(topology["store-2"].Address, "PING"));
         Assert.Equal(InstanceState.Running, topology["shell"].State);
+
+        // The engine counts the traffic of a network namespace, which these two share.
+        Assert.Null((await topology["store"].MeasureAsync())!.BytesSent);
+        Assert.Null((await topology["beside"].MeasureAsync())!.BytesSent);
+        Assert.True((await topology["fixed"].MeasureAsync())!.BytesSent > 0);
         Assert.Empty(topology.Parts.Crashes.Unexpected);
         var log = await File.ReadAllTextAsync(Path.Combine(topology["settings"].Directories.Log, "stdout.log"));
         Assert.Matches($"price=5\n{topology.Name}4321\n{topology.Name}-settings\n", log);

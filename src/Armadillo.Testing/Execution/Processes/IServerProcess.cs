@@ -66,7 +66,7 @@ internal interface IServerProcess
     Task<CommandResult>? RunInContainerAsync(IReadOnlyList<string> command, string? sharedDirectory, CancellationToken cancellationToken) => null;
 
     /// <summary>Measures what it uses; <see langword="null"/> when it has exited.</summary>
-    /// <param name="withSockets">Whether sockets are counted by state, which takes longer.</param>
+    /// <param name="withSockets">Whether sockets and network traffic are counted, which takes longer.</param>
     /// <param name="cancellationToken">Cancels the request to a container engine.</param>
     Task<ProcessUsage?> MeasureAsync(bool withSockets, CancellationToken cancellationToken) => Task.FromResult(ProcessUsage.Measure(Identity, withSockets));
 }

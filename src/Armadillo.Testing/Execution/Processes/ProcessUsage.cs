@@ -32,6 +32,27 @@ public sealed record ProcessUsage(long MemoryBytes, TimeSpan ProcessorTime)
     /// <summary>The number of bytes written to disk since the launch.</summary>
     public long? BytesWritten { get; init; }
 
+    /// <summary>The number of bytes sent over the network since the launch. For a process, this is a lower bound.</summary>
+    /// <remarks>
+    /// <para>
+    /// For a process on Linux, or a container on the host's network, this is the TCP payload of the server and its descendants. Linux
+    /// discards the count of a connection when it closes, so each connection counts up to the last call of
+    /// <see cref="Instance.MeasureAsync(CancellationToken)"/> that found it open. A connection that opens and closes between two calls is
+    /// missing. So are UDP, Unix sockets, and descendants that belong to another network namespace or that the user may not inspect.
+    /// </para>
+    /// <para>
+    /// For a container with a network namespace of its own, this is the engine's count of all packets, including their headers.
+    /// </para>
+    /// <para>
+    /// The value is <see langword="null"/> for containers that share another network namespace, for processes that the user may not
+    /// inspect, and for processes on other systems or on Linux before 4.19.
+    /// </para>
+    /// </remarks>
+    public long? BytesSent { get; init; }
+
+    /// <summary>The number of bytes received over the network since the launch, counted like <see cref="BytesSent"/>.</summary>
+    public long? BytesReceived { get; init; }
+
     /// <summary>The number of TCP sockets by state, for example <c>ESTABLISHED</c>. Empty where the system does not show them.</summary>
     public IReadOnlyDictionary<string, int> Sockets { get; init; } = new Dictionary<string, int>();
 
@@ -48,6 +69,8 @@ public sealed record ProcessUsage(long MemoryBytes, TimeSpan ProcessorTime)
             DescriptorCount = DescriptorCount - earlier.DescriptorCount,
             BytesRead = BytesRead - earlier.BytesRead,
             BytesWritten = BytesWritten - earlier.BytesWritten,
+            BytesSent = BytesSent - earlier.BytesSent,
+            BytesReceived = BytesReceived - earlier.BytesReceived,
             Sockets = Sockets.Keys.Union(earlier.Sockets.Keys).ToDictionary(state => state, state => Sockets.GetValueOrDefault(state) - earlier.Sockets.GetValueOrDefault(state)),
         };
     }

@@ -150,7 +150,7 @@ public sealed class Instance : IInstanceInfo
             : null,
     };
 
-    /// <summary>Measures the running server's usage of memory, CPU, threads, file descriptors, disks and sockets.</summary>
+    /// <summary>Measures the running server's usage of memory, CPU, threads, file descriptors, disks, sockets and the network.</summary>
     /// <returns>The usage, or <see langword="null"/> if the instance is external or not running.</returns>
     public Task<ProcessUsage?> MeasureAsync(CancellationToken cancellationToken = default) => MeasureAsync(withSockets: true, cancellationToken);
 
@@ -251,7 +251,9 @@ public sealed class Instance : IInstanceInfo
         _parts.Run?.Process.RunInContainerAsync(command, sharedDirectory, cancellationToken);
 
     internal Task<ProcessUsage?> MeasureAsync(bool withSockets, CancellationToken cancellationToken) =>
-        State == InstanceState.Running && _parts.Run is { } run ? run.Process.MeasureAsync(withSockets, cancellationToken) : Task.FromResult<ProcessUsage?>(null);
+        State == InstanceState.Running && _parts.Run is { } run
+            ? run.MeasureAsync(withSockets, cancellationToken)
+            : Task.FromResult<ProcessUsage?>(null);
 
     private Uri ReachableEndpoint => ClientEndpoint ?? throw new InvalidOperationException(
         $"{Name} has no port. Name one in its spec, or for a service of a compose file under 'ports'.");

@@ -1,4 +1,6 @@
 using Armadillo.Testing.Logs;
+using Armadillo.Testing.Native;
+using Armadillo.Testing.Network;
 using Armadillo.Testing.Stacks;
 
 namespace Armadillo.Testing.Instances;
@@ -8,6 +10,7 @@ internal sealed class InstanceRun(IServerProcess process, long launchTimestamp, 
 {
     private readonly Lock _lock = new();
     private bool _isExitRequested;
+    private TcpTrafficCounter? _traffic;
 
     public IServerProcess Process { get; } = process;
 
@@ -36,6 +39,22 @@ internal sealed class InstanceRun(IServerProcess process, long launchTimestamp, 
 
     /// <summary>Whether a kit may have told the server to end by itself, so that a successful exit is no crash.</summary>
     public volatile bool MayLeave;
+
+    /// <inheritdoc cref="IServerProcess.MeasureAsync"/>
+    public async Task<ProcessUsage?> MeasureAsync(bool withSockets, CancellationToken cancellationToken)
+    {
+        var usage = await Process.MeasureAsync(withSockets, cancellationToken).ConfigureAwait(false);
+
+        // A container engine's count is preferred, because it includes closed connections.
+        if (!withSockets || usage is not { BytesSent: null } || !HostPlatform.IsLinux || Process.Identity is not { Pid: > 0 } identity)
+        {
+            return usage;
+        }
+
+        Interlocked.CompareExchange(ref _traffic, new TcpTrafficCounter(identity.Pid, identity.StartTicks), null);
+        var bytes = _traffic.Measure();
+        return usage with { BytesSent = bytes?.Sent, BytesReceived = bytes?.Received };
+    }
 
     /// <summary>Marks the exit as requested, unless the process has already exited.</summary>
     /// <returns>Whether the exit counts as requested, because of this call or an earlier one.</returns>

@@ -1,7 +1,8 @@
 namespace Armadillo.ArangodEmulator.Debugging;
 
 /// <summary>The named switches of a failure-test build. Any name is taken; only those below do something here.</summary>
-internal sealed class FailurePoints
+/// <param name="random">Decides which writes fail at the points that act only sometimes.</param>
+internal sealed class FailurePoints(Random random)
 {
     /// <summary>No more heartbeats.</summary>
     public const string SendServerState = "HeartbeatThread::sendServerState";
@@ -27,14 +28,9 @@ internal sealed class FailurePoints
     /// <summary>The server dies by SIGSEGV after a write is kept and before it is answered.</summary>
     public const string SegfaultAfterAllCommits = "SegfaultAfterAllCommits";
 
-    /// <summary>The insert of a document fails.</summary>
-    public const string InsertFails = "RocksDBCollection::insertFail1Always";
-
-    /// <summary>The update or replacement of a document fails.</summary>
-    public const string ModifyFails = "RocksDBCollection::modifyFail1Always";
-
-    /// <summary>The removal of a document fails.</summary>
-    public const string RemoveFails = "RocksDBCollection::removeFail1Always";
+    /// <summary>The source draws a number from 0 to 1000, and fails from 995 on.</summary>
+    private const int RandomRange = 1001;
+    private const int RandomFailures = 6;
 
     private readonly Lock _lock = new();
 
@@ -44,6 +40,10 @@ internal sealed class FailurePoints
     public IReadOnlyList<string> Names => _names;
 
     public bool IsSet(string name) => Array.IndexOf(_names, name) >= 0;
+
+    /// <summary>Returns whether one of the points in RocksDBCollection.cpp fails this write.</summary>
+    public bool Fails(WriteFailurePoints points) =>
+        _names.Length > 0 && points.Names.Any(name => IsSet($"{name}Always") || (IsSet(name) && random.Next(RandomRange) < RandomFailures));
 
     public void Add(string name)
     {
@@ -68,4 +68,15 @@ internal sealed class FailurePoints
             _names = [];
         }
     }
+}
+
+/// <summary>The points that fail one kind of write: at random under these names, and each time with the suffix <c>Always</c>.</summary>
+internal sealed record WriteFailurePoints(params string[] Names)
+{
+    public static WriteFailurePoints Insert { get; } = new("RocksDBCollection::insertFail1", "RocksDBCollection::insertFail2");
+
+    public static WriteFailurePoints Modify { get; } =
+        new("RocksDBCollection::modifyFail1", "RocksDBCollection::modifyFail2", "RocksDBCollection::modifyFail3");
+
+    public static WriteFailurePoints Remove { get; } = new("RocksDBCollection::removeFail1", "RocksDBCollection::removeFail2");
 }

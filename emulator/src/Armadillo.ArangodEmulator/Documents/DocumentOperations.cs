@@ -60,7 +60,7 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
     public DocumentChange Remove(string key, string? revision)
     {
         var old = Get(key, options.IfMatch ?? revision);
-        ThrowIfSet(FailurePoints.RemoveFails);
+        ThrowIfSet(WriteFailurePoints.Remove);
         data.Remove(collection, key, options.WaitForSync);
         return new DocumentChange(CollectionName, old, null);
     }
@@ -92,15 +92,15 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
             throw new DataError(400, 1469, "must not change the value of a shard key attribute");
         }
 
-        ThrowIfSet(old is null ? FailurePoints.InsertFails : FailurePoints.ModifyFails);
+        ThrowIfSet(old is null ? WriteFailurePoints.Insert : WriteFailurePoints.Modify);
         collection.CheckUnique(document);
         data.Put(collection, document, options.WaitForSync);
         return new DocumentChange(CollectionName, old, document);
     }
 
-    private void ThrowIfSet(string failurePoint)
+    private void ThrowIfSet(WriteFailurePoints points)
     {
-        if (data.FailurePoints.IsSet(failurePoint))
+        if (data.FailurePoints.Fails(points))
         {
             throw new DataError(500, 22, "intentional debug error");
         }
@@ -130,7 +130,7 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
 
     private string GivenKey(JsonNode given)
     {
-        if (!collection.Properties.AllowUserKeys)
+        if (!collection.Properties.AllowUserKeys && !options.IsRestore)
         {
             throw new DataError(400, 1222, "unexpected document key");
         }

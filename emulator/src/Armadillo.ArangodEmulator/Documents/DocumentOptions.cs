@@ -26,6 +26,9 @@ internal sealed record DocumentOptions
     /// <summary>False: a _rev in the body must be that of the document.</summary>
     public bool IgnoreRevs { get; init; } = true;
 
+    /// <summary>Whether the documents come from a dump, and keep their keys even where clients may not choose any.</summary>
+    public bool IsRestore { get; init; }
+
     /// <summary>On a shard: attributes that say to which shard a document belongs, so that no change may touch them.</summary>
     public IReadOnlyList<string> ShardKeys { get; init; } = [];
 
@@ -47,6 +50,7 @@ internal sealed record DocumentOptions
             KeepNull = request.Query("keepNull") is null || request.QueryFlag("keepNull"),
             MergeObjects = request.Query("mergeObjects") is null || request.QueryFlag("mergeObjects"),
             IgnoreRevs = request.Query("ignoreRevs") is null || request.QueryFlag("ignoreRevs"),
+            IsRestore = request.QueryFlag("isRestore"),
             IfMatch = Tag(request, "If-Match"),
         };
     }

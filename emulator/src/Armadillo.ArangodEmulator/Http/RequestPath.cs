@@ -1,6 +1,6 @@
 namespace Armadillo.ArangodEmulator.Http;
 
-/// <summary>Cuts /_db/NAME and /_arango/VERSION off a path.</summary>
+/// <summary>Cuts /_db/NAME and /_arango/VERSION off a path, in which doubled slashes count as one.</summary>
 internal readonly record struct RequestPath(string Database, string Path, string ApiVersion)
 {
     private const string DatabasePrefix = "/_db/";
@@ -8,6 +8,12 @@ internal readonly record struct RequestPath(string Database, string Path, string
 
     public static RequestPath Parse(string path)
     {
+        // As in arangod's HttpRequest::parseUrl. Drivers send such paths when they join an address and a route.
+        while (path.Contains("//", StringComparison.Ordinal))
+        {
+            path = path.Replace("//", "/", StringComparison.Ordinal);
+        }
+
         var database = "_system";
         var version = "v0";
         Cut(VersionPrefix, ref path, ref version);

@@ -4,7 +4,7 @@ using Armadillo.ArangodEmulator.Server;
 
 namespace Armadillo.ArangodEmulator.Metrics;
 
-/// <summary>/_admin/metrics and /_admin/metrics/v2: the metrics that this server has real values for.</summary>
+/// <summary>/_admin/metrics and, before 4.0, /_admin/metrics/v2: the metrics that this server has real values for.</summary>
 internal sealed class MetricsRoute(ServerContext server) : IRoute
 {
     private readonly ProcessMetrics _process = new(server);
@@ -21,6 +21,11 @@ internal sealed class MetricsRoute(ServerContext server) : IRoute
         if (!request.IsGet)
         {
             return request.ErrorAsync(400, 405, "method not supported");
+        }
+
+        if (request.Suffixes is ["v2"] && server.Options.Table.Build.Series == ReleaseSeries.V4_0)
+        {
+            return request.UnknownPathAsync();
         }
 
         // The parameters ask for the metrics of other servers, or in the binary form in which servers tell them each other.

@@ -7,6 +7,9 @@ namespace Armadillo.ArangodEmulator.Options;
 /// <summary>All options of one series of arangod's releases and those of the emulator, from the embedded tables.</summary>
 internal sealed class OptionTable
 {
+    /// <summary>Only a build with failure tests has this option.</summary>
+    public const string FailurePointOption = "server.failure-point";
+
     private const char ListSeparator = '\x1f';
 
     // Lines are cut into fields only when somebody asks for the option: a start touches about thirty of 480.
@@ -22,6 +25,10 @@ internal sealed class OptionTable
         Build = build;
         Read($"options-{build.Series.Name()}.tsv");
         Read("options-emulator.tsv");
+        if (build.HasFailureTests)
+        {
+            _lines.Add(FailurePointOption, $"{FailurePointOption}\ta\tCPAS\tr\t\t\t\t\t");
+        }
     }
 
     public ServerBuild Build { get; }

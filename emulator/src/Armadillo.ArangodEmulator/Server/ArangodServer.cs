@@ -105,7 +105,7 @@ internal sealed class ArangodServer(OptionValues options, ServerLog log, TimePro
             Users = users,
             Peers = Hold(new PeerClient(() => authentication ? tokens.GetOwn(state.Id) : null, state.Id, time)),
             Stop = stop,
-            FailurePoints = new FailurePoints(),
+            FailurePoints = new FailurePoints(Random.Shared),
             Crashes = crashes,
             CrashDirectory = crashDirectory,
             Recordings = recordings,
@@ -117,6 +117,11 @@ internal sealed class ArangodServer(OptionValues options, ServerLog log, TimePro
             Jobs = new JobStore(time),
             Queue = new RequestQueue(options.Milliseconds("emulator.queue-time"), time),
         };
+        foreach (var name in options.IsSet(OptionTable.FailurePointOption) ? options.List(OptionTable.FailurePointOption) : [])
+        {
+            server.FailurePoints.Add(name);
+        }
+
         log.IsCutOff = () => server.FailurePoints.IsSet(FailurePoints.LoggerAppend);
         (users as ClusterUserStore)?.Attach(server);
         return await LiveAsync(server, endpoints, agency);

@@ -10,8 +10,14 @@ internal sealed record ServerBuild(ReleaseSeries Series, bool? WithReplicatedLog
     /// <summary>Whether databases may have replication version 2.</summary>
     public bool ReplicatedLogs => WithReplicatedLogs == true;
 
+    /// <summary>Whether it was built with failure points.</summary>
+    public bool HasFailureTests { get; init; }
+
     /// <param name="option">Gives the value of an option, null where it is not set.</param>
     public static ServerBuild From(Func<string, string?> option) => new(
         Version.TryParse(option("emulator.version"), out var version) ? ReleaseSeriesNames.Nearest(version) : ReleaseSeries.V3_12,
-        option("emulator.replicated-logs") is { } text ? OptionNumbers.TryBoolean(text, out var on) && on : null);
+        option("emulator.replicated-logs") is { } text ? OptionNumbers.TryBoolean(text, out var on) && on : null)
+    {
+        HasFailureTests = option("emulator.failure-tests") is { } flag && OptionNumbers.TryBoolean(flag, out var isOn) && isOn,
+    };
 }

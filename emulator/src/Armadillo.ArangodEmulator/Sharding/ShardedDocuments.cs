@@ -97,7 +97,7 @@ internal sealed class ShardedDocuments(ClusterMember cluster, PlannedCollection 
     {
         if (command.Verb == DocumentVerb.Insert)
         {
-            return await NewAsync(item.Body as JsonObject ?? throw DataError.NoObject(), cancellationToken);
+            return await NewAsync(item.Body as JsonObject ?? throw DataError.NoObject(), command.Options, cancellationToken);
         }
 
         var key = DocumentKeys.Of(item, collection.Name);
@@ -121,9 +121,14 @@ internal sealed class ShardedDocuments(ClusterMember cluster, PlannedCollection 
         return body;
     }
 
-    private async Task<JsonObject> NewAsync(JsonObject given, CancellationToken cancellationToken)
+    private async Task<JsonObject> NewAsync(JsonObject given, DocumentOptions options, CancellationToken cancellationToken)
     {
         var body = (JsonObject)given.DeepClone();
+        if (options.IsRestore && body.ContainsKey("_key"))
+        {
+            return body;
+        }
+
         if (body.ContainsKey("_key"))
         {
             if (!IsSpreadByKey)

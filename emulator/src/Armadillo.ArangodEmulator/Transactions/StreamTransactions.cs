@@ -60,12 +60,18 @@ internal sealed class StreamTransactions(ServerContext server)
     }
 
     /// <summary>For one request; the time that it may be idle begins anew.</summary>
-    /// <exception cref="DataError">404 and 1655.</exception>
+    /// <exception cref="DataError">404 and 1655; 410 and 1654 for one that was aborted.</exception>
     public IStreamTransaction Use(string id, string database, Identity identity)
     {
         lock (_lock)
         {
-            if (Find(id, database, identity) is not { Status: TransactionStatus.Running } entry)
+            var entry = Find(id, database, identity);
+            if (entry is { Status: TransactionStatus.Aborted })
+            {
+                throw new DataError(410, 1654, $"transaction {id} has {(entry.Expired ? "expired" : "already been aborted")}");
+            }
+
+            if (entry is not { Status: TransactionStatus.Running })
             {
                 throw new DataError(404, 1655, $"transaction '{id}' not found");
             }

@@ -16,7 +16,7 @@ public sealed class ServerRemovalTests
     public async Task Without_retries_the_health_of_a_server_is_read_only_once()
     {
         var agency = new HealthyAgency();
-        var failurePoints = new ArangodEmulator.Debugging.FailurePoints();
+        var failurePoints = new ArangodEmulator.Debugging.FailurePoints(new Random(1));
         failurePoints.Add(ArangodEmulator.Debugging.FailurePoints.RemoveServerNoRetry);
         using var body = new MemoryStream("\"PRMR-1\""u8.ToArray());
         var context = new DefaultHttpContext { Request = { Method = "POST", Body = body, ContentLength = body.Length } };

@@ -36,6 +36,14 @@ public sealed class DatabaseTests
     }
 
     [Fact]
+    public async Task Doubled_slashes_in_a_path_count_as_one()
+    {
+        await using var server = await SingleServer.ReadyAsync("--server.authentication", "false");
+        Assert.Equal(201, (await PostAsync(server, "//_api/database", """{"name":"shop"}""")).Status);
+        Assert.Equal("shop", (string?)(await server.GetAsync("//_db//shop///_api//database/current")).Body!["result"]!["name"]);
+    }
+
+    [Fact]
     public async Task All_data_are_there_again_after_a_kill()
     {
         await using var server = await SingleServer.ReadyAsync("--server.authentication", "false");

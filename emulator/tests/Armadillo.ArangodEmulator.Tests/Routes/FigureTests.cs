@@ -32,6 +32,14 @@ public sealed partial class FigureTests
     }
 
     [Fact]
+    public async Task Version_4_has_only_the_path_without_v2()
+    {
+        await using var server = await SingleServer.ReadyAsync("--server.authentication", "false", "--emulator.version", "4.0.0");
+        Assert.Equal(404, (await server.GetAsync("/_admin/metrics/v2")).Status);
+        Assert.Contains("# TYPE", await Requests.TextAsync(server.Port, "/_admin/metrics"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Memory_and_cores_are_what_the_environment_says()
     {
         using var scratch = new ScratchDirectory();

@@ -68,7 +68,7 @@ public sealed class ClusterTransactionTests : IAsyncLifetime
         Assert.Equal("aborted", await EndAsync(id, HttpMethod.Delete));
         Assert.Equal("[1,2,3]", await NumbersAsync(null));
         Assert.Equal((400, 1653L), Error(await SendAsync(HttpMethod.Put, $"{Root}/{id}", null)));
-        Assert.Equal((404, 1655L), Error(await InAsync(id, HttpMethod.Get, $"{Documents}/a", null)));
+        Assert.Equal((410, 1654L), Error(await InAsync(id, HttpMethod.Get, $"{Documents}/a", null)));
 
         var query = """{"query":"FOR i IN ['u', 'v', 'w', 'x', 'y', 'z', 'a'] INSERT { _key: i, n: 9 } INTO products"}""";
         Assert.Equal((409, 1210L), Error(await SendAsync(HttpMethod.Post, "/_api/cursor", query)));

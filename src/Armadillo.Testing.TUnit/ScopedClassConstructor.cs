@@ -46,7 +46,7 @@ internal sealed class ScopedClassConstructor
             {
                 return await CreateInScopeAsync(assemblyRun, run, type, context.Metadata.TestDetails).ConfigureAwait(false);
             }
-            catch (TestSkippedException e)
+            catch (Exception e) when (TestSkippedException.Skips(e))
             {
                 throw new SkipTestException(e.Message);
             }
@@ -167,7 +167,7 @@ internal sealed class ScopedTestExecutor(ITestExecutor? inner) : ITestExecutor
                 var body = inner?.ExecuteTest(context, action) ?? action();
                 await scope.WaitForBodyAsync(body.AsTask(), cancellation.Cancel).ConfigureAwait(false);
             }
-            catch (TestSkippedException e)
+            catch (Exception e) when (TestSkippedException.Skips(e))
             {
                 throw new SkipTestException(e.Message);
             }

@@ -78,7 +78,7 @@ internal static class Results
     public static Exception GetException(TestResult result) =>
         result.TestFailureException?.InnerException ?? result.TestFailureException ?? new InvalidOperationException($"The test ended as {result.Outcome}.");
 
-    public static TestResult FromException(Exception exception) => exception is TestSkippedException
+    public static TestResult FromException(Exception exception) => TestSkippedException.Skips(exception)
         ? new TestResult { Outcome = UnitTestOutcome.Inconclusive, TestFailureException = new AssertInconclusiveException(exception.Message) }
         : new TestResult { Outcome = UnitTestOutcome.Failed, TestFailureException = exception };
 

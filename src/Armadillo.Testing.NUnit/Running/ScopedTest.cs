@@ -43,7 +43,7 @@ internal sealed class ScopedTest(IRepeatTest? repetition) : IRepeatTest
                     run.Scope.Enter();
                     ExecuteAttempt(context);
                 }
-                catch (TestSkippedException e)
+                catch (Exception e) when (TestSkippedException.Skips(e))
                 {
                     context.CurrentResult.SetResult(ResultState.Ignored, e.Message);
                 }
@@ -142,7 +142,10 @@ internal sealed class FailureRecorder : IWrapTestMethod
             catch (Exception e)
             {
                 run.BodyException = e;
-                if (FindSkipException(e) is { } skip)
+
+                // Within Assert.Multiple, a failed assertion is only recorded, and the test goes on.
+                var hasFailed = context.CurrentResult.AssertionResults.Any(assertion => assertion.Status == AssertionStatus.Failed);
+                if (!hasFailed && FindSkipException(e) is { } skip)
                 {
                     throw new IgnoreException(skip.Message);
                 }

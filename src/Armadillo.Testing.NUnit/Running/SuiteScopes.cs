@@ -1,5 +1,6 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.TestLifetime.SetUps;
+using NUnit.Framework;
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;
 using NUnit.Framework.Internal.Execution;
@@ -30,6 +31,7 @@ internal static class SuiteScopes
                 Methods = [.. suite.OneTimeSetUpMethods.Select(method => Identify(method, suite))],
             });
             TestTree.SetScope(suite, scope);
+            SkippingMethod.Wrap(suite.SetUpMethods);
             Announce(suite.OneTimeSetUpMethods, isTearDown: false);
             Announce(suite.OneTimeTearDownMethods, isTearDown: true);
         }
@@ -51,7 +53,7 @@ internal static class SuiteScopes
         {
             if (methods[index] is not AnnouncedMethod)
             {
-                methods[index] = new AnnouncedMethod(methods[index], isTearDown);
+                methods[index] = new AnnouncedMethod(new SkippingMethod(methods[index]), isTearDown);
             }
         }
     }
@@ -62,15 +64,31 @@ internal static class SuiteScopes
     {
         object? IMethodInfo.Invoke(object? fixture, params object?[]? args)
         {
-            var scope = TestTree.GetScope(TestExecutionContext.CurrentContext.CurrentTest);
+            var suite = TestExecutionContext.CurrentContext.CurrentTest;
+            var scope = TestTree.GetScope(suite);
             if (isTearDown)
             {
                 scope?.BeginTearDown();
             }
 
+            if (scope is not null && FindSkipReason(suite, scope) is { } reason)
+            {
+                // A teardown has nothing to undo. NUnit awaits the result of an asynchronous one.
+                return isTearDown ? Task.CompletedTask : throw new IgnoreException(reason);
+            }
+
             scope?.BeginCode();
             return inner.Invoke(fixture, args);
         }
+
+        /// <summary>Decides once for a class, before the first of its one-time methods.</summary>
+        private string? FindSkipReason(Test suite, SetUpScope scope) => TestTree.GetSkipReason(suite, () =>
+        {
+            var ownFixtures = (suite.TypeInfo as TestClassTypeInfo)?.Class.Fixtures ?? [];
+            return suite is TestFixture && !isTearDown
+                ? scope.FindSkipReason(ownFixtures.Concat(TestTree.GetEnclosingFixtures(suite)))
+                : null;
+        });
     }
 
     /// <summary>

@@ -28,6 +28,10 @@ internal static class TestTree
 
     public static void SetScope(ITest suite, SetUpScope scope) => _nodes.GetOrCreateValue(suite).Scope = scope;
 
+    /// <summary>Returns why the one-time methods of a suite do not run; null when they do. Only the first call finds that out.</summary>
+    public static string? GetSkipReason(ITest suite, Func<string?> find) =>
+        (_nodes.GetOrCreateValue(suite).SkipReason ??= new Lazy<string?>(find)).Value;
+
     /// <summary>The running fixtures around a test: those that its enclosing suites started in their set-up.</summary>
     public static IEnumerable<ITopologyFixture> GetEnclosingFixtures(ITest? test) => EnumerateNodes(test).SelectMany(n => n.Fixtures).Where(f => f.IsRunning);
 
@@ -65,6 +69,8 @@ internal static class TestTree
         public AssemblyRun? Run { get; set; }
 
         public SetUpScope? Scope { get; set; }
+
+        public Lazy<string?>? SkipReason { get; set; }
 
         public IReadOnlyList<ITopologyFixture> Fixtures => _fixtures;
 

@@ -153,7 +153,8 @@ internal sealed class ScopedTestRunner(
         scope.Enter();
         var result = await aggregator.RunAsync(() => InvokeInScopeAsync(scope, aggregator)).ConfigureAwait(false);
         var failure = aggregator.ToException();
-        var outcome = failure is null ? TestOutcome.Passed : failure is TestSkippedException ? TestOutcome.Skipped : TestOutcome.Failed;
+        var outcomeOfFailure = TestSkippedException.Skips(failure) ? TestOutcome.Skipped : TestOutcome.Failed;
+        var outcome = failure is null ? TestOutcome.Passed : outcomeOfFailure;
         var problems = await scope.EndAsync(outcome, failure).ConfigureAwait(false);
         if (failure is not null && problems.Any(problem => problem is InstanceCrashedException && problem.InnerException == failure))
         {
@@ -236,7 +237,8 @@ internal sealed class SkippingMessageBus(IMessageBus inner) : IMessageBus
 
     public bool QueueMessage(IMessageSinkMessage message)
     {
-        if (message is ITestFailed { ExceptionTypes: [var type, ..], Messages: [var reason, ..] } failed && type == typeof(TestSkippedException).FullName)
+        if (message is ITestFailed { Messages: [var reason, ..] } failed
+            && TestSkippedException.Skips(failed.ExceptionTypes, failed.Messages))
         {
             Interlocked.Increment(ref _skippedCount);
             return inner.QueueMessage(new TestSkipped(failed.Test, reason));

@@ -69,7 +69,7 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
     /// <summary>How the last test ended.</summary>
     public TestOutcome Outcome => _deferredMessages.FirstOrDefault() switch
     {
-        ITestFailed { ExceptionTypes: [var type, ..] } when type == typeof(TestSkippedException).FullName => TestOutcome.Skipped,
+        ITestFailed failed when TestSkippedException.Skips(failed.ExceptionTypes, failed.Messages) => TestOutcome.Skipped,
         ITestFailed => TestOutcome.Failed,
         ITestSkipped => TestOutcome.Skipped,
         _ => TestOutcome.Passed,

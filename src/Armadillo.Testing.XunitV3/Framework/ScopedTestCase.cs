@@ -239,7 +239,12 @@ internal sealed class ScopedTestContext(
 
     public ScopedArguments Arguments => arguments;
 
-    public override string? GetSkipReason(Exception? exception) => exception is TestSkippedException ? exception.Message : base.GetSkipReason(exception);
+    public override string? GetSkipReason(Exception? exception)
+    {
+        // xUnit wraps what a fixture throws.
+        var cause = exception is TestPipelineException ? exception.InnerException : exception;
+        return TestSkippedException.Skips(cause) ? cause!.Message : base.GetSkipReason(exception);
+    }
 
 #if XUNIT4
     protected override object? InvokeTestMethod(object? testClassInstance) => WaitForBody(base.InvokeTestMethod(testClassInstance));

@@ -25,7 +25,7 @@ internal static class SelfRunningTestCase
             // The first scope begins now, because a runner that retries announces a test only after it has run.
             scope = await scopes.BeginAsync(testCase.UniqueID, testCase.TestCaseDisplayName).ConfigureAwait(true);
         }
-        catch (TestSkippedException e)
+        catch (Exception e) when (TestSkippedException.Skips(e))
         {
             XunitRunnerHelper.SkipTestCases(arguments.MessageBus, arguments.CancellationTokenSource, [testCase], e.Message);
             return new RunSummary { Total = 1, Skipped = 1 };
@@ -99,7 +99,7 @@ internal sealed class DeferringMessageBus(IMessageBus inner) : IMessageBus
 
         if (message is ITestFailed failed)
         {
-            if (IgnoresFailures || (failed.ExceptionTypes is [var type, ..] && type == typeof(TestSkippedException).FullName))
+            if (IgnoresFailures || TestSkippedException.Skips(failed.ExceptionTypes, failed.Messages))
             {
                 message = Skip(failed);
             }

@@ -44,14 +44,22 @@ internal sealed class ArmadilloConfiguration
     /// <summary>Returns whether <see cref="Bind"/> may change an object.</summary>
     public bool HasSectionFor(object target) => _sections.Any(section => section.TargetType.IsInstanceOfType(target));
 
+    /// <summary>Returns whether a property of an object is configured, even if only with its default value.</summary>
+    public bool HasValueFor(object target, string property) => GetSections(target)
+        .Any(section => section.GetChildren().Any(child => child.Key.Equals(property, StringComparison.OrdinalIgnoreCase)));
+
     /// <summary>Sets the configured properties of an object. A longer path wins: <c>ArangoDb:Cluster</c> over <c>ArangoDb</c>.</summary>
     public void Bind(object target)
     {
-        foreach (var section in _sections.Where(section => section.TargetType.IsInstanceOfType(target)))
+        foreach (var section in GetSections(target))
         {
-            (section.Path.Length == 0 ? _values! : _values!.GetSection(section.Path)).Bind(target);
+            section.Bind(target);
         }
     }
+
+    private IEnumerable<IConfiguration> GetSections(object target) => _sections
+        .Where(section => section.TargetType.IsInstanceOfType(target))
+        .Select(section => section.Path.Length == 0 ? _values! : _values!.GetSection(section.Path));
 
     private static void ReadFile(ConfigurationValues values, string path, string? fileFromVariable)
     {

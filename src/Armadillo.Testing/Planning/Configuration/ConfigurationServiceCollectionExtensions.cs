@@ -60,8 +60,18 @@ public static class ConfigurationServiceCollectionExtensions
     public static TSpec GetConfiguredSpec<TSpec>(this IServiceProvider services)
         where TSpec : ITopologySpec, new()
     {
+        var configuration = services.GetRequiredService<ArmadilloConfiguration>();
+        object configured = new TSpec();
+        configuration.Bind(configured);
+
+        // The binder also assigns each default to its property, and a spec could no longer tell which ones have been set.
         object spec = new TSpec();
-        services.GetRequiredService<ArmadilloConfiguration>().Bind(spec);
+        var settings = typeof(TSpec).GetProperties().Where(property => property is { CanRead: true, SetMethod.IsPublic: true });
+        foreach (var property in settings.Where(property => configuration.HasValueFor(spec, property.Name)))
+        {
+            property.SetValue(spec, property.GetValue(configured));
+        }
+
         return (TSpec)spec;
     }
 }

@@ -22,6 +22,20 @@ public interface ITopologySpec
     static virtual bool SharesEqualServers => false;
 
     /// <summary>
+    /// Whether fixtures with this spec share one server, for a kit in which that depends on the values of the spec. The option
+    /// <see cref="TestOptions.Sharing"/> overrides this. Default: false.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    bool SharesServersByDefault => false;
+
+    /// <summary>
+    /// Whether a test that asks for the fixture gets exclusive access even if it also asks for an isolated resource, so that what it
+    /// changes through the fixture is reset. Default: false.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    bool IsFixtureExclusive => false;
+
+    /// <summary>
     /// Names of the properties that code has set. In a <see cref="SystemSpec"/> they win over configured settings even when they have their
     /// default values, which otherwise look like properties that nobody has set. Default: none.
     /// </summary>

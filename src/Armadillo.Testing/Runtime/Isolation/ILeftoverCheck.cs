@@ -12,6 +12,9 @@ public interface ILeftoverCheck
     /// <summary>What one item is, for example <c>database</c>.</summary>
     string Kind { get; }
 
+    /// <summary>A sentence for the message about such leftovers, which says how to avoid it. Default: none.</summary>
+    string? Advice => null;
+
     /// <summary>Lists the existing items by unique names, in the order in which leftovers must be removed.</summary>
     /// <param name="cancellationToken">Cancels the request.</param>
     Task<IReadOnlyCollection<string>> ListAsync(CancellationToken cancellationToken);

@@ -5,8 +5,9 @@ namespace Armadillo.Testing;
 /// </summary>
 public sealed class TestLeftoversException : Exception
 {
-    internal TestLeftoversException(string topology, IReadOnlyList<string> leftovers, IReadOnlyList<string> notRemoved)
-        : base(Compose(topology, leftovers, notRemoved)) => Leftovers = leftovers;
+    internal TestLeftoversException(
+        string topology, IReadOnlyList<string> leftovers, IReadOnlyList<string> notRemoved, IEnumerable<string> advice)
+        : base(string.Join(' ', advice.Prepend(Compose(topology, leftovers, notRemoved)))) => Leftovers = leftovers;
 
     /// <summary>The objects that were left behind, for example <c>database orders</c>.</summary>
     public IReadOnlyList<string> Leftovers { get; }

@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
 using Armadillo.Testing.Disks;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Faults;
 using Armadillo.Testing.Instances;
 using Armadillo.Testing.Links;
@@ -101,6 +102,8 @@ internal sealed class TopologyParts : IDisposable
     public TopologyLinks? Links { get; }
 
     public TopologyFaults Faults { get; }
+
+    public HeldFailurePoints HeldFailurePoints { get; } = new();
 
     public RequestLog Requests { get; }
 

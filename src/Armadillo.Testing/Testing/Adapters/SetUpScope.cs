@@ -76,6 +76,8 @@ public sealed class SetUpScope
 
     internal bool IsClass => _description.IsClass;
 
+    internal bool IsWholeRun => _description.IsWholeRun;
+
     /// <summary>The fixtures whose addresses its code, or that of a scope around it, may have stored.</summary>
     internal IEnumerable<ITopologyFixture> KnownFixtures => _used.Keys.Concat(_parent?.KnownFixtures ?? []);
 
@@ -102,6 +104,19 @@ public sealed class SetUpScope
                 await TakeAsync(known, isBeforeCode: true).ConfigureAwait(false);
             });
         }
+    }
+
+    /// <summary>
+    /// Returns why all tests of the class will be skipped, if that shows before its set-up has run; otherwise <see langword="null"/>.
+    /// </summary>
+    /// <param name="fixtures">The running fixtures of the class.</param>
+    public string? FindSkipReason(IEnumerable<ITopologyFixture> fixtures)
+    {
+        ArgumentNullException.ThrowIfNull(fixtures);
+        List<TestBed> testBeds = [.. fixtures.Select(fixture => fixture.TestBed).OfType<TestBed>().Distinct()];
+        string? reason = null;
+        Block(async () => reason = await EarlyRequirements.FindSkipReasonAsync(Type, testBeds).ConfigureAwait(false));
+        return reason;
     }
 
     /// <summary>Ends the set-up. Without this call, it ends when the first test begins.</summary>

@@ -56,7 +56,19 @@ internal static class TestClasses
             return false;
         }
 
+        // The failure points of a set-up are turned off and on between the tests.
+        if (!testBed.Topology.Parts.HeldFailurePoints.IsEmpty)
+        {
+            return false;
+        }
+
         if (types.Append(testClass).Any(type => type.IsDefined(typeof(ExclusiveAccessAttribute), inherit: true)))
+        {
+            return false;
+        }
+
+        if (testBed.Topology.Plan.Spec.Parts.Any(part => part.Source is ITopologySpec { IsFixtureExclusive: true })
+            && fixtures.Any(fixture => fixture.TestBed == testBed && types.Exists(type => type.IsInstanceOfType(fixture))))
         {
             return false;
         }

@@ -82,16 +82,17 @@ public sealed class TestScope
     }
 
     /// <summary>Ends the set-up of the class, for a framework that runs it after the first test has begun.</summary>
-    public Task EndClassSetUpAsync()
+    public async Task EndClassSetUpAsync()
     {
         if (SetUp is not null || _assemblyRun.SetUps.Find(_fixtures.TestClass) is not { } setUp)
         {
-            return Task.CompletedTask;
+            return;
         }
 
         SetUp = setUp;
         Leases.SetUp = setUp.SetUp;
-        return setUp.PrepareTestAsync(_fixtures.HostSearch, [], static () => Task.CompletedTask);
+        await setUp.PrepareTestAsync(_fixtures.HostSearch, [], static () => Task.CompletedTask).ConfigureAwait(false);
+        await Task.WhenAll(Leases.All.Select(lease => HeldPointsOn.TurnOnAsync(lease, CancellationToken))).ConfigureAwait(false);
     }
 
     /// <summary>Adds to the framework's constructor arguments what the framework cannot supply: services and fixtures.</summary>
@@ -209,7 +210,7 @@ public sealed class TestScope
         }
         catch (Exception e)
         {
-            var end = new TestEnd(e is TestSkippedException ? TestOutcome.Skipped : TestOutcome.Failed, e);
+            var end = new TestEnd(TestSkippedException.Skips(e) ? TestOutcome.Skipped : TestOutcome.Failed, e);
             await scope.Leases.EndAsync(end, hasRun: false).ConfigureAwait(false);
 
             // The test fails with the exception that has prevented it.

@@ -214,6 +214,7 @@ internal sealed class FixtureHost(FixtureDefinition definition)
         }
 
         await definition.OnStartedAsync(cancellationToken).ConfigureAwait(false);
+        await testBed.Topology.Parts.HeldFailurePoints.ConfirmAsync(owner: null, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task ReleaseAsync()

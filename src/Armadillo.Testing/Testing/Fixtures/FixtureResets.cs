@@ -1,6 +1,9 @@
 using Armadillo.Testing.Adapters;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Logs;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Fixtures;
 
@@ -10,6 +13,7 @@ namespace Armadillo.Testing.Fixtures;
 internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixture)
 {
     private RequestedResets? _resets;
+    private bool _hasWarned;
 
     private string Name => fixture.GetType().Name;
 
@@ -60,6 +64,7 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
         resets.KeepBaseline();
         access.NoteServersUsed();
         access.NoteRequestedReset();
+        WarnIfDataStays(testBed);
         if (scope is not null && scope.MustIsolate(fixture, testBed))
         {
             await access.GiveAddressAsync(scope, testBed).ConfigureAwait(false);
@@ -79,6 +84,21 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
         if (testBed.NeedsReplacement)
         {
             throw testBed.CreateReplacementException("Fresh servers cannot be started during a test.");
+        }
+    }
+
+    /// <summary>A test gets the warning in its output. The console shows it once, because a passing test hides its output.</summary>
+    private void WarnIfDataStays(TestBed testBed)
+    {
+        var warnings = testBed.Services.GetServices<KitResetWarnings>().SelectMany(kit => kit.Find()).Distinct().ToList();
+        var isFirst = warnings.Count > 0 && !Interlocked.Exchange(ref _hasWarned, true);
+        foreach (var warning in warnings)
+        {
+            testBed.Topology.Events.Append(new Note(warning) { IsWarning = true });
+            if (isFirst)
+            {
+                (access.Host.AssemblyRun?.Warn ?? ConsoleLine.WriteAlways)($"[{testBed.Topology.Name}] warning: {warning}");
+            }
         }
     }
 

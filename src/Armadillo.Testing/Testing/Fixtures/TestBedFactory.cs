@@ -76,6 +76,11 @@ internal static class TestBedFactory
 
             var reports = new TestBedReports(options, assemblyRun?.WriteProgress ?? (static _ => { }), assemblyRun?.CiReport);
             var spec = definition.CreateSpec(services);
+            if (assemblyRun is not null && spec.SharesServersByDefault && !needsOwnServers)
+            {
+                options.Sharing = FindConfiguredSharing(services, fallback: TopologySharing.EqualSpecs);
+            }
+
             var testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports)
             {
                 Summary = assemblyRun?.TimeSummary,
@@ -103,6 +108,23 @@ internal static class TestBedFactory
             services.Dispose();
             throw;
         }
+    }
+
+    /// <summary>The options exist before the spec does, and do not show whether their value is the default or a choice.</summary>
+    private static TopologySharing FindConfiguredSharing(IServiceProvider services, TopologySharing fallback)
+    {
+        var options = new TestOptions { Sharing = fallback };
+        foreach (var configuration in services.GetServices<IConfigureOptions<TestOptions>>())
+        {
+            configuration.Configure(options);
+        }
+
+        foreach (var configuration in services.GetServices<IPostConfigureOptions<TestOptions>>())
+        {
+            configuration.PostConfigure(Microsoft.Extensions.Options.Options.DefaultName, options);
+        }
+
+        return options.Sharing;
     }
 
     private static void ApplyAttributes(Type fixtureType, IServiceCollection collection, bool sweepsSuite)

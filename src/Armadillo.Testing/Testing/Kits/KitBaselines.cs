@@ -7,3 +7,6 @@ internal sealed record KitBaselines(Func<IEnumerable<ServerBaseline>> Create)
     /// <summary>Returns whether the kit resets a server of this topology.</summary>
     public Func<TopologySpec, bool> AppliesTo { get; init; } = static _ => true;
 }
+
+/// <summary>Says which servers of a kit keep their data when code asks for a reset.</summary>
+internal sealed record KitResetWarnings(Func<IEnumerable<string>> Find);

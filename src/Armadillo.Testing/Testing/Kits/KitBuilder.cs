@@ -56,6 +56,16 @@ public sealed class KitBuilder<TServer>
         return this;
     }
 
+    /// <summary>Warns code that calls a fixture's <c>ResetAsync</c> when the data of a server stays as it is.</summary>
+    /// <param name="find">Returns the warning with its remedy; <see langword="null"/> for a server whose data is reset.</param>
+    public KitBuilder<TServer> WithResetWarning(Func<TServer, string?> find)
+    {
+        ArgumentNullException.ThrowIfNull(find);
+        _services.AddSingleton(provider =>
+            new KitResetWarnings(() => provider.GetRequiredService<KitServers<TServer>>().All.Select(find).OfType<string>()));
+        return this;
+    }
+
     /// <summary>Adds a hint to a test, or to the start of an application, that has failed with an error of the server.</summary>
     /// <param name="text">A part of the error, in the exception or in the server's log.</param>
     /// <param name="advice">A sentence that says what to change.</param>
@@ -164,10 +174,24 @@ public sealed class KitBuilder<TServer>
     public KitBuilder<TServer> WithLeftoverCheck(
         string kind,
         Func<TServer, CancellationToken, Task<IReadOnlyCollection<string>>> listAsync,
-        Func<TServer, string, CancellationToken, Task> removeAsync)
+        Func<TServer, string, CancellationToken, Task> removeAsync) => WithLeftoverCheck(kind, listAsync, removeAsync, advice: null);
+
+    /// <summary>Removes and reports leftovers, with a sentence that says how to avoid the report.</summary>
+    /// <param name="kind">What one item is, for example <c>database</c>.</param>
+    /// <param name="listAsync">Lists the existing items by unique names.</param>
+    /// <param name="removeAsync">Removes an item. It may be gone already.</param>
+    /// <param name="advice">The sentence; <see langword="null"/> for none.</param>
+    public KitBuilder<TServer> WithLeftoverCheck(
+        string kind,
+        Func<TServer, CancellationToken, Task<IReadOnlyCollection<string>>> listAsync,
+        Func<TServer, string, CancellationToken, Task> removeAsync,
+        string? advice)
     {
         _services.AddSingleton<ILeftoverCheck>(provider =>
-            new KitLeftoverCheck<TServer>(provider.GetRequiredService<KitServers<TServer>>(), kind, listAsync, removeAsync));
+            new KitLeftoverCheck<TServer>(provider.GetRequiredService<KitServers<TServer>>(), kind, listAsync, removeAsync)
+            {
+                Advice = advice,
+            });
         return this;
     }
 

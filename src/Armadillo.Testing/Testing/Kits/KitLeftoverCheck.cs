@@ -10,6 +10,8 @@ internal sealed class KitLeftoverCheck<TServer>(
 {
     public string Kind => kind;
 
+    public string? Advice { get; init; }
+
     public async Task<IReadOnlyCollection<string>> ListAsync(CancellationToken cancellationToken)
     {
         var lists = await Task.WhenAll(servers.GetCurrent().Select(async server =>

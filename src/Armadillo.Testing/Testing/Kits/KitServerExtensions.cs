@@ -13,6 +13,16 @@ public static class KitServerExtensions
         return instance.Parts.Run;
     }
 
+    /// <summary>Adds a note from a seed step to the timeline. A fixture also shows a warning on the console when it has started.</summary>
+    /// <param name="instance">One of the instances that the step has received.</param>
+    /// <param name="note">The note.</param>
+    public static void AddNote(this IInstanceInfo instance, Note note)
+    {
+        ArgumentNullException.ThrowIfNull(instance);
+        ArgumentNullException.ThrowIfNull(note);
+        ((Instance)instance).Parts.Host.Events.Append(note with { Instance = instance.Name });
+    }
+
     /// <summary>Runs a command in the container of a server.</summary>
     /// <param name="instance">The server.</param>
     /// <param name="command">Program and arguments.</param>

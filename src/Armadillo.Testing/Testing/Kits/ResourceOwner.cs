@@ -40,6 +40,9 @@ public sealed class ResourceOwner
     /// </summary>
     public bool IsSettingUp => _isSetUp && !_hasEnded;
 
+    /// <summary>Whether this is <c>OnStartedAsync</c> of a fixture.</summary>
+    internal bool IsFixture => Test is null && !_isSetUp;
+
     /// <summary>The owner that takes its place when it has ended; null for none.</summary>
     internal ResourceOwner? Successor { get; set; }
 

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Armadillo.Testing;
 
 /// <summary>
@@ -8,6 +10,13 @@ namespace Armadillo.Testing;
 [AttributeUsage(AttributeTargets.Method | AttributeTargets.Class | AttributeTargets.Assembly, AllowMultiple = true)]
 public abstract class RequirementAttribute : Attribute
 {
+    /// <summary>
+    /// Whether the requirement also skips the one-time set-up of an NUnit class. Override it for one that no set-up can fulfill, such as
+    /// a feature of the server's build. Default: false.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public virtual bool IsCheckedBeforeSetUp => false;
+
     /// <summary>Whether the attribute stands on the assembly.</summary>
     internal bool IsOnAssembly { get; set; }
 

@@ -97,6 +97,11 @@ internal sealed class TestBedReports(TestOptions options, Action<string> writePr
             }
         }
 
+        foreach (var warning in topology.Events.Events.OfType<Note>().Where(note => note.IsWarning))
+        {
+            ConsoleLine.WriteAlways(topology.HideSecrets($"[{topology.Name}] warning: {warning.Text}"));
+        }
+
         var duration = Stopwatch.GetElapsedTime(startTimestamp);
         ciReport?.AddStart(topology.Name, topology.ServerDescription, duration);
         var reuse = topology.Plan.IsContinued ? "was reused and " : "";

@@ -22,6 +22,7 @@ internal static class TestSteps
         new FailureReport(lease),
         new FailureAdvice(lease),
         new ClassData(lease),
+        new HeldPointsOff(lease),
         new QuietServers(lease),
         new KitStateCapture(lease),
         new UsageGrowth(lease),
@@ -36,6 +37,7 @@ internal static class TestSteps
         new ServersWithoutKit(lease),
         new ServerState(lease),
         new FailurePointResults(lease),
+        new HeldPointsOn(lease),
     ];
 
     /// <summary>Begins the steps. After an exception, <see cref="EndAsync"/> ends those that have begun.</summary>

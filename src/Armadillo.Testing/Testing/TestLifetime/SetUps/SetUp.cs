@@ -25,6 +25,7 @@ internal sealed class SetUp
     /// <summary>The topology of each test bed at the time when the set-up asked for it.</summary>
     private readonly ConcurrentDictionary<TestBed, Topology> _used = [];
     private readonly ConcurrentDictionary<TestBed, bool> _started = [];
+    private readonly ConcurrentDictionary<Topology, bool> _withFailurePoints = [];
     private volatile SetUpPhase _phase;
 
     public SetUp(string name, SetUp? parent, LeaseQueue queue)
@@ -60,6 +61,11 @@ internal sealed class SetUp
     }
 
     public bool IsRunningCode => _phase is SetUpPhase.SettingUp or SetUpPhase.TearingDown;
+
+    /// <summary>The topologies on which the code has set failure points.</summary>
+    public IEnumerable<Topology> TopologiesWithFailurePoints => _withFailurePoints.Keys;
+
+    public void NoteFailurePoint(Topology topology) => _withFailurePoints[topology] = true;
 
     public void NoteUse(TestBed testBed) => _used.TryAdd(testBed, testBed.Topology);
 

@@ -150,6 +150,8 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         if (owner.Phase == SetUpPhase.SettingUp)
         {
+            await Task.WhenAll(_leases.Keys.Select(testBed => testBed.Topology.Parts.HeldFailurePoints.EndSetUpAsync(owner)))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await SaveAllAsync().ConfigureAwait(false);
             ShareOnceOnlyWork(ServerEffect.MayWrite);
             owner.Phase = SetUpPhase.Testing;
@@ -178,6 +180,8 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         owner.Guards.StopListening();
         owner.Guards.ForgetCleared();
         _holds.StopKeeping();
+        await Task.WhenAll(owner.TopologiesWithFailurePoints.Select(topology => topology.Parts.HeldFailurePoints.EndAsync(owner)))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         OpenLeases.FindAll(lease => !lease.KeepsTearDown).ForEach(lease => lease.Abandon());
         await CloseAsync(keepsServers: false).ConfigureAwait(false);
     }

@@ -69,7 +69,8 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
                 $"{lease.Run.Test.DisplayName} left items that could not be removed: {string.Join("; ", notRemoved)}");
         }
 
-        var problem = new TestLeftoversException(lease.Topology.Name, [.. leftovers.Select(leftover => leftover.ToString())], notRemoved);
+        var advice = leftovers.Select(leftover => leftover.Check.Advice).OfType<string>().Distinct();
+        var problem = new TestLeftoversException(lease.Topology.Name, [.. leftovers.Select(item => item.ToString())], notRemoved, advice);
         lease.Topology.Events.Append(new Note(problem.Message));
         if (lease.TestBed.Options.Leftovers == LeftoverMode.Fail)
         {

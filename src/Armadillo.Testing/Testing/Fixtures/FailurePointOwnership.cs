@@ -1,0 +1,68 @@
+using System.ComponentModel;
+using Armadillo.Testing.Adapters;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.TestLifetime.SetUps;
+
+namespace Armadillo.Testing.Kits;
+
+/// <summary>For kits: decides from the calling code to which tests a failure point belongs.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class FailurePointOwnership
+{
+    /// <summary>Makes a point hold for each test of the fixture or the class whose set-up is calling.</summary>
+    /// <param name="topology">The topology on which the point has just been set.</param>
+    /// <param name="point">Turns the point on and off.</param>
+    /// <returns>False when the caller is a test, or may be one. The kit then clears the point after that test.</returns>
+    public static bool TryHold(this Topology topology, IHeldFailurePoint point)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        ArgumentNullException.ThrowIfNull(point);
+        if (!IsOutsideOfTests(topology, out var setUp) || setUp is { Phase: not SetUpPhase.SettingUp })
+        {
+            return false;
+        }
+
+        topology.Parts.HeldFailurePoints.Add(point, setUp);
+        setUp?.NoteFailurePoint(topology);
+        return true;
+    }
+
+    /// <summary>
+    /// Ends a point that is being cleared by the set-up that has set it. One that a test clears is set again for the next test.
+    /// </summary>
+    /// <param name="topology">The topology of the point.</param>
+    /// <param name="point">What <see cref="TryHold"/> was given.</param>
+    public static void ReleaseIfOwner(this Topology topology, IHeldFailurePoint point)
+    {
+        ArgumentNullException.ThrowIfNull(topology);
+        if (IsOutsideOfTests(topology, out var setUp))
+        {
+            topology.Parts.HeldFailurePoints.Remove(point, setUp);
+        }
+    }
+
+    /// <param name="topology">The topology.</param>
+    /// <param name="setUp">The set-up that is calling; null for code that serves all tests of the fixture.</param>
+    private static bool IsOutsideOfTests(Topology topology, out SetUp? setUp)
+    {
+        setUp = null;
+        if (ResourceOwner.Current is { IsFixture: true })
+        {
+            return true;
+        }
+
+        if (ResourceOwner.Current is { Test: not null })
+        {
+            return false;
+        }
+
+        if (SetUpScope.Current is { } scope)
+        {
+            setUp = scope.IsWholeRun ? null : scope.SetUp;
+            return scope.SetUp.IsRunningCode;
+        }
+
+        // Without an adapter, nothing tells a test from other code.
+        return AssemblyRun.Current is { TestCount: 0 } && topology.Events.CurrentTest is null;
+    }
+}

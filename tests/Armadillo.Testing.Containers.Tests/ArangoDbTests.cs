@@ -38,6 +38,26 @@ public sealed class ArangoDbTests : ContainerTest
 
     [Fact]
     [Needs("container-engine", "native-emulator")]
+    public async Task The_password_variable_of_the_image_works_and_its_init_scripts_get_a_warning()
+    {
+        await ArangodImage.BuildAsync(Starter);
+        await using var services =
+            new ServiceCollection().AddArmadillo(options => options.RootDirectory = Root).AddArangoDb().BuildServiceProvider();
+        var spec = new SingleServerSpec
+        {
+            Arangod = Arangod.FromImage(ArangodImage.Name),
+            Environment = new Dictionary<string, string> { ["ARANGO_ROOT_PASSWORD"] = "secret" },
+        };
+
+        await using var single = await services.GetRequiredService<IArangoStarter>().StartAsync(spec);
+
+        Assert.NotEmpty(await single.Server.LogInAsync("root", "secret"));
+        var warning = Assert.Single(single.Topology.Events.Events.OfType<Note>(), note => note.IsWarning);
+        Assert.Matches("/docker-entrypoint-initdb.d have not run.*: seed.js", warning.Text);
+    }
+
+    [Fact]
+    [Needs("container-engine", "native-emulator")]
     public async Task ARMADILLO_ARANGOD_can_name_an_image()
     {
         Environment.SetEnvironmentVariable("ARMADILLO_ARANGOD", $"docker:{ArangodImage.Name}");

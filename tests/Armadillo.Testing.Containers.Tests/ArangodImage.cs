@@ -26,6 +26,7 @@ internal static class ArangodImage
                 COPY arangod /usr/sbin/arangod
                 COPY js /usr/share/arangodb3/js
                 COPY entrypoint.sh /entrypoint.sh
+                COPY js/server/initialize.js /docker-entrypoint-initdb.d/seed.js
                 VOLUME ["/var/lib/arangodb3", "/var/lib/arangodb3-apps"]
                 ENTRYPOINT ["/entrypoint.sh"]
                 EXPOSE 8529

@@ -48,6 +48,25 @@ public sealed class ScenarioTests(NUnitRun run) : SharedScenarioTests(run), ICla
     }
 
     [Fact]
+    public void A_failure_point_of_a_one_time_set_up_holds_for_each_test() => Assert.Equal("Passed", _run["OneTimePoint.Holds"].Outcome);
+
+    [Theory]
+    [InlineData("OneTimeRequirement", "a build without failure points")]
+    [InlineData("OneTimePointOnReleaseBuild", "a build without its debug interface")]
+    public void A_one_time_set_up_that_needs_failure_points_skips_its_tests_on_a_release_build(string testClass, string reason)
+    {
+        var skipped = _run[$"{testClass}.Is_skipped"];
+
+        Assert.Equal("NotExecuted", skipped.Outcome);
+        Assert.Contains(reason, skipped.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("torn down without a set-up", _run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_skip_does_not_hide_an_assertion_that_has_failed_before() =>
+        Assert.Equal("Failed", _run["RecordedFailure.Comes_before_a_failure_point"].Outcome);
+
+    [Fact]
     public void Cleanup_runs_after_each_attempt_of_a_test()
     {
         Assert.Equal(["Passed", "Passed", "Passed"], _run.GetOutcomes("Repeated."));

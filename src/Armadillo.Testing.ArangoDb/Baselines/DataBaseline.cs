@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.ArangoDb.Data;
+using Armadillo.Testing.ArangoDb.Search;
 using Armadillo.Testing.ArangoDb.Topologies;
 using Armadillo.Testing.Kits;
 
@@ -65,7 +66,8 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
 
         try
         {
-            await UndoChangesAsync(position, cancellationToken).ConfigureAwait(false);
+            var lastPass = await UndoChangesAsync(position, cancellationToken).ConfigureAwait(false);
+            await WaitForSearchIndexesAsync(lastPass, cancellationToken).ConfigureAwait(false);
         }
         catch (IrreversibleChangeException e)
         {
@@ -93,7 +95,20 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
     public override Task<IReadOnlyList<string>> DumpAsync(CancellationToken cancellationToken) =>
         new DataDump(server, arango.Exclusions).ReadAsync(cancellationToken);
 
-    private async Task UndoChangesAsync(string? position, CancellationToken cancellationToken)
+    /// <summary>Otherwise the next test could find the documents of this one.</summary>
+    private async Task WaitForSearchIndexesAsync(ResetPass pass, CancellationToken cancellationToken)
+    {
+        var views = pass.Views.ToLookup(entry => entry.Database, entry => entry.View);
+        var indexes = pass.InvertedIndexes.ToLookup(entry => entry.Database, entry => entry.Index);
+        foreach (var database in views.Select(group => group.Key).Union(indexes.Select(group => group.Key)))
+        {
+            await new SearchIndexes(new DatabaseClient(server, database).SendAsync)
+                .WaitAsync(views[database], indexes[database], cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>The last pass, which has changed no definition.</returns>
+    private async Task<ResetPass> UndoChangesAsync(string? position, CancellationToken cancellationToken)
     {
         _position = null;
         for (var number = 1; ; number++)
@@ -105,7 +120,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
             if (pass.ChangedObjects.Concat(pass.ChangedCollections).FirstOrDefault() is not { } difference)
             {
                 _position = position;
-                return;
+                return pass;
             }
 
             if (number == MaxPasses)
@@ -113,7 +128,7 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
                 // An application may never stop writing, and the slow path would not change that.
                 if (HasApplication && pass.ChangedObjects.IsEmpty)
                 {
-                    return;
+                    return pass;
                 }
 
                 throw new IrreversibleChangeException($"{difference} still differs from the baseline");

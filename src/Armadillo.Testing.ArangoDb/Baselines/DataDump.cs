@@ -55,7 +55,7 @@ internal sealed class DataDump(ArangoServer server, ResetExclusions exclusions)
             .ConfigureAwait(false);
         foreach (var index in indexes["indexes"]!.AsArray())
         {
-            Add($"{name}, index", index!, "id", "selectivityEstimate");
+            Add($"{name}, index", StoredCollection.GetIndexDefinition(index!));
         }
 
         foreach (var document in await database.ReadDocumentsAsync(collection, cancellationToken).ConfigureAwait(false))

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Search;
 using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.Baselines;
@@ -24,9 +25,23 @@ internal sealed class ResetPass(ResetExclusions exclusions, bool keepsNewObjects
     /// <summary>The objects that are not in the baseline and have stayed.</summary>
     public ConcurrentQueue<string> KeptObjects { get; } = [];
 
+    /// <summary>The views that remain, each with its database.</summary>
+    public ConcurrentQueue<(string Database, string View)> Views { get; } = [];
+
+    /// <summary>The inverted indexes that remain, each with its database.</summary>
+    public ConcurrentQueue<(string Database, InvertedIndex Index)> InvertedIndexes { get; } = [];
+
     public static string DescribeDatabase(string database) => $"database {database}";
 
     public static string DescribeCollection(string database, string collection) => $"collection {database}.{collection}";
+
+    public void AddInvertedIndexes(string database, string collection, IEnumerable<JsonNode?> indexes)
+    {
+        foreach (var index in SearchIndexes.FindInverted(collection, indexes))
+        {
+            InvertedIndexes.Enqueue((database, index));
+        }
+    }
 
     /// <summary>Returns a copy of an object without some attributes.</summary>
     public static JsonObject Omit(JsonNode node, params string[] names) =>

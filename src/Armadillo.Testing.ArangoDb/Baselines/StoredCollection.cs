@@ -29,6 +29,10 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
 
     public static bool IsDistributedLikeAnother(JsonNode properties) => $"{properties["distributeShardsLike"]}".Length > 0;
 
+    /// <summary>Returns an index without what changes by itself, such as the progress of a vector index's training.</summary>
+    public static JsonObject GetIndexDefinition(JsonNode index) =>
+        ResetPass.Omit(index, "id", "selectivityEstimate", "trainingState", "errorMessage");
+
     public async Task CaptureAsync(CancellationToken cancellationToken)
     {
         _properties = await ReadPropertiesAsync(cancellationToken).ConfigureAwait(false);
@@ -54,6 +58,7 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
         // A new schema or index may reject the documents of the baseline, and an index of the baseline those of the test.
         await RestorePropertiesAsync(pass, cancellationToken).ConfigureAwait(false);
         var indexes = await ReadIndexesAsync(cancellationToken).ConfigureAwait(false);
+        pass.AddInvertedIndexes(database.Name, name, indexes.Values);
         foreach (var (id, index) in indexes.Where(entry => !_indexes.Exists(stored => JsonNode.DeepEquals(stored, entry.Value))))
         {
             var description = $"index {index["name"]} of {Description}";
@@ -122,6 +127,6 @@ internal sealed class StoredCollection(DatabaseClient database, string name)
         var response = await database.GetAsync(IndexesPath, cancellationToken).ConfigureAwait(false);
         return response["indexes"]!.AsArray()
             .Where(index => $"{index!["type"]}" is not ("primary" or "edge"))
-            .ToDictionary(index => $"{index!["id"]}".Split('/')[^1], index => ResetPass.Omit(index!, "id", "selectivityEstimate"));
+            .ToDictionary(index => $"{index!["id"]}".Split('/')[^1], index => GetIndexDefinition(index!));
     }
 }

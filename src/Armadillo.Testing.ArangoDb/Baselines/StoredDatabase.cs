@@ -85,6 +85,7 @@ internal sealed class StoredDatabase(DatabaseClient database)
         var description = ResetPass.DescribeCollection(database.Name, name);
         pass.KeptObjects.Enqueue(description);
         var indexes = await database.GetAsync($"index?collection={Uri.EscapeDataString(name)}", cancellationToken).ConfigureAwait(false);
+        pass.AddInvertedIndexes(database.Name, name, indexes["indexes"]!.AsArray());
         foreach (var index in indexes["indexes"]!.AsArray().Where(index => $"{index!["type"]}" is not ("primary" or "edge")))
         {
             pass.KeptObjects.Enqueue($"index {index!["name"]} of {description}");

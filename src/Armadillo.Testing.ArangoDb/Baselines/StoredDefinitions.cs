@@ -33,6 +33,11 @@ internal sealed class StoredDefinitions
             }
         }
 
+        foreach (var name in current.Keys.Where(_ => _kind == "view"))
+        {
+            pass.Views.Enqueue((_database.Name, name));
+        }
+
         foreach (var name in current.Keys.Except(_definitions.Keys))
         {
             if (pass.KeepsNewObjects)

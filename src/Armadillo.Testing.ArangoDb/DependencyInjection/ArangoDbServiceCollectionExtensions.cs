@@ -2,8 +2,8 @@ using Armadillo.Testing.ArangoDb.Baselines;
 using Armadillo.Testing.ArangoDb.Bundles;
 using Armadillo.Testing.ArangoDb.Cleanup;
 using Armadillo.Testing.ArangoDb.Data;
-using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Idle;
+using Armadillo.Testing.ArangoDb.Isolation;
 using Armadillo.Testing.ArangoDb.Topologies;
 using Armadillo.Testing.Idle;
 using Armadillo.Testing.Kits;
@@ -14,6 +14,10 @@ namespace Armadillo.Testing.ArangoDb;
 /// <summary>Registers the ArangoDB kit.</summary>
 public static class ArangoDbServiceCollectionExtensions
 {
+    private const string ResetAdvice =
+        $"To have the data reset after each test, set {nameof(ArangoSpec.ResetData)} = true in the spec, or ArangoDb:ResetData in "
+        + "armadillo.json.";
+
     /// <summary>
     /// Registers <see cref="IArangoStarter"/> and, for the service containers of fixtures, <see cref="IFailurePoints"/> and <see cref="IAgency"/>.
     /// Needs <c>AddArmadillo()</c>.
@@ -37,6 +41,7 @@ public static class ArangoDbServiceCollectionExtensions
             .WithType(static topology => (topology as ArangoCluster)?.Agency ?? (topology as ArangoAgency)?.Agency)
             .WithTestResource(TestDatabaseFactory.CreateAsync, TestDatabaseFactory.DeleteAsync)
             .WithBaselines(CreateBaselines, static spec => spec.Parts.Any(part => part.Source is ArangoSpec { ResetData: true }))
+            .WithResetWarning(FindResetWarning)
             .WithRecordReader(static topology => GetEntryPoint(topology).Instance, CreateRecordReader)
             .WithActivityProbe(static topology => GetEntryPoint(topology).Instance, CreateProbe);
         services.AddTransient(static provider => GetTopologies(provider).Only.FailurePoints);
@@ -55,18 +60,39 @@ public static class ArangoDbServiceCollectionExtensions
             .WithLeftoverCheck(
                 "database",
                 UnlessReset(static async (topology, token) => await topology.DatabaseNames.GetAsync(token).ConfigureAwait(false)),
-                (topology, name, token) => DataRequests.DeleteAsync(topology, $"/_api/database/{Uri.EscapeDataString(name)}", token));
+                (topology, name, token) => DataRequests.DeleteAsync(topology, $"/_api/database/{Uri.EscapeDataString(name)}", token),
+                ResetAdvice);
         foreach (var check in DatabaseItemCheck.All)
         {
-            kit.WithLeftoverCheck(check.Kind, check.IsCoveredByReset ? UnlessReset(check.ListAsync) : check.ListAsync, check.RemoveAsync);
+            if (check.IsCoveredByReset)
+            {
+                kit.WithLeftoverCheck(check.Kind, UnlessReset(check.ListAsync), check.RemoveAsync, ResetAdvice);
+            }
+            else
+            {
+                kit.WithLeftoverCheck(check.Kind, check.ListAsync, check.RemoveAsync);
+            }
         }
 
         kit.WithLeftoverCheck(
             "user",
             UnlessReset(static async (topology, token) =>
                 [.. (await DataRequests.ListAsync(topology, "/_api/user", token).ConfigureAwait(false)).Select(u => $"{u["user"]}")]),
-            static (topology, name, token) => DataRequests.DeleteAsync(topology, $"/_api/user/{Uri.EscapeDataString(name)}", token));
+            static (topology, name, token) => DataRequests.DeleteAsync(topology, $"/_api/user/{Uri.EscapeDataString(name)}", token),
+            ResetAdvice);
         return services;
+    }
+
+    private static string? FindResetWarning(ArangoTopology topology)
+    {
+        if (topology.IsDeployment)
+        {
+            return $"ResetAsync has not reset the data of {topology.Spec.Arangod}, because others may be using it. "
+                + $"Ask for a {nameof(TestDatabase)}, or let the library start the servers.";
+        }
+
+        var data = topology is ArangoAgency ? "keys of the agency" : "documents of ArangoDB";
+        return topology.Spec.ResetData ? null : $"ResetAsync has not reset the {data}. {ResetAdvice}";
     }
 
     /// <summary>What the reset removes, or keeps for an application, is no leftover.</summary>

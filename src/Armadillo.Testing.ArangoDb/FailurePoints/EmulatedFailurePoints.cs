@@ -1,22 +1,72 @@
 namespace Armadillo.Testing.ArangoDb.FailurePoints;
 
-/// <summary>The failure points that act differently in the emulator. ArangoDB counts no hits, so nothing else would reveal that.</summary>
+/// <summary>
+/// The failure points that the emulator implements. Like ArangoDB, it accepts any name and counts no hits, so only a warning reveals that
+/// a point does nothing, or acts differently on a real server.
+/// </summary>
 internal static class EmulatedFailurePoints
 {
-    /// <summary>Returns the warning for a failure point; null if the emulator and a real server agree.</summary>
-    public static string? DescribeDifference(string name)
+    private const string AtIntermediateCommit = "acts only at an intermediate commit of a large transaction";
+    private const string AtTruncation = "acts only at the end of a truncation";
+
+    private static readonly ArangoRole[] _withData = [ArangoRole.SingleServer, ArangoRole.DbServer];
+    private static readonly ArangoRole[] _allRoles = Enum.GetValues<ArangoRole>();
+
+    /// <summary>Each of these fails a few writes at random, and all writes with the suffix <c>Always</c>.</summary>
+    private static readonly string[] _randomPoints =
+    [
+        "RocksDBCollection::insertFail1", "RocksDBCollection::insertFail2", "RocksDBCollection::modifyFail1",
+        "RocksDBCollection::modifyFail2", "RocksDBCollection::modifyFail3", "RocksDBCollection::removeFail1",
+        "RocksDBCollection::removeFail2",
+    ];
+
+    private static readonly EmulatedPoint[] _points =
+    [
+        .. _randomPoints.Select(name => new EmulatedPoint($"{name}Always", _withData)),
+        .. _randomPoints.Select(name => new EmulatedPoint(name, _withData)),
+        new("removeServer::noRetry", [ArangoRole.Coordinator]),
+        new("HeartbeatThread::sendServerState", [ArangoRole.DbServer, ArangoRole.Coordinator], "has no effect once the server is running"),
+        new("FailBeforeIntermediateCommit", _withData, AtIntermediateCommit),
+        new("SegfaultBeforeIntermediateCommit", _withData, $"{AtIntermediateCommit}, and not with SIGSEGV"),
+        new("FailAfterAllCommits", _withData, AtTruncation),
+        new("SegfaultAfterAllCommits", _withData, $"{AtTruncation}, and not with SIGSEGV"),
+        new("queueFull", _allRoles, "rejects only requests with the header x-arango-async"),
+        new("Logger::append", _allRoles, "drops only the messages that bypass the logging thread"),
+    ];
+
+    public static IEnumerable<string> Names => _points.Select(point => point.Name);
+
+    /// <summary>Returns the warning for a failure point; null if it acts as its name suggests, and as on a real server.</summary>
+    /// <param name="name">The name of the point.</param>
+    /// <param name="roles">The roles of the servers on which it is set.</param>
+    public static string? FindWarning(string name, IReadOnlyCollection<ArangoRole> roles)
     {
-        var realEffect = name switch
+        if (Array.Find(_points, point => point.Name == name) is not { } known)
         {
-            "HeartbeatThread::sendServerState" => "has no effect once the server is running",
-            "FailBeforeIntermediateCommit" => "acts only at an intermediate commit of a large transaction",
-            "SegfaultBeforeIntermediateCommit" => "acts only at an intermediate commit of a large transaction, and not with SIGSEGV",
-            "FailAfterAllCommits" => "acts only at the end of a truncation",
-            "SegfaultAfterAllCommits" => "acts only at the end of a truncation, and not with SIGSEGV",
-            "queueFull" => "rejects only requests with the header x-arango-async",
-            "Logger::append" => "drops only the messages that bypass the logging thread",
-            _ => null,
-        };
-        return realEffect is null ? null : $"a real server differs from the emulator: there, the failure point {name} {realEffect}";
+            return $"the failure point {name} does nothing, because the emulator does not implement it. "
+                + $"The nearest name that it knows is {Spelling.FindNearest(name, Names)}";
+        }
+
+        if (!known.Roles.Intersect(roles).Any())
+        {
+            return $"the failure point {name} does nothing on a server with the role {Describe(roles)}. "
+                + $"Set it on one with the role {Describe(known.Roles)}";
+        }
+
+        if (_randomPoints.Contains(name))
+        {
+            return $"the failure point {name} fails only about 6 of 1,000 writes, at random. {name}Always fails each one";
+        }
+
+        return known.RealEffect is null
+            ? null
+            : $"a real server differs from the emulator: there, the failure point {name} {known.RealEffect}";
     }
+
+    private static string Describe(IEnumerable<ArangoRole> roles) => string.Join(" or ", roles.Distinct());
+
+    /// <param name="Name">The name in ArangoDB's source.</param>
+    /// <param name="Roles">The servers on which it acts.</param>
+    /// <param name="RealEffect">What it does on a real server; null when the emulator does the same.</param>
+    private sealed record EmulatedPoint(string Name, ArangoRole[] Roles, string? RealEffect = null);
 }

@@ -7,12 +7,14 @@ namespace Armadillo.Testing.ArangoDb;
 public sealed class FailurePoint : IAsyncDisposable
 {
     private readonly TopologyFailurePoints _owner;
-    private readonly UndoHandle _undo;
+    private readonly EventLog _events;
+    private volatile UndoHandle _undo;
 
     internal FailurePoint(TopologyFailurePoints owner, EventLog events, string name, IReadOnlyList<ArangoServer> servers)
     {
         _owner = owner;
-        _undo = new UndoHandle(events, ToString, token => owner.ClearAsync(this, token)) { DisposesQuietly = true };
+        _events = events;
+        _undo = CreateUndoHandle();
         Name = name;
         Servers = servers;
     }
@@ -25,6 +27,9 @@ public sealed class FailurePoint : IAsyncDisposable
 
     /// <summary>The servers of a running deployment on which somebody else had already set it. It is not cleared there.</summary>
     internal IReadOnlyList<ArangoServer> SetByOthers { get; init; } = [];
+
+    /// <summary>Sets it again for each test; null unless a fixture or the set-up of a class has set it.</summary>
+    internal HeldFailurePoint? Held { get; set; }
 
     /// <summary>Whether it was cleared on all its servers.</summary>
     public bool IsCleared => _owner.IsCleared(this);
@@ -39,4 +44,9 @@ public sealed class FailurePoint : IAsyncDisposable
 
     /// <inheritdoc/>
     public override string ToString() => $"failure point {Name} on {string.Join(", ", Servers.Select(s => s.Name))}";
+
+    /// <summary>Lets the next test clear it, although an earlier one has.</summary>
+    internal void AllowClearing() => _undo = CreateUndoHandle();
+
+    private UndoHandle CreateUndoHandle() => new(_events, ToString, token => _owner.ClearAsync(this, token)) { DisposesQuietly = true };
 }

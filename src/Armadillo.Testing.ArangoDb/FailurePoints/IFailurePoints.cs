@@ -5,7 +5,18 @@ namespace Armadillo.Testing.ArangoDb;
 /// disposing it clears the failure point. With the assembly attribute of the test framework's package, remaining ones are cleared after the test.
 /// </summary>
 /// <remarks>
-/// The server accepts unknown names without an error and does not report whether a failure point was hit. Source: <c>/_admin/debug/failat</c> of arangod 3.12.
+/// <para>
+/// The server accepts unknown names without an error and does not report whether a failure point was hit. Source:
+/// <c>/_admin/debug/failat</c> of arangod 3.12. On the emulator, the output of the test warns of a name that has no effect.
+/// </para>
+/// <para>
+/// A point that a fixture or the one-time set-up of a class sets holds for each of their tests, and for no other. It is turned off while
+/// the library cleans up between them. Such tests do not run in parallel.
+/// </para>
+/// <para>
+/// On other builds there is nothing to clear or to reset. The other methods throw a <see cref="FailurePointException"/>, which skips the
+/// test unless it is caught.
+/// </para>
 /// </remarks>
 [ExclusiveAccess]
 public interface IFailurePoints
@@ -38,14 +49,14 @@ public interface IFailurePoints
     /// </summary>
     /// <param name="servers">Servers. Default: all.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>
-    /// <exception cref="FailurePointException">The build has no failure points, or a server refused.</exception>
+    /// <exception cref="FailurePointException">A server refused.</exception>
     /// <exception cref="ArangoRequestException">A server did not respond.</exception>
     Task ClearAsync(ServerSelection? servers = null, CancellationToken cancellationToken = default);
 
     /// <summary>Resets the server's race controller, which makes threads wait for each other at named places. Maintainer builds only.</summary>
     /// <param name="servers">Servers. Default: all.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>
-    /// <exception cref="FailurePointException">Not a maintainer build, or a server refused.</exception>
+    /// <exception cref="FailurePointException">A server refused.</exception>
     /// <exception cref="ArangoRequestException">A server did not respond.</exception>
     Task ResetRaceControlAsync(ServerSelection? servers = null, CancellationToken cancellationToken = default);
 

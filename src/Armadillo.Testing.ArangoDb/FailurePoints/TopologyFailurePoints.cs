@@ -1,10 +1,15 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb.FailurePoints;
 
 /// <summary>Sets and clears the failure points of one topology, and remembers those that are set.</summary>
-internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<ArangoServer> allServers) : IFailurePoints
+/// <param name="topology">The topology.</param>
+/// <param name="allServers">Its servers.</param>
+/// <param name="getStartupPoints">Returns the points that the startup options set on the servers of a role.</param>
+internal sealed class TopologyFailurePoints(
+    Topology topology, IReadOnlyList<ArangoServer> allServers, Func<ArangoRole, IReadOnlyList<string>> getStartupPoints) : IFailurePoints
 {
     private const string DebugRoot = "/_admin/debug";
     private ImmutableList<FailurePoint> _activePoints = [];
@@ -63,16 +68,9 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
             throw;
         }
 
-        foreach (var server in point.Servers)
-        {
-            topology.Events.Append(new FaultChanged($"failure point {name} set") { Instance = server.Name });
-        }
-
-        if (point.Servers.Any(server => server.Arangod.IsEmulator) && EmulatedFailurePoints.DescribeDifference(name) is { } difference)
-        {
-            topology.Events.Append(new Note(difference) { IsWarning = true });
-        }
-
+        Announce(point);
+        var held = new HeldFailurePoint(this, point);
+        point.Held = topology.TryHold(held) ? held : null;
         return point;
     }
 
@@ -87,11 +85,16 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
     {
         var clearedServers = SelectRunning(servers);
         await Task.WhenAll(clearedServers.Select(server => ClearAllAsync(server, cancellationToken))).ConfigureAwait(false);
-        ImmutableInterlocked.Update(ref _activePoints, points => points.RemoveAll(point => point.Servers.All(clearedServers.Contains)));
+        var clearedPoints = _activePoints.FindAll(point => point.Servers.All(clearedServers.Contains));
+        ImmutableInterlocked.Update(ref _activePoints, points => points.RemoveRange(clearedPoints));
+        foreach (var held in clearedPoints.Select(point => point.Held).OfType<HeldFailurePoint>())
+        {
+            topology.ReleaseIfOwner(held);
+        }
     }
 
     public Task ResetRaceControlAsync(ServerSelection? servers, CancellationToken cancellationToken) =>
-        Task.WhenAll(SelectRunning(servers).Select(s => SendOrThrowAsync(s, HttpMethod.Delete, "raceControl", cancellationToken)));
+        Task.WhenAll(SelectRunning(servers).Select(server => DeleteIfSupportedAsync(server, "raceControl", cancellationToken)));
 
     public async Task<CrashReport> CrashAsync(ArangoServer server, CancellationToken cancellationToken)
     {
@@ -110,18 +113,43 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
         return await expectedCrash.WaitAsync(null, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Clears the failure points whose handles were not disposed.</summary>
-    /// <returns>Descriptions of the cleared failure points.</returns>
+    /// <summary>Clears all failure points that are still set, so that none of them disturbs the cleanup.</summary>
+    /// <returns>Descriptions of those that the test has set. The others are set again for the next test.</returns>
     internal async Task<IReadOnlyList<string>> UndoAsync(CancellationToken cancellationToken)
     {
         var remainingPoints = _activePoints;
-        await Task.WhenAll(remainingPoints.Select(point => point.ClearAsync(cancellationToken))).ConfigureAwait(false);
-        return [.. remainingPoints.Select(point => $"{point} cleared")];
+        var requests = remainingPoints.Select(point => point.Held?.TurnOffAsync(cancellationToken) ?? point.ClearAsync(cancellationToken));
+        await Task.WhenAll(requests).ConfigureAwait(false);
+        await RestoreStartupPointsAsync(cancellationToken).ConfigureAwait(false);
+        return [.. remainingPoints.Where(point => point.Held is null).Select(point => $"{point} cleared")];
     }
 
     internal bool IsCleared(FailurePoint point) => !_activePoints.Contains(point);
 
-    internal async Task ClearAsync(FailurePoint point, CancellationToken cancellationToken)
+    /// <summary>Sets a point that was set before, on those of the servers that are running.</summary>
+    internal async Task SetAgainAsync(FailurePoint point, IEnumerable<ArangoServer> servers, CancellationToken cancellationToken)
+    {
+        ImmutableInterlocked.Update(ref _activePoints, points => points.Remove(point).Add(point));
+        point.AllowClearing();
+        var requests = servers.Where(server => server.State == InstanceState.Running)
+            .Select(server => SendOrThrowAsync(server, HttpMethod.Put, GetPathBelowRoot(point.Name), cancellationToken));
+        await Task.WhenAll(requests).ConfigureAwait(false);
+        Announce(point);
+    }
+
+    /// <summary>Clears a point because its handle asks for that.</summary>
+    internal Task ClearAsync(FailurePoint point, CancellationToken cancellationToken)
+    {
+        if (point.Held is not { } held)
+        {
+            return ClearOnServersAsync(point, cancellationToken);
+        }
+
+        topology.ReleaseIfOwner(held);
+        return held.TurnOffAsync(cancellationToken);
+    }
+
+    internal async Task ClearOnServersAsync(FailurePoint point, CancellationToken cancellationToken)
     {
         // After the point was cleared with all others, somebody else may have set it again.
         if (IsCleared(point) && point.Servers.Any(server => server.IsExternal))
@@ -156,6 +184,27 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
         }
     }
 
+    /// <summary>The test, or the cleanup of its own point with the same name, may have cleared them.</summary>
+    private Task<ArangoResponse[]> RestoreStartupPointsAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        from server in allServers
+        where server is { State: InstanceState.Running, IsExternal: false }
+        from name in getStartupPoints(server.Role)
+        select SendOrThrowAsync(server, HttpMethod.Put, GetPathBelowRoot(name), cancellationToken));
+
+    private void Announce(FailurePoint point)
+    {
+        foreach (var server in point.Servers)
+        {
+            topology.Events.Append(new FaultChanged($"failure point {point.Name} set") { Instance = server.Name });
+        }
+
+        if (point.Servers.Any(server => server.Arangod.IsEmulator)
+            && EmulatedFailurePoints.FindWarning(point.Name, [.. point.Servers.Select(server => server.Role)]) is { } warning)
+        {
+            topology.Events.Append(new Note(warning) { IsWarning = true });
+        }
+    }
+
     private async Task TryClearAsync(FailurePoint point)
     {
         try
@@ -185,7 +234,12 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
     {
         if (!server.IsExternal)
         {
-            await SendOrThrowAsync(server, HttpMethod.Delete, "failat", cancellationToken).ConfigureAwait(false);
+            await DeleteIfSupportedAsync(server, "failat", cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        if (!await AreAvailableAsync(cancellationToken).ConfigureAwait(false))
+        {
             return;
         }
 
@@ -199,6 +253,19 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
             {
                 NoteLeftAlone(server, name);
             }
+        }
+    }
+
+    /// <summary>A build without the route has nothing to clear. To skip the test from a <c>finally</c> would hide its failure.</summary>
+    private async Task DeleteIfSupportedAsync(ArangoServer server, string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await SendOrThrowAsync(server, HttpMethod.Delete, path, cancellationToken).ConfigureAwait(false);
+        }
+        catch (FailurePointException e) when (TestSkippedException.Skips(e))
+        {
+            topology.Events.Append(new Note($"there was nothing to clear: {e.Message}") { Instance = server.Name });
         }
     }
 
@@ -229,7 +296,9 @@ internal sealed class TopologyFailurePoints(Topology topology, IReadOnlyList<Ara
             var remedy = topology.ServerDescription.Contains("emulator", StringComparison.Ordinal)
                 ? "start the emulator with the startup option emulator.failure-tests=true"
                 : "use a build made with USE_FAILURE_TESTS (and for crash and raceControl USE_MAINTAINER_MODE)";
-            return new FailurePointException($"{server.Name} runs {topology.ServerDescription}, a build without its debug interface ({method} {DebugRoot}/{path}: {response}). To enable it, {remedy}.");
+            return new FailurePointException(new TestSkippedException(
+                $"{server.Name} runs {topology.ServerDescription}, a build without its debug interface "
+                + $"({method} {DebugRoot}/{path}: {response}). To enable it, {remedy}."));
         }
 
         return new FailurePointException($"{method} {DebugRoot}/{path} at {server.Name}: {response}.");

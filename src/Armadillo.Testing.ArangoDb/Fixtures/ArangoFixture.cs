@@ -9,9 +9,9 @@ public abstract class ArangoFixture<TSpec, TTopology> : TopologyFixture<TSpec>
     where TSpec : ArangoSpec, new()
     where TTopology : ArangoTopology
 {
-    private protected ArangoFixture()
-    {
-    }
+    private readonly IReadOnlyList<ArangoMigration> _migrations;
+
+    private protected ArangoFixture(params IReadOnlyList<ArangoMigration> migrations) => _migrations = migrations;
 
     /// <summary>All servers of the topology, whatever their role and state.</summary>
     public IReadOnlyList<ArangoServer> Servers => Arango.Servers;
@@ -28,14 +28,36 @@ public abstract class ArangoFixture<TSpec, TTopology> : TopologyFixture<TSpec>
     private protected TTopology Arango => GetServer<TTopology>();
 
     /// <inheritdoc/>
+    protected override TSpec CreateSpec(IServiceProvider services)
+    {
+        var spec = base.CreateSpec(services);
+        return _migrations.Count == 0 ? spec : spec with { Migrations = [.. _migrations, .. spec.Migrations] };
+    }
+
+    /// <inheritdoc/>
     protected sealed override void ConfigureKitServices(IServiceCollection services) => services.AddArangoDb();
 }
 
 /// <summary>A running single server. Use it as <c>IClassFixture&lt;SingleServerFixture&gt;</c>, or ask for it in a constructor; derive from it to change the spec.</summary>
 public class SingleServerFixture : ArangoFixture<SingleServerSpec, ArangoSingleServer>
 {
+    /// <summary>Creates the fixture of a server without data. Called by the test framework.</summary>
+    public SingleServerFixture()
+    {
+    }
+
+    /// <summary>Creates the fixture of a server whose data is reset after each test.</summary>
+    /// <param name="migrations">The migrations that prepare its database and each <see cref="TestDatabase"/>.</param>
+    protected SingleServerFixture(params IReadOnlyList<ArangoMigration> migrations)
+        : base(migrations)
+    {
+    }
+
     /// <summary>The single server, or the first one if the spec asks for several.</summary>
     public ArangoServer Server => Arango.Server;
+
+    /// <summary>The connection string of the fixture's database, for the driver Core.Arango.</summary>
+    public string ConnectionString => Server.ConnectionString;
 }
 
 /// <summary>A running agency of three agents. Use it as <c>IClassFixture&lt;AgencyFixture&gt;</c>, or ask for it in a constructor; derive from it to change the spec.</summary>
@@ -54,6 +76,18 @@ public class AgencyFixture : ArangoFixture<AgencySpec, ArangoAgency>
 /// </summary>
 public class ClusterFixture : ArangoFixture<ClusterSpec, ArangoCluster>
 {
+    /// <summary>Creates the fixture of a cluster without data. Called by the test framework.</summary>
+    public ClusterFixture()
+    {
+    }
+
+    /// <summary>Creates the fixture of a cluster whose data is reset after each test.</summary>
+    /// <param name="migrations">The migrations that prepare its database and each <see cref="TestDatabase"/>.</param>
+    protected ClusterFixture(params IReadOnlyList<ArangoMigration> migrations)
+        : base(migrations)
+    {
+    }
+
     /// <summary>The running cluster.</summary>
     public ArangoCluster Cluster => Arango;
 
@@ -65,6 +99,9 @@ public class ClusterFixture : ArangoFixture<ClusterSpec, ArangoCluster>
 
     /// <summary>The coordinators, to which clients connect.</summary>
     public IReadOnlyList<ArangoServer> Coordinators => Arango.Coordinators;
+
+    /// <summary>The connection string of the fixture's database on the first coordinator, for the driver Core.Arango.</summary>
+    public string ConnectionString => Coordinators[0].ConnectionString;
 
     /// <summary>Reads and writes the agency's store.</summary>
     public IAgency Agency => Arango.Agency;

@@ -6,6 +6,9 @@ namespace Armadillo.Testing.ArangoDb.Programs;
 /// <param name="arangod">The program.</param>
 internal sealed class ArangodQuestions(Arangod arangod)
 {
+    /// <summary>Only builds with failure points have this option. On others it skips the tests, and is no mistake of the spec.</summary>
+    public const string FailurePointOption = "server.failure-point";
+
     private readonly Lock _lock = new();
 
     /// <summary>All servers of a cluster get the same answer, a quarter of a megabyte, which is read once.</summary>
@@ -53,7 +56,8 @@ internal sealed class ArangodQuestions(Arangod arangod)
     }
 
     private static IEnumerable<string> GetUnlistedOptions(Dictionary<string, HashSet<string>> options, StartupOptions userOptions) =>
-        userOptions.Names.Where(name => !options.ContainsKey(name) && !name.StartsWith("emulator.", StringComparison.Ordinal));
+        userOptions.Names.Where(name =>
+            !options.ContainsKey(name) && name != FailurePointOption && !name.StartsWith("emulator.", StringComparison.Ordinal));
 
     private static string[] SplitLines(string text) =>
         text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);

@@ -7,6 +7,9 @@ namespace Armadillo.Testing.ArangoDb;
 public sealed class RequiresFailurePointsAttribute : RequirementAttribute
 {
     /// <inheritdoc/>
+    public override bool IsCheckedBeforeSetUp => true;
+
+    /// <inheritdoc/>
     public override async Task<string?> FindSkipReasonAsync(RequirementContext context, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(context);

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Databases;
 
 namespace Armadillo.Testing.ArangoDb;
 
@@ -12,13 +13,9 @@ public sealed partial class ArangoServer
     /// <param name="database">Name of the database. Default: <c>_system</c>.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <exception cref="ArangoRequestException">The server refused.</exception>
-    public Task CreateCollectionAsync(string name, JsonObject? properties = null, string database = SystemDatabase, CancellationToken cancellationToken = default)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(name);
-        var body = properties?.DeepClone().AsObject() ?? [];
-        body["name"] = name;
-        return PostAsync(database, "_api/collection", body, cancellationToken);
-    }
+    public Task CreateCollectionAsync(
+        string name, JsonObject? properties = null, string database = SystemDatabase, CancellationToken cancellationToken = default) =>
+        GetRequests(database).CreateCollectionAsync(name, properties, cancellationToken);
 
     /// <summary>Inserts a document, or each document of an array, with superuser rights.</summary>
     /// <param name="collection">Name of the collection.</param>
@@ -27,18 +24,9 @@ public sealed partial class ArangoServer
     /// <param name="cancellationToken">Cancels the request.</param>
     /// <returns>The response: <c>_id</c>, <c>_key</c> and <c>_rev</c> of each document.</returns>
     /// <exception cref="ArangoRequestException">The server refused the request or one of the documents.</exception>
-    public async Task<JsonNode> InsertAsync(string collection, JsonNode documents, string database = SystemDatabase, CancellationToken cancellationToken = default)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(collection);
-        ArgumentNullException.ThrowIfNull(documents);
-        var path = $"_api/document/{Uri.EscapeDataString(collection)}";
-        var answer = await PostAsync(database, path, documents, cancellationToken).ConfigureAwait(false);
-
-        // In an array each document has its own result, and the status says nothing about them.
-        return (answer as JsonArray)?.FirstOrDefault(result => result?["error"]?.GetValue<bool>() == true) is { } refused
-            ? throw new ArangoRequestException($"POST {path} at {Name}: a document was refused: {refused.ToJsonString()}")
-            : answer;
-    }
+    public async Task<JsonNode> InsertAsync(
+        string collection, JsonNode documents, string database = SystemDatabase, CancellationToken cancellationToken = default) =>
+        await GetRequests(database).InsertAsync(collection, documents, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Runs an AQL query with superuser rights and returns its whole result.</summary>
     /// <param name="query">The text of the AQL query.</param>
@@ -46,31 +34,14 @@ public sealed partial class ArangoServer
     /// <param name="database">Name of the database. Default: <c>_system</c>.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>
     /// <exception cref="ArangoRequestException">The server refused.</exception>
-    public async Task<JsonArray> QueryAsync(string query, JsonObject? parameters = null, string database = SystemDatabase, CancellationToken cancellationToken = default)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(query);
-        var answer = await PostAsync(database, "_api/cursor", new JsonObject { ["query"] = query, ["bindVars"] = parameters?.DeepClone() ?? new JsonObject() }, cancellationToken).ConfigureAwait(false);
-        var result = new JsonArray();
-        while (true)
-        {
-            foreach (var item in answer["result"]!.AsArray())
-            {
-                result.Add(item?.DeepClone());
-            }
+    public async Task<JsonArray> QueryAsync(
+        string query, JsonObject? parameters = null, string database = SystemDatabase, CancellationToken cancellationToken = default) =>
+        await GetRequests(database).QueryAsync(query, parameters, cancellationToken).ConfigureAwait(false);
 
-            if (answer["hasMore"]?.GetValue<bool>() != true)
-            {
-                return result;
-            }
-
-            answer = await PostAsync(database, $"_api/cursor/{answer["id"]}", null, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    private async Task<JsonNode> PostAsync(string database, string path, JsonNode? body, CancellationToken cancellationToken)
+    private DatabaseRequests GetRequests(string database)
     {
         ArgumentException.ThrowIfNullOrEmpty(database);
-        var response = await SendAsync(HttpMethod.Post, $"/_db/{Uri.EscapeDataString(database)}/{path}", body, cancellationToken).ConfigureAwait(false);
-        return response is { IsSuccess: true, Json: { } json } ? json : throw new ArangoRequestException($"POST {path} at {Name}: {response}") { Response = response };
+        return new DatabaseRequests(
+            Name, (method, path, body, token) => SendAsync(method, $"/_db/{Uri.EscapeDataString(database)}/{path}", body, token));
     }
 }

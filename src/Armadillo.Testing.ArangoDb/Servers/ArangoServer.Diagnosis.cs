@@ -5,7 +5,8 @@ namespace Armadillo.Testing.ArangoDb;
 
 public sealed partial class ArangoServer
 {
-    internal const string MetricsPath = "/_admin/metrics/v2";
+    /// <summary>Since 3.10, this is the same as <c>/_admin/metrics/v2</c>, which 4.0 has removed.</summary>
+    internal const string MetricsPath = "/_admin/metrics";
 
     /// <summary>Reads the server's own metrics. Keys are names with labels, as the server writes them.</summary>
     /// <exception cref="ArangoRequestException">The server does not respond, or has switched its metrics off.</exception>

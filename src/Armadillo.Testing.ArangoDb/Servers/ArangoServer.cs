@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.ArangoDb.Servers;
 
@@ -11,12 +12,13 @@ public sealed partial class ArangoServer
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
     private static readonly Dictionary<string, string> _noHeaders = [];
     private readonly ArangoTopologyClient _connection;
+    private readonly DatabaseLogin _login;
 
-    internal ArangoServer(Instance instance, ArangoTopologyClient connection, Arangod arangod, (string Name, string Password) credentials)
+    internal ArangoServer(Instance instance, ArangoTopologyClient connection, Arangod arangod, DatabaseLogin login)
     {
         Instance = instance;
         Arangod = arangod;
-        (User, Password) = credentials;
+        _login = login;
         Role = ArangoRoles.Parse(instance.Role)!.Value;
         _connection = connection;
     }
@@ -39,13 +41,23 @@ public sealed partial class ArangoServer
     /// <summary>Where the code under test reaches it: the same as <see cref="Endpoint"/> without link faults, else its link.</summary>
     public Uri ClientEndpoint => Instance.ClientEndpoint!;
 
-    /// <summary>Name of the user that every new database has.</summary>
-    public string User { get; }
+    /// <summary>The name of the user: <c>root</c>, unless the spec names another one.</summary>
+    public string User => _login.User;
+
+    /// <summary>The password of <see cref="User"/>: empty, as in a new installation, unless the spec sets one.</summary>
+    public string Password => _login.Password;
 
     /// <summary>
-    /// Password of <see cref="User"/>. Empty, as in a new installation, unless the option <c>database.password</c> sets it.
+    /// The database that the spec names and its migrations have prepared, as clients reach it through <see cref="ClientEndpoint"/>.
     /// </summary>
-    public string Password { get; }
+    /// <exception cref="InvalidOperationException">Clients do not connect to this agent or database server.</exception>
+    public TestDatabase Database => field ??= Role is ArangoRole.SingleServer or ArangoRole.Coordinator
+        ? _connection.CreateDatabase(Instance, _login)
+        : throw new InvalidOperationException($"Clients do not connect to {Name}. Use a coordinator or a single server.");
+
+    /// <summary>The connection string of <see cref="Database"/>, for the driver Core.Arango.</summary>
+    /// <exception cref="InvalidOperationException">Clients do not connect to this agent or database server.</exception>
+    public string ConnectionString => Database.ConnectionString;
 
     /// <summary>
     /// A client for the code under test: its base address is <see cref="ClientEndpoint"/>, and it sends the superuser token. It lives as

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Http;
 using Armadillo.Testing.Kits;
 
@@ -14,6 +15,7 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
 
     private readonly HttpClient _client = createClient();
     private readonly ConcurrentBag<HttpClient> _testClients = [];
+    private readonly ConcurrentBag<HttpClient> _databaseClients = [];
     private readonly ConcurrentBag<string?> _earlierTokens = [];
     private volatile string? _token = token;
 
@@ -54,6 +56,15 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
         return client;
     }
 
+    public TestDatabase CreateDatabase(Instance instance, DatabaseLogin login) => new(login, [instance.ClientEndpoint!])
+    {
+        OnClientCreated = client =>
+        {
+            _databaseClients.Add(client);
+            instance.AddTestClient(client);
+        },
+    };
+
     public Task<ArangoResponse> SendAsync(
         ArangoServer server, HttpMethod method, string path, JsonNode? body, IReadOnlyDictionary<string, string> headers, TimeSpan timeout, CancellationToken cancellationToken) =>
         topology.CancelOnCrashAsync(
@@ -83,7 +94,7 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
     public void Dispose()
     {
         _client.Dispose();
-        foreach (var client in _testClients)
+        foreach (var client in _testClients.Concat(_databaseClients))
         {
             client.Dispose();
         }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.ArangoDb.Authentication;
+using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Deployments;
 using Armadillo.Testing.ArangoDb.Programs;
 using Armadillo.Testing.ArangoDb.Specs;
@@ -14,6 +15,9 @@ public abstract record ArangoSpec : ITopologySpec
 {
     internal const string PasswordVariable = "ARANGODB_DEFAULT_ROOT_PASSWORD";
 
+    /// <summary>Null unless code or configuration has set <see cref="ResetData"/>.</summary>
+    private bool? _resetData;
+
     /// <summary>
     /// Name in a <see cref="SystemSpec"/>, for example <c>db</c>: others find the single server, or the first coordinator, by <c>{db:url}</c>. The
     /// names of the other servers begin with it, as in <c>db-dbserver-1</c>. Default: none; the servers are <c>single-1</c>,
@@ -25,6 +29,33 @@ public abstract record ArangoSpec : ITopologySpec
     [FileSetting]
     public Arangod? Arangod { get; init; }
 
+    /// <summary>
+    /// The migrations that prepare <see cref="Database"/> and each <see cref="TestDatabase"/>, in order. With migrations, the data is
+    /// reset after each test, and fixtures with equal specs share their servers. Default: none.
+    /// </summary>
+    /// <remarks>
+    /// On an existing deployment, the library creates the database for them, under a unique name unless you set one, and drops it at the
+    /// end. The start fails if the database exists.
+    /// </remarks>
+    public IReadOnlyList<ArangoMigration> Migrations { get; init; } = [];
+
+    /// <summary>
+    /// The name of the database in the connection string, which is created at the start. An agency ignores it. Default: <c>_system</c>.
+    /// </summary>
+    public string? Database { get; init; }
+
+    /// <summary>
+    /// The name of the user in the connection string, who is created at the start with full access to <see cref="Database"/> and no other.
+    /// An existing deployment must have the user already. Default: <c>root</c>, or the user in the address of a deployment.
+    /// </summary>
+    public string? User { get; init; }
+
+    /// <summary>
+    /// The password of that user. Default: empty, unless the option <c>database.password</c> or the variable
+    /// <c>ARANGO_ROOT_PASSWORD</c> in <see cref="Environment"/> sets that of <c>root</c>.
+    /// </summary>
+    public string? Password { get; init; }
+
     /// <summary>Whether requests need credentials. Default: yes.</summary>
     public bool Authentication { get; init; } = true;
 
@@ -34,7 +65,10 @@ public abstract record ArangoSpec : ITopologySpec
     /// </summary>
     public string? JwtSecretFile { get; init; }
 
-    /// <summary>Whether <see cref="ArangoTopology.RotateJwtSecretAsync"/> can change the secret while the servers run; needs enterprise features. Default: no.</summary>
+    /// <summary>
+    /// Whether <see cref="ArangoTopology.RotateJwtSecretAsync"/> can change the secret while the servers run. Before 3.12.5, that needs the
+    /// Enterprise Edition. Default: no.
+    /// </summary>
     public bool RotatableJwtSecret { get; init; }
 
     /// <summary>PEM file with key and certificate; the servers then use TLS. Default: plain TCP.</summary>
@@ -58,10 +92,15 @@ public abstract record ArangoSpec : ITopologySpec
     /// <summary>Default replication version of databases, <c>1</c> or <c>2</c>. Default: the server's.</summary>
     public string? ReplicationVersion { get; init; }
 
-    /// <summary>File with the 32 bytes of the encryption key; enterprise only. Default: no encryption at rest.</summary>
+    /// <summary>
+    /// File with the 32 bytes of the encryption key. Before 3.12.5, that needs the Enterprise Edition. Default: no encryption at rest.
+    /// </summary>
     public string? EncryptionKeyFile { get; init; }
 
-    /// <summary>Whether the data is encrypted with a random key, which stays in the topology's directory; enterprise only. Default: no.</summary>
+    /// <summary>
+    /// Whether the data is encrypted with a random key, which stays in the topology's directory. Before 3.12.5, that needs the Enterprise
+    /// Edition. Default: no.
+    /// </summary>
     public bool EncryptionAtRest { get; init; }
 
     /// <summary>Limit for a read or a write of the agency, retries included. Default: 30 s; multiplied by the option TimeoutMultiplier.</summary>
@@ -78,15 +117,16 @@ public abstract record ArangoSpec : ITopologySpec
     /// </summary>
     /// <remarks>
     /// Each copy has its own ports and JWT secret, so copies can run at the same time. The number of agents must stay the same, but you can
-    /// add database servers and coordinators.
+    /// add database servers and coordinators. A directory from <c>arangodump</c> is loaded like one of <see cref="Migrations"/>.
     /// </remarks>
     [FileSetting]
     public string? Template { get; init; }
 
     /// <summary>
     /// Whether the data returns to the baseline after each test with exclusive access: documents, collections, indexes, users and
-    /// permissions, or the keys of a standalone agency. An existing deployment is never reset. Default: no, so documents stay for the next
-    /// test, and a new database, collection or user fails the test as a leftover.
+    /// permissions, or the keys of a standalone agency. An existing deployment is never reset. Default: yes with
+    /// <see cref="Migrations"/>. Otherwise no, so documents stay for the next test, and a new database, collection or user fails the test
+    /// as a leftover.
     /// </summary>
     /// <remarks>
     /// <para>
@@ -108,7 +148,7 @@ public abstract record ArangoSpec : ITopologySpec
     /// HTTP.</description></item>
     /// </list>
     /// </remarks>
-    public bool ResetData { get; init; }
+    public bool ResetData { get => _resetData ?? Migrations.Count > 0; init => _resetData = value; }
 
     /// <summary>
     /// Collections that the reset leaves alone, for example <c>locks</c> or <c>shop.*</c>; for a standalone agency, paths such as
@@ -142,18 +182,25 @@ public abstract record ArangoSpec : ITopologySpec
             throw new SpecException(GetType().Name.Replace("Spec", "", StringComparison.Ordinal), problems);
         }
 
-        var resolvedSpec = this with { Arangod = Arangod ?? Arangod.FromEnvironment() };
-        if (resolvedSpec.Arangod.Address is null)
+        var resolvedSpec = Resolve();
+        if (resolvedSpec.Arangod!.Address is null)
         {
-            return resolvedSpec.Build() with { Source = resolvedSpec };
+            return resolvedSpec.AddSeeds(resolvedSpec.Build()) with { Source = resolvedSpec };
         }
 
         var deployment = RunningDeployment.Discover(resolvedSpec.Arangod, EntryPointRole, Authentication, JwtSecretFile);
 
         // Its servers are only reachable at their addresses.
         resolvedSpec = resolvedSpec with { DeploymentToken = deployment.Token, RenewToken = deployment.RenewToken, UnixSockets = false };
-        return DeploymentTopology.Build(deployment, resolvedSpec) with { Source = resolvedSpec };
+        return resolvedSpec.AddSeeds(DeploymentTopology.Build(deployment, resolvedSpec)) with { Source = resolvedSpec };
     }
+
+    /// <summary>Only a reset keeps the tests of different classes from seeing each other's data.</summary>
+    bool ITopologySpec.SharesServersByDefault => Migrations.Count > 0 && ResetData;
+
+    bool ITopologySpec.IsFixtureExclusive => Migrations.Count > 0;
+
+    IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _resetData is null ? [] : [nameof(ResetData)];
 
     void ITopologySpec.AddServices(IServiceCollection services) => services.AddArangoDb();
 
@@ -173,10 +220,41 @@ public abstract record ArangoSpec : ITopologySpec
     /// <summary>Returns a new token for a running deployment; null for tokens that do not expire.</summary>
     internal Func<string>? RenewToken { get; private init; }
 
-    /// <summary>The user that every new database has, with the password that the options or the environment give it.</summary>
-    internal (string Name, string Password) Credentials => Arangod!.Address is not null ? Arangod.Credentials
-        : (Arangod.Credentials.Name, Options.With(GetRoleOptions(EntryPointRole))["database.password"] is [.., var password] ? password
-            : Environment.GetValueOrDefault(PasswordVariable, ""));
+    /// <summary>The database and the user of the connection string.</summary>
+    internal DatabaseLogin Login
+    {
+        get
+        {
+            var (defaultUser, defaultPassword) = Arangod!.Address is null ? (DatabaseLogin.RootUser, RootPassword) : Arangod.Credentials;
+            var user = User ?? defaultUser;
+            var password = Password ?? (user == defaultUser ? defaultPassword : "");
+            return new DatabaseLogin(Database ?? DatabaseLogin.SystemDatabase, user, password, Authentication);
+        }
+    }
+
+    /// <summary>The password that root gets after the start; null when it keeps the one that arangod gives it.</summary>
+    internal string? NewRootPassword
+    {
+        get
+        {
+            if (User is null or DatabaseLogin.RootUser && Password is not null)
+            {
+                return Password;
+            }
+
+            return InitialRootPassword is null ? Environment.GetValueOrDefault(ImageVariables.RootPassword) : null;
+        }
+    }
+
+    private string RootPassword => NewRootPassword ?? InitialRootPassword ?? "";
+
+    /// <summary>The password that the options or the environment tell arangod itself; null for none.</summary>
+    private string? InitialRootPassword => Options.With(GetRoleOptions(EntryPointRole))["database.password"] is [.., var password]
+        ? password
+        : Environment.GetValueOrDefault(PasswordVariable);
+
+    internal IReadOnlyList<string> GetStartupFailurePoints(ArangoRole role) =>
+        Options.With(GetRoleOptions(role))[ArangodQuestions.FailurePointOption];
 
     internal TopologySecrets CreateSecrets() => new(Authentication, JwtSecretFile, RotatableJwtSecret)
     {
@@ -199,6 +277,40 @@ public abstract record ArangoSpec : ITopologySpec
         Name is null ? serverName : serverName == Name ? $"{EntryPointRole.ToRoleName()}-1" : serverName[(Name.Length + 1)..];
 
     private string GetNamePrefix(string roleName) => Name is null ? $"{roleName}-" : $"{Name}-{roleName}-";
+
+    /// <summary>Returns the spec with everything decided that depends on the machine or on files.</summary>
+    private ArangoSpec Resolve()
+    {
+        var spec = this with { Arangod = Arangod ?? Arangod.FromEnvironment() };
+        if (GetDumpOfTemplate() is { } dump && spec.Arangod.Address is null)
+        {
+            spec = spec with { Template = null, Migrations = [dump, .. Migrations], ResetData = ResetData };
+        }
+
+        if (ImageVariables.DisableAuthentication(spec))
+        {
+            spec = spec with { Authentication = false };
+        }
+
+        if (spec is { Arangod.Address: not null, Migrations.Count: > 0, Database: null })
+        {
+            spec = spec with { Database = $"test_{Guid.NewGuid():N}" };
+        }
+
+        return spec;
+    }
+
+    private ArangoMigration? GetDumpOfTemplate() =>
+        Template is not null && EntryPointRole != ArangoRole.Agent && DataTemplate.IsDump(Template)
+            ? ArangoMigration.FromDirectory(Path.GetFullPath(Template))
+            : null;
+
+    /// <summary>Adds the steps of the kit after <see cref="Adjust"/>, which may replace the list, and before the user's own.</summary>
+    private TopologySpec AddSeeds(TopologySpec topology)
+    {
+        SeedStep?[] steps = [StartWarnings.CreateStep(this), new DatabasePreparation(this, CreateSecrets()).CreateStep()];
+        return topology with { Seeds = [.. steps.OfType<SeedStep>(), .. topology.Seeds] };
+    }
 
     /// <summary>Returns what is wrong with the values, one sentence for each problem.</summary>
     internal virtual IEnumerable<string> FindProblems()
@@ -223,7 +335,29 @@ public abstract record ArangoSpec : ITopologySpec
             yield return $"AgencyTimeout is {AgencyTimeout.TotalSeconds} s; it must be more than zero.";
         }
 
-        if (Template is not null)
+        if (Migrations.Count > 0 && EntryPointRole == ArangoRole.Agent)
+        {
+            yield return "An agency has no databases, so it cannot run Migrations. Write its keys in OnStartedAsync.";
+        }
+
+        foreach (var problem in Migrations.Select(migration => migration.FindProblem()).OfType<string>())
+        {
+            yield return problem;
+        }
+
+        if (Database is "" || User is "")
+        {
+            yield return "Database and User cannot be empty. Remove the setting to get the default.";
+        }
+
+        if (GetDumpOfTemplate() is { } dump)
+        {
+            if (dump.FindProblem() is { } problem)
+            {
+                yield return $"Template is a dump that cannot be loaded. {problem}";
+            }
+        }
+        else if (Template is not null)
         {
             foreach (var problem in DataTemplate.FindProblems(Template, AgentCount, hasRandomSecret: Authentication && JwtSecretFile is null))
             {

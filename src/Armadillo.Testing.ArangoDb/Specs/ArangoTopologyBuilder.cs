@@ -60,13 +60,14 @@ internal static class ArangoTopologyBuilder
             Role = role.ToRoleName(),
             Program = arangod.Program,
             Container = arangod.Image is { } image ? new ContainerSpec(image) { Mounts = [.. spec.GetUserFiles().Select(file => new ContainerMount(file, file, IsReadOnly: true))] } : null,
-            Scheme = spec.TlsKeyFile is null ? "http" : "https",
+            Scheme = GetScheme(spec),
             CreateProtocol = static () => new Wire.ArangoProtocol(),
             Questions = answers => arguments.GetQuestions(role, answers),
             Arguments = context => arguments.Build(role, context),
             Environment = context => arguments.BuildEnvironment(role, context),
-            WithheldVariables = [ArangoSpec.PasswordVariable],
-            Access = context => DescribeAccess(spec, role, secrets, context.Directory),
+            WithheldVariables = [ArangoSpec.PasswordVariable, .. ArangodArguments.LocaleVariables],
+            Access = context => DescribeAccess(
+                spec, role, secrets, context.Directory, new UriBuilder(GetScheme(spec), context.Self.Address, context.Self.Port).Uri),
             DependsOn = role switch
             {
                 ArangoRole.Coordinator when spec is ClusterSpec { StartCoordinatorsLast: true } => [Dependency.OnGate(AgencyGate), Dependency.OnRole(ArangoRole.DbServer.ToRoleName())],
@@ -90,14 +91,21 @@ internal static class ArangoTopologyBuilder
 
     /// <summary>Only the servers for clients know users; the others accept a token.</summary>
     public static IEnumerable<KeyValuePair<string, string>> DescribeAccess(
-        ArangoSpec spec, ArangoRole role, TopologySecrets secrets, string topologyDirectory) => role switch
+        ArangoSpec spec, ArangoRole role, TopologySecrets secrets, string topologyDirectory, Uri endpoint) => role switch
         {
-            ArangoRole.SingleServer or ArangoRole.Coordinator when spec.Credentials is var (name, password) =>
-                [new("user", name), new("password", password)],
+            ArangoRole.SingleServer or ArangoRole.Coordinator when spec.Login is var login =>
+            [
+                new("connectionString", login.GetConnectionString(endpoint)),
+                new("database", login.Database),
+                new("user", login.User),
+                new("password", login.Password),
+            ],
             _ when spec is { Authentication: true, JwtSecretFile: null, Arangod.Address: null } =>
                 [new("tokenFile", secrets.GetTokenPath(topologyDirectory))],
             _ => [],
         };
+
+    private static string GetScheme(ArangoSpec spec) => spec.TlsKeyFile is null ? "http" : "https";
 
     private static GateSpec BuildAgencyGate(TopologySecrets secrets, int agentCount) => new()
     {

@@ -13,6 +13,9 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
 {
     private const string ReplicationVersionOption = "database.default-replication-version";
 
+    /// <summary>The variables that override <c>LANG</c>.</summary>
+    public static readonly string[] LocaleVariables = ["LC_ALL", "LC_MESSAGES", "LC_COLLATE"];
+
     private readonly ArangodQuestions _questions = new(arangod);
     private readonly Lazy<ArangodFiles> _files = new(() => spec.JavaScriptDirectory is { } directory
         ? ArangodFiles.Find(arangod) with { JavaScriptDirectory = arangod.Image is null ? Path.GetFullPath(directory) : directory }
@@ -31,6 +34,7 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
             .With(GetEmulatorOptions())
             .With(GetUserOptions(role));
         ThrowIfJavaScriptIsMissing(build, role, options);
+        SkipIfFailurePointsAreMissing(build, options);
         return [.. arangod.LeadingArguments, .. options.ToArguments()];
     }
 
@@ -38,6 +42,7 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
     [
         new("ARANGODB_SERVER_DIR", context.Self.Directories.Root),
         .. GetIcuVariables(),
+        .. GetLanguageVariables(),
         .. spec.Memory is { } memory
             ? [new("ARANGODB_OVERRIDE_DETECTED_TOTAL_MEMORY", GetMemoryShare(role, memory))]
             : Array.Empty<KeyValuePair<string, string>>(),
@@ -133,6 +138,31 @@ internal sealed class ArangodArguments(ArangoSpec spec, Arangod arangod, Topolog
     }
 
     private StartupOptions GetUserOptions(ArangoRole role) => spec.Options.With(spec.GetRoleOptions(role));
+
+    /// <summary>
+    /// A new server sorts texts by <c>LANG</c>, so an installed one gets the default of the official image instead of the developer's. The
+    /// option <c>icu-language</c> would do the same, but ends the start on a template that was created without it. Source: "Default server
+    /// language changed" in the incompatible changes of 3.12.
+    /// </summary>
+    private IEnumerable<KeyValuePair<string, string>> GetLanguageVariables()
+    {
+        if (arangod.Image is null && !spec.Environment.ContainsKey("LANG"))
+        {
+            yield return new("LANG", "C");
+        }
+    }
+
+    private void SkipIfFailurePointsAreMissing(ArangodBuild build, StartupOptions options)
+    {
+        var hasFailurePoints = arangod.IsEmulator
+            ? options["emulator.failure-tests"] is not [.., "false"]
+            : build.Knows(ArangodQuestions.FailurePointOption);
+        if (options[ArangodQuestions.FailurePointOption].Count > 0 && !hasFailurePoints)
+        {
+            throw new TestSkippedException(
+                $"{build.Describe()} is a build without failure points, which the option {ArangodQuestions.FailurePointOption} needs");
+        }
+    }
 
     private IEnumerable<KeyValuePair<string, string>> GetIcuVariables()
     {

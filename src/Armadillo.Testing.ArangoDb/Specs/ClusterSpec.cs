@@ -34,7 +34,7 @@ public sealed record ClusterSpec : ArangoSpec
     /// </summary>
     public bool StartCoordinatorsLast { get; init; }
 
-    /// <summary>Whether all collections get a single shard; enterprise only. Default: no.</summary>
+    /// <summary>Whether all collections get a single shard. Before 3.12.5, that needs the Enterprise Edition. Default: no.</summary>
     public bool ForceOneShard { get; init; }
 
     /// <summary>Startup options for agents; they override <see cref="ArangoSpec.Options"/>.</summary>

@@ -26,7 +26,10 @@ internal static class DeploymentTopology
         ArangoSpec spec, (ArangoRole Role, string Id, Uri Endpoint) server, int number, TopologySecrets secrets) =>
         InstanceSpec.ForExternal(spec.GetServerName(server.Role, number), server.Role.ToRoleName(), server.Endpoint) with
         {
-            Access = context => ArangoTopologyBuilder.DescribeAccess(spec, server.Role, secrets, context.Directory),
+            Access = context => ArangoTopologyBuilder.DescribeAccess(spec, server.Role, secrets, context.Directory, server.Endpoint),
+            AcquireLease = spec.Migrations.Count > 0 && server.Role == spec.EntryPointRole && number == 1
+                ? (_, token) => new DatabaseLease(spec.Login, server.Endpoint, GetCurrentToken(spec)).AcquireAsync(spec.User, token)
+                : null,
             Readiness = ServerConditions.RespondsWithRole(secrets, server.Role),
 
             // ArangoServer.Id reads this file, which servers started by this library write themselves.
@@ -34,4 +37,7 @@ internal static class DeploymentTopology
                 ? Task.CompletedTask
                 : File.WriteAllTextAsync(Path.Combine(context.Self.Directories.Data, "UUID"), server.Id, token),
         };
+
+    /// <summary>The token of a user expires, usually after an hour.</summary>
+    private static Func<string?> GetCurrentToken(ArangoSpec spec) => () => spec.RenewToken?.Invoke() ?? spec.DeploymentToken;
 }

@@ -3,6 +3,14 @@ namespace Armadillo.Testing.ArangoDb.Templates;
 /// <summary>Data directories of stopped servers, each named after its server.</summary>
 internal static class DataTemplate
 {
+    /// <summary>Returns whether a directory has the data of at least one server.</summary>
+    public static bool HasServers(string directory) => Directory.Exists(directory)
+        && Enum.GetValues<ArangoRole>().Any(role => Directory.EnumerateDirectories(directory, $"{role.ToRoleName()}-*").Any());
+
+    /// <summary>Returns whether a directory was written by <c>arangodump</c>, and is no template.</summary>
+    public static bool IsDump(string directory) =>
+        Directory.Exists(directory) && !HasServers(directory) && Directory.EnumerateFiles(directory, "*.structure.json").Any();
+
     /// <summary>Returns why servers cannot start with this data.</summary>
     public static IEnumerable<string> FindProblems(string directory, int expectedAgentCount, bool hasRandomSecret)
     {

@@ -27,13 +27,13 @@ public abstract partial class ArangoTopology : IAsyncDisposable
         _session = spec.RenewToken is { } renewToken ? new UserSession(Token!, renewToken, token => _connection.Token = token, time) : null;
         Spec = spec;
         _servers = new ServerList(() => GetInstances(topology, spec), CreateServer);
-        TopologyFailurePoints = new TopologyFailurePoints(topology, Servers);
+        TopologyFailurePoints = new TopologyFailurePoints(topology, Servers, spec.GetStartupFailurePoints);
         Changes = new TemporaryChanges(topology.Events);
         topology.CrashReports.AddDetails(_ => TopologyFailurePoints.Describe().Concat(Changes.Describe()).Concat(AgencyDumpFiles.StartWritingAfterCrash(topology, Servers, Token)));
 
         ArangoServer CreateServer(Instance instance)
         {
-            var server = new ArangoServer(instance, _connection, spec.Arangod!, spec.Credentials);
+            var server = new ArangoServer(instance, _connection, spec.Arangod!, spec.Login);
             instance.FailurePoints.UseServer(new ServerFailurePoints(server, () => TopologyFailurePoints!));
             return server;
         }

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Armadillo.Testing.ArangoDb.Databases;
+using Armadillo.Testing.ArangoDb.Isolation;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Deployments;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.FailurePoints;
 using Armadillo.Testing.ArangoDb.Tests.Baselines;
 using Armadillo.Testing.ArangoDb.Tests.Processes;
 using Armadillo.Testing.Tests.Baselines;
@@ -14,14 +15,16 @@ public sealed class FailurePointEffectTests
     public async Task Each_documented_failure_point_fails_one_kind_of_write_without_a_warning()
     {
         await using var tests = new TestSeries<WithFailurePoints>(() => new());
-        string[] names = ["insert", "modify", "remove"];
+        string[] kinds = ["insert", "modify", "remove"];
+        var names = EmulatedFailurePoints.Names.Where(name => name.EndsWith("Always", StringComparison.Ordinal)).ToList();
 
+        Assert.Equal(7, names.Count);
         foreach (var name in names)
         {
             var output = await tests.RunAsync(async () =>
             {
                 var server = tests.Fixture.Server;
-                await tests.Fixture.FailurePoints.SetAsync(server, $"RocksDBCollection::{name}Fail1Always");
+                await tests.Fixture.FailurePoints.SetAsync(server, name);
 
                 ArangoResponse[] responses =
                 [
@@ -31,28 +34,59 @@ public sealed class FailurePointEffectTests
                 ];
 
                 Assert.Equal(
-                    names.Select(kind => kind == name ? (500, 22) : (202, 0)),
+                    kinds.Select(kind => name.Contains(kind, StringComparison.Ordinal) ? (500, 22) : (202, 0)),
                     responses.Select(response => (response.Status, response.ErrorNumber ?? 0)));
             });
 
-            Assert.DoesNotContain("a real server differs", output, StringComparison.Ordinal);
+            Assert.DoesNotContain("warning", output, StringComparison.Ordinal);
         }
     }
 
-    [Fact]
-    public async Task The_output_says_when_a_failure_point_acts_differently_on_a_real_server()
+    [Theory]
+    [InlineData("FailAfterAllCommits", "a real server differs from the emulator: there, the failure point FailAfterAllCommits acts only")]
+    [InlineData("RocksDBCollection::insertFail1Alwys", "The nearest name that it knows is RocksDBCollection::insertFail1Always")]
+    [InlineData("removeServer::noRetry", "does nothing on a server with the role SingleServer. Set it on one with the role Coordinator")]
+    [InlineData("RocksDBCollection::insertFail2", "fails only about 6 of 1,000 writes")]
+    public async Task The_output_says_when_a_failure_point_does_not_act_as_expected(string name, string warning)
     {
         await using var tests = new TestSeries<WithFailurePoints>(() => new());
 
         var output = await tests.RunAsync(async () =>
         {
-            await using var point = await tests.Fixture.FailurePoints.SetAsync(tests.Fixture.Server, "FailAfterAllCommits");
+            await using var point = await tests.Fixture.FailurePoints.SetAsync(tests.Fixture.Server, name);
         });
 
-        Assert.Contains(
-            "a real server differs from the emulator: there, the failure point FailAfterAllCommits acts only at the end of a truncation",
-            output,
-            StringComparison.Ordinal);
+        Assert.Contains(warning, output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_point_in_the_startup_options_acts_from_the_start_and_an_unknown_one_gets_a_warning()
+    {
+        var options = StartupOptions.None.With("server.failure-point", "RocksDBCollection::insertFail2Always", "quueFull");
+        await using var lab = new Lab();
+        await using var single = await lab.Starter.StartAsync(Lab.SingleServer with { Options = options });
+        await single.Server.CreateCollectionAsync("orders");
+
+        var failure = await Assert.ThrowsAsync<ArangoRequestException>(() => single.Server.InsertAsync("orders", new JsonObject()));
+
+        Assert.Equal(22, failure.Response!.ErrorNumber);
+        var warning = Assert.Single(single.Topology.Events.Events.OfType<Note>(), note => note.IsWarning);
+        Assert.EndsWith("The nearest name that it knows is queueFull", warning.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task On_a_release_build_a_point_throws_the_released_exception_which_skips_a_test()
+    {
+        var options = StartupOptions.None.With("emulator.failure-tests", "false");
+        await using var lab = new Lab();
+        await using var single = await lab.Starter.StartAsync(Lab.SingleServer with { Options = options });
+
+        var failure = await Assert.ThrowsAsync<FailurePointException>(() => single.FailurePoints.SetAsync(single.Server, "queueFull"));
+
+        Assert.True(TestSkippedException.Skips(failure));
+        Assert.False(TestSkippedException.Skips(new InvalidOperationException("The application failed.", failure.InnerException)));
+        await Assert.ThrowsAsync<TestSkippedException>(
+            () => lab.Starter.StartAsync(Lab.SingleServer with { Options = options.With("server.failure-point", "queueFull") }));
     }
 
     private sealed class WithFailurePoints : Shop.OnSingleServer

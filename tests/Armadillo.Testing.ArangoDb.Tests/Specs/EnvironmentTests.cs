@@ -58,5 +58,18 @@ public sealed class EnvironmentTests : IAsyncLifetime
         Assert.Equal(plan.Instances.Count, plan.Instances.Select(i => i.Environment["TMPDIR"]).Distinct().Count());
     }
 
+    [Fact]
+    [Trait(Needs.Trait, Needs.Process)]
+    public async Task An_installed_server_sorts_like_the_image_unless_the_spec_sets_a_language()
+    {
+        using var plain = await _lab.PlanAsync(Lab.SingleServer);
+        var language = new Dictionary<string, string> { ["LANG"] = "sv" };
+        using var swedish = await _lab.PlanAsync(Lab.SingleServer with { Environment = language });
+
+        Assert.Equal("C", plain.Instances[0].Environment["LANG"]);
+        Assert.Contains("LC_ALL", plain.Instances[0].Spec.WithheldVariables);
+        Assert.Equal("sv", swedish.Instances[0].Environment["LANG"]);
+    }
+
     private static long GetMemory(InstancePlan instance) => long.Parse(instance.Environment[MemoryVariable], CultureInfo.InvariantCulture);
 }

@@ -44,6 +44,16 @@ public sealed class SingleServerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Needs.Trait, Needs.Emulator)]
+    public async Task The_metrics_of_version_4_are_read()
+    {
+        await using var lab = new Lab();
+        await using var single = await lab.Starter.StartAsync(new SingleServerSpec { Arangod = Arangod.Emulator("4.0.0") });
+
+        Assert.NotEmpty(await single.Server.GetMetricsAsync());
+    }
+
+    [Fact]
     public async Task Requests_without_a_valid_token_are_answered_with_401()
     {
         await using var single = await _lab.Starter.StartAsync(Lab.SingleServer);

@@ -4,6 +4,50 @@ namespace Armadillo.Testing.Scenarios;
 
 public sealed class RequiredServer : ScenarioServer;
 
+/// <summary>Has no failure points, like the official image.</summary>
+public sealed class ReleaseBuild : ScenarioServer
+{
+    protected override SingleServerSpec Configure(SingleServerSpec spec) =>
+        base.Configure(spec) with { Options = StartupOptions.None.With("emulator.failure-tests", "false") };
+}
+
+/// <summary>Tests that need failure points, and do not say so.</summary>
+#if TOPOLOGY_TESTS
+[TopologyTests]
+#endif
+public sealed partial class OnReleaseBuild(ReleaseBuild fixture)
+{
+    [Test]
+    public async Task Sets_a_failure_point() => await fixture.FailurePoints.SetAsync(fixture.Server, "queueFull");
+
+    [Test]
+    public async Task Fails_and_clears_all_points()
+    {
+        try
+        {
+            Check.True(false, "on purpose");
+        }
+        finally
+        {
+            await fixture.FailurePoints.ClearAsync();
+        }
+    }
+
+    [Test]
+    public async Task Catches_the_exception()
+    {
+        try
+        {
+            await fixture.FailurePoints.SetAsync(fixture.Server, "queueFull");
+            Check.True(false, "no exception");
+        }
+        catch (FailurePointException e)
+        {
+            Check.True(e.Message.Contains("emulator.failure-tests", StringComparison.Ordinal));
+        }
+    }
+}
+
 /// <summary>Tests with requirements.</summary>
 #if TOPOLOGY_TESTS
 [TopologyTests]

@@ -172,6 +172,25 @@ public abstract class SharedScenarioTests(SuiteRun run)
     }
 
     [Fact]
+    public void A_failure_point_on_a_release_build_skips_the_test_unless_it_catches_the_exception()
+    {
+        var skipped = run["OnReleaseBuild.Sets_a_failure_point"];
+
+        Assert.Equal("NotExecuted", skipped.Outcome);
+        Assert.Contains("a build without its debug interface", skipped.Message, StringComparison.Ordinal);
+        Assert.Equal("Passed", run["OnReleaseBuild.Catches_the_exception"].Outcome);
+    }
+
+    [Fact]
+    public void Clearing_failure_points_on_a_release_build_hides_no_failure()
+    {
+        var failed = run["OnReleaseBuild.Fails_and_clears_all_points"];
+
+        Assert.Equal("Failed", failed.Outcome);
+        Assert.Contains("on purpose", failed.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_test_runs_if_its_requirements_are_met() => Assert.Equal("Passed", run["Requiring.Has_what_it_needs"].Outcome);
 
     [Fact]

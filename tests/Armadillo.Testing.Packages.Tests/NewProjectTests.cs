@@ -8,7 +8,7 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
 {
     private static readonly string[] _packagesOfTemplate =
     [
-        "Armadillo.Testing", "Armadillo.ArangodEmulator",
+        "Armadillo.Testing", "Armadillo.ArangodEmulator", NewProjects.Containers,
         "Armadillo.Testing.ArangoDb", "Armadillo.Testing.Postgres", "Armadillo.Testing.Redis",
     ];
 
@@ -18,7 +18,7 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
         string[] used =
         [
             Installation.ToolPackage, Installation.TemplatePackage, FailurePointPackageTests.Package,
-            NewProjects.Chaos, NewProjects.Containers, NewProjects.Testcontainers,
+            NewProjects.Chaos, NewProjects.Testcontainers,
             .. _packagesOfTemplate, .. NewProjects.KitsBeyondTemplate, .. NewProjects.Adapters.Values,
         ];
 

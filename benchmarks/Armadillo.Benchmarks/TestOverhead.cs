@@ -120,20 +120,4 @@ internal static class TestOverhead
         protected override void ConfigureServices(IServiceCollection services) => services
             .Configure<ArmadilloOptions>(o => o.RootDirectory = root).Configure<TestOptions>(o => o.Sharing = TopologySharing.EqualSpecs);
     }
-
-    /// <summary>A test run that discards its output.</summary>
-    private sealed class SilentTestRun(int number) : ITestRun
-    {
-        public TestIdentity Test { get; } = new($"{number}", $"test {number}");
-
-        public CancellationToken CancellationToken => CancellationToken.None;
-
-        public void WriteOutput(string text)
-        {
-        }
-
-        public void Attach(string name, string path)
-        {
-        }
-    }
 }

@@ -1,0 +1,19 @@
+using Armadillo.Testing;
+
+namespace Armadillo.Benchmarks;
+
+/// <summary>A test run that discards its output.</summary>
+internal sealed class SilentTestRun(int number) : ITestRun
+{
+    public TestIdentity Test { get; } = new($"{number}", $"test {number}");
+
+    public CancellationToken CancellationToken => CancellationToken.None;
+
+    public void WriteOutput(string text)
+    {
+    }
+
+    public void Attach(string name, string path)
+    {
+    }
+}

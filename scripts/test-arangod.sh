@@ -79,7 +79,7 @@ run() {
 
 # The kit's tests get another variable, because some of them check how ARMADILLO_ARANGOD is read.
 run tests/Armadillo.Testing.ArangoDb.Tests "$filter" TESTED_ARANGOD
-for sample in FailoverTests FailoverTests.XunitV3 FailoverTests.NUnit ClusterOperations; do
+for sample in Library/Library.Tests FailoverTests FailoverTests.XunitV3 FailoverTests.NUnit ClusterOperations; do
   run "samples/$sample" 'FullyQualifiedName~.' ARMADILLO_ARANGOD
 done
 run samples/Chaos 'FullyQualifiedName~ChaosRuns.AgencyTests|FullyQualifiedName~ChaosRuns.ClusterTests' ARMADILLO_ARANGOD

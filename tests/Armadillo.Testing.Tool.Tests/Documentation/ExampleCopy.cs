@@ -19,6 +19,7 @@ internal sealed partial record ExampleCopy(string Location, string Page, string 
     public static IEnumerable<ExampleCopy> ReadAll() =>
     [
         .. _projectPatterns.SelectMany(pattern => ReadProjects("tests", pattern)),
+        .. ReadProjects("samples/Library", "Library.Tests"),
         .. ReadProjects("tests/apps", "Armadillo.Testing.ExampleShop").Select(copy => copy with { IsRun = true }),
     ];
 

@@ -30,8 +30,11 @@ public sealed class WriteFailurePointTests
     [Fact]
     public async Task A_release_build_does_not_know_the_option()
     {
-        await using var server = SingleServer.Start("--server.failure-point", "queueFull");
+        await using var process = EmulatorProcess.Start("--server.failure-point", "queueFull");
 
-        await server.Process.WaitForAsync("unknown option '--server.failure-point'");
+        var (code, errors) = await process.WaitForEndAsync();
+
+        Assert.Equal(3, code);
+        Assert.Contains("unknown option '--server.failure-point'", errors, StringComparison.Ordinal);
     }
 }

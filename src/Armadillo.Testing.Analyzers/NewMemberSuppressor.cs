@@ -14,8 +14,12 @@ public sealed class NewMemberSuppressor : DiagnosticSuppressor
     private static readonly SuppressionDescriptor _hiding =
         new("ARMADILLO101", "CS0108", "The base class has got this member after the fixture may have been written.");
 
-    /// <summary>None of them is virtual, and the library does not call them, so hiding them changes nothing.</summary>
-    private static readonly string[] _newMembers = ["CaptureBaselineAsync", "ConnectionString", "InitialSpec", "ResetAsync", "StartAsync"];
+    /// <summary>None of them is virtual, so hiding them changes nothing. The last ones belong to the requests of a reader.</summary>
+    private static readonly string[] _newMembers =
+    [
+        "CaptureBaselineAsync", "ConnectionString", "InitialSpec", "ResetAsync", "StartAsync",
+        "HttpTarget", "ReadStatements", "Statements", "TransactionId",
+    ];
 
     /// <inheritdoc/>
     public override ImmutableArray<SuppressionDescriptor> SupportedSuppressions { get; } = [_hiding];

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Armadillo.Testing.Sweeps.Tests.Readers;
 using Armadillo.Testing.Sweeps.Tests.Verdicts;
+using Armadillo.Testing.Tests.Protocols;
 using MySqlConnector;
 
 namespace Armadillo.Testing.Sweeps.Tests;
@@ -12,6 +13,25 @@ public sealed class MariaDbTests(Maria maria) : IClassFixture<Maria>
 
     [Fact]
     public Task A_race_sweep_finds_a_lost_update_and_sees_the_lock_that_prevents_it() => new LedgerChecks(maria).RaceAsync();
+
+    [Fact]
+    public Task A_prepared_statement_has_the_same_values_as_one_with_literals() => new LedgerChecks(maria).ReadParametersAsync();
+
+    [Fact]
+    public async Task A_lost_update_with_prepared_statements_has_its_kind()
+    {
+        var failure = await Assert.ThrowsAsync<SweepException>(() => maria.SweepRacesAsync(DepositAsync, new RaceOptions { FreeRuns = 0 }));
+
+        Assert.StartsWith("Lost update of accounts.balance", failure.Message, StringComparison.Ordinal);
+
+        async Task DepositAsync(CancellationToken token)
+        {
+            await using var connection = new MySqlConnection(maria["db"].Access["connectionString"]);
+            await connection.OpenAsync(token);
+            var balance = await LedgerChecks.RunPreparedAsync(connection, "SELECT balance FROM accounts WHERE id = ?", 1);
+            await LedgerChecks.RunPreparedAsync(connection, "UPDATE accounts SET balance = ? WHERE id = ?", (int)balance! + 10, 1);
+        }
+    }
 
     [Fact]
     public async Task DDL_is_an_effect_without_rows_also_in_a_procedure()
@@ -54,6 +74,7 @@ public sealed class MySqlTests
         await mySql.StartAsync();
 
         await new LedgerChecks(mySql).ReadAsync();
+        await new LedgerChecks(mySql).ReadParametersAsync();
         await new LedgerChecks(mySql).RaceAsync();
     }
 }
@@ -101,6 +122,30 @@ internal sealed class LedgerChecks(SystemFixture system)
             transcript.Read().SkipWhile(line => !line.StartsWith("SELECT accounts", StringComparison.Ordinal)));
     }
 
+    public async Task ReadParametersAsync()
+    {
+        object?[] values = [-7, (byte)200, ulong.MaxValue, 1.50m, 0.25, true, null, "it's \\ é", (short)-3];
+        var sql = $"SELECT id FROM accounts WHERE id IN ({string.Join(", ", values.Select(_ => "?"))})";
+        using var transcript = new Transcript(system["db"]);
+        await using var connection = await OpenAsync(transcript.ConnectionString);
+        await using var command = CreateCommand(connection, sql, values);
+
+        await command.ExecuteScalarAsync();
+        await command.PrepareAsync();
+        await command.ExecuteScalarAsync();
+
+        var queries = transcript.ListRequests().FindAll(request => request.Name == "SELECT accounts");
+        const string Expected = "id=-7 id=200 id=18446744073709551615 id=1.5 id=0.25 id=1 id=NULL id=it's \\ é id=-3";
+        Assert.Equal([Expected, Expected], queries.Select(query => StatementText.OfValues(query.Statements)));
+    }
+
+    public static async Task<object?> RunPreparedAsync(MySqlConnection connection, string sql, params object?[] values)
+    {
+        await using var command = CreateCommand(connection, sql, values);
+        await command.PrepareAsync();
+        return await command.ExecuteScalarAsync();
+    }
+
     public async Task RaceAsync()
     {
         var failure = await Assert.ThrowsAsync<SweepException>(() => SweepAsync(""));
@@ -122,6 +167,13 @@ internal sealed class LedgerChecks(SystemFixture system)
                 Assert.Equal(120, await RunAsync(connection, "SELECT balance FROM accounts WHERE id = 1"));
             },
             new RaceOptions { FreeRuns = 3 });
+    }
+
+    private static MySqlCommand CreateCommand(MySqlConnection connection, string sql, object?[] values)
+    {
+        var command = new MySqlCommand(sql, connection);
+        command.Parameters.AddRange(Array.ConvertAll(values, value => new MySqlParameter { Value = value }));
+        return command;
     }
 
     private static async Task<MySqlConnection> OpenAsync(string connectionString)

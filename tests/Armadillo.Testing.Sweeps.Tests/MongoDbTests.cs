@@ -1,4 +1,5 @@
 using Armadillo.Testing.Sweeps.Tests.Readers;
+using Armadillo.Testing.Tests.Protocols;
 using MongoDB.Bson;
 using MongoDB.Driver;
 
@@ -47,6 +48,34 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
                 "! commitTransaction (insert accounts, findAndModify accounts): ok",
             ],
             transcript.Read());
+    }
+
+    [Fact]
+    [Needs("mongod")]
+    public async Task A_command_has_its_collection_conditions_and_values()
+    {
+        using var transcript = new Transcript(mongo["db"]);
+        using var client = new MongoClient($"mongodb://127.0.0.1:{transcript.Port}/?directConnection=true");
+        var accounts = GetAccounts(client);
+        var wide = new BsonDocument { { "note", new string('x', 3000) }, { "n", 5L } };
+
+        await accounts.InsertOneAsync(BsonDocument.Parse("{ _id: 1, home: { city: 'x' } }"));
+        await accounts.UpdateOneAsync("{ _id: 1, n: { $gt: 1 } }", "{ $set: { m: true }, $inc: { n: 1 } }");
+        await accounts.BulkWriteAsync([.. Enumerable.Range(1, 4).Select(id => new DeleteOneModel<BsonDocument>($"{{ _id: {id} }}"))]);
+        await accounts.ReplaceOneAsync("{ $or: [{ _id: 1 }, { _id: 2 }] }", wide);
+        await accounts.FindOneAndDeleteAsync("{ _id: { $eq: 'a' } }");
+        await accounts.CountDocumentsAsync("{ n: 2 }");
+
+        Assert.Equal(
+            [
+                "Insert accounts [] _id=1 home.city=x",
+                "Update accounts [_id=1+] m=true n",
+                "Delete accounts [_id=1] | Delete accounts [_id=2] | Delete accounts [_id=3] | Delete accounts [_id=4]",
+                $"Update accounts [+] note={wide["note"]} n=5",
+                "Delete accounts [_id=a]",
+                "Read accounts [n=2]",
+            ],
+            transcript.ListRequests().Select(request => StatementText.OfTables(request.Statements)).Where(text => text.Length > 0));
     }
 
     [Fact]

@@ -23,7 +23,7 @@ internal sealed class DataProbe(ArangoTopology arango) : ActivityProbe
             {
                 if (arango.AbandonedTransactions?.Contains(id) != true)
                 {
-                    sample.AddPending($"transaction {id} is open");
+                    sample.AddOpenTransaction(id);
                 }
             }
 

@@ -10,6 +10,8 @@ internal sealed class ArangoRecords(ArangoServer server, ResetExclusions exclusi
 {
     private static readonly ResetExclusions _nothing = new([]);
 
+    public override IEnumerable<Range> FindRevisions(string text) => Revisions.Find(text, TimeProvider.System.GetUtcNow());
+
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {
         foreach (var database in await DatabaseClient.ListAsync(server, cancellationToken).ConfigureAwait(false))
@@ -25,6 +27,7 @@ internal sealed class ArangoRecords(ArangoServer server, ResetExclusions exclusi
 
                 var table = records.GetTable(collection, database.Qualify(collection));
                 table.KeyFields = ["_id"];
+                table.KeyPrefix = $"{collection}/";
                 foreach (var document in await database.ReadDocumentsAsync(collection, cancellationToken).ConfigureAwait(false))
                 {
                     // The order of attributes is unspecified. An edge refers to the _id, which contains the key.

@@ -1,61 +1,106 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.ArangoDb.Wire;
 
-/// <summary>Shows the text of AQL queries to sweeps, and tells those that only read, although they are sent with POST.</summary>
-internal sealed partial class ArangoProtocol : HttpWireProtocol
+/// <summary>Tells sweeps what the requests to ArangoDB mean: documents, AQL queries, cursors and stream transactions.</summary>
+internal sealed class ArangoProtocol : HttpWireProtocol
 {
     private const int MaxTextLength = 2000;
 
+    private readonly StreamTransactions _transactions = new();
+
     protected override ProtocolRequest Describe(ProtocolRequest request, string? body)
     {
-        var cursor = CursorRequest().Match(request.Text);
-        if (cursor.Groups["batch"].Success)
+        var call = new ApiCall(request, body);
+        if (call is { Method: "POST" or "PUT" or "DELETE", Route: ["cursor", _, ..] })
         {
-            // A streaming query does its work, including its writes, while the client fetches the batches. Then the first request counts.
-            return new ProtocolRequest(RequestKind.Read, request.Name) { Text = request.Text };
+            return DescribeBatch(call);
         }
 
-        if (!cursor.Success || Parse(body) is not { } json || json["query"] is not JsonValue text || !text.TryGetValue(out string? query))
+        // The headers are read only during a sweep, and one of them names the transaction.
+        if (request.Headers.Count == 0)
         {
-            return body is null ? request : SchemaRequests.Describe(request);
+            return request;
         }
 
-        var mayWrite = MayWrite().IsMatch(query);
-        var pattern = string.Join(' ', query.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
-        var values = json["bindVars"] is JsonObject { Count: > 0 } variables ? $" with {variables.ToJsonString()}" : "";
-        return new ProtocolRequest(mayWrite ? RequestKind.Write : RequestKind.Read, request.Name)
+        if (call is { Method: "POST", Route: ["cursor"] })
         {
-            Text = RequestNames.Cut(pattern + values, MaxTextLength),
-            ShortText = RequestNames.Cut(pattern, MaxTextLength),
-            Pattern = Literal().Replace(RequestNames.Cut(pattern, MaxTextLength), "?"),
-            MayHaveEffect = mayWrite,
+            return DescribeQuery(call);
+        }
+
+        if (DocumentCall.Find(call) is { } documents)
+        {
+            return DescribeDocuments(call, documents);
+        }
+
+        return _transactions.Describe(call) ?? SchemaRequests.Describe(call) ?? request;
+    }
+
+    protected override bool ReadsResponseBody(ProtocolRequest request) => request is ArangoRequest;
+
+    protected override ProtocolResponse? DescribeResponse(ProtocolRequest request, int status, string? body) =>
+        ((ArangoRequest)request).Describe(status, body);
+
+    /// <summary>A streaming query reads and writes while the client fetches batches. Its first request counts as the write.</summary>
+    private static ProtocolRequest DescribeBatch(ApiCall call) => new(RequestKind.Read, call.Name)
+    {
+        Text = call.Text,
+        TransactionId = call.TransactionId,
+        ReadStatements = static () => [new RequestStatement(StatementOperation.Read)],
+    };
+
+    private static RequestFootprint CreateFootprint(IReadOnlyList<TableAccess> accesses)
+    {
+        return new RequestFootprint(ListNames(accesses), ListNames(accesses.Where(access => access.Kind != TableAccessKind.Read)))
+        {
+            DependsOnSchema = true,
+        };
+
+        static string[] ListNames(IEnumerable<TableAccess> some) => [.. some.Select(access => access.Table.ToLowerInvariant()).Distinct()];
+    }
+
+    private ArangoRequest DescribeQuery(ApiCall call)
+    {
+        var query = AqlQuery.Parse(call.Body);
+        var outline = query?.ReadOutline() ?? new RequestStatement(StatementOperation.Unknown);
+        var isWrite = outline.Operation != StatementOperation.Read;
+        var role = _transactions.Join(call.TransactionId, outline);
+        var text = string.Join(' ', (query?.Text ?? call.Text).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        return new ArangoRequest(isWrite ? RequestKind.Write : RequestKind.Read, call.Name)
+        {
+            Text = RequestNames.Cut(text + query?.ShowParameters(), MaxTextLength),
+            ShortText = query is null ? call.Name : RequestNames.Cut(text, MaxTextLength),
+            Pattern = query is null ? call.Name : RequestNames.Cut(query.WritePattern(), MaxTextLength),
+            MayHaveEffect = isWrite && role == TransactionRole.None,
+            TransactionRole = role,
+            TransactionId = call.TransactionId,
+            Footprint = outline.AreTablesComplete ? CreateFootprint(outline.Tables) : null,
+            Content = query is null ? call.Request.Content : null,
+            Headers = query is null ? call.Request.Headers : [],
+            IsCounted = outline.Operation != StatementOperation.Unknown,
+            ReadStatements = () => [query?.Read() ?? outline],
         };
     }
 
-    private static JsonObject? Parse(string? body)
+    private ArangoRequest DescribeDocuments(ApiCall call, DocumentCall documents)
     {
-        try
+        var outline = documents.ReadOutline();
+        var isWrite = outline.Operation != StatementOperation.Read;
+
+        // An import ignores the header of a transaction.
+        var transaction = call.Route[0] == "import" ? null : call.TransactionId;
+        var role = _transactions.Join(transaction, outline);
+        return new ArangoRequest(isWrite ? RequestKind.Write : RequestKind.Read, call.Name)
         {
-            return JsonNode.Parse(body ?? "null", documentOptions: new() { AllowDuplicateProperties = false }) as JsonObject;
-        }
-        catch (JsonException)
-        {
-            // For example VelocyPack. The request then counts as a write.
-            return null;
-        }
+            Text = call.Text,
+            MayHaveEffect = isWrite && role == TransactionRole.None,
+            TransactionRole = role,
+            TransactionId = transaction,
+            Footprint = outline.AreTablesComplete ? CreateFootprint(outline.Tables) with { IsComplete = true } : null,
+            Content = call.Request.Content,
+            Headers = call.Request.Headers,
+            IsAtomic = documents.IsSingle && outline.AreTablesComplete,
+            ReadStatements = documents.Read,
+        };
     }
-
-    [GeneratedRegex(@"^(POST|PUT|DELETE) (/_db/[^/]+)?/_api/cursor(?<batch>/.+)?$", RegexOptions.ExplicitCapture)]
-    private static partial Regex CursorRequest();
-
-    /// <summary>Also matches within strings and comments, which only adds a point. A user-defined function may do anything.</summary>
-    [GeneratedRegex(@"\b(INSERT|UPDATE|REPLACE|REMOVE|UPSERT|CALL|APPLY|V8)\b|::", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
-    private static partial Regex MayWrite();
-
-    [GeneratedRegex("""'[^']*'|"[^"]*"|\b[0-9]+\b""")]
-    private static partial Regex Literal();
 }

@@ -1,24 +1,22 @@
-using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.ArangoDb.Wire;
 
 /// <summary>Tells the requests that create, change or drop something other than documents.</summary>
-internal static partial class SchemaRequests
+internal static class SchemaRequests
 {
-    /// <summary>Returns the request with its effect without rows, if it has one.</summary>
-    public static ProtocolRequest Describe(ProtocolRequest request)
+    /// <summary>Returns the request with its effect without rows; null when it has none.</summary>
+    public static ProtocolRequest? Describe(ApiCall call)
     {
-        var match = SchemaRequest().Match(request.Text);
-        if (!match.Success)
+        if (call.Method is not ("POST" or "PUT" or "PATCH" or "DELETE") || !IsAboutSchema(call.Route))
         {
-            return request;
+            return null;
         }
 
-        var kind = match.Groups["kind"].Value;
-        var verb = match.Groups["method"].Value switch
+        var kind = call.Route[0];
+        var verb = call.Method switch
         {
-            _ when match.Groups["rename"].Success => "rename",
+            _ when call.Route is [not "index", _, "rename"] => "rename",
             "POST" => "create",
             "DELETE" => "drop",
             _ => "change",
@@ -26,21 +24,24 @@ internal static partial class SchemaRequests
 
         // The status is 200 if an equal index or analyzer exists.
         var isEnsured = verb == "create" && kind is "index" or "analyzer";
-        return new ProtocolRequest(request.Kind, request.Name)
+        return new ProtocolRequest(call.Request.Kind, call.Name)
         {
-            Text = request.Text,
-            MayHaveEffect = request.MayHaveEffect,
-            Content = request.Content,
-            Headers = request.Headers,
+            Text = call.Text,
+            MayHaveEffect = call.Request.MayHaveEffect,
+            Content = call.Request.Content,
+            Headers = call.Request.Headers,
             EffectsWithoutRows = [$"{verb} {(kind == "gharial" ? "graph" : kind)}"],
             ConfirmingResponses = isEnsured ? ["201"] : ["200", "201", "202"],
+            ReadStatements = call.Request.ReadStatements,
         };
     }
 
-    [GeneratedRegex("""
-        ^(?<method>POST|PUT|PATCH|DELETE)[ ](/_db/[^/]+)?/_api/
-        ( (?<kind>collection|database|view|analyzer|gharial) (/[^/]+ (/properties | (?<rename>/rename))? )?
-        | (?<kind>index) (/[^/]+/[^/]+ | /[^/]+%2[Ff][^/]+)? ) /?$
-        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
-    private static partial Regex SchemaRequest();
+    private static bool IsAboutSchema(string[] route) => route switch
+    {
+        ["collection" or "database" or "view" or "analyzer" or "gharial", .. var rest] =>
+            rest is [] or [_] or [_, "properties" or "rename"],
+        ["index"] or ["index", _, _] => true,
+        ["index", var id] => id.Contains('/', StringComparison.Ordinal),
+        _ => false,
+    };
 }

@@ -32,6 +32,7 @@ internal sealed class MariaDbReader : ProtocolReader
     private readonly PacketScanner _responses = new();
     private readonly SqlConversation _sql = new(hasBackslashEscapes: true);
     private readonly StatementTexts<uint> _statements = new();
+    private readonly Dictionary<uint, BoundValues> _parameters = [];
     private uint? _capabilities;
     private bool _isInTransaction;
     private Part _part;
@@ -52,6 +53,8 @@ internal sealed class MariaDbReader : ProtocolReader
     }
 
     private bool SendsEof => (_capabilities & NoEofCapability) == 0;
+
+    private bool HasQueryAttributes => (_capabilities & QueryAttributesCapability) != 0;
 
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
@@ -134,28 +137,39 @@ internal sealed class MariaDbReader : ProtocolReader
                 return new PrepareRequest(prepared);
             case 0x17 or 0xFA: // COM_STMT_EXECUTE, COM_STMT_BULK_EXECUTE
                 var statement = _statements.Find(BinaryPrimitives.ReadUInt32LittleEndian(body));
-                _sql.AddStatements(statement?.Sql, statement?.IsTruncated ?? false);
+                var values = command == 0x17 ? FindParameters(body)?.Read(body, HasQueryAttributes, NeedsDetails) : null;
+                _sql.AddPreparedStatements(statement?.Sql, statement?.IsTruncated ?? false, values ?? []);
                 return _sql.EndRequest();
             case 0x19: // COM_STMT_CLOSE
                 _statements.Set(BinaryPrimitives.ReadUInt32LittleEndian(body), null);
+                _parameters.Remove(BinaryPrimitives.ReadUInt32LittleEndian(body));
                 return ProtocolRequest.Passing;
-            case 0x01 or 0x18: // COM_QUIT, COM_STMT_SEND_LONG_DATA
+            case 0x18: // COM_STMT_SEND_LONG_DATA
+                FindParameters(body)?.AddLongData(BinaryPrimitives.ReadUInt16LittleEndian(body[sizeof(uint)..]));
+                return ProtocolRequest.Passing;
+            case 0x1A: // COM_STMT_RESET
+                FindParameters(body)?.DiscardLongData();
+                return new CommandRequest(static _ => true);
+            case 0x01: // COM_QUIT
                 return ProtocolRequest.Passing;
             case 0x04 or 0x1C: // COM_FIELD_LIST, COM_STMT_FETCH
                 return new CommandRequest(static first => first == End);
             case 0x11 or 0x1F: // COM_CHANGE_USER, COM_RESET_CONNECTION
                 return new CommandRequest(static first => first == Ok) { Reset = _sql.EndRequest() };
-            case 0x02 or 0x09 or 0x0E or 0x1A or 0x1B: // COM_INIT_DB, COM_STATISTICS, COM_PING, COM_STMT_RESET, COM_SET_OPTION
+            case 0x02 or 0x09 or 0x0E or 0x1B: // COM_INIT_DB, COM_STATISTICS, COM_PING, COM_SET_OPTION
                 return new CommandRequest(static _ => true);
             default:
                 throw new InvalidDataException(string.Create(CultureInfo.InvariantCulture, $"it uses the unknown command {command}"));
         }
     }
 
+    private BoundValues? FindParameters(ReadOnlySpan<byte> body) =>
+        _parameters.GetValueOrDefault(BinaryPrimitives.ReadUInt32LittleEndian(body));
+
     /// <returns>Null when attributes with values of any type come first.</returns>
     private string? ReadQueryText(ReadOnlySpan<byte> body)
     {
-        if ((_capabilities & QueryAttributesCapability) == 0)
+        if (!HasQueryAttributes)
         {
             return Encoding.UTF8.GetString(body);
         }
@@ -239,7 +253,13 @@ internal sealed class MariaDbReader : ProtocolReader
     {
         if (_part == Part.Start)
         {
-            _statements.Set(BinaryPrimitives.ReadUInt32LittleEndian(payload[1..]), request.Statement);
+            var id = BinaryPrimitives.ReadUInt32LittleEndian(payload[1..]);
+            _statements.Set(id, request.Statement);
+            if (_statements.Find(id) is not null)
+            {
+                _parameters[id] = new BoundValues(count: BinaryPrimitives.ReadUInt16LittleEndian(payload[7..]));
+            }
+
             _part = Part.Definitions;
             _remainingDefinitions = CountPackets(payload[5..]) + CountPackets(payload[7..]);
         }

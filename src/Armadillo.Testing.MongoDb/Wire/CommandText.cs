@@ -1,8 +1,6 @@
-using System.Buffers.Binary;
 using Armadillo.Testing.Protocols;
 using MongoDB.Bson;
 using MongoDB.Bson.IO;
-using MongoDB.Bson.Serialization;
 
 namespace Armadillo.Testing.MongoDb.Wire;
 
@@ -28,33 +26,17 @@ internal sealed class CommandText
     public static CommandText Read(ReadOnlySpan<byte> sections)
     {
         var text = new CommandText();
-        try
+        if (!sections.IsEmpty && CommandSections.Read(sections, MaxDocuments) is { } command)
         {
-            while (sections.Length > sizeof(int))
-            {
-                var section = sections.Slice(1, BinaryPrimitives.ReadInt32LittleEndian(sections[1..]));
-                if (sections[0] == 0)
-                {
-                    text.AddCommand(Parse(section));
-                }
-                else
-                {
-                    text.AddSequence(section[sizeof(int)..]);
-                }
-
-                sections = sections[(1 + section.Length)..];
-            }
-        }
-        catch (Exception e) when (e is FormatException or ArgumentException or InvalidOperationException or IOException)
-        {
-            // The server may accept what the library refuses, such as a repeated field.
-            text._parts.Clear();
+            text.AddCommand(command);
         }
 
         return text;
     }
 
-    private static BsonDocument Parse(ReadOnlySpan<byte> document) => BsonSerializer.Deserialize<BsonDocument>(document.ToArray());
+    /// <summary>Returns those fields of a command, or of one of its statements, that are its filter, its change or its pipeline.</summary>
+    public static IEnumerable<BsonElement> ListParts(IEnumerable<BsonElement> fields) =>
+        fields.Where(field => _fields.Contains(field.Name));
 
     private static string GetShape(BsonValue value) => value switch
     {
@@ -77,19 +59,6 @@ internal sealed class CommandText
         }
     }
 
-    private void AddSequence(ReadOnlySpan<byte> sequence)
-    {
-        var nameEnd = sequence.IndexOf((byte)0);
-        var name = System.Text.Encoding.UTF8.GetString(sequence[..nameEnd]);
-        var documents = sequence[(nameEnd + 1)..];
-        for (var count = 0; count < MaxDocuments && !documents.IsEmpty; count++)
-        {
-            var length = BinaryPrimitives.ReadInt32LittleEndian(documents);
-            AddItem(name, Parse(documents[..length]));
-            documents = documents[length..];
-        }
-    }
-
     private void AddItem(string list, BsonDocument item)
     {
         if (list == "documents")
@@ -102,6 +71,5 @@ internal sealed class CommandText
         }
     }
 
-    private void AddFields(IEnumerable<BsonElement> fields) =>
-        _parts.AddRange(fields.Where(field => _fields.Contains(field.Name)).Select(field => field.Value));
+    private void AddFields(IEnumerable<BsonElement> fields) => _parts.AddRange(ListParts(fields).Select(field => field.Value));
 }

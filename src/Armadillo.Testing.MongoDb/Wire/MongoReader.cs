@@ -74,17 +74,17 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
         }
 
         var fields = ReadBody(message);
-        var text = new CommandText();
+        byte[]? sections = null;
         if (_requests.IsTruncated)
         {
             AddSessionOfTail(fields);
         }
         else if (NeedsDetails)
         {
-            text = CommandText.Read(message[(HeaderLength + sizeof(int))..]);
+            sections = message[(HeaderLength + sizeof(int))..].ToArray();
         }
 
-        return CreateRequest(id, fields, text, hasResponse: (message[HeaderLength] & MoreToComeFlag) == 0);
+        return CreateRequest(id, fields, sections, hasResponse: (message[HeaderLength] & MoreToComeFlag) == 0);
     }
 
     public override ProtocolResponse? ReadResponse(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
@@ -235,8 +235,9 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
         }
     }
 
-    private MongoRequest CreateRequest(int id, OrderedDictionary<string, object> fields, CommandText text, bool hasResponse)
+    private MongoRequest CreateRequest(int id, OrderedDictionary<string, object> fields, byte[]? sections, bool hasResponse)
     {
+        var text = CommandText.Read(sections);
         var (command, target) = fields.Count > 0 ? fields.GetAt(0) : new("a long command", "");
         var name = target is string { Length: > 0 } collection ? $"{command} {RequestNames.Generalize(collection)}" : command;
         var kind = IsRead(command, fields) ? RequestKind.Read : RequestKind.Write;
@@ -283,6 +284,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
             HasResponse = hasResponse,
             MayWait = command == "getMore" && fields.ContainsKey("maxTimeMS"),
             SessionId = _connectionId,
+            ReadStatements = () => CommandStatements.Read(command, target as string, kind, sections),
         };
     }
 

@@ -16,6 +16,9 @@ internal sealed class PostgresReader : ProtocolReader
     private const int GssRequest = 80877104;
     private const int MaxStartupLength = 10_000;
 
+    /// <summary>Clients execute a portal right after they have bound it, so few have values at a time.</summary>
+    private const int MaxBoundPortals = 32;
+
     private readonly ByteScanner _requests = new();
     private readonly ByteScanner _responses = new();
     private readonly SqlConversation _sql = new(hasBackslashEscapes: false);
@@ -25,16 +28,16 @@ internal sealed class PostgresReader : ProtocolReader
     /// <summary>The types of the parameters of each statement.</summary>
     private readonly StatementTexts<string> _types = new();
 
-    /// <summary>The text of each portal with the values of its parameters.</summary>
-    private readonly StatementTexts<string> _boundTexts = new();
+    /// <summary>The parameters of each portal.</summary>
+    private readonly Dictionary<string, List<StatementValue>> _values = [];
 
     private bool _hasStarted;
     private bool _awaitsEncryptionChoice;
     private bool _isLoggedIn;
     private bool _wasLastRequestSimple;
 
-    /// <summary>The last statement that the client has executed, until a message makes the server respond to it.</summary>
-    private (string Sql, string Text)? _executed;
+    /// <summary>Whether the client has executed a statement, and no message has made the server respond to it yet.</summary>
+    private bool _hasExecuted;
 
     /// <summary>The request whose COPY is receiving data.</summary>
     private ProtocolRequest? _copy;
@@ -143,7 +146,7 @@ internal sealed class PostgresReader : ProtocolReader
         {
             case 'Q':
                 _sql.AddStatements(TakeString(ref body, out var isQueryTruncated), isQueryTruncated);
-                (_wasLastRequestSimple, _executed) = (true, null);
+                (_wasLastRequestSimple, _hasExecuted) = (true, false);
                 return _sql.EndRequest();
             case 'F':
                 _sql.AddStatements("SELECT fastpath_function()");
@@ -160,22 +163,27 @@ internal sealed class PostgresReader : ProtocolReader
             case 'E':
                 var portal = TakeString(ref body, out _);
                 var statement = _portals.Find(portal);
-                _sql.AddBoundStatements(statement?.Sql, statement?.IsTruncated ?? false, (_boundTexts.Find(portal) ?? statement)?.Sql);
-                _executed = (statement?.Sql ?? "?", (_boundTexts.Find(portal) ?? statement)?.Sql ?? "?");
+                var values = _values.GetValueOrDefault(portal) ?? (IReadOnlyList<StatementValue>)[];
+                _sql.AddPreparedStatements(statement?.Sql, statement?.IsTruncated ?? false, values);
+                _hasExecuted = true;
                 return null;
-            case 'H' when _executed is var (executed, text):
+            case 'H' when _hasExecuted:
                 // The server runs the statement now, but only the Sync commits it and completes its response.
-                _executed = null;
-                return new ProtocolRequest(RequestKind.Write, "flushed statement") { Text = text, Pattern = executed, HasResponse = false };
+                _hasExecuted = false;
+                return _sql.CreateFlush("flushed statement");
             case 'C' when body is [var kind, .. var rest]:
                 var closed = TakeString(ref rest, out _);
                 (kind == 'S' ? _statements : _portals).Set(closed, null);
-                (kind == 'S' ? _types : _boundTexts).Set(closed, null);
+                if (kind == 'S')
+                {
+                    _types.Set(closed, null);
+                }
+
                 return null;
             case 'D':
                 return null;
             case 'S' when _copy is null:
-                (_wasLastRequestSimple, _executed) = (false, null);
+                (_wasLastRequestSimple, _hasExecuted) = (false, false);
                 return _sql.EndRequest(commitLength: HeaderLength);
             case 'c' or 'f' when _copy is not null:
                 return EndCopy();
@@ -191,10 +199,15 @@ internal sealed class PostgresReader : ProtocolReader
         var name = TakeString(ref body, out _);
         var statement = _statements.Find(name);
         _portals.Set(portal, statement);
-        _boundTexts.Set(portal, null);
-        if (NeedsDetails && statement is { } known)
+        _values.Remove(portal);
+        if (NeedsDetails && statement is not null)
         {
-            _boundTexts.Set(portal, (BoundValues.Insert(known.Sql, _types.Find(name)?.Sql ?? "", body), false));
+            if (_values.Count >= MaxBoundPortals)
+            {
+                _values.Clear();
+            }
+
+            _values[portal] = BoundValues.Read(_types.Find(name)?.Sql ?? "", body);
         }
     }
 

@@ -89,6 +89,7 @@ internal sealed class AmqpChannel
             MayHaveEffect = true,
             HasResponse = false,
             Footprint = new RequestFootprint([], []) { IsComplete = true },
+            ReadStatements = AmqpStatements.Write,
         });
     }
 
@@ -100,6 +101,7 @@ internal sealed class AmqpChannel
         Content = Body.ToString(),
         Destination = Destination,
         Headers = Properties,
+        ReadStatements = AmqpStatements.Write,
     });
 
     public void BeginTransaction() => (_uncommitted, _uncommittedMessages) = ([], null);
@@ -120,6 +122,7 @@ internal sealed class AmqpChannel
             MayHaveEffect = true,
             HasResponse = false,
             Content = messages,
+            ReadStatements = AmqpStatements.Commit,
         };
     }
 

@@ -96,7 +96,8 @@ internal sealed class AmqpReader : ProtocolReader
         return text;
     }
 
-    private static ProtocolRequest CreateEffect(string name) => new(RequestKind.Write, name) { MayHaveEffect = true, HasResponse = false };
+    private static ProtocolRequest CreateEffect(string name) =>
+        new(RequestKind.Write, name) { MayHaveEffect = true, HasResponse = false, ReadStatements = AmqpStatements.Write };
 
     private ProtocolRequest? ReadMethod(Method method, ReadOnlySpan<byte> arguments, AmqpChannel channel)
     {

@@ -13,7 +13,12 @@ internal sealed class RoutingChanges
     public static ProtocolRequest Change(string verb, string target)
     {
         var name = $"{verb} {RequestNames.Generalize(target)}";
-        return new ProtocolRequest(RequestKind.Session, name) { HasResponse = false, EffectsWithoutRows = [name] };
+        return new ProtocolRequest(RequestKind.Session, name)
+        {
+            HasResponse = false,
+            EffectsWithoutRows = [name],
+            ReadStatements = AmqpStatements.Unknown,
+        };
     }
 
     public void AddExclusiveQueue(string queue)
@@ -35,6 +40,7 @@ internal sealed class RoutingChanges
             MayHaveEffect = true,
             HasResponse = false,
             EffectsWithoutRows = Lasts(queue) ? [name] : [],
+            ReadStatements = AmqpStatements.Write,
         };
     }
 

@@ -50,6 +50,8 @@ internal static class CommandKinds
     public static string GetGroup(string key) =>
         RequestNames.Cut(RequestNames.Generalize(key.Split(':')[0]), MaxGroupLength).ToLowerInvariant();
 
+    public static bool HasOneKey(string command) => _withOneKey.Contains(command);
+
     /// <summary>Returns null for a command that may use further keys.</summary>
     public static RequestFootprint? GetFootprint(string command, IReadOnlyList<string> words)
     {

@@ -6,6 +6,7 @@ namespace Armadillo.Testing.Redis.Wire;
 internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
 {
     private const int MaxNames = 6;
+    private const int MaxQueuedCommands = 100;
     private const int MaxShownLength = 40;
     private const string ScriptEffect = "PUBLISH from a script";
 
@@ -14,6 +15,9 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
 
     /// <summary>The effects without rows since MULTI.</summary>
     private readonly List<string> _queuedEffects = [];
+
+    /// <summary>The commands since MULTI.</summary>
+    private readonly List<Func<IReadOnlyList<RequestStatement>>> _queuedCommands = [];
 
     /// <summary>The writes since MULTI; null outside of a transaction.</summary>
     private List<string>? _queuedWrites;
@@ -92,7 +96,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
 
     private static string Shorten(string word)
     {
-        if (word.Any(character => character == '\uFFFD' || (char.IsControl(character) && !char.IsWhiteSpace(character))))
+        if (CommandStatements.IsBinary(word))
         {
             return "(binary)";
         }
@@ -100,13 +104,26 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
         return RequestNames.Cut(word, MaxShownLength).ReplaceLineEndings(" ");
     }
 
-    private static RedisRequest CreateRequest(string command, IReadOnlyList<string> words, string? effect)
+    private static IReadOnlyList<RequestStatement> ReadUnknown() => [new RequestStatement(StatementOperation.Unknown)];
+
+    private Func<IReadOnlyList<RequestStatement>> ReadLater(string command, IReadOnlyList<string> words)
+    {
+        return NeedsDetails ? Capture(command, [.. words]) : ReadUnknown;
+
+        static Func<IReadOnlyList<RequestStatement>> Capture(string name, string[] copy) => () => [CommandStatements.Read(name, copy)];
+    }
+
+    private RedisRequest CreateRequest(string command, IReadOnlyList<string> words, string? effect)
     {
         var kind = CommandKinds.GetKind(command);
         if (kind == RequestKind.Session || (words.Count > 1 && words[1].StartsWith("__Booksleeve_", StringComparison.Ordinal)))
         {
             // The arguments may be a password. StackExchange.Redis reads a key of its own when it connects.
-            return new RedisRequest(RequestKind.Session, command) { IsIndependent = !CommandKinds.UsesConnectionState(command) };
+            return new RedisRequest(RequestKind.Session, command)
+            {
+                IsIndependent = !CommandKinds.UsesConnectionState(command),
+                ReadStatements = static () => [new RequestStatement(StatementOperation.Session)],
+            };
         }
 
         var mayWait = CommandKinds.MayWait(command, words);
@@ -119,6 +136,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
             IsIndependent = !mayWait && !CommandKinds.UsesConnectionState(command),
             IsConditional = CommandKinds.IsConditional(command, words),
             EffectsWithoutRows = effect is null ? [] : [effect],
+            ReadStatements = ReadLater(command, words),
         };
     }
 
@@ -141,6 +159,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
         {
             _queuedWrites = [];
             _queuedEffects.Clear();
+            _queuedCommands.Clear();
         }
 
         if (_queuedWrites is not { } writes)
@@ -155,7 +174,9 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
 
         if (command == "EXEC")
         {
-            return writes.Count == 0 ? new RedisRequest(RequestKind.Read, command) : CreateCommit(writes);
+            return writes.Count > 0
+                ? CreateCommit(writes)
+                : new RedisRequest(RequestKind.Read, command) { ReadStatements = ReadQueueLater() };
         }
 
         if (effect is not null && _queuedEffects.Count < MaxNames && !_queuedEffects.Contains(effect))
@@ -169,7 +190,20 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
             writes.Add(name);
         }
 
-        return new RedisRequest(RequestKind.Session, command);
+        var readStatements = ReadLater(command, words);
+        if (command != "MULTI" && _queuedCommands.Count <= MaxQueuedCommands)
+        {
+            _queuedCommands.Add(_queuedCommands.Count < MaxQueuedCommands ? readStatements : ReadUnknown);
+        }
+
+        return new RedisRequest(RequestKind.Session, command) { ReadStatements = readStatements };
+    }
+
+    /// <summary>The server runs the queued commands only when it gets EXEC.</summary>
+    private Func<IReadOnlyList<RequestStatement>> ReadQueueLater()
+    {
+        var commands = _queuedCommands.ToList();
+        return () => [.. commands.SelectMany(read => read()), new RequestStatement(StatementOperation.Commit) { AreTablesComplete = true }];
     }
 
     private RedisRequest CreateCommit(List<string> writes) => new(RequestKind.Write, $"EXEC ({string.Join(", ", writes)})")
@@ -177,6 +211,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
         MayHaveEffect = true,
         IsConditional = true,
         EffectsWithoutRows = [.. _queuedEffects],
+        ReadStatements = ReadQueueLater(),
     };
 
     private ProtocolResponse CreateResponse(RedisRequest request)

@@ -10,7 +10,9 @@ namespace Armadillo.Testing.Redis.Wire;
 /// </summary>
 internal sealed class RespScanner
 {
-    private const int MaxStrings = 12;
+    /// <summary>The number of strings that are kept of a value.</summary>
+    public const int MaxStrings = 12;
+
     private const int MaxStringLength = 200;
 
     private readonly ByteScanner _scanner = new();

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Redis.Wire;
 using Armadillo.Testing.Sweeps.Diagnoses;
 
 namespace Armadillo.Testing.Sweeps.Tests.Diagnoses;
@@ -33,6 +34,7 @@ internal sealed class Script
         var name = $"{words[0]} {group}";
         var request = new WireRequest(++_lastId, 0, new RequestPattern("cache", name, name), isRead ? RequestKind.Read : RequestKind.Write)
         {
+            Original = new ProtocolRequest(RequestKind.Write, name) { ReadStatements = () => [CommandStatements.Read(words[0], words)] },
             Text = text,
             IsSwept = true,
             Footprint = new RequestFootprint([group], isRead ? [] : [group]) { IsComplete = true, OnlyDeletes = words[0] == "DEL" },
@@ -59,6 +61,7 @@ internal sealed class Script
         AddOutcome(conversation, read, outcome);
         var request = new WireRequest(++_lastId, action, new RequestPattern("db", read.Name, read.Pattern), read.Kind)
         {
+            Original = read,
             Text = read.Text,
             IsSwept = true,
             Footprint = read.Footprint,

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Sweeps.Tests.Readers;
 
 namespace Armadillo.Testing.Sweeps.Tests.Effects;
 
@@ -49,11 +50,18 @@ public sealed class RequestIdentityTests
         Assert.False(housekeeping.Contains(Update("'basket'", "'2026-02-01 00:00:00.7'"), _written));
     }
 
+    [Fact]
+    public void A_heartbeat_does_not_hide_a_statement_whose_key_is_beyond_what_reports_show()
+    {
+        var (housekeeping, state) = (new Housekeeping(), $"'{new string('x', 3000)}'");
+        housekeeping.Learn(Update("'lease'", state), _written);
+
+        Assert.True(housekeeping.Contains(Update("'lease' /* again */", state), _written));
+        Assert.False(housekeeping.Contains(Update("'basket'", state), _written));
+    }
+
     private static RequestPattern Name(string name) => new("server", name, name);
 
-    private static WireRequest Update(string key, string time) => new(1, 1, Name("UPDATE entries"), RequestKind.Write)
-    {
-        Text = $"UPDATE entries SET at = {time} WHERE key = {key}",
-        MayHaveEffect = true,
-    };
+    private static WireRequest Update(string key, string time) =>
+        Transcript.Describe(SqlStatementTests.Read($"UPDATE entries SET at = {time} WHERE key = {key}"));
 }

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Tests.Protocols;
 using Npgsql;
 using StackExchange.Redis;
 
@@ -66,6 +67,49 @@ public sealed class StoreReaderTests(Stores stores) : IClassFixture<Stores>
             await RunAsync(sql);
             await (commits ? transaction.CommitAsync() : transaction.RollbackAsync());
         }
+    }
+
+    [Fact]
+    public async Task A_statement_of_PostgreSQL_has_the_values_of_all_its_parameters()
+    {
+        using var transcript = new Transcript(stores["db"]);
+        await using var source = NpgsqlDataSource.Create(transcript.ConnectionString);
+        object[] values =
+            [-7, 1.50m, true, $"it's {new string('x', 3000)}", DateTime.UnixEpoch, .. Enumerable.Range(0, 150).Cast<object>()];
+        var placeholders = string.Join(", ", values.Select((_, index) => $"${index + 1}"));
+        await using var command = source.CreateCommand($"SELECT {placeholders} FROM accounts");
+        command.Parameters.AddRange(Array.ConvertAll(values, value => new NpgsqlParameter { Value = value }));
+
+        await command.ExecuteNonQueryAsync();
+
+        var statement = transcript.ListRequests().Single(request => request.Name == "SELECT accounts").Statements.Single();
+        Assert.Equal(
+            ["-7", "1.5", "true", $"{values[3]}", null, .. values[5..].Select(value => $"{value}")],
+            statement.Values.Select(value => value.Text));
+    }
+
+    [Fact]
+    public async Task A_command_of_Redis_has_its_keys_and_EXEC_has_those_of_its_transaction()
+    {
+        using var transcript = new Transcript(stores["cache"]);
+        await using var redis = await ConnectionMultiplexer.ConnectAsync(transcript.ConnectionString);
+        var cache = redis.GetDatabase();
+        var transaction = cache.CreateTransaction();
+        _ = transaction.StringIncrementAsync("count");
+
+        await cache.StringSetAsync("price:green tea", "2");
+        await cache.StringGetAsync(["price:1", "price:2"]);
+        await transaction.ExecuteAsync();
+
+        var requests = transcript.ListRequests().Where(request => request.Kind != Protocols.RequestKind.Session).ToList();
+        Assert.Equal(
+            [
+                "Overwrite price [key=price:green tea] value=2",
+                "Read price [key=price:1] | Read price [key=price:2]",
+                "OtherWrite count [key=count] value",
+            ],
+            requests.Select(request => StatementText.OfTables(request.Statements)));
+        Assert.Equal(Protocols.StatementOperation.Commit, requests[^1].Statements[^1].Operation);
     }
 
     [Theory]

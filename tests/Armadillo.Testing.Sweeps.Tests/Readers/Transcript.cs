@@ -88,18 +88,22 @@ internal sealed class Transcript : IDisposable
     }
 
     /// <summary>Returns a request that has reached a store, as the log of a run has it.</summary>
-    public static LoggedRequest Log(ProtocolRequest request, ProtocolResponse? response)
-    {
-        var described = new WireRequest(1, 1, new RequestPattern("db", request.Name, request.Pattern), request.Kind)
+    public static LoggedRequest Log(ProtocolRequest request, ProtocolResponse? response) =>
+        new(Describe(request), response, RequestFate.Completed);
+
+    /// <summary>Returns a request as a scheduler sees it.</summary>
+    public static WireRequest Describe(ProtocolRequest request) =>
+        new(1, 1, new RequestPattern("db", request.Name, request.Pattern), request.Kind)
         {
+            Original = request,
+            Text = request.Text,
             MayHaveEffect = request.MayHaveEffect,
             HasResponse = request.HasResponse,
+            Footprint = request.Footprint,
             EffectsWithoutRows = request.EffectsWithoutRows,
             ConfirmingResponses = request.ConfirmingResponses,
             SqlEntries = request.SqlEntries,
         };
-        return new LoggedRequest(described, response, RequestFate.Completed);
-    }
 
     public void Dispose() => _listener.Dispose();
 

@@ -104,7 +104,11 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
         var pattern = new RequestPattern("db", $"{verb} {table}", $"{verb} {table} ?");
         var request = new WireRequest(0, 1, pattern, isWrite ? RequestKind.Write : RequestKind.Read)
         {
-            Text = $"{verb} {table} {values}",
+            Original = new ProtocolRequest(RequestKind.Write, pattern.Name)
+            {
+                ReadStatements = () =>
+                    [new(StatementOperation.Unknown) { Values = [.. values.Split('\'').Select(text => new StatementValue(text))] }],
+            },
             MayHaveEffect = isWrite,
             Footprint = new RequestFootprint([table], isWrite ? [table] : []) { IsComplete = true },
         };

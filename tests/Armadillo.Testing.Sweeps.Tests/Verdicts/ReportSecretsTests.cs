@@ -1,3 +1,5 @@
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Sweeps.Tests.Readers;
 using Armadillo.Testing.Sweeps.Verdicts;
 using Npgsql;
 
@@ -32,9 +34,52 @@ public sealed class ReportSecretsTests
     [InlineData("update token { \"_id\" : ObjectId(\"65a1b2c3d4e5f60718293a4b\"), \"token\" : NumberLong(12345678) }")]
     public void A_request_without_a_secret_is_unchanged(string text) => Assert.Equal(text, Hide(text, "1 document").Text);
 
-    private static SequenceRow Hide(string text, string outcome)
+    [Theory]
+    [InlineData("INSERT INTO calls (id, \"ApiKey\", note) VALUES (f(1, 2), 'it''s open sesame', 'green tea')")]
+    [InlineData("-- it's a tag\nINSERT INTO calls (secret, note) VALUES (E'open\\tsesame', 'green tea')")]
+    [InlineData("SELECT 'green tea' FROM users WHERE token IN ('none', $$open sesame$$)")]
+    [InlineData("SELECT 'green tea' FROM users /* token = 'open sesame' */")]
+    [InlineData("DO $$ BEGIN UPDATE users SET note = 'green tea', token = 'open sesame'; END $$")]
+    [InlineData("UPDATE users SET note = 'green tea', card_number = 'open sesame', token = excluded.token")]
+    public void A_secret_in_a_statement_is_hidden_and_other_values_stay(string sql)
     {
-        var (secrets, row) = (new ReportSecrets(), new SequenceRow("A", "db", text, outcome, RowStyle.Plain));
+        var text = Hide(SqlStatementTests.Read(sql), "1 row").Text;
+
+        Assert.DoesNotContain("sesame", text, StringComparison.Ordinal);
+        Assert.Contains("green tea", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_secret_that_only_the_outline_of_a_wide_statement_shows_is_hidden()
+    {
+        var request = SqlStatementTests.Read($"UPDATE users SET note = '{new string('x', 300_000)}' WHERE token = 'open sesame'");
+        var (secrets, row) = (new ReportSecrets(), SequenceRow.Of("A", Transcript.Describe(request), response: null));
+
+        secrets.Learn(new InvalidOperationException(), [row]);
+
+        Assert.Equal("UPDATE users SET … WHERE token = '***'", secrets.Hide(row.Request!.Outline));
+    }
+
+    [Fact]
+    public void The_id_of_a_record_is_shown_although_it_looks_random()
+    {
+        const string Id = "65a1b2c3d4e5f60718293a4b";
+        var request = new ProtocolRequest(RequestKind.Read, "find users")
+        {
+            Text = $"find users ObjectId(\"{Id}\")",
+            ReadStatements = () => [new RequestStatement(StatementOperation.Read) { Values = [new(Id) { IsRecordId = true }] }],
+        };
+
+        Assert.Equal(request.Text, Hide(request, "1 document").Text);
+    }
+
+    /// <summary>Hides the secrets of a request whose reader provides only its text.</summary>
+    private static SequenceRow Hide(string text, string outcome) =>
+        Hide(new ProtocolRequest(RequestKind.Write, "request") { Text = text }, outcome);
+
+    private static SequenceRow Hide(ProtocolRequest request, string outcome)
+    {
+        var (secrets, row) = (new ReportSecrets(), SequenceRow.Of("A", Transcript.Describe(request), new ProtocolResponse(outcome)));
         secrets.Learn(new InvalidOperationException(), [row]);
         return secrets.Hide(row);
     }

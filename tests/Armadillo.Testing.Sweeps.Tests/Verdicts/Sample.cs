@@ -63,7 +63,7 @@ internal static class Sample
             {
                 Route = RequestRoute.Stub,
                 Kind = method == "GET" ? RequestKind.Read : RequestKind.Write,
-                Text = $"{method} {path}",
+                Original = new ProtocolRequest(RequestKind.Write, method) { HttpTarget = new HttpRequestTarget(method, path, Query: "") },
                 Footprint = null,
             },
             Content = $"{target}\n{body.Replace('\'', '"')}",

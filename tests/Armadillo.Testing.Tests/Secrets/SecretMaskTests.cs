@@ -42,6 +42,27 @@ public sealed class SecretMaskTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_failed_start_shows_no_value_of_a_variable_with_the_name_of_a_secret()
+    {
+        var variables = new Dictionary<string, string>
+        {
+            ["Api__Secret"] = $"one-{Trace}",
+            ["Jwt__SigningKey"] = $"two-{Trace}",
+            ["PRIVATE_KEY"] = $"three-{Trace}",
+        };
+        var server = Shell("web", "echo \"got $Api__Secret $Jwt__SigningKey $PRIVATE_KEY\"; exit 1") with
+        {
+            Environment = _ => variables,
+            Readiness = Condition.LogLine("never"),
+        };
+
+        var failure = await Assert.ThrowsAsync<TopologyStartException>(() => _container.Starter.StartAsync(Topology(server)));
+
+        Assert.Contains("got *** *** ***", failure.Message, StringComparison.Ordinal);
+        AssertHidden(failure.ToString());
+    }
+
+    [Fact]
     public async Task Events_and_failed_waits_show_no_password_but_the_log_is_unchanged()
     {
         await using var topology = await _container.Starter.StartAsync(Topology(_database, CreateJob("exec sleep 1000")));
@@ -160,6 +181,10 @@ public sealed class SecretMaskTests : IAsyncLifetime
     [InlineData("Database__Pass", "s3cret", "***")]
     [InlineData("ALLOW_EMPTY_PASSWORD", "true", "true")]
     [InlineData("PWD", "/home", "/home")]
+    [InlineData("OLDPWD", "/home", "/home")]
+    [InlineData("MYSQL_PWD", "s3cret", "***")]
+    [InlineData("Payment__CardNumber", "s3cret", "***")]
+    [InlineData("TOKEN_LIFETIME", "3600", "3600")]
     public void Variables_are_secrets_by_their_names(string name, string value, string expected)
     {
         var mask = new SecretMask("/topology");

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Armadillo.Testing.Protocols;
@@ -26,6 +27,9 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         StartLine,
         Headers,
         Body,
+
+        /// <summary>A body that the kit reads, so that its response counts only afterwards.</summary>
+        WantedBody,
 
         /// <summary>A body that ends with the connection.</summary>
         Rest,
@@ -81,6 +85,11 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         // A response counts with its headers, because its body may be an endless stream.
         while (true)
         {
+            if (_responsePart == Part.WantedBody)
+            {
+                return ReadWantedBody(ref data, request!);
+            }
+
             if (_responsePart == Part.Rest || (_responsePart == Part.Body && !_responseBody!.TrySkip(ref data)))
             {
                 data = [];
@@ -103,12 +112,17 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
                 continue;
             }
 
-            if (_status is not ("204" or "304") && !request!.Name.StartsWith("HEAD ", StringComparison.Ordinal))
+            if (_status is not ("204" or "304") && request!.HttpTarget?.Method != "HEAD")
             {
                 _responsePart = _responseBody.HasKnownEnd ? Part.Body : Part.Rest;
             }
 
-            return new ProtocolResponse(_status) { HasEffect = request!.MayHaveEffect };
+            if (_responsePart != Part.Body || _responseBody.Content is null)
+            {
+                return CreateResponse(request!, body: null);
+            }
+
+            _responsePart = Part.WantedBody;
         }
     }
 
@@ -142,13 +156,17 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         return (method, target);
     }
 
+    private static RequestStatement CreateStatement(bool isSafe, string path) =>
+        new(isSafe ? StatementOperation.Read : StatementOperation.Unknown) { Values = [new StatementValue(path) { IsString = true }] };
+
     private ProtocolRequest CreateRequest(ContentBuffer? body)
     {
         var text = body?.ToString();
 
         // A query string may contain secrets, so only the comparison of results gets it.
         var (method, target) = _requestLine!.Value;
-        var path = target.Split('?')[0];
+        var parts = target.Split('?', 2);
+        var path = parts[0];
         var isSafe = method is "GET" or "HEAD" or "OPTIONS" or "TRACE" or "QUERY";
         var request = new ProtocolRequest(isSafe ? RequestKind.Read : RequestKind.Write, $"{method} {RequestNames.Generalize(path)}")
         {
@@ -156,10 +174,36 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
             MayHaveEffect = !isSafe,
             Content = $"{target}\n{text}",
             Headers = _requestBody!.Headers,
-            IdempotencyKey = _requestBody.IdempotencyKey,
-            ExpectsInterimResponse = _requestBody.ExpectsContinue,
+            HttpTarget = new HttpRequestTarget(method, path, Query: parts.ElementAtOrDefault(1) ?? ""),
+            ReadStatements = () => [CreateStatement(isSafe, path)],
         };
-        return protocol?.Describe(request, body is { IsKept: true } ? text : null) ?? request;
+        var described = protocol?.Describe(request, body is { IsKept: true } ? text : null) ?? request;
+        described.HttpTarget = request.HttpTarget;
+        described.IdempotencyKey = _requestBody.IdempotencyKey;
+        described.ExpectsInterimResponse = _requestBody.ExpectsContinue;
+        return described;
+    }
+
+    private ProtocolResponse? ReadWantedBody(ref ReadOnlySpan<byte> data, ProtocolRequest request)
+    {
+        if (!_responseBody!.TrySkip(ref data))
+        {
+            return null;
+        }
+
+        _responsePart = Part.StartLine;
+        return CreateResponse(request, _responseBody.Content is { IsKept: true } content ? content.ToString() : null);
+    }
+
+    private ProtocolResponse CreateResponse(ProtocolRequest request, string? body)
+    {
+        if (_responseBody!.Content is not null && int.TryParse(_status, CultureInfo.InvariantCulture, out var status)
+            && protocol!.DescribeResponse(request, status, body) is { } described)
+        {
+            return described;
+        }
+
+        return new ProtocolResponse(_status) { HasEffect = request.MayHaveEffect };
     }
 
     private bool TryReadStatus(ref ReadOnlySpan<byte> data, ProtocolRequest? request)
@@ -185,7 +229,8 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
             throw new InvalidDataException("it has switched from HTTP to another protocol");
         }
 
-        (_status, _responsePart, _responseBody) = (status, Part.Headers, new HttpBody(_responses));
+        var isWanted = request is not null && protocol?.ReadsResponseBody(request) == true;
+        (_status, _responsePart, _responseBody) = (status, Part.Headers, new HttpBody(_responses, keepsText: isWanted));
         return true;
     }
 }

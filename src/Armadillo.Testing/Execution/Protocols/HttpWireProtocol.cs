@@ -10,4 +10,17 @@ public class HttpWireProtocol : IWireProtocol
     /// <param name="request">The request as HTTP alone describes it.</param>
     /// <param name="body">Its body; <see langword="null"/> when it is too long, or was not read because no sweep is running.</param>
     protected internal virtual ProtocolRequest Describe(ProtocolRequest request, string? body) => request;
+
+    /// <summary>
+    /// Returns whether <see cref="DescribeResponse"/> is called for a request. Its response then counts only when the body has ended.
+    /// Default: no.
+    /// </summary>
+    /// <param name="request">A result of <see cref="Describe"/>.</param>
+    protected internal virtual bool ReadsResponseBody(ProtocolRequest request) => false;
+
+    /// <summary>Returns what a response means; <see langword="null"/> for what HTTP alone says, which is the default.</summary>
+    /// <param name="request">A request for which <see cref="ReadsResponseBody"/> has returned <see langword="true"/>.</param>
+    /// <param name="status">The status of the response.</param>
+    /// <param name="body">Its body; <see langword="null"/> when it is too long or has no known end.</param>
+    protected internal virtual ProtocolResponse? DescribeResponse(ProtocolRequest request, int status, string? body) => null;
 }

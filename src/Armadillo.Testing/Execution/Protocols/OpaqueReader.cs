@@ -26,6 +26,7 @@ internal sealed class OpaqueReader : ProtocolReader
             Pattern = text,
             MayHaveEffect = true,
             HasResponse = beginsTurn,
+            ReadStatements = static () => [new RequestStatement(StatementOperation.Unknown)],
         };
     }
 

@@ -6,6 +6,7 @@ namespace Armadillo.Testing.Protocols;
 public class ProtocolRequest(RequestKind kind, string name)
 {
     private string? _content;
+    private IReadOnlyList<RequestStatement>? _statements;
 
     /// <summary>Stands for bytes that pass at once and get no response of their own, such as a part of a login.</summary>
     public static ProtocolRequest Passing { get; } = new(RequestKind.Session, "") { HasResponse = false };
@@ -16,7 +17,7 @@ public class ProtocolRequest(RequestKind kind, string name)
     /// <summary>A short name without values that change from run to run. The points of a crash sweep are named after it.</summary>
     public string Name => name;
 
-    /// <summary>What reports show, for example the SQL text. Default: <see cref="Name"/>.</summary>
+    /// <summary>What reports show, for example the SQL text. It may be cut. Default: <see cref="Name"/>.</summary>
     public string Text { get => field ?? name; init; }
 
     /// <summary>What a report shows where it has little room. Default: <see cref="Name"/>.</summary>
@@ -24,6 +25,18 @@ public class ProtocolRequest(RequestKind kind, string name)
 
     /// <summary>What all requests from the same place in an application have in common. Default: <see cref="Name"/>.</summary>
     public string Pattern { get => field ?? name; init; }
+
+    /// <summary>
+    /// Returns the <see cref="Statements"/>. It is called only when they are needed, perhaps much later and on any thread, so it must use
+    /// no state of the reader. Default: none, so they are guessed from <see cref="Text"/> and <see cref="Footprint"/>.
+    /// </summary>
+    public Func<IReadOnlyList<RequestStatement>>? ReadStatements { get; init; }
+
+    /// <summary>What it does in detail: one statement for each that the server runs. They are read on first use.</summary>
+    public IReadOnlyList<RequestStatement> Statements => _statements ??= ReadStatementsOrUnknown();
+
+    /// <summary>The method and the address of an HTTP request; <see langword="null"/> for other protocols.</summary>
+    public HttpRequestTarget? HttpTarget { get; internal set; }
 
     /// <summary>
     /// Whether it may have a lasting effect, like a commit, and unlike a statement inside a transaction. Without a response, it is assumed
@@ -48,6 +61,12 @@ public class ProtocolRequest(RequestKind kind, string name)
 
     /// <summary>What it is to a transaction. A sweep of lost responses also breaks the connection there. Default: nothing.</summary>
     public TransactionRole TransactionRole { get; init; }
+
+    /// <summary>
+    /// The server's identifier for its transaction, if that outlives connections. After a sweep has broken the request's connection, it
+    /// does not wait for that transaction to end. Default: none.
+    /// </summary>
+    public string? TransactionId { get; init; }
 
     /// <summary>
     /// The number of its last bytes, if the server runs it before these arrive, and commits it only then. A race sweep holds them back to
@@ -83,10 +102,10 @@ public class ProtocolRequest(RequestKind kind, string name)
     internal IReadOnlyList<SqlEntry> SqlEntries { get; init; } = [];
 
     /// <summary>The key with which the receiver of an HTTP request recognizes a copy.</summary>
-    internal string? IdempotencyKey { get; init; }
+    internal string? IdempotencyKey { get; set; }
 
     /// <summary>Whether the client waits for a first part of the response before it goes on.</summary>
-    internal bool ExpectsInterimResponse { get; init; }
+    internal bool ExpectsInterimResponse { get; set; }
 
     /// <summary>Adds the content that has followed the interim response, unless the request has none.</summary>
     internal void AppendContent(string text)
@@ -94,6 +113,19 @@ public class ProtocolRequest(RequestKind kind, string name)
         if (_content is not null)
         {
             _content += text;
+        }
+    }
+
+    /// <summary>A request that is too odd for its reader must not break the sweep that looks at it.</summary>
+    private IReadOnlyList<RequestStatement> ReadStatementsOrUnknown()
+    {
+        try
+        {
+            return ReadStatements?.Invoke() ?? PrintedRequests.Read(this);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return [new RequestStatement(StatementOperation.Unknown) { Values = [new StatementValue(Text)] }];
         }
     }
 }

@@ -15,12 +15,17 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private const int MaxTextLength = 2000;
     private const int MaxNames = 6;
 
+    /// <summary>The statements of a request beyond so many characters are unknown, because a client may send any number.</summary>
+    private const int MaxSentLength = 1024 * 1024;
+
     private readonly SqlEffectReader _effectReader = new(hasBackslashEscapes);
 
     // The request that is being read.
     private readonly StringBuilder _text = new();
     private readonly StringBuilder _pattern = new();
     private readonly List<string> _names = [];
+    private readonly List<SentText> _sentTexts = [];
+    private long _sentLength;
     private SqlBatch _batch = new();
 
     // The transaction as the requests show it. They may be ahead of the responses.
@@ -56,38 +61,52 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     /// <summary>Adds statements to the request that is being read.</summary>
     /// <param name="sql">Their text; <see langword="null"/> when it is unknown.</param>
     /// <param name="isTruncated">Whether the end of the text is missing.</param>
-    public void AddStatements(string? sql, bool isTruncated = false) => AddBoundStatements(sql, isTruncated, shownText: sql);
+    public void AddStatements(string? sql, bool isTruncated = false) => AddPreparedStatements(sql, isTruncated, parameters: []);
 
     /// <summary>Adds statements whose parameters are sent separately to the request that is being read.</summary>
     /// <param name="sql">Their text; <see langword="null"/> when it is unknown.</param>
     /// <param name="isTruncated">Whether the end of the text is missing.</param>
-    /// <param name="shownText">The text with the values of the parameters, for reports.</param>
-    public void AddBoundStatements(string? sql, bool isTruncated, string? shownText)
+    /// <param name="parameters">The values for <c>$1</c> and so on, or for each <c>?</c> in the dialect with backslashes.</param>
+    public void AddPreparedStatements(string? sql, bool isTruncated, IReadOnlyList<StatementValue> parameters)
     {
-        foreach (var withStrings in SqlTokens.Split(sql ?? "", hasBackslashEscapes, keepsStrings: NeedsDetails))
-        {
-            var tokens = NeedsDetails ? withStrings.ConvertAll(SqlTokens.HideString) : withStrings;
-            var statement = SqlSummary.Of(tokens);
-            AddEffects(withStrings);
-            AddFootprint(statement, tokens);
-            AddImplicitCommit(statement, tokens);
-            Add(statement);
-            _batch.ReturnsChangedRows |= statement.Role == SqlRole.Change && ReturnsChangedRows(tokens);
-            Append(_pattern, GetPattern(tokens));
-        }
-
-        if (sql is null || isTruncated)
-        {
-            // The missing text may change data, and may commit.
-            Add(new SqlSummary(SqlRole.Unknown, sql is null ? "an unknown statement" : "a long statement"));
-            _batch.MayCommit = true;
-            _batch.Footprint.IsComplete = _transactionFootprint.IsComplete = false;
-        }
-
+        ArgumentNullException.ThrowIfNull(parameters);
+        List<Range>? positions = NeedsDetails && parameters.Count > 0 ? [] : null;
+        Follow(sql, isTruncated, positions);
         if (NeedsDetails)
         {
-            Append(_text, string.Join(' ', (shownText ?? "?").Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)).TrimEnd(';'));
+            var shownText = positions is null ? sql : new SqlParameters(parameters, hasBackslashEscapes).Insert(sql ?? "?", positions);
+            AddDetails(new SentText(sql, isTruncated, parameters) { Shown = JoinLines(shownText ?? "?") });
         }
+    }
+
+    /// <summary>Adds statements whose placeholders the reader fills in itself to the request that is being read.</summary>
+    /// <param name="sql">Their text; <see langword="null"/> when it is unknown.</param>
+    /// <param name="isTruncated">Whether the end of the text is missing.</param>
+    /// <param name="shownText">The text with the values of the parameters as literals.</param>
+    public void AddBoundStatements(string? sql, bool isTruncated, string? shownText)
+    {
+        Follow(sql, isTruncated, positions: null);
+        if (NeedsDetails)
+        {
+            AddDetails(new SentText(shownText ?? sql, isTruncated, Parameters: []) { Shown = JoinLines(shownText ?? "?") });
+        }
+    }
+
+    /// <summary>
+    /// Returns a request without a response for a message that makes the server run the statements that were added last. They stay part of
+    /// the request that is being read.
+    /// </summary>
+    /// <param name="name">The name of the request.</param>
+    public ProtocolRequest CreateFlush(string name)
+    {
+        var last = _sentTexts.LastOrDefault() ?? SentText.Unknown;
+        return new ProtocolRequest(RequestKind.Write, name)
+        {
+            Text = last.Shown,
+            Pattern = last.Sql ?? name,
+            HasResponse = false,
+            ReadStatements = ReadLater([last]),
+        };
     }
 
     /// <summary>Ends the request that is being read.</summary>
@@ -118,10 +137,13 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             Footprint = NeedsDetails ? _batch.Footprint.ToFootprint(_batch.TakesSnapshot) : null,
             EffectsWithoutRows = _effectReader.ListLasting(_batch.Footprint.Effects),
             SqlEntries = [.. _batch.Footprint.Effects.Entries],
+            ReadStatements = ReadLater([.. _sentTexts]),
         };
         _unansweredCount++;
         _batch = new SqlBatch();
         _names.Clear();
+        _sentTexts.Clear();
+        _sentLength = 0;
         _text.Clear();
         _pattern.Clear();
         return request;
@@ -141,6 +163,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             Footprint = paused.Footprint,
             EffectsWithoutRows = paused.EffectsWithoutRows,
             SqlEntries = paused.SqlEntries,
+            ReadStatements = () => paused.Statements,
         };
     }
 
@@ -206,6 +229,9 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         return response;
     }
 
+    /// <summary>Returns a text on one line, with single spaces.</summary>
+    internal static string JoinLines(string text) => string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+
     /// <summary>Lists of values count as one, because their lengths vary.</summary>
     private static string GetPattern(List<string> tokens)
     {
@@ -241,6 +267,58 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
     private static string Join(List<string> names) => string.Join(", ", names);
 
+    /// <summary>Updates the request and the transaction with the statements of a text.</summary>
+    private void Follow(string? sql, bool isTruncated, List<Range>? positions)
+    {
+        foreach (var withStrings in SqlTokens.Split(sql ?? "", hasBackslashEscapes, keepsStrings: NeedsDetails, positions))
+        {
+            var tokens = NeedsDetails ? withStrings.ConvertAll(SqlTokens.HideString) : withStrings;
+            var statement = SqlSummary.Of(tokens);
+            AddEffects(withStrings);
+            AddFootprint(statement, tokens);
+            AddImplicitCommit(statement, tokens);
+            Add(statement);
+            _batch.ReturnsChangedRows |= statement.Operation == StatementOperation.Write && ReturnsChangedRows(tokens);
+            Append(_pattern, GetPattern(tokens));
+        }
+
+        if (sql is null || isTruncated)
+        {
+            // The missing text may change data, and may commit.
+            Add(new SqlSummary(StatementOperation.Unknown, sql is null ? "an unknown statement" : "a long statement"));
+            _batch.MayCommit = true;
+            _batch.Footprint.IsComplete = _transactionFootprint.IsComplete = false;
+        }
+    }
+
+    private void AddDetails(SentText sent)
+    {
+        Append(_text, sent.Shown.TrimEnd(';'));
+        if (_sentLength > MaxSentLength)
+        {
+            return;
+        }
+
+        _sentTexts.Add(sent with { Shown = RequestNames.Cut(sent.Shown, MaxTextLength) });
+        _sentLength += 1 + (sent.Sql?.Length ?? 0) + sent.Parameters.Sum(value => 1 + (value.Text?.Length ?? 0));
+        if (_sentLength > MaxSentLength)
+        {
+            _sentTexts.Add(SentText.Unknown);
+        }
+    }
+
+    /// <summary>The result keeps the texts and not their tokens, which take ten times the memory.</summary>
+    private Func<IReadOnlyList<RequestStatement>> ReadLater(SentText[] texts)
+    {
+        var hasEscapes = hasBackslashEscapes;
+        if (!NeedsDetails)
+        {
+            return static () => [new RequestStatement(StatementOperation.Unknown) { IsSql = true }];
+        }
+
+        return () => [.. texts.SelectMany(text => SqlStatements.Read(text.Sql, text.IsTruncated, hasEscapes, text.Parameters))];
+    }
+
     /// <summary>Returns whether the server counts the rows that a statement has changed as returned ones.</summary>
     private bool ReturnsChangedRows(List<string> tokens) => SqlSummary.HasWord(tokens, hasBackslashEscapes ? "RETURNING" : "COPY");
 
@@ -274,21 +352,22 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
     private void AddFootprint(SqlSummary statement, List<string> tokens)
     {
-        if (statement.Role == SqlRole.Begin || (statement.Role == SqlRole.Setting && SqlSummary.HasWord(tokens, "ISOLATION")))
+        if (statement.Operation == StatementOperation.Begin
+            || (statement.Operation == StatementOperation.Session && SqlSummary.HasWord(tokens, "ISOLATION")))
         {
             _mayTakeSnapshot = !SqlSummary.HasWord(tokens, "COMMITTED");
             _batch.Footprint.IsComplete &= statement.Name != "BEGIN WITH SNAPSHOT";
         }
-        else if (statement.Role is SqlRole.Commit or SqlRole.Rollback)
+        else if (statement.Operation is StatementOperation.Commit or StatementOperation.Rollback)
         {
             _batch.Footprint.Add(_transactionFootprint);
         }
-        else if (statement.Role != SqlRole.Setting)
+        else if (statement.Operation != StatementOperation.Session)
         {
             var footprint = new SqlFootprint { IsComplete = NeedsDetails };
             if (NeedsDetails)
             {
-                footprint.Add(tokens, statement.Role);
+                footprint.Add(tokens, statement.Operation);
             }
 
             _transactionFootprint.Add(footprint);
@@ -321,7 +400,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             return;
         }
 
-        var isEffect = statement.Role == SqlRole.Unknown;
+        var isEffect = statement.Operation == StatementOperation.Unknown;
         _batch.MayCommitInside |= isEffect;
         if (_writes.Count > 0)
         {
@@ -341,35 +420,35 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
         // In the dialect with backslashes, the statements of one request are not one transaction: each commits by itself.
         _batch.MayCommitInside |= hasBackslashEscapes && IsAutocommit && !_isOpen && _writes.Count > 0;
         _batch.RollbackCount += statement.Name.StartsWith("ROLLBACK", StringComparison.Ordinal) ? 1 : 0;
-        switch (statement.Role)
+        switch (statement.Operation)
         {
-            case SqlRole.Begin:
+            case StatementOperation.Begin:
                 _isOpen = true;
                 _batch.Raise(statement.Name == "BEGIN" ? RequestKind.Session : RequestKind.Read);
                 break;
-            case SqlRole.Commit or SqlRole.Rollback:
+            case StatementOperation.Commit or StatementOperation.Rollback:
                 _batch.Raise(_hasLocks ? RequestKind.Write : RequestKind.Read);
-                _batch.RollsBack |= statement.Role == SqlRole.Rollback;
-                _batch.MayKeepPart |= hasBackslashEscapes && statement.Role == SqlRole.Rollback && _writes.Count > 0;
+                _batch.RollsBack |= statement.Operation == StatementOperation.Rollback;
+                _batch.MayKeepPart |= hasBackslashEscapes && statement.Operation == StatementOperation.Rollback && _writes.Count > 0;
 
                 // An error carries no status in that dialect, so the transaction may have ended earlier than it seems.
                 _batch.MayCommitInside |= _batch.MayKeepPart && (_batch.HasChange || _batch.HasUnknown);
                 _batch.EndCount++;
-                EndTransaction($"COMMIT ({Join(_writes)})", commits: statement.Role == SqlRole.Commit);
+                EndTransaction($"COMMIT ({Join(_writes)})", commits: statement.Operation == StatementOperation.Commit);
                 break;
-            case SqlRole.Query:
+            case StatementOperation.Read:
                 _batch.Raise(RequestKind.Read);
                 _batch.HasQuery = true;
                 break;
-            case SqlRole.Locking:
+            case StatementOperation.Lock:
                 _batch.Raise(RequestKind.Write);
                 _batch.HasQuery = true;
                 _hasLocks = true;
                 break;
-            case SqlRole.Change or SqlRole.Unknown:
+            case StatementOperation.Write or StatementOperation.Unknown:
                 _batch.Raise(RequestKind.Write);
-                _batch.HasChange |= statement.Role == SqlRole.Change;
-                _batch.UnknownCount += statement.Role == SqlRole.Unknown ? 1 : 0;
+                _batch.HasChange |= statement.Operation == StatementOperation.Write;
+                _batch.UnknownCount += statement.Operation == StatementOperation.Unknown ? 1 : 0;
                 _hasLocks = true;
                 AddName(_writes, statement.Name);
                 break;
@@ -403,6 +482,14 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
 
         var rows = _affectedRows > 0 ? _affectedRows : _returnedRows;
         return rows == 1 ? "1 row" : string.Create(CultureInfo.InvariantCulture, $"{rows} rows");
+    }
+
+    /// <summary>A text that the client has sent, with the values of its placeholders.</summary>
+    private sealed record SentText(string? Sql, bool IsTruncated, IReadOnlyList<StatementValue> Parameters)
+    {
+        public static SentText Unknown { get; } = new(Sql: null, IsTruncated: false, Parameters: []);
+
+        public string Shown { get; init; } = "?";
     }
 
     private sealed class SqlRequest(SqlBatch batch, string name) : ProtocolRequest(batch.Kind, name)

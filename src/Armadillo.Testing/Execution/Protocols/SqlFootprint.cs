@@ -18,9 +18,9 @@ internal sealed class SqlFootprint
 
     public SqlEffects Effects { get; } = new();
 
-    public void Add(List<string> tokens, SqlRole role)
+    public void Add(List<string> tokens, StatementOperation operation)
     {
-        IsComplete &= role != SqlRole.Unknown && !SqlSummary.HasCall(tokens) && _reads.Count < MaxNames;
+        IsComplete &= operation != StatementOperation.Unknown && !SqlSummary.HasCall(tokens) && _reads.Count < MaxNames;
         for (var index = 0; index < tokens.Count && _reads.Count < MaxNames; index++)
         {
             if (!SqlTokens.IsName(tokens[index]))
@@ -34,11 +34,11 @@ internal sealed class SqlFootprint
             {
                 _writes.Add(SharedState);
             }
-            else if (role == SqlRole.Locking && word is "from" or "join")
+            else if (operation == StatementOperation.Lock && word is "from" or "join")
             {
                 AddTarget(tokens, index);
             }
-            else if (role != SqlRole.Query && SqlSummary.IsWritingVerb(tokens, index))
+            else if (operation != StatementOperation.Read && SqlSummary.IsWritingVerb(tokens, index))
             {
                 AddTarget(tokens, index);
                 IsComplete &= word is not ("update" or "delete") || !HasSeveralTargets(tokens, index);
@@ -46,7 +46,7 @@ internal sealed class SqlFootprint
         }
 
         // LOCK and UNLOCK have lists, and a rollback to a savepoint undoes earlier statements.
-        IsComplete &= role != SqlRole.Locking || Normalize(tokens[0]) is "select" or "with";
+        IsComplete &= operation != StatementOperation.Lock || Normalize(tokens[0]) is "select" or "with";
     }
 
     public void Add(SqlFootprint other)

@@ -1,31 +1,13 @@
 namespace Armadillo.Testing.Protocols;
 
-/// <summary>What an SQL statement does, as far as its text shows.</summary>
-internal enum SqlRole
-{
-    /// <summary>It concerns only the connection.</summary>
-    Setting,
-
-    Begin,
-    Commit,
-    Rollback,
-    Query,
-
-    /// <summary>It takes or releases locks, and changes no data.</summary>
-    Locking,
-
-    /// <summary>It changes data if the server reports affected rows.</summary>
-    Change,
-
-    /// <summary>It may change anything, and the response does not tell: a function, a procedure, DDL.</summary>
-    Unknown,
-}
-
-/// <summary>The role of one SQL statement, and its name, such as <c>INSERT orders</c>.</summary>
-internal sealed record SqlSummary(SqlRole Role, string Name)
+/// <summary>The operation of one SQL statement, and its name, such as <c>INSERT orders</c>.</summary>
+internal sealed record SqlSummary(StatementOperation Operation, string Name)
 {
     private static readonly string[] _modifiers =
         ["INTO", "FROM", "ONLY", "IGNORE", "LOW_PRIORITY", "HIGH_PRIORITY", "QUICK", "TABLE", "IF", "NOT", "EXISTS"];
+
+    /// <inheritdoc cref="RequestStatement.Routine"/>
+    public string? Routine { get; init; }
 
     public static SqlSummary Of(List<string> tokens)
     {
@@ -36,35 +18,37 @@ internal sealed record SqlSummary(SqlRole Role, string Name)
         {
             case "BEGIN" when second != "NOT":
             case "START" when second == "TRANSACTION":
-                return new(SqlRole.Begin, HasWord(tokens, "SNAPSHOT") ? "BEGIN WITH SNAPSHOT" : "BEGIN");
+                return new(StatementOperation.Begin, HasWord(tokens, "SNAPSHOT") ? "BEGIN WITH SNAPSHOT" : "BEGIN");
             case "COMMIT" or "END" when second != "PREPARED":
             case "PREPARE" when second == "TRANSACTION":
-                return new(SqlRole.Commit, "COMMIT");
+                return new(StatementOperation.Commit, "COMMIT");
             case "ROLLBACK" when HasWord(tokens, "TO"):
-                return new(SqlRole.Locking, "ROLLBACK TO SAVEPOINT");
+                return new(StatementOperation.Lock, "ROLLBACK TO SAVEPOINT");
             case "ROLLBACK" or "ABORT" when second != "PREPARED":
-                return new(SqlRole.Rollback, "ROLLBACK");
+                return new(StatementOperation.Rollback, "ROLLBACK");
             case "SET" when second is not ("STATEMENT" or "GLOBAL" or "PERSIST") && !HasWord(tokens, "SELECT") && FindCall(tokens) is null:
             case "SAVEPOINT" or "RELEASE" or "RESET" or "DISCARD" or "DEALLOCATE" or "PREPARE" or "LISTEN" or "UNLISTEN" or "USE":
             case "CLOSE" or "SHOW":
-                return new(SqlRole.Setting, verb);
+                return new(StatementOperation.Session, verb);
             case "SELECT" when second == "PG_ADVISORY_UNLOCK_ALL":
                 // A pool sends this instead of DISCARD ALL, and only on those connections that have prepared statements.
-                return new(SqlRole.Setting, verb);
+                return new(StatementOperation.Session, verb);
             case "LOCK" or "UNLOCK":
-                return new(SqlRole.Locking, verb);
+                return new(StatementOperation.Lock, verb);
             case "INSERT" or "UPDATE" or "DELETE" or "MERGE" or "REPLACE":
-                return new(SqlRole.Change, NameWithTarget(tokens, start));
+                return new(StatementOperation.Write, NameWithTarget(tokens, start));
             case "COPY" when second != "(" && HasWord(tokens, "FROM"):
-                return new(SqlRole.Change, NameWithTarget(tokens, start));
+                return new(StatementOperation.Write, NameWithTarget(tokens, start));
             case "SELECT" or "WITH" or "VALUES" or "TABLE" or "COPY" or "DECLARE" or "FETCH" or "MOVE" or "EXPLAIN" or "DESCRIBE":
                 return OfQuery(tokens, verb);
-            case "CALL" or "EXECUTE" or "TRUNCATE" or "NOTIFY":
-                return new(SqlRole.Unknown, NameWithTarget(tokens, start));
+            case "CALL":
+                return new(StatementOperation.Unknown, NameWithTarget(tokens, start)) { Routine = FindTarget(tokens, start) };
+            case "EXECUTE" or "TRUNCATE" or "NOTIFY":
+                return new(StatementOperation.Unknown, NameWithTarget(tokens, start));
             case "CREATE" or "ALTER" or "DROP":
-                return new(SqlRole.Unknown, $"{verb} {second}");
+                return new(StatementOperation.Unknown, $"{verb} {second}");
             default:
-                return new(SqlRole.Unknown, verb);
+                return new(StatementOperation.Unknown, verb);
         }
     }
 
@@ -119,11 +103,11 @@ internal sealed record SqlSummary(SqlRole Role, string Name)
             {
                 // The response counts the rows of the outer statement only.
                 var isOuter = verb == "WITH" && previous == ")";
-                return new(isOuter ? SqlRole.Change : SqlRole.Unknown, NameWithTarget(tokens, index));
+                return new(isOuter ? StatementOperation.Write : StatementOperation.Unknown, NameWithTarget(tokens, index));
             }
             else if (word == "INTO" && GetWord(tokens, index + 1) != "@")
             {
-                return new(SqlRole.Unknown, $"SELECT {NameWithTarget(tokens, index)}");
+                return new(StatementOperation.Unknown, $"SELECT {NameWithTarget(tokens, index)}");
             }
 
             isLocking |= SqlFunctions.IsLock(word);
@@ -131,12 +115,12 @@ internal sealed record SqlSummary(SqlRole Role, string Name)
 
         if (FindCall(tokens) is { } function)
         {
-            return new(SqlRole.Unknown, $"SELECT {function}()");
+            return new(StatementOperation.Unknown, $"SELECT {function}()") { Routine = $"{function}()" };
         }
 
         var from = tokens.FindIndex(token => token.Equals("FROM", StringComparison.OrdinalIgnoreCase));
         var name = $"SELECT {(from < 0 ? "" : FindTarget(tokens, from))}".TrimEnd();
-        return new(isLocking ? SqlRole.Locking : SqlRole.Query, name);
+        return new(isLocking ? StatementOperation.Lock : StatementOperation.Read, name);
     }
 
     /// <summary>Returns the first function that may write.</summary>

@@ -9,12 +9,14 @@ internal static class SqlTokens
     /// <param name="sql">The text.</param>
     /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings and <c>#</c> comments.</param>
     /// <param name="keepsStrings">Whether a string becomes a token for <see cref="GetText"/> instead.</param>
-    public static List<List<string>> Split(string sql, bool hasBackslashEscapes, bool keepsStrings = false)
+    /// <param name="positions">Gets the position of each token in the text.</param>
+    public static List<List<string>> Split(string sql, bool hasBackslashEscapes, bool keepsStrings = false, List<Range>? positions = null)
     {
         List<List<string>> statements = [[]];
         var position = 0;
         while (position < sql.Length)
         {
+            var start = position;
             var token = Read(sql, ref position, hasBackslashEscapes, keepsStrings);
             if (token == ";")
             {
@@ -23,6 +25,7 @@ internal static class SqlTokens
             else if (token is not null)
             {
                 statements[^1].Add(token);
+                positions?.Add(start..position);
             }
         }
 

@@ -16,6 +16,9 @@ internal static partial class SecretSources
     /// <summary>The values of switches such as <c>ALLOW_EMPTY_PASSWORD</c>.</summary>
     private static readonly string[] _switchValues = ["true", "false", "none", "null"];
 
+    /// <summary>In a shell, these name working directories.</summary>
+    private static readonly string[] _directoryVariables = ["PWD", "OLDPWD"];
+
     /// <summary>Finds <c>--password=VALUE</c>, <c>--password VALUE</c>, and passwords within URLs and connection strings.</summary>
     public static IEnumerable<string> FindInArguments(IReadOnlyList<string> arguments)
     {
@@ -60,7 +63,8 @@ internal static partial class SecretSources
     });
 
     private static IEnumerable<string> FindByName(IEnumerable<KeyValuePair<string, string>> namedValues) => namedValues
-        .Where(named => SecretName().IsMatch(named.Key) && !_switchValues.Contains(named.Value, StringComparer.OrdinalIgnoreCase))
+        .Where(named => SecretNames.IsSecret(named.Key) && !_directoryVariables.Contains(named.Key))
+        .Where(named => !_switchValues.Contains(named.Value, StringComparer.OrdinalIgnoreCase))
         .Select(named => named.Value);
 
     /// <summary>One that cannot be read was deleted meanwhile, or written by another user, whose secrets this one does not know.</summary>
@@ -70,9 +74,4 @@ internal static partial class SecretSources
     /// <summary>Leaves out switches such as <c>--no-password</c>, after which another argument follows.</summary>
     [GeneratedRegex(@"^(?!--(no|skip|ask)-)[\w.:-]+$", RegexOptions.ExplicitCapture)]
     private static partial Regex OptionName();
-
-    [GeneratedRegex(
-        "(password|passwd|passphrase|requirepass|secret|token|(secret|api|access)[_.-]?key|[_.:-](pass|pwd))$",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex SecretName();
 }

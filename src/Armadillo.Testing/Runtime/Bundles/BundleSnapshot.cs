@@ -70,7 +70,7 @@ internal static class BundleSnapshot
 
     private static BundleAccess DescribeAccess(string name, string value, SecretMask mask)
     {
-        var maskedValue = value.Length > 0 && name.EndsWith("password", StringComparison.OrdinalIgnoreCase) ? SecretText.Mask : mask.Apply(value);
+        var maskedValue = value.Length > 0 && SecretNames.IsSecret(name) ? SecretText.Mask : mask.Apply(value);
         return new BundleAccess(name, maskedValue, maskedValue != value);
     }
 

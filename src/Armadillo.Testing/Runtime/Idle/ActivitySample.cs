@@ -25,6 +25,9 @@ public sealed class ActivitySample
     /// <summary>How long an application has waited for a CPU since the previous sample.</summary>
     internal TimeSpan CpuWait { get; set; }
 
+    /// <summary>The open transactions that are no work in progress, because a sweep has cut off their clients.</summary>
+    internal IReadOnlyList<string> InterruptedTransactions { get; set; } = [];
+
     /// <summary>Adds work that has begun and not ended. The system is not idle while there is any.</summary>
     /// <param name="description">For example, <c>queue orders has 2 unacknowledged messages</c>.</param>
     public void AddPending(string description)
@@ -32,6 +35,13 @@ public sealed class ActivitySample
         ArgumentException.ThrowIfNullOrEmpty(description);
         _pending.Add(description);
     }
+
+    /// <summary>
+    /// Adds an open transaction that outlives connections. The system is not idle while there is one, unless a sweep has broken the
+    /// connection of its last request.
+    /// </summary>
+    /// <param name="id">The <c>TransactionId</c> that the kit's protocol reader gives the requests of the transaction.</param>
+    public void AddOpenTransaction(string id) => AddPending(DescribeTransaction(id));
 
     /// <summary>
     /// Adds a value that changes when work gets done, and that a heartbeat leaves alone. Each new value restarts the quiet period.
@@ -80,6 +90,10 @@ public sealed class ActivitySample
 
     internal void AddComputing(string application) =>
         _marks.Add(new ActivityMark($"{application} uses the CPU", "", ActivityMarkKind.Computing));
+
+    internal void RemoveTransaction(string id) => _pending.Remove(DescribeTransaction(id));
+
+    private static string DescribeTransaction(string id) => $"transaction {id} is open";
 }
 
 internal enum ActivityMarkKind

@@ -46,8 +46,10 @@ internal static class IdleWatch
                     return new IdleResult(IdleVerdict.Idle, [], []);
                 }
 
+                var interrupted = samples.SelectMany(sample => sample.InterruptedTransactions).ToList();
                 foreach (var (source, sample) in request.Sources.Zip(samples))
                 {
+                    interrupted.ForEach(sample.RemoveTransaction);
                     history.Add(source.Name, sample, clock.Elapsed);
                 }
 

@@ -62,7 +62,7 @@ internal sealed class CallSiteTracker : IDisposable
         var target = exchange.Connection.Target;
         if (exchange.Request.SessionId is not { } session)
         {
-            return _calls?.List(target.Port, exchange.Request.Text) ?? [];
+            return _calls?.Claim(target.Port, exchange) ?? [];
         }
 
         // An interceptor may run commands of its own while a transaction ends.

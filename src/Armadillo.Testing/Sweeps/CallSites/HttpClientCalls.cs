@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Tracing;
+using Armadillo.Testing.Links;
 
 namespace Armadillo.Testing.Sweeps;
 
@@ -16,13 +17,22 @@ internal sealed class HttpClientCalls(SiteSource sites, IReadOnlySet<int> ports)
     /// <summary>One method of the client writes both events of a call.</summary>
     private readonly AsyncLocal<RunningCall?> _current = new();
 
-    /// <summary>Returns the lines of the calls that may have sent a request. The events name no connection.</summary>
+    /// <summary>
+    /// Returns the lines of the calls that may have sent a request. The events name no connection, so these are the calls to its path that
+    /// are not waiting for the response to another request.
+    /// </summary>
     /// <param name="port">The port of its server.</param>
-    /// <param name="text">Its method and path.</param>
-    public List<CallSite?> List(int port, string text)
+    /// <param name="exchange">The request.</param>
+    public List<CallSite?> Claim(int port, WireExchange exchange)
     {
-        var path = RemoveQuery(text[(text.IndexOf(' ', StringComparison.Ordinal) + 1)..]);
-        return [.. _running.Where(call => call.Key.Port == port && call.Key.Path == path).Select(call => call.Value)];
+        var path = exchange.Request.HttpTarget?.Path;
+        var candidates = _running.Where(call => call.Key.Port == port && call.Key.Path == path && !call.Key.IsWaiting).ToList();
+        if (candidates.DistinctBy(call => call.Value).Count() == 1)
+        {
+            candidates[0].Key.Exchange = exchange;
+        }
+
+        return candidates.ConvertAll(call => call.Value);
     }
 
     protected override void OnEventSourceCreated(EventSource eventSource)
@@ -57,6 +67,11 @@ internal sealed class HttpClientCalls(SiteSource sites, IReadOnlySet<int> ports)
         public int Port => port;
 
         public string Path => path;
+
+        /// <summary>The last request that the call has sent. A retry of the client is another request of the same call.</summary>
+        public WireExchange? Exchange { get; set; }
+
+        public bool IsWaiting => Exchange is { IsForwarded: false, IsAbandoned: false };
 
         /// <summary>The call whose message handler makes this one, for example to get a token.</summary>
         public RunningCall? Outer => outer;

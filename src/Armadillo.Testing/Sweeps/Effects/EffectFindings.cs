@@ -21,6 +21,9 @@ internal sealed record PointOutcome(Exception? Failure, List<SequenceRow> Rows)
     public bool HadShortTimeout { get; init; }
 
     public string Events { get; init; } = "";
+
+    /// <summary>The requests that <see cref="Events"/> shows.</summary>
+    public List<WireRequest> RequestsOfEvents { get; init; } = [];
 }
 
 /// <summary>A point whose run has a wrong result.</summary>
@@ -56,7 +59,7 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
     {
         foreach (var point in broken)
         {
-            _secrets.Learn(point.Failure, point.Outcome.Rows, point.Outcome.Events);
+            _secrets.Learn(point.Failure, point.Outcome.Rows, point.Outcome.RequestsOfEvents);
         }
 
         SequenceDiagram.AddToBundle(host, [.. broken.Select(ToRun)]);

@@ -263,6 +263,7 @@ internal sealed class EffectSweep
             Told = _session.Actions.Outcomes[0],
             HadShortTimeout = isHasty,
             Events = _session.Wire.Invoke(_session.Wire.Log.FormatEvents),
+            RequestsOfEvents = _session.Wire.Invoke(_session.Wire.Log.ListRequestsOfEvents),
         };
     }
 

@@ -39,7 +39,7 @@ internal sealed class Housekeeping
             Requests = [.. Requests.Append(request).OrderBy(known => known.Pattern.ToString(), StringComparer.Ordinal)];
         }
 
-        entry.AddSample(request.Text.Split(_separators));
+        entry.AddSample(ListWords(request));
         if (request.Content is { } content)
         {
             entry.Calls.Add(content);
@@ -80,7 +80,7 @@ internal sealed class Housekeeping
             return false;
         }
 
-        return !entry.HasEffect || entry.Matches(request.Text.Split(_separators));
+        return !entry.HasEffect || entry.Matches(ListWords(request));
     }
 
     /// <summary>
@@ -88,6 +88,10 @@ internal sealed class Housekeeping
     /// </summary>
     public bool Contains(WireRequest request, ProtocolResponse? response) =>
         Resembles(request) && _entries[request.Pattern].Outcomes.Contains(GetOutcome(response));
+
+    /// <summary>Requests with one pattern differ only in their values.</summary>
+    private static string[] ListWords(WireRequest request) =>
+        [.. request.ListValues().SelectMany(value => (value.Text ?? "").Split(_separators))];
 
     /// <summary>The response to a commit is the same whether or not the poll in its transaction has found work.</summary>
     private static (string? Text, bool HasEffect) GetOutcome(ProtocolResponse? response)

@@ -32,6 +32,24 @@ internal enum RequestRoute
 /// <param name="Kind">What it does.</param>
 internal sealed record WireRequest(int Id, int Connection, RequestPattern Pattern, RequestKind Kind)
 {
+    /// <summary>A statement may repeat one long parameter thousands of times.</summary>
+    private const int MaxLengthOfValues = 256 * 1024;
+
+    private const int MaxOutlines = 20;
+
+    /// <summary>What the reader has made of the request; null in a run that is repeated from its events.</summary>
+    [JsonIgnore]
+    public ProtocolRequest? Original { get; init; }
+
+    /// <summary>What it does in detail. The values may be secret, so event logs lack them.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<RequestStatement> Statements => Original?.Statements ?? [];
+
+    public bool IsSql => !IsOutgoing && Statements.Any(statement => statement.IsSql);
+
+    /// <summary>The outlines of its first statements; empty when they have none.</summary>
+    public string Outline => string.Join("; ", Statements.Select(statement => statement.Outline).OfType<string>().Take(MaxOutlines));
+
     public string Text { get => field ?? Pattern.Name; init; }
 
     public string ShortText { get => field ?? Pattern.Name; init; }
@@ -99,4 +117,22 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
 
     /// <summary>Whether it is a message or an HTTP call, whose receiver does the work.</summary>
     public bool IsOutgoing => !HasResponse || Route != RequestRoute.Store || (IsUnreadable && !IsTurn);
+
+    /// <summary>Returns whether it has the pattern and the values of another request.</summary>
+    public bool IsCopyOf(WireRequest? other) => Pattern == other?.Pattern && ListValues().SequenceEqual(other.ListValues());
+
+    /// <summary>Returns the values of all its statements, up to a limit.</summary>
+    public IEnumerable<StatementValue> ListValues()
+    {
+        var length = 0;
+        foreach (var value in Statements.SelectMany(statement => statement.Values))
+        {
+            yield return value;
+            length += value.Text?.Length ?? 0;
+            if (length > MaxLengthOfValues)
+            {
+                yield break;
+            }
+        }
+    }
 }

@@ -13,6 +13,9 @@ internal sealed record JudgedRun<TScheduler>(TScheduler Scheduler, Exception? Fa
 
     public string Events { get; private init; } = "";
 
+    /// <summary>The requests that <see cref="Events"/> shows.</summary>
+    public List<WireRequest> RequestsOfEvents { get; private init; } = [];
+
     public static JudgedRun<TScheduler> Of(SweepSession session, TScheduler scheduler, Exception? failure)
     {
         if (failure is null)
@@ -25,6 +28,7 @@ internal sealed record JudgedRun<TScheduler>(TScheduler Scheduler, Exception? Fa
             Rows = SequenceRow.Of(session.ListLog()),
             Outcomes = [.. session.Actions.Outcomes],
             Events = session.Wire.Invoke(session.Wire.Log.FormatEvents),
+            RequestsOfEvents = session.Wire.Invoke(session.Wire.Log.ListRequestsOfEvents),
         };
     }
 }

@@ -118,7 +118,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
             Edges = ("A", "B"),
             Events = run.Events,
         };
-        _secrets.Learn(failure, failed.Rows.Concat(run.Rows), run.Events);
+        _secrets.Learn(failure, failed.Rows.Concat(run.Rows), run.RequestsOfEvents);
         var text = new StringBuilder($"{FindingException.Introduce(failure)} {title}: {failed.Verdict}\n");
         table.AppendTo(text, thrown, Host.GetMask(), _secrets);
         AppendFinding(text, failure);

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Sweeps.Verdicts;
@@ -10,7 +9,7 @@ namespace Armadillo.Testing.Sweeps.Races;
 /// <param name="order">The steps.</param>
 /// <param name="conflicts">Tells which steps conflict.</param>
 /// <param name="wrongTables">The tables with wrong rows, in lower case. The writes to them are never folded.</param>
-internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConflicts conflicts, IReadOnlySet<string> wrongTables)
+internal sealed class RaceTable(IReadOnlyList<RaceStep> order, RaceConflicts conflicts, IReadOnlySet<string> wrongTables)
 {
     private const int TotalWidth = 124;
     private const int MinColumnWidth = 30;
@@ -78,15 +77,22 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
         return step.Request.HasWaited ? row with { Outcome = "waits", Style = RowStyle.Plain } : row;
     }
 
-    /// <summary>The table and the condition tell a query. A long list of columns only hides them.</summary>
-    private static string Abridge(string text) => text.Length > MaxRequestLength ? ColumnList().Replace(text, "$1 … $2") : text;
+    /// <summary>Replaces a long request with the outlines of its statements, if they have any.</summary>
+    private static SequenceRow Abridge(SequenceRow row)
+    {
+        if (row.Text.Length > MaxRequestLength && row.Text == row.Request!.Text && row.Request.Outline is { Length: > 0 } outline)
+        {
+            return row with { Text = outline };
+        }
+
+        return row;
+    }
 
     /// <summary>The name of a batch lists its writes, which the cut may have removed.</summary>
-    private static string Shorten(string text, string name, SecretMask mask)
+    private static string Shorten(string text, WireRequest request, SecretMask mask, ReportSecrets secrets)
     {
-        var abridged = Abridge(text);
-        var isCutBatch = abridged.Length > MaxRequestLength && abridged.Contains(';', StringComparison.Ordinal);
-        return mask.Shorten(abridged, MaxRequestLength) + (isCutBatch ? $" ({name})" : "");
+        var isCutBatch = text.Length > MaxRequestLength && request is { IsSql: true, Statements.Count: > 1 };
+        return mask.Shorten(text, MaxRequestLength) + (isCutBatch ? $" ({secrets.Hide(request.Pattern.Name)})" : "");
     }
 
     private IEnumerable<Cell> ListCells(SecretMask mask, ReportSecrets secrets)
@@ -110,8 +116,8 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
                 continue;
             }
 
-            var row = secrets.Hide(ToRow(step));
-            var request = Shorten(mask.Apply(namesServer ? $"{row.To}: {row.Text}" : row.Text), secrets.Hide(step.Pattern!.Name), mask);
+            var row = secrets.Hide(Abridge(ToRow(step)));
+            var request = Shorten(mask.Apply(namesServer ? $"{row.To}: {row.Text}" : row.Text), row.Request!, mask, secrets);
             var outcome = row.Outcome.Length > 0 ? $" [{row.Outcome}]" : "";
             yield return new Cell(step.Actor, $"{(marked.Contains(index) ? "► " : "")}{request}{outcome}", row.Site);
         }
@@ -170,9 +176,6 @@ internal sealed partial class RaceTable(IReadOnlyList<RaceStep> order, RaceConfl
 
     private bool AreContested(int one, int other) =>
         RaceConflicts.AreContested(conflicts.Resolve(_steps[one].Request!.Request), conflicts.Resolve(_steps[other].Request!.Request));
-
-    [GeneratedRegex(@"\b(SELECT|SET) (?:(?!\b(?:SELECT|FROM|WHERE)\b).){60,}? (FROM|WHERE)\b", RegexOptions.IgnoreCase)]
-    private static partial Regex ColumnList();
 
     private sealed record Cell(string Actor, string Text, string Site = "")
     {

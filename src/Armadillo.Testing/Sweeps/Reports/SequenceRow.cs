@@ -34,6 +34,9 @@ internal sealed record SequenceRow(string From, string? To, string Text, string 
     /// <summary>The lines that have sent the request; empty when they are not known.</summary>
     public string Site { get; init; } = "";
 
+    /// <summary>The request that the row shows; null for a remark.</summary>
+    public WireRequest? Request { get; init; }
+
     public static SequenceRow Remark(string about, string text, RowStyle style = RowStyle.Remark) => new(about, To: null, text, "", style);
 
     /// <summary>Returns the rows of a run, without the requests of the invariant.</summary>
@@ -69,6 +72,7 @@ internal sealed record SequenceRow(string From, string? To, string Text, string 
         var isCommit = name.StartsWith("COMMIT", StringComparison.Ordinal) && request.Text.Length < name.Length;
         return new SequenceRow(from, server, isCommit ? name : request.Text, outcome, style)
         {
+            Request = request,
             ShortText = request.ShortText,
             Site = request.Site?.Label ?? "",
         };

@@ -17,7 +17,8 @@ internal static class StepList
     /// <summary>Appends the rows around the failure, or the first ones if there is none.</summary>
     public static void Append(StringBuilder text, List<SequenceRow> all, SecretMask mask)
     {
-        var rows = Fold(all.ConvertAll(row => row with { Text = row.To is null ? row.Text : row.ShortText }));
+        // Rows are folded if they look the same, although they show different requests.
+        var rows = Fold(all.ConvertAll(row => row with { Text = row.To is null ? row.Text : row.ShortText, Request = null }));
         var first = Math.Clamp(rows.FindIndex(row => row.Style == RowStyle.Failure) - (MaxLines / 2), 0, rows.Count);
         var shown = rows.Skip(first).Take(MaxLines).ToList();
         var width = shown.Select(row => row.To is null ? 0 : GetRoute(row).Length).DefaultIfEmpty().Max();

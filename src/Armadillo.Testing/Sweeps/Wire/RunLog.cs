@@ -193,6 +193,18 @@ internal sealed class RunLog(Housekeeping housekeeping)
     public string FormatEvents() => string.Join('\n', _events.SelectMany(
         entry => entry.Commands.Select(command => $"  {command}").Prepend(JsonSerializer.Serialize(entry.Event, _json))));
 
+    /// <summary>Returns the requests that <see cref="FormatEvents"/> shows.</summary>
+    public List<WireRequest> ListRequestsOfEvents() => [.. _events.Select(entry => FindRequest(entry.Event)).OfType<WireRequest>()];
+
+    private static WireRequest? FindRequest(SweepEvent happened) => happened switch
+    {
+        SweepEvent.RequestQueued queued => queued.Request,
+        SweepEvent.RequestArrived arrived => arrived.Request,
+        SweepEvent.RequestDelivered delivered => delivered.Request,
+        SweepEvent.ResponseArrived responded => responded.Request,
+        _ => null,
+    };
+
     private bool IsHousekeeping(WireRequest request, WireExchange exchange)
     {
         if (request.IsUnreadable)

@@ -41,6 +41,9 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
 
     public WireActivity Activity { get; } = new();
 
+    /// <summary>The transactions whose last request this run has cut off. Their clients may never end them.</summary>
+    public HashSet<string> InterruptedTransactions { get; } = [];
+
     public RunLog Log => field ??= new RunLog(Activity.Housekeeping);
 
     public NameTemplates Names { get; } = new();
@@ -70,6 +73,7 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
             (_scheduler, _others, _start) = (scheduler, others.Writer, Stopwatch.GetTimestamp());
             Connections.ForEach(connection => GetNumber(connection));
             _lastNumberBeforeRun = _lastNumber;
+            InterruptedTransactions.Clear();
             Dispatch(new SweepEvent.RunStarted());
         });
         return others.Reader;
@@ -150,6 +154,11 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
         }
 
         var request = Describe(exchange);
+        if (exchange.Request.TransactionId is { } resumed)
+        {
+            InterruptedTransactions.Remove(resumed);
+        }
+
         Activity.OnDelivered(request);
         Log.Add(request, exchange);
         if (!request.HasResponse)
@@ -205,6 +214,7 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
         var number = GetNumber(connection);
         var described = new WireRequest(++_lastNumber, number, pattern, request.Kind)
         {
+            Original = request,
             Text = request.Text,
             ShortText = request.ShortText == request.Name ? pattern.Name : request.ShortText,
             Caller = clients.GetCaller(connection),
@@ -318,6 +328,11 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
                 break;
             case SweepCommand.FreezeConnection freeze:
                 Freeze(_exchanges[freeze.Id].Connection);
+                if (_exchanges[freeze.Id].Request.TransactionId is { } interrupted)
+                {
+                    InterruptedTransactions.Add(interrupted);
+                }
+
                 break;
             case SweepCommand.FreezeApplication:
                 _isApplicationFrozen = true;

@@ -25,6 +25,7 @@ internal sealed class WireProbe(WireDriver wire, int consumerCount, SweepTiming 
         GivenUp.Clear();
         var activity = wire.Activity;
         sample.AddProgress("the number of effects", activity.EffectCount.ToString(CultureInfo.InvariantCulture));
+        sample.InterruptedTransactions = [.. wire.InterruptedTransactions];
         var connections = wire.Connections;
         foreach (var exchange in connections.Select(connection => connection.Pending))
         {

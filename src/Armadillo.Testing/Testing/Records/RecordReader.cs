@@ -17,6 +17,14 @@ public abstract class RecordReader
     /// <summary>Reads which other tables a request to a table can reach. Default: unknown, so it may reach all.</summary>
     /// <param name="cancellationToken">Cancels the read.</param>
     public virtual Task<TableGraph?> ReadSchemaAsync(CancellationToken cancellationToken) => Task.FromResult<TableGraph?>(null);
+
+    /// <summary>
+    /// Finds the revisions that the server has generated in a value, such as a field of a response. If a revision differs between
+    /// undisturbed runs, a sweep masks all of it, and not only the characters that happen to differ. Default: none.
+    /// </summary>
+    /// <param name="text">The value.</param>
+    /// <returns>The positions, in ascending order.</returns>
+    public virtual IEnumerable<Range> FindRevisions(string text) => [];
 }
 
 /// <summary>Gives the core the readers of one kit.</summary>

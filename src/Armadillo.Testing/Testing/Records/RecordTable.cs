@@ -22,6 +22,12 @@ public sealed class RecordTable
     /// <summary>The fields that identify a record, so that a changed one can be told from a new one. Default: none.</summary>
     public IReadOnlyList<string> KeyFields { get; set; } = [];
 
+    /// <summary>
+    /// What precedes a generated key in the <see cref="KeyFields"/>, for example <c>orders/</c>. The key of a new record is then no blind
+    /// spot, also where it appears without that prefix. Default: none.
+    /// </summary>
+    public string? KeyPrefix { get; set; }
+
     internal string Name { get; }
 
     internal string QualifiedName { get; }

@@ -1,4 +1,5 @@
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Sweeps.Diagnoses;
 
@@ -38,7 +39,7 @@ internal static class FailureDiagnoses
         {
             Outcome = $"the caller got {evidence.Outcome.Status}, although {commit.Pattern.Name} has happened",
             Explanation = "The server had committed the write, and only its response was lost. The caller was told that it was refused.",
-            IsSql = FailureEvidence.IsSql(commit),
+            IsSql = commit.IsSql,
             Cause = SharedCauses.Of(BugKind.ErrorAfterCommit, "", evidence.Outcome),
         };
         if (evidence.Finding?.Seen.HasRetried() != true)
@@ -69,18 +70,25 @@ internal static class FailureDiagnoses
         {
             Outcome = wrong.Describe(table) ?? $"{repeated.Pattern.Name} happened twice",
             Explanation = "The first attempt had taken effect, but its sender did not learn that. The second attempt took effect too.",
-            IsSql = FailureEvidence.IsSql(repeated),
+            IsSql = repeated.IsSql,
         };
     }
 
-    /// <summary>In a loop, only the same text shows that an effect is the same one. An acknowledgement is no write.</summary>
+    /// <summary>In a loop, only the same values show that an effect is the same one. An acknowledgement is no write.</summary>
     private static bool IsRepetition(FailureEvidence evidence, WireRequest request)
     {
         var name = FailureEvidence.GetName(request);
         var usualCount = evidence.Usual.Count(effect => FailureEvidence.GetName(effect.Request) == name);
         var isSurplus = evidence.Effects.Count(effect => FailureEvidence.GetName(effect.Request) == name) > usualCount;
         return isSurplus && (request.HasResponse || request.Content is not null) && evidence.EffectsBeforeFailure.Exists(first =>
-            FailureEvidence.GetName(first.Request) == name && (usualCount == 1 || first.Request.Text == request.Text));
+            FailureEvidence.GetName(first.Request) == name && (usualCount == 1 || first.Request.IsCopyOf(request)));
+    }
+
+    /// <summary>Returns what a command of a key-value store does to its keys; null unless they are all in one group.</summary>
+    private static TableAccess? FindKeyAccess(WireRequest request)
+    {
+        var groups = TableAccesses.List(request).DistinctBy(access => access.Table).ToList();
+        return request.Footprint is { DependsOnSchema: false } && groups is [var only] ? only : null;
     }
 
     /// <summary>A lock or a one-time token is read or set before it is deleted, so its server takes part before the failure.</summary>
@@ -99,19 +107,19 @@ internal static class FailureDiagnoses
         {
             Outcome = $"{change.Pattern.Name} happened without {invalidation.Pattern.Name}",
             Explanation = "The failure came between the change and the eviction or refresh of its key, so the key keeps the old value.",
-            IsSql = FailureEvidence.IsSql(change),
+            IsSql = change.IsSql,
         };
 
         bool IsInvalidation(WireRequest request)
         {
-            if (request.Footprint is not { DependsOnSchema: false } || RequestUses.List(request) is not [var use])
+            if (FindKeyAccess(request) is not { } use)
             {
                 return false;
             }
 
             var wasUsed = evidence.Requests.Exists(logged => logged.HasArrived && logged.Request.Pattern.Server == request.Pattern.Server
                 && logged.Request.Footprint?.Reads.Contains(use.Table) != false);
-            return !wasUsed && (use.Kind == UseKind.Delete || wrong.IsWrong(use.Table, TableUse.ValueColumn));
+            return !wasUsed && (use.Kind == TableAccessKind.Delete || wrong.IsWrong(use.Table, TableAccess.ValueColumn));
         }
     }
 
@@ -136,8 +144,7 @@ internal static class FailureDiagnoses
         var subject = tables.Count > 3 ? $"{tables[0]} and {tables.Count - 1} others" : string.Join(" and ", tables);
         var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete);
         var step = evidence.Effects.FindLast(effect => FailureEvidence.GetName(effect.Request) == FailureEvidence.GetName(done.Request))!;
-        var mayBeCache = !hasOneServer && RequestUses.List(missing.Request) is [{ Kind: UseKind.Overwrite or UseKind.Delete, IsSql: false }]
-            && missing.Request.Footprint is { DependsOnSchema: false };
+        var mayBeCache = !hasOneServer && FindKeyAccess(missing.Request) is { Kind: TableAccessKind.Overwrite or TableAccessKind.Delete };
         var further = evidence.Done.Exists(effect => effect.Request.Pattern.Name == missing.Request.Pattern.Name) ? "a further " : "";
         return new Diagnosis(BugKind.SeparateWrites, $"writes to {subject} without one transaction", step.Request)
         {
@@ -145,7 +152,7 @@ internal static class FailureDiagnoses
                 ?? $"{further}{missing.Request.Pattern.Name} is missing",
             Explanation = $"The failure came between {Diagnosis.Mention(step.Request)} and {further}{Diagnosis.Mention(missing.Request)}."
                 + (mayBeCache ? $" If that key is a cache, see {BugKind.Page}#{BugKind.StaleCache.Section} instead." : ""),
-            IsSql = hasOneServer && FailureEvidence.IsSql(done.Request),
+            IsSql = hasOneServer && done.Request.IsSql,
             Partner = missing.Request,
         };
     }

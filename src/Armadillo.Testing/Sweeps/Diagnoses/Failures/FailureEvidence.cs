@@ -54,19 +54,17 @@ internal sealed class FailureEvidence
     /// <summary>Is equal for the same effect in different runs.</summary>
     public static string GetName(WireRequest request) => $"{request.Pattern.Server} {request.Pattern.Name}";
 
-    /// <summary>Returns the tables that an effect writes as its name spells them, or else its routine or its server.</summary>
+    /// <summary>Returns the tables that an effect writes as the application spells them, or else its routine or its server.</summary>
     public static List<string> ListTables(WireRequest request)
     {
-        var words = request.Pattern.Name.Split(' ', ',', '(', ')');
+        // A footprint has lower case, and a commit has the tables of its transaction only in its name.
+        string[] spellings =
+            [.. TableAccesses.List(request).Select(access => access.Table), .. request.Pattern.Name.Split(' ', ',', '(', ')')];
         var tables = (request.Footprint?.Writes ?? []).Where(table => table[0] != '(')
-            .Select(table => Array.Find(words, word => word.Equals(table, StringComparison.OrdinalIgnoreCase)) ?? table);
-        var routine = request.Pattern.Name.Split(' ') is ["SELECT" or "CALL", var name] && !request.IsOutgoing ? name : null;
+            .Select(table => Array.Find(spellings, word => word.Equals(table, StringComparison.OrdinalIgnoreCase)) ?? table);
+        var routine = request is { IsOutgoing: false, Statements: [var only] } ? only.Routine : null;
         return [.. tables.Order(StringComparer.Ordinal).DefaultIfEmpty(routine ?? request.Pattern.Server)];
     }
-
-    /// <summary>A commit and the call of a routine are SQL too, although they name no table.</summary>
-    public static bool IsSql(WireRequest request) =>
-        request.Pattern.Name.Split(' ')[0] is "COMMIT" or "SELECT" or "CALL" || RequestUses.List(request).Exists(use => use.IsSql);
 
     private static List<LoggedRequest> ListOwnRequests(IEnumerable<RunLogEntry> log) =>
         [.. log.OfType<LoggedRequest>().Where(logged => logged is { WasDuringCheck: false, Request.IsSwept: true })];

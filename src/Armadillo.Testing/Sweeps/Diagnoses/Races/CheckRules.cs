@@ -1,3 +1,5 @@
+using Armadillo.Testing.Protocols;
+
 namespace Armadillo.Testing.Sweeps.Diagnoses;
 
 /// <summary>An action has passed a check that another has then made untrue. In a serial order, it leaves the guarded write out.</summary>
@@ -24,7 +26,7 @@ internal static class CheckRules
         }
 
         var found = ListGuardedWrites(evidence).FirstOrDefault(stale =>
-            stale.Write is { Use.Kind: UseKind.Insert, IsLasting: true } && evidence.Wrong.MayInclude(stale.Write.Use.Table));
+            stale.Write is { Use.Kind: TableAccessKind.Insert, IsLasting: true } && evidence.Wrong.MayInclude(stale.Write.Use.Table));
         return found is null ? null : DescribeInsert(evidence, found);
     }
 
@@ -55,11 +57,12 @@ internal static class CheckRules
     }
 
     private static bool IsInsertAfterInsert(StaleWrite stale) =>
-        stale.Write.Use.Kind is UseKind.Insert or UseKind.Overwrite && stale.Missed.Use.Kind == stale.Write.Use.Kind
+        stale.Write.Use.Kind is TableAccessKind.Insert or TableAccessKind.Overwrite && stale.Missed.Use.Kind == stale.Write.Use.Kind
             && stale.Write.MayMeet(stale.Missed);
 
     private static bool IsChangeOfSameRow(StaleWrite stale) =>
-        stale.Write.Use.Kind != UseKind.Insert && stale.Missed.Use.Kind != UseKind.Insert && stale.Write.HasSameRowAs(stale.Missed);
+        stale.Write.Use.Kind != TableAccessKind.Insert && stale.Missed.Use.Kind != TableAccessKind.Insert
+            && stale.Write.HasSameRowAs(stale.Missed);
 
     private static Diagnosis DescribeInsert(RaceEvidence evidence, StaleWrite stale)
     {
@@ -69,7 +72,7 @@ internal static class CheckRules
             Outcome = evidence.Wrong.Describe(write.Use.Table) ?? $"{write.Action} passed a check that it fails after {missed.Action}",
             Explanation = $"{write.Action} checked {read.Use.Table} before {missed.Action}'s write was committed, and then inserted. "
                 + $"When it runs after {missed.Action}, it does not insert.",
-            IsSql = write.Use.IsSql,
+            IsSql = write.Request.IsSql,
             Partner = read.Request,
         };
     }
@@ -77,13 +80,13 @@ internal static class CheckRules
     private static Diagnosis DescribeChange(RaceEvidence evidence, StaleWrite stale)
     {
         var (read, missed, write) = stale;
-        var change = write.Use.Kind == UseKind.Delete ? "a delete from" : "an update of";
+        var change = write.Use.Kind == TableAccessKind.Delete ? "a delete from" : "an update of";
         return new Diagnosis(BugKind.CheckBeforeUpdate, $"check before {change} {write.Use.Table}", write.Request)
         {
             Outcome = evidence.Wrong.Describe(write.Use.Table) ?? $"{write.Action} passed a check that it fails after {missed.Action}",
             Explanation = $"{write.Action} checked {read.Use.Table} before {missed.Action}'s change of the same row was committed, "
                 + $"and then wrote. When it runs after {missed.Action}, it does not write.",
-            IsSql = write.Use.IsSql,
+            IsSql = write.Request.IsSql,
             Partner = read.Request,
         };
     }

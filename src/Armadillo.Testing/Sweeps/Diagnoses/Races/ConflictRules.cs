@@ -31,7 +31,7 @@ internal static class ConflictRules
                 Outcome = $"{write.Action} got {outcome.Status} when its write {trigger}",
                 Explanation = $"The write of {write.Action} ran into that of {evidence.Name(rival.Action)}, and the database "
                     + "stopped it. The application passed that on as an error that it never returns otherwise.",
-                IsSql = write.Use.IsSql,
+                IsSql = write.Request.IsSql,
                 Cause = SharedCauses.Of(BugKind.UnhandledConflict, trigger, outcome),
             };
         }
@@ -63,7 +63,7 @@ internal static class ConflictRules
                 Outcome = evidence.Wrong.Describe(write.Use.Table) ?? $"the write of {write.Action} {DescribeReply(write)}",
                 Explanation = $"A write of {evidence.Name(rival.Action)} came first, so that of {write.Action} {DescribeReply(write)}. "
                     + $"{write.Action} did not try again{(outcome.StatusCode is null ? "" : $", and its caller got {outcome.Status}")}.",
-                IsSql = write.Use.IsSql,
+                IsSql = write.Request.IsSql,
             };
         }
 
@@ -90,7 +90,7 @@ internal static class ConflictRules
         if (write.HasError)
         {
             return !evidence.Run.Uses.Exists(retry => retry.Action == write.Action && retry.Position > write.Position
-                && retry.IsLasting && retry.Request.Text == write.Request.Text);
+                && retry.IsLasting && retry.Request.IsCopyOf(write.Request));
         }
 
         var hasStaleRead = evidence.Run.ListStaleWrites().Any(stale => stale.Write == write && stale.Missed.MayMeet(write));
@@ -124,7 +124,7 @@ internal static class ConflictRules
             Outcome = evidence.Wrong.Describe(committed.Use.Table)!,
             Explanation = $"{write.Action} had committed {Diagnosis.Mention(committed.Request)} "
                 + $"when a conflict made {Diagnosis.Mention(write.Request)} fail.",
-            IsSql = write.Use.IsSql && committed.Server == write.Server,
+            IsSql = write.Request.IsSql && committed.Server == write.Server,
         };
     }
 }

@@ -31,7 +31,7 @@ internal sealed class RaceEvidence(
 
         // A filter that is the same in two runs has no generated value, so a write with another one is about other rows.
         var alone = FindSerialRun(write.Action, other);
-        if (alone is not null && FindCounterpart(write, alone)?.Use.Filter == write.Use.Filter && write.Use.Conditions.Count > 0)
+        if (alone is not null && write.Use.HasSameFilterAs(FindCounterpart(write, alone)?.Use) && write.Use.Conditions.Count > 0)
         {
             return !serial.ListPeers(write).Exists(later => later.IsLasting && later.HasSameRowAs(write));
         }

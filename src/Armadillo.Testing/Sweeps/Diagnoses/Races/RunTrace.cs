@@ -19,7 +19,7 @@ internal sealed class RunTrace
     public RunTrace(IReadOnlyList<ActionRequest> steps)
     {
         _steps = steps;
-        var uses = steps.SelectMany((step, position) => RequestUses.List(step.Request)
+        var uses = steps.SelectMany((step, position) => TableAccesses.List(step.Request)
             .Select(use => new TracedUse(use, step, position) { CommitPosition = FindCommit(position) })).Take(MaxUses + 1).ToList();
         Uses = uses.Count > MaxUses ? [] : uses;
         foreach (var write in Uses.Where(HasFoundOwnValues))
@@ -50,6 +50,12 @@ internal sealed class RunTrace
     public List<TracedUse> ListPeers(TracedUse use) => Uses.FindAll(other =>
         other.Action == use.Action && other.Server == use.Server && other.Use.Kind == use.Use.Kind && other.Use.IsOn(use.Use.Table));
 
+    private static bool EndsTransactionOf(WireRequest end, WireRequest write)
+    {
+        var isEnd = end.TransactionRole == TransactionRole.Commit || end.Statements is [{ Operation: StatementOperation.Rollback }];
+        return isEnd && end.Pattern.Server == write.Pattern.Server && end.Original?.TransactionId == write.Original?.TransactionId;
+    }
+
     private bool HasFoundOwnValues(TracedUse write)
     {
         var last = Uses.FindLast(earlier => earlier.IsLasting && earlier.Position < write.Position && earlier.MayMeet(write));
@@ -67,8 +73,7 @@ internal sealed class RunTrace
         if (step.Request.TransactionRole == TransactionRole.Write)
         {
             // Such a transaction belongs to a session, and not to a connection.
-            return FindEnd(position, end => end.Action == step.Action && end.Request.TransactionRole == TransactionRole.Commit
-                && end.Request.Pattern.Server == step.Request.Pattern.Server);
+            return FindEnd(position, end => end.Action == step.Action && EndsTransactionOf(end.Request, step.Request));
         }
 
         return Housekeeping.HasEffect(step.Request, step.Response) ? position : null;

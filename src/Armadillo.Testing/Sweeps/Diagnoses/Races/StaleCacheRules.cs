@@ -1,3 +1,5 @@
+using Armadillo.Testing.Protocols;
+
 namespace Armadillo.Testing.Sweeps.Diagnoses;
 
 /// <summary>A key on one server has kept a value that the data on another server no longer has.</summary>
@@ -7,7 +9,7 @@ internal static class StaleCacheRules
     public static Diagnosis? FindLateFill(RaceEvidence evidence)
     {
         var uses = evidence.Run.Uses;
-        foreach (var fill in Enumerable.Reverse(uses).Where(use => use is { Use.Kind: UseKind.Overwrite, IsLasting: true }))
+        foreach (var fill in Enumerable.Reverse(uses).Where(use => use is { Use.Kind: TableAccessKind.Overwrite, IsLasting: true }))
         {
             var sources = uses.FindAll(use => use.Action == fill.Action && use.Server != fill.Server && use.Position < fill.Position);
             var invalidations = uses.Where(use => use.Action != fill.Action && use.Position < fill.Position && use.MayMeet(fill))
@@ -24,7 +26,7 @@ internal static class StaleCacheRules
                 Outcome = evidence.Wrong.Describe(fill.Use.Table) ?? $"{fill.Request.Pattern.Name} stored an old value",
                 Explanation = $"The value that {filler} stored is from before {changer}'s change of {change.Use.Table}, "
                     + $"and {changer} had already evicted or set the key.",
-                IsSql = change.Use.IsSql,
+                IsSql = change.Request.IsSql,
             };
         }
 
@@ -34,11 +36,11 @@ internal static class StaleCacheRules
     /// <summary>A key that gets the same value in every order cannot be stale.</summary>
     private static bool IsUndone(RaceEvidence evidence, TracedUse invalidation, TracedUse fill)
     {
-        var value = fill.Use.Values[TableUse.ValueColumn];
+        var value = fill.Use.Values.GetValueOrDefault(TableAccess.ValueColumn);
         var current = invalidation.Use.Kind switch
         {
-            UseKind.Overwrite => invalidation.Use.Values[TableUse.ValueColumn],
-            UseKind.Delete => evidence.FindValueAfter(fill, TableUse.ValueColumn, invalidation.Action),
+            TableAccessKind.Overwrite => invalidation.Use.Values.GetValueOrDefault(TableAccess.ValueColumn),
+            TableAccessKind.Delete => evidence.FindValueAfter(fill, TableAccess.ValueColumn, invalidation.Action),
             _ => value,
         };
         return current != value;

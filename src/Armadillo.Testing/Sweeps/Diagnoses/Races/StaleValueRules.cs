@@ -1,3 +1,5 @@
+using Armadillo.Testing.Protocols;
+
 namespace Armadillo.Testing.Sweeps.Diagnoses;
 
 /// <summary>An action has written what it would not have written, had it seen the change of another.</summary>
@@ -8,7 +10,7 @@ internal static class StaleValueRules
     {
         foreach (var (read, missed, write) in evidence.Run.ListStaleWrites())
         {
-            var overwrites = write is { IsLasting: true, Use.Kind: UseKind.Update or UseKind.Overwrite }
+            var overwrites = write is { IsLasting: true, Use.Kind: TableAccessKind.Update or TableAccessKind.Overwrite }
                 && missed.Position < write.Position && write.HasSameRowAs(missed) && evidence.Wrong.MayInclude(write.Use.Table);
             if (!overwrites || FindLostColumn(evidence, write, missed) is not { } column)
             {
@@ -16,7 +18,7 @@ internal static class StaleValueRules
             }
 
             var (writer, other) = (evidence.Name(write.Action), evidence.Name(missed.Action));
-            var subject = write.Use.Kind == UseKind.Overwrite ? write.Use.Table : $"{write.Use.Table}.{column}";
+            var subject = write.Use.Kind == TableAccessKind.Overwrite ? write.Use.Table : $"{write.Use.Table}.{column}";
             var outcome = evidence.Wrong.Describe(write.Use.Table, column) ?? $"{writer} overwrote the change of {other}";
             if (outcome.StartsWith($"{subject} ", StringComparison.OrdinalIgnoreCase))
             {
@@ -27,7 +29,7 @@ internal static class StaleValueRules
             {
                 Outcome = outcome,
                 Explanation = $"The value that {writer} wrote comes from a read before {other}'s change, and so undid that change.",
-                IsSql = write.Use.IsSql,
+                IsSql = write.Request.IsSql,
                 Partner = read.Request,
             };
         }
@@ -41,7 +43,7 @@ internal static class StaleValueRules
         foreach (var (read, missed, write) in evidence.Run.ListStaleWrites())
         {
             var isDisjoint = write.Server != missed.Server || !write.MayMeet(missed)
-                || write.Use.Kind == UseKind.Insert || missed.Use.Kind == UseKind.Insert;
+                || write.Use.Kind == TableAccessKind.Insert || missed.Use.Kind == TableAccessKind.Insert;
             var isMutual = evidence.Run.Uses.Exists(other =>
                 other.Action == missed.Action && !other.IsWrite && other.Position <= missed.Position && write.IsHiddenFrom(other));
             if (!isDisjoint || !isMutual || !(evidence.Wrong.MayInclude(write.Use.Table) || evidence.Wrong.MayInclude(missed.Use.Table)))
@@ -61,7 +63,7 @@ internal static class StaleValueRules
                 Outcome = evidence.Wrong.Describe(write.Use.Table, column) ?? "neither action saw the write of the other",
                 Explanation = $"{write.Action} and {missed.Action} each decided by a read that the other made untrue. "
                     + "They wrote different rows, so no lock made one of them wait.",
-                IsSql = write.Use.IsSql && write.Server == missed.Server,
+                IsSql = write.Request.IsSql && write.Server == missed.Server,
                 Partner = read.Request,
             };
         }

@@ -12,9 +12,9 @@ internal sealed record ActionRequest(char Action, WireRequest Request, ProtocolR
 /// <param name="use">What it does.</param>
 /// <param name="step">Its request.</param>
 /// <param name="position">The number of its request within the run.</param>
-internal sealed class TracedUse(TableUse use, ActionRequest step, int position)
+internal sealed class TracedUse(TableAccess use, ActionRequest step, int position)
 {
-    public TableUse Use => use;
+    public TableAccess Use => use;
 
     public char Action => step.Action;
 
@@ -33,7 +33,7 @@ internal sealed class TracedUse(TableUse use, ActionRequest step, int position)
     /// <summary>What the server has responded, such as <c>1 row</c>.</summary>
     public string Reply => step.Response?.Text ?? "";
 
-    public bool IsWrite => use.Kind != UseKind.Read;
+    public bool IsWrite => use.Kind != TableAccessKind.Read;
 
     public bool HasError => Reply.StartsWith("error", StringComparison.Ordinal);
 
@@ -50,5 +50,6 @@ internal sealed class TracedUse(TableUse use, ActionRequest step, int position)
 
     /// <summary>Returns whether it is a change of another action that had not been committed when a request ran.</summary>
     public bool IsHiddenFrom(TracedUse other) =>
-        IsLasting && Action != other.Action && CommitPosition > other.Position && MayMeet(other) && !use.InsertsOutsideOf(other.Use);
+        IsLasting && Action != other.Action && CommitPosition > other.Position && MayMeet(other)
+            && !(Request.IsSql && use.InsertsOutsideOf(other.Use));
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Suites;
@@ -30,7 +31,7 @@ internal static partial class RequestSecrets
             var isWord = value.Length < MinPathLength && value.All(char.IsAsciiLetterLower);
             var isOpaque =
                 name.StartsWith('?') ? value.Length >= MinQueryLength && !isWord : value.Length >= MinPathLength && IsInPath(value);
-            if (isOpaque || SecretName().IsMatch(name == WholeBody ? request.Path : name))
+            if (isOpaque || SecretNames.MayBeSecret(name == WholeBody ? request.Path : name))
             {
                 yield return value;
             }
@@ -75,13 +76,6 @@ internal static partial class RequestSecrets
             yield return Encoding.UTF8.GetString(bytes, 0, length).Split(':', 2)[^1];
         }
     }
-
-    [GeneratedRegex(
-        "pass|pwd|secret|token|authorization|cookie|credential|signature|session|jwt|bearer|assertion"
-        + "|(api|access|private|shared|subscription|functions|licen[cs]e)[_-]?key|(reset|recovery|auth|factor|verification)[_-]?code"
-        + @"|(\b|_)(pin|otp|cvc|cvv|auth)\b|(?-i:[a-z](Pin|Otp|Cvc|Cvv))\b|card[_-]?number|^\?(code|key)$",
-        RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
-    private static partial Regex SecretName();
 
     [GeneratedRegex(
         @"form-data; name=""?(?<name>[^"";\r\n]+)""?\r\n([^\r\n]+\r\n)*\r\n(?<value>[^\r\n]{1,500})\r\n", RegexOptions.ExplicitCapture)]

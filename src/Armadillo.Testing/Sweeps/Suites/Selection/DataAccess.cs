@@ -39,7 +39,7 @@ internal sealed class DataAccess
             return [];
         }
 
-        var hasQuery = request.Pattern.Pattern.Contains("select", StringComparison.OrdinalIgnoreCase);
+        var hasQuery = request.Statements.SelectMany(statement => statement.Tables).Any(access => access.Kind == TableAccessKind.Read);
         var appended = footprint.Writes.Where(table => !hasQuery && copies.Count > 0 && copies.All(copy => OnlyAddsTo(table, copy)));
         return footprint.Reads.Union(footprint.Writes).Except(appended);
     }

@@ -14,7 +14,7 @@ internal enum PlaceKind
     /// <summary>What the server has responded.</summary>
     Outcome,
 
-    /// <summary>A quoted value of a statement, a message or a call, or the text between two of them.</summary>
+    /// <summary>A value of a statement, or a part of the content of a message or a call.</summary>
     Segment,
 
     /// <summary>One word of a segment, which may mix generated words with others.</summary>
@@ -93,7 +93,8 @@ internal sealed class RunValues
     private static IEnumerable<PlacedValue> Split(LoggedRequest statement)
     {
         var shape = statement.Shape;
-        foreach (var (number, segment) in $"{statement.Request.Text} {statement.Content}".Split('\'').Index())
+        var values = statement.Request.ListValues().Select(value => value.Text ?? "");
+        foreach (var (number, segment) in values.Concat(statement.Content?.Split('\'') ?? []).Index())
         {
             yield return new PlacedValue(segment, new RunPlace(PlaceKind.Segment, shape, $"{number}"));
             foreach (var (position, word) in segment.Split(_separators, StringSplitOptions.RemoveEmptyEntries).Index())

@@ -52,6 +52,9 @@ internal sealed partial class BlindFields
     /// <summary>The values of the primary and foreign keys.</summary>
     private readonly HashSet<string?> _ids;
 
+    /// <summary>The keys of new records, without their prefixes.</summary>
+    private readonly HashSet<string> _newKeys;
+
     /// <summary>The rows in which each generated text appears, apart from the old states of records.</summary>
     private readonly ILookup<string, MaskedRow> _users;
 
@@ -63,6 +66,7 @@ internal sealed partial class BlindFields
         (_control, _result) = (control, result);
         var rows = control.Result.Rows;
         _ids = [.. rows.SelectMany(row => row.Table.KeyFields.Concat(row.Table.References.Keys).Select(row.GetValue))];
+        _newKeys = [.. rows.Where(row => row is { Kind: RowKind.Added, Counterpart: null }).SelectMany(ListKeysWithoutPrefix)];
         _users = result.AllRows.Where(row => row.Row.Kind != RowKind.Removed)
             .SelectMany(row => row.Cells.Concat(row.Headers).SelectMany(cell => cell.Generated), (row, part) => (row, part.Text))
             .Distinct().ToLookup(use => use.Text, use => use.row);
@@ -88,6 +92,12 @@ internal sealed partial class BlindFields
     }
 
     private static string GetKey(ResultRow row) => string.Join('\n', row.Table.KeyFields.Select(row.GetValue).Prepend(row.Source));
+
+    private static IEnumerable<string> ListKeysWithoutPrefix(ResultRow row) =>
+        from key in row.Table.KeyFields.Select(row.GetValue).OfType<string>()
+        let prefix = row.Table.KeyPrefix
+        where prefix is not null && key.StartsWith(prefix, StringComparison.Ordinal)
+        select key[prefix.Length..];
 
     private static string Name(ResultRow row, Field field) => $"{row.Table.Name}.{field.Column}";
 
@@ -141,7 +151,8 @@ internal sealed partial class BlindFields
     private IEnumerable<BlindField> Examine(GeneratedPart part, Place place)
     {
         var subject = Name(place.Row.Row, place.Cell.Field);
-        var isHarmless = part.Kind is MaskKind.NewKey or MaskKind.Time or MaskKind.Signature;
+        var isHarmless = part.Kind is MaskKind.NewKey or MaskKind.Time or MaskKind.Signature or MaskKind.Revision
+            || (part.Kind == MaskKind.Identifier && _newKeys.Contains(part.Text));
         if (part.Kind == MaskKind.WholeValue)
         {
             return [new BlindField(subject, Blindness.Varying)];

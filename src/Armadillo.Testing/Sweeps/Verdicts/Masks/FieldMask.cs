@@ -132,6 +132,10 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
         {
             cell.AddLiteral(part.Text);
         }
+        else if (part.Shape == PartShape.Revision)
+        {
+            cell.AddLinked(MaskKind.Revision, part.Text, part.Text);
+        }
         else if (part.Shape != PartShape.Time || IsRandomNumber(part.Text))
         {
             AddWord(part, cell);

@@ -99,7 +99,7 @@ internal sealed class FieldVariation
         return rest == 0 ? seconds : null;
     }
 
-    public List<ValuePart> Split(FieldUse use) => use.Field.Value is { } value ? ValuePart.Split(_decoder.Decode(value), use.Run.Keys) : [];
+    public List<ValuePart> Split(FieldUse use) => use.Field.Value is { } value ? ValuePart.Split(_decoder.Decode(value), use.Run) : [];
 
     public bool IsStable(ValuePart part) => !part.MayVary || _stable.Contains((Feature.Part, part.Text));
 

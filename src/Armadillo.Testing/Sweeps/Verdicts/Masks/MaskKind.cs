@@ -14,6 +14,9 @@ internal enum MaskKind
     /// <summary>A word or number that no two runs share. It keeps which other values it equals.</summary>
     Identifier,
 
+    /// <summary>The revision of a record, which its kit has recognized. It keeps which other values it equals.</summary>
+    Revision,
+
     /// <summary>A word or number that varies and may repeat, such as a duration.</summary>
     VaryingPart,
 

@@ -13,6 +13,9 @@ internal enum PartShape
     /// <summary>A number from the range of a sequence.</summary>
     Key,
 
+    /// <summary>What a kit recognizes as the revision of a record.</summary>
+    Revision,
+
     Time,
     Number,
     Word,
@@ -40,7 +43,7 @@ internal readonly partial record struct ValuePart(PartShape Shape, string Text)
     /// <summary>A UUID that begins with the time has the same first digits for a minute.</summary>
     private bool HasAffixes => Shape == PartShape.Word && !Guid.TryParseExact(Text, "D", out _);
 
-    public static List<ValuePart> Split(IEnumerable<DecodedPiece> pieces, NewKeys keys)
+    public static List<ValuePart> Split(IEnumerable<DecodedPiece> pieces, KeyedRun run)
     {
         var parts = new List<ValuePart>();
         foreach (var piece in pieces)
@@ -51,7 +54,7 @@ internal readonly partial record struct ValuePart(PartShape Shape, string Text)
             }
             else
             {
-                AddText(piece.Text, keys, parts);
+                AddPiece(piece.Text, run, parts);
             }
         }
 
@@ -83,6 +86,24 @@ internal readonly partial record struct ValuePart(PartShape Shape, string Text)
     }
 
     private static bool IsBoundary(char character) => !char.IsLetterOrDigit(character);
+
+    private static void AddPiece(string text, KeyedRun run, List<ValuePart> parts)
+    {
+        var position = 0;
+        foreach (var revision in run.Result.FindRevisions(text))
+        {
+            // Two servers of one kit find the same revisions.
+            var (start, length) = revision.GetOffsetAndLength(text.Length);
+            if (start >= position)
+            {
+                AddText(text[position..start], run.Keys, parts);
+                parts.Add(new ValuePart(PartShape.Revision, text[revision]));
+                position = start + length;
+            }
+        }
+
+        AddText(text[position..], run.Keys, parts);
+    }
 
     private static void AddText(string text, NewKeys keys, List<ValuePart> parts)
     {

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
@@ -9,11 +10,6 @@ internal static partial class PossibleSecrets
 {
     /// <summary>A shorter value is rather a count or a state.</summary>
     public const int MinLength = 8;
-
-    private const string SecretName = "(pass(word|phrase|wd)|pwd|secret|token|credentials?|authorization|signature"
-        + "|(api|access|account|auth|private|secret|signing)[_-]?key)([_-]?hash)?";
-
-    private const RegexOptions AnyCase = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
 
     /// <param name="field">The name of the field.</param>
     /// <param name="text">Its value.</param>
@@ -31,7 +27,7 @@ internal static partial class PossibleSecrets
         return secrets.FindAll(secret => secret.Length >= MinLength && !NameOrCall().IsMatch(secret));
     }
 
-    private static bool IsWhollySecret(string field, string text) => text.Length >= MinLength && SecretField().IsMatch(field);
+    private static bool IsWhollySecret(string field, string text) => text.Length >= MinLength && SecretNames.IsSecret(field);
 
     private static string ReplaceParts(string field, string text, MatchEvaluator replace)
     {
@@ -46,15 +42,14 @@ internal static partial class PossibleSecrets
     private static string Hash(string value) =>
         GeneratedValue().IsMatch(value) ? value : $"#{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(value)))[..4]}";
 
-    [GeneratedRegex(SecretName + @"(\[[0-9]+\])?\z", AnyCase)]
-    private static partial Regex SecretField();
-
-    [GeneratedRegex(@"\A(" + SecretName + @"|[a-z]+\(([0-9]*\))?)\z", AnyCase)]
+    [GeneratedRegex(@"\A(" + SecretNames.Ending + @"|[a-z]+\(([0-9]*\))?)\z", SecretNames.Options)]
     private static partial Regex NameOrCall();
 
     /// <summary>A value of a form, a connection string, XML or JSON, or that of an authorization header.</summary>
     [GeneratedRegex(
-        "(?<=" + SecretName + @"""\s?:\s?"")[^""]{8,}|(?<=" + SecretName + @"[""']?\s?[=:>]\s?[""']?|\bBearer )[^&\s""'<>;,]{8,}", AnyCase)]
+        "(?<=" + SecretNames.Ending + @"""\s?:\s?"")[^""]{8,}"
+            + "|(?<=" + SecretNames.Ending + @"[""']?\s?[=:>]\s?[""']?|\bBearer )[^&\s""'<>;,]{8,}",
+        SecretNames.Options)]
     private static partial Regex NamedSecret();
 
     /// <summary>A long word in which letters and digits alternate, as they do in no name.</summary>

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Secrets;
@@ -17,12 +16,14 @@ internal sealed partial class ReportSecrets
     /// <summary>Learns the secrets in the requests of a run, and in all rows that it has written, sent or returned.</summary>
     /// <param name="failure">What is wrong with the run.</param>
     /// <param name="rows">Its requests.</param>
-    /// <param name="events">Its events, which also have the housekeeping.</param>
-    public void Learn(Exception failure, IEnumerable<SequenceRow> rows, string events = "")
+    /// <param name="logged">The requests that its events show, which include the housekeeping.</param>
+    public void Learn(Exception failure, IEnumerable<SequenceRow> rows, IEnumerable<WireRequest>? logged = null)
     {
-        var requests = rows.Where(row => row.To is not null).Select(row => (row.Text, Outcome: row.Outcome.Split(", response lost")[0]))
-            .Concat(EventText().Matches(events).Select(text => (Text: JsonSerializer.Deserialize<string>(text.Value)!, Outcome: "")));
-        var secrets = requests.Distinct().SelectMany(request => StatementSecrets.Find(request.Text, request.Outcome));
+        var shown = rows.Where(row => row.Request is not null)
+            .Select(row => (Request: row.Request!, Outcome: row.Outcome.Split(", response lost")[0]));
+        var secrets = shown.Concat((logged ?? []).Select(request => (Request: request, Outcome: "")))
+            .DistinctBy(entry => (entry.Request.Text, entry.Outcome))
+            .SelectMany(entry => StatementSecrets.Find(entry.Request, entry.Outcome));
         if (failure is FindingException finding)
         {
             var fields = finding.Seen.AllRows.Concat(finding.Judgement.Differences.Select(difference => difference.Row))
@@ -63,9 +64,6 @@ internal sealed partial class ReportSecrets
             yield return name;
         }
     }
-
-    [GeneratedRegex(@"(?<=""Text"":)""([^""\\]|\\.)*""", RegexOptions.ExplicitCapture)]
-    private static partial Regex EventText();
 
     [GeneratedRegex(@"['""\\]")]
     private static partial Regex EscapedCharacter();

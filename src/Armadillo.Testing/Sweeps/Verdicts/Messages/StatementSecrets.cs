@@ -1,103 +1,73 @@
-using System.Text.RegularExpressions;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>
-/// Finds the <see cref="PossibleSecrets"/> in the text of a request. No row may have them: a query only compares them, a transaction is
-/// rolled back, and a sweep with an invariant reads no rows.
+/// Finds the <see cref="PossibleSecrets"/> of a request and its response. The rows of a result may lack them, because a query only
+/// compares them, a transaction is rolled back, or the sweep has an invariant.
 /// </summary>
-internal static partial class StatementSecrets
+internal static class StatementSecrets
 {
-    private const RegexOptions AnyCase = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
+    /// <summary>No report has room for more from one request, and each secret costs a pass over the report.</summary>
+    private const int MaxCountOfValues = 500;
 
-    /// <summary>A text may have been cut before the closing quote.</summary>
-    private const string SqlString = @"'(?<value>([^'\\]|''|\\.)*)'?";
+    /// <summary>No report shows more of one value.</summary>
+    private const int MaxValueLength = 4000;
 
-    private const string JsonString = @"""(?<value>([^""\\]|\\.)*)";
+    private const int BeginningLength = 4;
 
-    /// <param name="text">The request.</param>
+    /// <param name="request">The request.</param>
     /// <param name="outcome">What reports show of its response.</param>
-    public static IEnumerable<string> Find(string text, string outcome)
+    public static IEnumerable<string> Find(WireRequest request, string outcome) =>
+        Find(ListStatementValues(request)).Take(MaxCountOfValues).Concat(Find(ListShownValues(request, outcome)));
+
+    private static IEnumerable<string> Find(IEnumerable<TextValue> values) =>
+        values.SelectMany(value => PossibleSecrets.Find(value.Name, value.Text));
+
+    private static IEnumerable<TextValue> ListStatementValues(WireRequest request)
     {
-        var others = SqlVerb().IsMatch(text) ? ListSqlValues(text) : ListArguments(DocumentId().Replace(text, ""), outcome);
-        return ListNamedValues(text).Concat(others).SelectMany(field => PossibleSecrets.Find(field.Name, field.Value!));
-    }
-
-    private static IEnumerable<Field> ListNamedValues(string text) =>
-        NamedValue().Matches(text).Select(match => new Field(match.Groups["name"].Value, match.Groups["value"].Value));
-
-    /// <summary>A string may be a document, whose members have names of their own.</summary>
-    private static IEnumerable<Field> ListSqlValues(string sql) =>
-        SqlToken().Matches(sql).Select(token => token.Groups["value"].Value)
-            .SelectMany(value => ListNamedValues(value).Append(new Field("", value)))
-            .Concat(InsertedColumns().Matches(sql).SelectMany(insert => ListInsertedValues(sql, insert)));
-
-    private static IEnumerable<Field> ListInsertedValues(string sql, Match insert)
-    {
-        var columns = insert.Groups["columns"].Value.Split(',').Select(column => column.Trim(' ', '"', '`')).ToList();
-        var rowDepth = insert.Groups["select"].Success ? 0 : 1;
-        var (depth, position) = (0, 0);
-        foreach (var token in SqlToken().Matches(sql, insert.Index + insert.Length).TakeWhile(token => token.Value != ";"))
+        var shown = $"{request.Text} {request.Outline}";
+        foreach (var value in request.ListValues().Where(value => value.IsString && MayBeShown(value, shown)))
         {
-            switch (token.Value)
+            foreach (var text in new[] { value.Text, value.Escaped }.OfType<string>().Select(all => RequestNames.Cut(all, MaxValueLength)))
             {
-                case "(":
-                    depth++;
-                    break;
-                case ")":
-                    depth--;
-                    break;
-                case "," when depth < rowDepth:
-                    position = 0;
-                    break;
-                case "," when depth == rowDepth:
-                    position++;
-                    break;
-                case ['\'', ..] when depth >= rowDepth && position < columns.Count:
-                    yield return new Field(columns[position], token.Groups["value"].Value);
-                    break;
+                yield return new TextValue(value.Name, text);
+
+                // A string may be a document, whose members have names of their own.
+                foreach (var member in TextValues.FindNamed(text))
+                {
+                    yield return member;
+                }
             }
         }
     }
 
-    /// <summary>In a command of plain words, a value follows its key, perhaps after a lifetime. A read gets it as the response.</summary>
-    private static IEnumerable<Field> ListArguments(string command, string outcome)
+    /// <summary>Most values of a long batch are not shown. No escape changes the first letters and digits of the others.</summary>
+    private static bool MayBeShown(StatementValue value, string shown)
     {
-        yield return new Field("", command);
-        yield return new Field("", outcome);
-        var words = command.Split(' ').Skip(1).Where(word => !Lifetime().IsMatch(word)).ToList();
-        if (!outcome.Contains(' ', StringComparison.Ordinal))
-        {
-            words.Add(outcome);
-        }
-
-        foreach (var (key, value) in words.Zip(words.Skip(1)))
-        {
-            yield return new Field(key, value);
-        }
+        var beginning = string.Concat((value.Text ?? "").Take(BeginningLength).TakeWhile(char.IsAsciiLetterOrDigit));
+        return shown.Contains(beginning, StringComparison.Ordinal);
     }
 
-    [GeneratedRegex(@"\b(SELECT|INSERT\s+(IGNORE\s+)?INTO|UPDATE\s.*\sSET|DELETE\s+FROM|MERGE\s+INTO|REPLACE\s+INTO|CALL)\s", AnyCase)]
-    private static partial Regex SqlVerb();
+    /// <summary>A report also shows what no statement has as a value, such as a comment, a path or the response.</summary>
+    private static IEnumerable<TextValue> ListShownValues(WireRequest request, string outcome)
+    {
+        string[] shown = [request.Text, request.Outline];
+        var quoted = shown.SelectMany(TextValues.FindQuoted).ToList();
+        var values = shown.Concat(quoted.Select(value => value.Text)).SelectMany(TextValues.FindNamed).Concat(quoted);
 
-    [GeneratedRegex(SqlString + "|[(),;]", AnyCase)]
-    private static partial Regex SqlToken();
+        // In SQL, the words without quotes are names, as in SET token = excluded.token.
+        if (request.Statements.Any(statement => statement.HasOnlyQuotedStrings))
+        {
+            return values;
+        }
 
-    [GeneratedRegex(
-        @"\b(INSERT|REPLACE)\b[^(;]*\((?<columns>[^()']+)\)\s*(OVERRIDING \w+ VALUE\s*)?(VALUES?|(?<select>SELECT))\b", AnyCase)]
-    private static partial Regex InsertedColumns();
+        var ids = request.ListValues().Where(value => value is { IsRecordId: true, Text.Length: > 0 });
+        var text = ids.Aggregate(request.Text, (rest, id) => rest.Replace(id.Text!, "", StringComparison.Ordinal));
 
-    /// <summary>A comparison, an assignment or a named argument in SQL, or a member of a document, perhaps with an operator.</summary>
-    [GeneratedRegex(
-        @"\b(?<name>\w+)[""`']?(\s*(=>?|:=|<>|!=)|\s+(I?LIKE|IN))\s*(\w*\()?[NE]?" + SqlString
-        + @"|""(?<name>[\w.-]+)""\s*:\s*(\{\s*""\$\w+""\s*:\s*)?\[?" + JsonString,
-        AnyCase)]
-    private static partial Regex NamedValue();
-
-    /// <summary>It looks random, but a reader needs it to follow a document through the steps.</summary>
-    [GeneratedRegex(@"ObjectId\(""\w+""\)")]
-    private static partial Regex DocumentId();
-
-    [GeneratedRegex(@"\A[0-9]{1,7}\z")]
-    private static partial Regex Lifetime();
+        // The read of a key gets its value as the response.
+        var words = TextValues.FindWords(outcome.Contains(' ', StringComparison.Ordinal) ? text : $"{text} {outcome}");
+        return [.. values, .. words, new TextValue("", text), new TextValue("", outcome)];
+    }
 }

@@ -129,6 +129,7 @@ internal sealed class VerdictSummary(IgnoreList ignored, CallRules calls)
             MaskKind.NewKey => "new keys in",
             MaskKind.Time => "times, to a minute, in",
             MaskKind.Identifier => "generated values in",
+            MaskKind.Revision => "revisions in",
             MaskKind.VaryingPart => "varying values in",
             MaskKind.Signature => "signatures in",
             MaskKind.Order => "the order of",

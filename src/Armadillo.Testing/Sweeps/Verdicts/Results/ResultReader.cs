@@ -91,6 +91,7 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
             Start = _startTime,
             End = TimeProvider.System.GetUtcNow(),
             KeyRanges = [.. _ranges.Starts],
+            FindRevisions = data.FindRevisions,
         };
     }
 

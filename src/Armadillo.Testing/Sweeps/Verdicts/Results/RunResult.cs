@@ -26,6 +26,9 @@ internal sealed record RunResult(IReadOnlyList<ResultRow> Rows, IReadOnlyList<Ac
     /// <summary>The first numbers of the ranges to which sequences were moved for this run.</summary>
     public IReadOnlyList<long> KeyRanges { get; init; } = [];
 
+    /// <summary>Finds the revisions that the servers have generated in a value, in ascending order.</summary>
+    public Func<string, IEnumerable<Range>> FindRevisions { get; init; } = static _ => [];
+
     /// <summary>Whether the caller has repeated the action after a failure.</summary>
     public bool IsRepeated { get; init; }
 

@@ -65,7 +65,7 @@ internal static class SentRows
         logged = WithPlainBoundary(logged);
         var lines = logged.Content!.Split('\n', 2);
         var target = lines[0].Split('?', 2);
-        var method = logged.Request.Text.Split(' ')[0];
+        var method = logged.Request.Original?.HttpTarget?.Method ?? "";
         List<Field> fields = [new Field(RequestField, $"{method} {target[0]}")];
         if (target is [_, var query])
         {

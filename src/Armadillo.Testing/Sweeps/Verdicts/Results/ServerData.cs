@@ -118,6 +118,10 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
     public IEnumerable<TableGraph> ListSchemas(string server, Func<string, string> getGroup) =>
         _schemas.Where(schema => getGroup(schema.Key) == getGroup(server)).Select(schema => schema.Value);
 
+    /// <inheritdoc cref="RecordReader.FindRevisions"/>
+    public IEnumerable<Range> FindRevisions(string text) =>
+        _readers.Values.SelectMany(reader => reader.FindRevisions(text)).OrderBy(range => range.Start.GetOffset(text.Length));
+
     /// <summary>Notes a table that a trigger or a procedure writes.</summary>
     /// <returns>Whether that is news.</returns>
     public bool AddWritten(string table) => _written.Add(table.ToLowerInvariant());

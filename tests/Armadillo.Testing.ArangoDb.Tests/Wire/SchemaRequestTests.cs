@@ -1,7 +1,7 @@
 using System.Text;
 using Armadillo.Testing.ArangoDb.Wire;
 
-namespace Armadillo.Testing.ArangoDb.Tests.Links;
+namespace Armadillo.Testing.ArangoDb.Tests.Wire;
 
 public sealed class SchemaRequestTests
 {
@@ -11,6 +11,7 @@ public sealed class SchemaRequestTests
     [InlineData("DELETE /_api/database/acme", "drop database after 200 201 202")]
     [InlineData("POST /_api/index?collection=orders", "create index after 201")]
     [InlineData("DELETE /_api/index/orders/17", "drop index after 200 201 202")]
+    [InlineData("DELETE //_db/acme/_api//index/orders%2F17", "drop index after 200 201 202")]
     [InlineData("GET /_api/collection/orders", "")]
     [InlineData("PUT /_api/collection/orders/truncate", "")]
     [InlineData("POST /_api/document/collection", "")]

@@ -1,0 +1,83 @@
+using System.Globalization;
+using System.Text.Json;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.ArangoDb.Wire;
+
+/// <summary>A request whose response says more than its status.</summary>
+internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolRequest(kind, name)
+{
+    private const int MaxDepth = 256;
+
+    /// <summary>
+    /// Whether a refusal proves that it has changed nothing. A query may have committed a part, in a cluster or with intermediate commits.
+    /// </summary>
+    public bool IsAtomic { get; init; }
+
+    /// <summary>Whether it is a query whose response counts what it has read or written.</summary>
+    public bool IsCounted { get; init; }
+
+    /// <summary>Returns the object in a body; null for anything else, such as VelocyPack or compressed data.</summary>
+    public static JsonElement? ParseObject(string? body)
+    {
+        try
+        {
+            var options = new JsonDocumentOptions { AllowDuplicateProperties = false, MaxDepth = MaxDepth };
+            return JsonElement.Parse(body ?? "null", options) is { ValueKind: JsonValueKind.Object } json ? json : null;
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns a member of nested objects; null when it is missing.</summary>
+    public static JsonElement? Find(JsonElement? json, params ReadOnlySpan<string> path)
+    {
+        foreach (var name in path)
+        {
+            json = json is { ValueKind: JsonValueKind.Object } parent && parent.TryGetProperty(name, out var member) ? member : null;
+        }
+
+        return json;
+    }
+
+    /// <returns>Null when the status says all that is known.</returns>
+    public ProtocolResponse? Describe(int status, string? body)
+    {
+        if (status >= 400)
+        {
+            var code = ToNumber(Find(ParseObject(body), "errorNum")) ?? status;
+            var isRefused = IsAtomic && status is 400 or 401 or 403 or 404 or 409 or 412;
+            var error = string.Create(CultureInfo.InvariantCulture, $"error {code}");
+            return new ProtocolResponse(error) { HasEffect = MayHaveEffect && !isRefused };
+        }
+
+        if (!IsCounted || CountDocuments(ParseObject(body)) is not { } count)
+        {
+            return null;
+        }
+
+        var text = count == 1 ? "1 document" : string.Create(CultureInfo.InvariantCulture, $"{count} documents");
+        return new ProtocolResponse(text) { HasEffect = MayHaveEffect && count > 0 };
+    }
+
+    private static long? ToNumber(JsonElement? json) =>
+        json is { ValueKind: JsonValueKind.Number } value && value.TryGetInt64(out var number) ? number : null;
+
+    /// <summary>A streaming query goes on, and may write, until its last batch.</summary>
+    private long? CountDocuments(JsonElement? cursor)
+    {
+        if (Find(cursor, "hasMore") is not { ValueKind: JsonValueKind.False })
+        {
+            return null;
+        }
+
+        if (Kind == RequestKind.Write)
+        {
+            return ToNumber(Find(cursor, "extra", "stats", "writesExecuted"));
+        }
+
+        return Find(cursor, "result") is { ValueKind: JsonValueKind.Array } result ? result.GetArrayLength() : null;
+    }
+}

@@ -1,0 +1,32 @@
+namespace Armadillo.Testing.Protocols;
+
+/// <summary>One SQL statement, command or query of a request, in terms that are the same for all servers.</summary>
+/// <param name="Operation">What the statement does.</param>
+public sealed record RequestStatement(StatementOperation Operation)
+{
+    /// <summary>The statement as the client has written it, without the values of parameters. Default: unknown.</summary>
+    public string? Source { get; init; }
+
+    /// <summary>What the statement does to each table, collection or group of keys that it names. Default: none.</summary>
+    public IReadOnlyList<TableAccess> Tables { get; init; } = [];
+
+    /// <summary>
+    /// Whether <see cref="Tables"/> lacks nothing, apart from what views, triggers and foreign keys lead to. Default: no.
+    /// </summary>
+    public bool AreTablesComplete { get; init; }
+
+    /// <summary>The literals, parameters and keys, in their order. Default: none.</summary>
+    public IReadOnlyList<StatementValue> Values { get; init; } = [];
+
+    /// <summary>The routine that the statement calls, as reports name it, for example <c>settle()</c>. Default: none.</summary>
+    public string? Routine { get; init; }
+
+    /// <summary>Whether the statement is SQL, so that findings give advice for SQL. Default: no.</summary>
+    public bool IsSql { get; init; }
+
+    /// <summary>Whether its words without quotes are known to be keywords and names, so that none is a secret.</summary>
+    internal bool HasOnlyQuotedStrings { get; init; }
+
+    /// <summary>What a narrow report shows: the statement without comments and long lists of columns. Only SQL has one.</summary>
+    internal string? Outline { get; init; }
+}

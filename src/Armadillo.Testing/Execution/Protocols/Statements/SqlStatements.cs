@@ -1,0 +1,77 @@
+namespace Armadillo.Testing.Protocols;
+
+/// <summary>Reads an SQL text into <see cref="RequestStatement"/>s.</summary>
+internal static class SqlStatements
+{
+    /// <param name="sql">The text; null when it is unknown.</param>
+    /// <param name="isTruncated">Whether its end is missing.</param>
+    /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings.</param>
+    /// <param name="parameters">The values of its placeholders.</param>
+    public static List<RequestStatement> Read(
+        string? sql, bool isTruncated, bool hasBackslashEscapes, IReadOnlyList<StatementValue> parameters)
+    {
+        var statements = sql is null ? [] : Read(sql, hasBackslashEscapes, parameters);
+        if (isTruncated && statements is [.., var last])
+        {
+            // The missing text may add a table or widen a filter.
+            statements[^1] = last with { Tables = [.. last.Tables.Select(WithUnknownFilter)], AreTablesComplete = false };
+        }
+
+        if (sql is null || isTruncated)
+        {
+            statements.Add(new RequestStatement(StatementOperation.Unknown) { IsSql = true });
+        }
+
+        return statements;
+    }
+
+    private static TableAccess WithUnknownFilter(TableAccess access) =>
+        new(access.Kind, access.Table) { HasFurtherCondition = true, Columns = access.Columns, Values = access.Values };
+
+    private static List<RequestStatement> Read(string sql, bool hasBackslashEscapes, IReadOnlyList<StatementValue> parameters)
+    {
+        var reader = new SqlTerms(sql, hasBackslashEscapes, new SqlParameters(parameters, areUnnumbered: hasBackslashEscapes));
+        var positions = new List<Range>();
+        var statements = new List<RequestStatement>();
+        var offset = 0;
+        foreach (var tokens in SqlTokens.Split(sql, hasBackslashEscapes, keepsStrings: false, positions))
+        {
+            var terms = reader.Read(tokens, positions.GetRange(offset, tokens.Count));
+
+            // Comments before a statement belong to it, because clients tag their statements with them.
+            var start = offset == 0 ? 0 : positions[offset - 1].End.Value;
+            offset += tokens.Count;
+            var source = sql[start..positions[offset - 1].End].Trim().TrimStart(';').TrimStart();
+            statements.Add(Read(tokens, terms) with { Source = source, Outline = SqlOutline.Write(sql, terms) });
+        }
+
+        return statements;
+    }
+
+    private static RequestStatement Read(List<string> tokens, List<SqlTerm> terms)
+    {
+        var summary = SqlSummary.Of(tokens);
+        var statement = new RequestStatement(summary.Operation) { IsSql = true, Routine = summary.Routine, Values = SqlValues.List(terms) };
+        if (summary.Operation is StatementOperation.Session or StatementOperation.Begin
+            or StatementOperation.Commit or StatementOperation.Rollback)
+        {
+            return statement with { AreTablesComplete = true };
+        }
+
+        // In these, words such as UPDATE and FROM name events and privileges.
+        if (terms is [var verb, ..] && verb.IsAny("CREATE", "ALTER", "DROP", "GRANT", "REVOKE"))
+        {
+            return statement;
+        }
+
+        var footprint = new SqlFootprint();
+        footprint.Add(tokens, summary.Operation);
+        var tables = new SqlTables(terms, summary.Operation);
+        return statement with
+        {
+            Tables = tables.Accesses,
+            AreTablesComplete = tables.IsComplete && footprint.IsComplete,
+            HasOnlyQuotedStrings = tables.Accesses.Count > 0,
+        };
+    }
+}

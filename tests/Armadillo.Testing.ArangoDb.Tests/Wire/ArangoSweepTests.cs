@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.ArangoDb.Tests.Processes;
 using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Sweeps;
 
@@ -121,6 +122,22 @@ public sealed class ArangoSweepTests(ObservedShop shop) : IClassFixture<Observed
     }
 
     [Fact]
+    public async Task A_released_name_of_a_point_that_no_longer_exists_tries_all_points()
+    {
+        var finding = await Assert.ThrowsAsync<SweepException>(() => shop.Arango.SweepLostResponsesAsync(
+            async _ =>
+            {
+                await shop.SendAsync("DELETE", $"transaction/{await shop.BeginAsync("members")}");
+                await shop.QueryAsync(Add, "a");
+                await shop.QueryAsync(Add, "b");
+            },
+            _lostResponses with { Only = "after POST /_api/transaction/begin" }));
+
+        Assert.Equal(["after POST /_api/cursor"], finding.BrokenPoints);
+        Assert.Contains("which Only names. All points were tried instead.", finding.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Generated_keys_and_revisions_are_neither_a_finding_nor_a_blind_spot()
     {
         var result = await RaceAsync(async () =>
@@ -195,7 +212,7 @@ public sealed class ObservedShop : IAsyncLifetime
     private sealed class Observed : SingleServerFixture
     {
         protected override SingleServerSpec Configure(SingleServerSpec spec) =>
-            spec with { Arangod = Arangod.Emulator(), ResetData = true };
+            spec with { Arangod = Lab.TestedArangod, ResetData = true };
 
         protected override async Task OnStartedAsync(CancellationToken cancellationToken)
         {

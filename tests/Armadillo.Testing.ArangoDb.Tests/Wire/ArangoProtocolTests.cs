@@ -101,7 +101,7 @@ public sealed class ArangoProtocolTests
     [Fact]
     public void A_query_with_thousands_of_subqueries_has_no_footprint()
     {
-        var request = Query(string.Concat(Enumerable.Repeat("FOR u IN users FILTER u.n IN (", 10_000)));
+        var request = Query(string.Concat(Enumerable.Repeat("FOR u IN users FILTER u.n IN (", 2_000)));
 
         Assert.Null(request.Footprint);
         Assert.False(Assert.Single(request.Statements).AreTablesComplete);

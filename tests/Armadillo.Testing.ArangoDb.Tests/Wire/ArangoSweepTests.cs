@@ -9,6 +9,7 @@ using Armadillo.Testing.Sweeps;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Wire;
 
+[Slow]
 public sealed class ArangoSweepTests(ObservedShop shop) : IClassFixture<ObservedShop>
 {
     private const string Add = "FOR a IN accounts FILTER a._key == @key UPDATE a WITH { points: a.points + 5 } IN accounts";

@@ -10,7 +10,12 @@ public sealed class OneTimePointServer : ScenarioServer;
 public sealed class OneTimePoint(OneTimePointServer fixture)
 {
     [OneTimeSetUp]
-    public Task SetAsync() => fixture.FailurePoints.SetAsync(fixture.Server, "Of::class");
+    public async Task SetAsync()
+    {
+        await fixture.FailurePoints.SetAsync(fixture.Server, "Until::restart");
+        await fixture.Server.RestartAsync();
+        await fixture.FailurePoints.SetAsync(fixture.Server, "Of::class");
+    }
 
     [Test]
     [Repeat(2)]

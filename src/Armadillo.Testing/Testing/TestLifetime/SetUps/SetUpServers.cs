@@ -150,7 +150,7 @@ internal sealed class SetUpServers(SetUp owner, LeaseQueue queue)
         using var turn = await _turn.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         if (owner.Phase == SetUpPhase.SettingUp)
         {
-            await Task.WhenAll(_leases.Keys.Select(testBed => testBed.Topology.Parts.HeldFailurePoints.EndSetUpAsync(owner)))
+            await Task.WhenAll(owner.TopologiesWithFailurePoints.Select(topology => topology.Parts.HeldFailurePoints.EndSetUpAsync(owner)))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await SaveAllAsync().ConfigureAwait(false);
             ShareOnceOnlyWork(ServerEffect.MayWrite);

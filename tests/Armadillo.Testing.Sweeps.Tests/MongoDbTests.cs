@@ -61,6 +61,8 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
 
         await accounts.InsertOneAsync(BsonDocument.Parse("{ _id: 1, home: { city: 'x' } }"));
         await accounts.UpdateOneAsync("{ _id: 1, n: { $gt: 1 } }", "{ $set: { m: true }, $inc: { n: 1 } }");
+        BsonDocument[] stages = [BsonDocument.Parse("{ $set: { m: 105, n: { $add: ['$n', 1] }, o: '$m' } }")];
+        await accounts.UpdateOneAsync("{ _id: 1 }", new PipelineUpdateDefinition<BsonDocument>(stages));
         await accounts.BulkWriteAsync([.. Enumerable.Range(1, 4).Select(id => new DeleteOneModel<BsonDocument>($"{{ _id: {id} }}"))]);
         await accounts.ReplaceOneAsync("{ $or: [{ _id: 1 }, { _id: 2 }] }", wide);
         await accounts.FindOneAndDeleteAsync("{ _id: { $eq: 'a' } }");
@@ -70,6 +72,7 @@ public sealed class MongoDbTests(Mongo mongo) : IClassFixture<Mongo>
             [
                 "Insert accounts [] _id=1 home.city=x",
                 "Update accounts [_id=1+] m=true n",
+                "Update accounts [_id=1] m=105 n o",
                 "Delete accounts [_id=1] | Delete accounts [_id=2] | Delete accounts [_id=3] | Delete accounts [_id=4]",
                 $"Update accounts [+] note={wide["note"]} n=5",
                 "Delete accounts [_id=a]",

@@ -99,7 +99,6 @@ internal sealed class ArangoProtocol : HttpWireProtocol
             Footprint = outline.AreTablesComplete ? CreateFootprint(outline.Tables) with { IsComplete = true } : null,
             Content = call.Request.Content,
             Headers = call.Request.Headers,
-            IsAtomic = documents.IsSingle && outline.AreTablesComplete,
             ReadStatements = documents.Read,
         };
     }

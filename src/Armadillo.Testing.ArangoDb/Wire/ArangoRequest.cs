@@ -9,10 +9,8 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
 {
     private const int MaxDepth = 256;
 
-    /// <summary>
-    /// Whether a refusal proves that it has changed nothing. A query may have committed a part, in a cluster or with intermediate commits.
-    /// </summary>
-    public bool IsAtomic { get; init; }
+    /// <summary>Whether it begins a stream transaction, whose id is in the response.</summary>
+    public bool IsBegin { get; init; }
 
     /// <summary>Whether it is a query whose response counts what it has read or written.</summary>
     public bool IsCounted { get; init; }
@@ -42,15 +40,21 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
         return json;
     }
 
+    /// <summary>A write that has changed nothing counts as an effect too, because a client that loses the response cannot tell.</summary>
     /// <returns>Null when the status says all that is known.</returns>
     public ProtocolResponse? Describe(int status, string? body)
     {
         if (status >= 400)
         {
             var code = ToNumber(Find(ParseObject(body), "errorNum")) ?? status;
-            var isRefused = IsAtomic && status is 400 or 401 or 403 or 404 or 409 or 412;
             var error = string.Create(CultureInfo.InvariantCulture, $"error {code}");
-            return new ProtocolResponse(error) { HasEffect = MayHaveEffect && !isRefused };
+            return new ProtocolResponse(error) { HasEffect = MayHaveEffect };
+        }
+
+        if (IsBegin)
+        {
+            var id = Find(ParseObject(body), "result", "id")?.ToString();
+            return new ProtocolResponse(status.ToString(CultureInfo.InvariantCulture)) { TransactionId = id };
         }
 
         if (!IsCounted || CountDocuments(ParseObject(body)) is not { } count)
@@ -59,7 +63,7 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
         }
 
         var text = count == 1 ? "1 document" : string.Create(CultureInfo.InvariantCulture, $"{count} documents");
-        return new ProtocolResponse(text) { HasEffect = MayHaveEffect && count > 0 };
+        return new ProtocolResponse(text) { HasEffect = MayHaveEffect };
     }
 
     private static long? ToNumber(JsonElement? json) =>

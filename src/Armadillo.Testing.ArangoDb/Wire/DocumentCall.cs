@@ -9,9 +9,6 @@ namespace Armadillo.Testing.ArangoDb.Wire;
 /// <param name="key">The key in the address; null for none.</param>
 internal sealed class DocumentCall(ApiCall call, TableAccessKind kind, string collection, string? key)
 {
-    /// <summary>Whether it concerns one document, and not an array of them or the whole collection.</summary>
-    public bool IsSingle => key is not null || (kind == TableAccessKind.Insert && call.Body.AsSpan().TrimStart() is ['{', ..]);
-
     /// <returns>Null for any other request.</returns>
     public static DocumentCall? Find(ApiCall call)
     {

@@ -47,11 +47,16 @@ internal sealed class StreamTransactions
         _ => null,
     };
 
-    /// <summary>The begin takes the locks of the collections and the abort releases them, so their order matters. Neither lasts.</summary>
+    /// <summary>
+    /// The begin takes the locks of the collections and the abort releases them, so their order matters. The begin is also a point of lost
+    /// responses: a client that never learns the id leaves the locks behind.
+    /// </summary>
     private static ArangoRequest DescribeLocks(ApiCall call, StatementOperation operation, string? id) => new(RequestKind.Write, call.Name)
     {
         Text = call.Text,
         TransactionId = id,
+        IsBegin = operation == StatementOperation.Begin,
+        TransactionRole = operation == StatementOperation.Begin ? TransactionRole.Write : TransactionRole.None,
         Content = call.Request.Content,
         Headers = call.Request.Headers,
         ReadStatements = () => [new RequestStatement(operation) { AreTablesComplete = true }],
@@ -71,7 +76,6 @@ internal sealed class StreamTransactions
             TransactionRole = TransactionRole.Commit,
             TransactionId = id,
             Footprint = written.Length > 0 ? new RequestFootprint(written, written) { DependsOnSchema = true } : null,
-            IsAtomic = true,
             ReadStatements = static () => [new RequestStatement(StatementOperation.Commit) { AreTablesComplete = true }],
         };
     }

@@ -86,7 +86,26 @@ internal static class CommandStatements
         }
 
         access = WithFilter(access, filter ?? []);
-        return parts.Find(part => part.Name is "update" or "u").Value is BsonDocument change ? WithChange(access, change) : access;
+        return parts.Find(part => part.Name is "update" or "u").Value switch
+        {
+            BsonDocument change => WithChange(access, change),
+            BsonArray stages => WithPipeline(access, stages),
+            _ => access,
+        };
+    }
+
+    /// <summary>In a pipeline, the server computes a value that has an operator or the path of a field.</summary>
+    private static TableAccess WithPipeline(TableAccess access, BsonArray stages)
+    {
+        var fields = stages.OfType<BsonDocument>().SelectMany(stage => stage).Where(stage => stage.Name is "$set" or "$addFields")
+            .Select(stage => stage.Value).OfType<BsonDocument>().SelectMany(change => Flatten("", change)).ToList();
+        var values = fields.GroupBy(field => field.Name).Select(group => group.Last())
+            .Where(field => field.Value is not (BsonDocument or BsonArray or BsonString { Value: ['$', ..] }));
+        return access with
+        {
+            Columns = [.. fields.Select(field => field.Name).Distinct()],
+            Values = values.ToDictionary(field => field.Name, field => ToText(field.Value)),
+        };
     }
 
     private static TableAccess WithFilter(TableAccess access, BsonDocument filter)

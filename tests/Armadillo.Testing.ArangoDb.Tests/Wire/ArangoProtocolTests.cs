@@ -122,7 +122,7 @@ public sealed class ArangoProtocolTests
         ];
 
         Assert.Equal(
-            ["Begin None ", "Read None 17", "Write Write 17", "Write Write 17", "! Write None ", "! Commit Commit 17", "Rollback None 17"],
+            ["Begin Write ", "Read None 17", "Write Write 17", "Write Write 17", "! Write None ", "! Commit Commit 17", "Rollback None 17"],
             requests.Select(one =>
                 $"{(one.MayHaveEffect ? "! " : "")}{one.Statements[0].Operation} {one.TransactionRole} {one.TransactionId}"));
         Assert.Equal(["orders", "users"], requests[^2].Footprint!.Writes);
@@ -139,16 +139,16 @@ public sealed class ArangoProtocolTests
 
     [Theory]
     [InlineData(null, 202, "{}", "! 202")]
-    [InlineData(null, 412, """{"errorNum":1200}""", "error 1200")]
+    [InlineData(null, 412, """{"errorNum":1200}""", "! error 1200")]
     [InlineData(null, 503, "", "! error 503")]
     [InlineData("RETURN 1", 201, """{"result":[1],"hasMore":false}""", "1 document")]
     [InlineData("REMOVE 'a' IN c", 201, """{"hasMore":false,"extra":{"stats":{"writesExecuted":2}}}""", "! 2 documents")]
-    [InlineData("REMOVE 'a' IN c", 201, """{"hasMore":false,"extra":{"stats":{"writesExecuted":0}}}""", "0 documents")]
+    [InlineData("REMOVE 'a' IN c", 201, """{"hasMore":false,"extra":{"stats":{"writesExecuted":0}}}""", "! 0 documents")]
     [InlineData("REMOVE 'a' IN c", 201, """{"hasMore":true,"extra":{"stats":{"writesExecuted":0}}}""", "! 201")]
     [InlineData("REMOVE 'a' IN c", 201, "not JSON", "! 201")]
     [InlineData("REMOVE 'a' IN c", 409, """{"errorNum":1200}""", "! error 1200")]
     [InlineData("RETURN a::b()", 201, """{"hasMore":false,"extra":{"stats":{"writesExecuted":0}}}""", "! 201")]
-    public void A_write_has_an_effect_unless_its_response_proves_the_opposite(string? query, int status, string body, string expected)
+    public void A_response_has_its_error_or_its_count_and_any_write_is_an_effect(string? query, int status, string body, string expected)
     {
         var request = query is null ? Send("PATCH /_api/document/c/a", "{}") : Query(query);
         var bytes = Encoding.UTF8.GetBytes($"HTTP/1.1 {status} X\r\nContent-Length: {body.Length}\r\n\r\n{body}");

@@ -118,8 +118,44 @@ public sealed class ArangoSweepTests(ObservedShop shop) : IClassFixture<Observed
             },
             _lostResponses with { OnSummary = result => summary = result });
 
-        Assert.Equal(["during POST /_api/cursor", "without PUT /_api/transaction/*", "after PUT /_api/transaction/*"], points);
+        Assert.Equal(
+            [
+                "during POST /_api/transaction/begin", "during POST /_api/cursor",
+                "without PUT /_api/transaction/*", "after PUT /_api/transaction/*",
+            ],
+            points);
         Assert.DoesNotContain(summary!.Gaps, gap => gap.Kind == GapKind.UnfinishedRun);
+    }
+
+    [Fact]
+    public async Task A_retry_in_the_middle_of_a_transaction_is_found_under_its_released_number()
+    {
+        const string Touch = "UPDATE @key WITH { isSeen: true } IN accounts";
+        var finding = await Assert.ThrowsAsync<SweepException>(() => LoseResponsesAsync(async () =>
+        {
+            await RetryAsync("FOR a IN accounts FILTER a.points == @key REMOVE a IN accounts", transaction: null);
+            var transaction = await shop.BeginAsync("accounts");
+            foreach (var query in (string[])[Touch, Add, Touch])
+            {
+                await RetryAsync(query, transaction);
+            }
+
+            await shop.SendAsync("PUT", $"transaction/{transaction}", new { });
+        }));
+
+        Assert.Equal(["during POST /_api/cursor #3"], finding.BrokenPoints);
+
+        async Task RetryAsync(string query, string? transaction)
+        {
+            try
+            {
+                await shop.QueryAsync(query, "a", transaction);
+            }
+            catch (HttpRequestException)
+            {
+                await shop.QueryAsync(query, "a", transaction);
+            }
+        }
     }
 
     [Fact]

@@ -61,12 +61,16 @@ public sealed class SqlStatementTests
     }
 
     [Fact]
-    public void A_placeholder_in_a_string_or_a_comment_is_none()
+    public void A_question_mark_gets_its_value_but_reports_do_not_show_it()
     {
         var conversation = new SqlConversation(hasBackslashEscapes: true);
         conversation.AddPreparedStatements("UPDATE t /* ? */ SET a = '?', b = ?", isTruncated: false, [new("x") { IsString = true }]);
 
-        Assert.Equal("UPDATE t /* ? */ SET a = '?', b = 'x'", conversation.EndRequest().Text);
+        var request = conversation.EndRequest();
+
+        Assert.Equal("a=? b=x", StatementText.OfValues(request.Statements));
+        Assert.Equal("UPDATE t /* ? */ SET a = '?', b = ?", request.Text);
+        Assert.Equal("UPDATE t SET a = '?', b = ?", request.Statements[0].Outline);
     }
 
     [Theory]

@@ -40,6 +40,8 @@ public sealed class ReportSecretsTests
     [InlineData("SELECT 'green tea' FROM users WHERE token IN ('none', $$open sesame$$)")]
     [InlineData("SELECT 'green tea' FROM users /* token = 'open sesame' */")]
     [InlineData("DO $$ BEGIN UPDATE users SET note = 'green tea', token = 'open sesame'; END $$")]
+    [InlineData("DO $$ BEGIN INSERT INTO users (note, password) VALUES ('green tea', 'open sesame'); END $$")]
+    [InlineData("SELECT 'green tea' /* insert into users (name, password) values ('ann', 'open sesame') */")]
     [InlineData("UPDATE users SET note = 'green tea', card_number = 'open sesame', token = excluded.token")]
     public void A_secret_in_a_statement_is_hidden_and_other_values_stay(string sql)
     {

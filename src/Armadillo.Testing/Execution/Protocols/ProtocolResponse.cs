@@ -9,4 +9,7 @@ public sealed record ProtocolResponse(string Text)
 
     /// <summary>Whether the connection is inside a transaction afterwards. Default: no.</summary>
     public bool IsInTransaction { get; init; }
+
+    /// <summary>The <see cref="ProtocolRequest.TransactionId"/> of a transaction that the request has begun. Default: none.</summary>
+    public string? TransactionId { get; init; }
 }

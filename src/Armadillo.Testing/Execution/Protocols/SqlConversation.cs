@@ -70,7 +70,9 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     public void AddPreparedStatements(string? sql, bool isTruncated, IReadOnlyList<StatementValue> parameters)
     {
         ArgumentNullException.ThrowIfNull(parameters);
-        List<Range>? positions = NeedsDetails && parameters.Count > 0 ? [] : null;
+
+        // Reports keep each question mark. A value in its place may be a secret that no name gives away.
+        List<Range>? positions = NeedsDetails && parameters.Count > 0 && !hasBackslashEscapes ? [] : null;
         Follow(sql, isTruncated, positions);
         if (NeedsDetails)
         {

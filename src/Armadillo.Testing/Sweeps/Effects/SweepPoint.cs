@@ -103,7 +103,10 @@ internal sealed record SweepPoint(string Id, EffectId? After, IReadOnlyList<Effe
             var equal = effects.FindAll(other => other.Id with { Number = id.Number } == id);
             if (id.IsUncommitted)
             {
-                points.Add(new SweepPoint($"during {name}", id, []) { IsFolded = effect != equal[0] && effect != equal[^1] });
+                // A transaction that outlives its connection keeps each write, and a retry may apply any of them twice.
+                var isInMiddle = effect != equal[0] && effect != equal[^1];
+                var isFolded = isInMiddle && effect.Request?.Original?.TransactionId is null;
+                points.Add(new SweepPoint($"during {name}", id, []) { IsFolded = isFolded });
                 continue;
             }
 

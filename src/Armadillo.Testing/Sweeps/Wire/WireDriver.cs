@@ -328,7 +328,7 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
                 break;
             case SweepCommand.FreezeConnection freeze:
                 Freeze(_exchanges[freeze.Id].Connection);
-                if (_exchanges[freeze.Id].Request.TransactionId is { } interrupted)
+                if ((_exchanges[freeze.Id].Request.TransactionId ?? _exchanges[freeze.Id].Response?.TransactionId) is { } interrupted)
                 {
                     InterruptedTransactions.Add(interrupted);
                 }

@@ -27,6 +27,9 @@ public sealed record RequestStatement(StatementOperation Operation)
     /// <summary>Whether its words without quotes are known to be keywords and names, so that none is a secret.</summary>
     internal bool HasOnlyQuotedStrings { get; init; }
 
+    /// <summary>The values of the inserts within its comments and strings, such as the body of a <c>DO</c>. They may be secrets.</summary>
+    internal IReadOnlyList<StatementValue> EmbeddedValues { get; init; } = [];
+
     /// <summary>What a narrow report shows: the statement without comments and long lists of columns. Only SQL has one.</summary>
     internal string? Outline { get; init; }
 }

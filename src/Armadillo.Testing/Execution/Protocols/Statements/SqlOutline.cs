@@ -47,7 +47,8 @@ internal static class SqlOutline
 
     private static string Show(string sql, SqlTerm term)
     {
-        var shown = (term.IsParameter ? SqlParameters.Show(term.Value!) : null) ?? sql[term.Start..term.End];
+        var source = sql[term.Start..term.End];
+        var shown = (term.IsParameter && source != "?" ? SqlParameters.Show(term.Value!) : null) ?? source;
         return SqlConversation.JoinLines(shown);
     }
 }

@@ -3,6 +3,9 @@ namespace Armadillo.Testing.Protocols;
 /// <summary>Reads an SQL text into <see cref="RequestStatement"/>s.</summary>
 internal static class SqlStatements
 {
+    /// <summary>Reports show less of a statement.</summary>
+    private const int MaxEmbeddedLength = 4000;
+
     /// <param name="sql">The text; null when it is unknown.</param>
     /// <param name="isTruncated">Whether its end is missing.</param>
     /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings.</param>
@@ -42,10 +45,32 @@ internal static class SqlStatements
             var start = offset == 0 ? 0 : positions[offset - 1].End.Value;
             offset += tokens.Count;
             var source = sql[start..positions[offset - 1].End].Trim().TrimStart(';').TrimStart();
-            statements.Add(Read(tokens, terms) with { Source = source, Outline = SqlOutline.Write(sql, terms) });
+            statements.Add(Read(tokens, terms) with
+            {
+                Source = source,
+                Outline = SqlOutline.Write(sql, terms),
+                EmbeddedValues = ListEmbeddedValues(source, hasBackslashEscapes),
+            });
         }
 
         return statements;
+    }
+
+    /// <summary>Reads the text from each further INSERT up to the next one, without regard to what surrounds it.</summary>
+    private static List<StatementValue> ListEmbeddedValues(string source, bool hasBackslashEscapes)
+    {
+        var text = RequestNames.Cut(source, MaxEmbeddedLength);
+        var values = new List<StatementValue>();
+        while (text.LastIndexOf("INSERT", StringComparison.OrdinalIgnoreCase) is > 0 and var start)
+        {
+            var (insert, positions) = (text[start..], new List<Range>());
+            var tokens = SqlTokens.Split(insert, hasBackslashEscapes, keepsStrings: false, positions).First();
+            var reader = new SqlTerms(insert, hasBackslashEscapes, new SqlParameters([], areUnnumbered: hasBackslashEscapes));
+            values.AddRange(SqlValues.List(reader.Read(tokens, positions.GetRange(0, tokens.Count))));
+            text = text[..start];
+        }
+
+        return values;
     }
 
     private static RequestStatement Read(List<string> tokens, List<SqlTerm> terms)

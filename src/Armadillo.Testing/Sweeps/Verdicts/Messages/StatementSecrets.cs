@@ -28,7 +28,8 @@ internal static class StatementSecrets
     private static IEnumerable<TextValue> ListStatementValues(WireRequest request)
     {
         var shown = $"{request.Text} {request.Outline}";
-        foreach (var value in request.ListValues().Where(value => value.IsString && MayBeShown(value, shown)))
+        var values = request.ListValues().Concat(request.Statements.SelectMany(statement => statement.EmbeddedValues));
+        foreach (var value in values.Where(value => value.IsString && MayBeShown(value, shown)))
         {
             foreach (var text in new[] { value.Text, value.Escaped }.OfType<string>().Select(all => RequestNames.Cut(all, MaxValueLength)))
             {

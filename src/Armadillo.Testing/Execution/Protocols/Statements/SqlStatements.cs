@@ -53,6 +53,11 @@ internal static class SqlStatements
             });
         }
 
+        if (statements is [.., var last] && ListEmbeddedValues(sql[positions[offset - 1].End..], hasBackslashEscapes) is [_, ..] inComment)
+        {
+            statements[^1] = last with { EmbeddedValues = [.. last.EmbeddedValues, .. inComment] };
+        }
+
         return statements;
     }
 

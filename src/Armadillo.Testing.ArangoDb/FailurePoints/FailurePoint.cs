@@ -31,6 +31,9 @@ public sealed class FailurePoint : IAsyncDisposable
     /// <summary>Sets it again for each test; null unless a fixture or the set-up of a class has set it.</summary>
     internal HeldFailurePoint? Held { get; set; }
 
+    /// <summary>Whether the core has the handle, and may clear it as a part of the cleanup after a test.</summary>
+    internal bool IsHandleOfCore { get; set; }
+
     /// <summary>Whether it was cleared on all its servers.</summary>
     public bool IsCleared => _owner.IsCleared(this);
 

@@ -15,9 +15,11 @@ internal sealed class ServerFailurePoints(ArangoServer server, Func<IFailurePoin
             : mode.Probability is not null ? nameof(Fail.WithProbability)
             : mode.Data is not null ? "data"
             : null;
-        _points[name] = refused is null
+        var point = refused is null
             ? await getPoints().SetAsync(ServerSelection.Of([server]), name, cancellationToken).ConfigureAwait(false)
             : throw new NotSupportedException($"{server.Name} does not support {refused}: a failure point of ArangoDB is on or off.");
+        point.IsHandleOfCore = true;
+        _points[name] = point;
     }
 
     public Task ClearAsync(string name, CancellationToken cancellationToken) =>

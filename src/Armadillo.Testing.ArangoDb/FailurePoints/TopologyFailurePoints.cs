@@ -145,7 +145,15 @@ internal sealed class TopologyFailurePoints(
             return ClearOnServersAsync(point, cancellationToken);
         }
 
-        topology.ReleaseIfOwner(held);
+        if (point.IsHandleOfCore)
+        {
+            topology.ReleaseIfOwner(held);
+        }
+        else
+        {
+            topology.ReleaseByHandle(held);
+        }
+
         return held.TurnOffAsync(cancellationToken);
     }
 

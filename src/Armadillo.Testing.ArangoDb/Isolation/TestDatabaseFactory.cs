@@ -18,7 +18,9 @@ internal static class TestDatabaseFactory
     {
         if (topology is ArangoAgency)
         {
-            throw new InvalidOperationException($"Topology '{topology.Topology.Name}' is an agency, which has no databases. Use a fixture of a single server or a cluster.");
+            throw new InvalidOperationException(
+                $"Topology '{topology.Topology.Name}' is an agency, which has no databases. "
+                + "Use a fixture of a single server or a cluster.");
         }
 
         var user = $"test_{Guid.NewGuid():N}";
@@ -61,10 +63,11 @@ internal static class TestDatabaseFactory
         }
         catch (ArangoRequestException e) when (e.Response?.ErrorNumber == InsufficientDbServers)
         {
-            var servers = topology.Servers.Where(server => server.Role == ArangoRole.DbServer).Select(server => $"{server.Name} is {server.State}");
+            var servers = topology.Servers.Where(server => server.Role == ArangoRole.DbServer)
+                .Select(server => $"{server.Name} is {server.State}");
             throw new ArangoRequestException(
-                $"The test's database could not be created: a collection of the system needs more database servers than the cluster has now ({string.Join(", ", servers)}). "
-                + "Restart the one that is missing, or wait until it is GOOD.",
+                "The test's database could not be created: a collection of the system needs more database servers than the cluster has "
+                + $"now ({string.Join(", ", servers)}). Restart the one that is missing, or wait until it is GOOD.",
                 e)
             { Response = e.Response };
         }

@@ -118,6 +118,23 @@ public sealed class HeldPointTests
         await series.EndAsync();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Only_its_handle_ends_the_point_of_a_class_for_the_later_tests(bool usesHandle)
+    {
+        await using var tests = new TestSeries<Shop.OnSingleServer>(() => new());
+        var fixture = tests.Fixture;
+        var series = new ClassSeries<Shop.OnSingleServer>(tests, "Recovering");
+        FailurePoint point = null!;
+        await series.SetUpAsync(async () => point = await fixture.FailurePoints.SetAsync(fixture.Server, InsertFails));
+
+        await series.RunAsync(() => usesHandle ? point.ClearAsync() : fixture.FailurePoints.ClearAsync());
+
+        await series.RunAsync(async () => Assert.Equal(usesHandle, await CanInsertAsync(fixture)));
+        await series.EndAsync();
+    }
+
     [Fact]
     public async Task A_point_that_has_not_lasted_until_the_end_of_its_set_up_does_not_return()
     {

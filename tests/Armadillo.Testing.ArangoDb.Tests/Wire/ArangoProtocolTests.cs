@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Records;
 using Armadillo.Testing.ArangoDb.Wire;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Sweeps;
 using Armadillo.Testing.Tests.Protocols;
 
 namespace Armadillo.Testing.ArangoDb.Tests.Wire;
@@ -105,6 +106,43 @@ public sealed class ArangoProtocolTests
 
         Assert.Null(request.Footprint);
         Assert.False(Assert.Single(request.Statements).AreTablesComplete);
+    }
+
+    [Fact]
+    public void A_write_that_shares_its_query_with_a_heartbeat_is_told_by_its_attributes()
+    {
+        var housekeeping = new Housekeeping();
+        housekeeping.Learn(Patch("isAlive"), new ProtocolResponse("1 document") { HasEffect = true });
+
+        Assert.True(housekeeping.Resembles(Patch("isAlive")));
+        Assert.False(housekeeping.Resembles(Patch("isPaid")));
+
+        WireRequest Patch(string attribute)
+        {
+            var request = Query("UPDATE 'a' WITH @patch IN workers", new JsonObject { ["patch"] = new JsonObject { [attribute] = true } });
+            var pattern = new RequestPattern("db", request.Name, request.Pattern);
+            return new WireRequest(1, 1, pattern, request.Kind) { Original = request, HasResponse = true, MayHaveEffect = true };
+        }
+    }
+
+    [Theory]
+    [InlineData("after POST /_api/document/users", true, true)]
+    [InlineData("after POST /_api/document/users", false, false)]
+    [InlineData("after PUT /_api/transaction/*", true, false)]
+    public void Beside_a_stream_transaction_a_crash_point_may_have_had_another_number(string only, bool hasCommit, bool expected)
+    {
+        ProtocolRequest[] requests = [Send("POST /_api/document/users", "{}"), Send("PUT /_api/transaction/17")];
+        var effects = requests.Take(hasCommit ? 2 : 1).Select(request =>
+        {
+            var pattern = new RequestPattern("db", request.Name, request.Pattern);
+            return new RecordedEffect(new EffectId("db", request.Name, 1), pattern)
+            {
+                Request = new WireRequest(1, 1, pattern, request.Kind) { Original = request, Route = RequestRoute.Store },
+                IsCommit = request.TransactionRole == TransactionRole.Commit,
+            };
+        }).ToList();
+
+        Assert.Equal(expected, FormerPoints.MayHaveName(only, SweepPoint.ForCrashes(effects), effects, isCrash: true));
     }
 
     [Fact]

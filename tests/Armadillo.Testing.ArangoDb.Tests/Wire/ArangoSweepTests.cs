@@ -171,7 +171,7 @@ public sealed class ArangoSweepTests(ObservedShop shop) : IClassFixture<Observed
             _lostResponses with { Only = "after POST /_api/transaction/begin" }));
 
         Assert.Equal(["after POST /_api/cursor"], finding.BrokenPoints);
-        Assert.Contains("which Only names. All points were tried instead.", finding.Message, StringComparison.Ordinal);
+        Assert.Contains("may have been renumbered. All points were tried instead.", finding.Message, StringComparison.Ordinal);
     }
 
     [Fact]

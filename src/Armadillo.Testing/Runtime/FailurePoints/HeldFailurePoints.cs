@@ -18,6 +18,10 @@ internal sealed class HeldFailurePoints
     public void Remove(IHeldFailurePoint point, object? owner) =>
         ImmutableInterlocked.Update(ref _entries, all => all.RemoveAll(entry => entry.Point == point && entry.Owner == owner));
 
+    /// <summary>Forgets a point unless it belongs to the fixture.</summary>
+    public void RemoveFromSetUp(IHeldFailurePoint point) =>
+        ImmutableInterlocked.Update(ref _entries, all => all.RemoveAll(entry => entry.Point == point && entry.Owner is not null));
+
     /// <summary>Forgets the points that have not lasted until the end of their owner's set-up.</summary>
     public async Task ConfirmAsync(object? owner, CancellationToken cancellationToken)
     {

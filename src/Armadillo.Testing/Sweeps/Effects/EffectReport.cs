@@ -25,7 +25,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
     /// <summary>Whether anybody has sent a request while the sweep was waiting for a recovery, at any point.</summary>
     public bool HasSeenRequestInWait { get; set; }
 
-    /// <summary>Whether all points were tried, because the one that <c>Only</c> names does not exist.</summary>
+    /// <summary>Whether all points were tried, because the one that <c>Only</c> names is missing or ambiguous.</summary>
     public bool HasIgnoredOnly { get; set; }
 
     private SweepHost Host => session.Host;
@@ -116,7 +116,8 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
     {
         if (HasIgnoredOnly)
         {
-            text.Append("\nThe action does not pass '").Append(options.Only).Append("', which Only names. All points were tried instead.");
+            text.Append("\nThe point '").Append(options.Only)
+                .Append("', which Only names, is missing or may have been renumbered. All points were tried instead.");
         }
     }
 

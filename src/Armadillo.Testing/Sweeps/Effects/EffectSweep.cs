@@ -60,7 +60,7 @@ internal sealed class EffectSweep
         }
 
         var all = _setting.IsCrash ? SweepPoint.ForCrashes(_effects) : SweepPoint.ForLostResponses(_effects);
-        var only = NamesFormerPoint(all) ? null : _options.Only;
+        var only = _options.Only is { } name && !FormerPoints.MayHaveName(name, all, _effects, _setting.IsCrash) ? name : null;
         _report.HasIgnoredOnly = only != _options.Only;
         var points = all.FindAll(point => only is null ? !point.IsFolded : point.HasName(only, _effects));
         if (points.Count == 0 || _effects.TrueForAll(effect => effect.Id.IsUncommitted))
@@ -101,13 +101,6 @@ internal sealed class EffectSweep
         _collected?.AddGaps(_session.Coverage);
         return _report.Finish(points.Count);
     }
-
-    /// <summary>
-    /// Returns whether <c>Only</c> may name a point of an earlier release, in which each write to a store that speaks HTTP was an effect.
-    /// </summary>
-    private bool NamesFormerPoint(List<SweepPoint> points) => _options.Only is { } only
-        && !points.Exists(point => point.HasName(only, _effects))
-        && _effects.Exists(effect => effect.Request is { Route: RequestRoute.Store, Original.HttpTarget: not null });
 
     /// <summary>
     /// Tries a broken point again as if its finding were accepted. The run then goes on to a late retry, which may do other harm.

@@ -89,9 +89,9 @@ internal sealed class Housekeeping
     public bool Contains(WireRequest request, ProtocolResponse? response) =>
         Resembles(request) && _entries[request.Pattern].Outcomes.Contains(GetOutcome(response));
 
-    /// <summary>Requests with one pattern differ only in their values.</summary>
+    /// <summary>Requests with one pattern differ only in their values, and in the attributes that a bound document names.</summary>
     private static string[] ListWords(WireRequest request) =>
-        [.. request.ListValues().SelectMany(value => (value.Text ?? "").Split(_separators))];
+        [.. request.ListValues().SelectMany(value => (value.Text ?? "").Split(_separators).Prepend(value.Name))];
 
     /// <summary>The response to a commit is the same whether or not the poll in its transaction has found work.</summary>
     private static (string? Text, bool HasEffect) GetOutcome(ProtocolResponse? response)

@@ -41,6 +41,18 @@ public static class FailurePointOwnership
         }
     }
 
+    /// <summary>
+    /// Ends a point whose own handle is being cleared. That of a class ends whoever does it. That of a fixture, which other classes may
+    /// rely on, ends only as with <see cref="ReleaseIfOwner"/>.
+    /// </summary>
+    /// <param name="topology">The topology of the point.</param>
+    /// <param name="point">What <see cref="TryHold"/> was given.</param>
+    public static void ReleaseByHandle(this Topology topology, IHeldFailurePoint point)
+    {
+        topology.ReleaseIfOwner(point);
+        topology.Parts.HeldFailurePoints.RemoveFromSetUp(point);
+    }
+
     /// <param name="topology">The topology.</param>
     /// <param name="setUp">The set-up that is calling; null for code that serves all tests of the fixture.</param>
     private static bool IsOutsideOfTests(Topology topology, out SetUp? setUp)

@@ -18,7 +18,7 @@ public sealed class NewMemberSuppressor : DiagnosticSuppressor
     private static readonly string[] _newMembers =
     [
         "CaptureBaselineAsync", "ConnectionString", "InitialSpec", "ResetAsync", "StartAsync",
-        "HttpTarget", "ReadStatements", "Statements", "TransactionId",
+        "HttpTarget", "NewStatements", "ReadNewStatements", "ReadStatements", "Statements", "TransactionId",
     ];
 
     /// <inheritdoc/>

@@ -70,5 +70,5 @@ internal sealed class DatabaseClient(ArangoServer server, string name)
     }
 
     private Task<JsonArray> QueryAsync(string query, string collection, CancellationToken cancellationToken) =>
-        server.QueryAsync(query, new JsonObject { ["@c"] = collection }, name, cancellationToken);
+        server.GetDirectRequests(name).QueryAsync(query, new JsonObject { ["@c"] = collection }, cancellationToken);
 }

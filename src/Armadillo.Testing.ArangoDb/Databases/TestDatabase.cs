@@ -3,6 +3,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Databases;
 using Armadillo.Testing.ArangoDb.Http;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb;
 
@@ -52,6 +54,15 @@ public sealed class TestDatabase
     /// may take 100 s. Do not dispose it.
     /// </summary>
     public HttpClient HttpClient => _client.Value;
+
+    /// <summary>
+    /// The failure points at the requests for this database alone, on all its <see cref="Endpoints"/>. Tests that set them still run in
+    /// parallel. The fixture needs <c>[ObserveConnections]</c>.
+    /// </summary>
+    public FailurePointSet FailurePoints => field ??= Servers.GetFailurePoints(Name);
+
+    /// <summary>The servers behind the endpoints; none for a database that only the library uses.</summary>
+    internal IReadOnlyList<Instance> Servers { get; init; } = [];
 
     /// <summary>The token that the client sends instead of the user's password; null for none.</summary>
     internal string? Token { get; init; }

@@ -1,12 +1,17 @@
+using System.Runtime.CompilerServices;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.RequestFailures;
+
 namespace Armadillo.Testing.ArangoDb;
 
 /// <summary>
-/// Sets and clears failure points: named switches inside the servers, in builds made with <c>USE_FAILURE_TESTS</c>. Setting one returns a handle:
-/// disposing it clears the failure point. With the assembly attribute of the test framework's package, remaining ones are cleared after the test.
+/// Sets and clears failure points. Those at requests work with any build. The named switches inside the servers need one that was made with
+/// <c>USE_FAILURE_TESTS</c>. Disposing the handle of a point clears it. With the assembly attribute of the test framework's package, the
+/// remaining ones are cleared after the test.
 /// </summary>
 /// <remarks>
 /// <para>
-/// The server accepts unknown names without an error and does not report whether a failure point was hit. Source:
+/// The server accepts unknown names without an error and does not report whether a named point was hit. Source:
 /// <c>/_admin/debug/failat</c> of arangod 3.12. On the emulator, the output of the test warns of a name that has no effect.
 /// </para>
 /// <para>
@@ -14,18 +19,33 @@ namespace Armadillo.Testing.ArangoDb;
 /// the library cleans up between them. Such tests do not run in parallel.
 /// </para>
 /// <para>
-/// On other builds there is nothing to clear or to reset. The other methods throw a <see cref="FailurePointException"/>, which skips the
-/// test unless it is caught.
+/// On other builds there are no named points to clear or to reset. The other methods for them throw a
+/// <see cref="FailurePointException"/>, which skips the test unless it is caught.
 /// </para>
 /// </remarks>
 [ExclusiveAccess]
 public interface IFailurePoints
 {
-    /// <summary>Whether the servers were built with failure points.</summary>
+    /// <summary>
+    /// Sets a failure point at some requests of clients, on all coordinators, single servers or, in an agency, agents. The fixture needs
+    /// <c>[ObserveConnections]</c>. A point that is never hit fails the test.
+    /// </summary>
+    /// <param name="requests">The requests, for example <c>Requests.Writing("orders")</c>.</param>
+    /// <param name="fail">
+    /// One of the <see cref="ArangoErrors"/>, or <c>Fail.Delay</c>, <c>Pause</c>, <c>Disconnect</c>, <c>LoseResponse</c> or <c>Crash</c>.
+    /// </param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <returns>The handle that counts its hits and clears it.</returns>
+    /// <inheritdoc cref="FailurePointSet.SetAsync(Requests, Fail, CancellationToken)" path="/exception"/>
+    [OverloadResolutionPriority(-1)]
+    Task<ActiveFailurePoint> SetAsync(Requests requests, Fail fail, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} has no failure points at requests.");
+
+    /// <summary>Whether the servers were built with named failure points.</summary>
     /// <exception cref="ArangoRequestException">No server responds.</exception>
     Task<bool> AreAvailableAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Sets a failure point on the selected servers. If that fails on one of them, it is cleared on the others.</summary>
+    /// <summary>Sets a named failure point on the selected servers. If that fails on one of them, it is cleared on the others.</summary>
     /// <param name="servers">Servers: one, a role, a list such as <c>cluster.DbServers</c>, or any <see cref="ServerSelection"/>.</param>
     /// <param name="name">The name in the server's code, for example <c>RocksDBCollection::insertFail1Always</c>.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>
@@ -44,8 +64,8 @@ public interface IFailurePoints
     Task<IReadOnlyList<string>> ListAsync(ArangoServer server, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Clears all failure points of the selected servers, whoever set them; on a running deployment, only those that were set through this
-    /// object. Servers that do not run are skipped.
+    /// Clears all named failure points of the selected servers, whoever set them; on a running deployment, only those that were set through
+    /// this object. Servers that do not run are skipped. Without a selection, it also clears the points at requests that this object has set.
     /// </summary>
     /// <param name="servers">Servers. Default: all.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>

@@ -1,6 +1,9 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.RequestFailures;
 
 namespace Armadillo.Testing.ArangoDb.FailurePoints;
 
@@ -12,6 +15,7 @@ internal sealed class TopologyFailurePoints(
     Topology topology, IReadOnlyList<ArangoServer> allServers, Func<ArangoRole, IReadOnlyList<string>> getStartupPoints) : IFailurePoints
 {
     private const string DebugRoot = "/_admin/debug";
+    private readonly ConcurrentQueue<ActiveFailurePoint> _requestPoints = [];
     private ImmutableList<FailurePoint> _activePoints = [];
     private bool? _available;
 
@@ -35,6 +39,15 @@ internal sealed class TopologyFailurePoints(
 
         _available = response.IsSuccess && response.Json is JsonValue value && value.TryGetValue<bool>(out var available) && available;
         return _available.Value;
+    }
+
+    public async Task<ActiveFailurePoint> SetAsync(Requests requests, Fail fail, CancellationToken cancellationToken)
+    {
+        var forClients = allServers.Where(server => server.Role is ArangoRole.Coordinator or ArangoRole.SingleServer).ToList();
+        var servers = (forClients.Count > 0 ? forClients : allServers).Select(server => server.Instance);
+        var point = await servers.GetFailurePoints(database: null).SetAsync(requests, fail, cancellationToken).ConfigureAwait(false);
+        _requestPoints.Enqueue(point);
+        return point;
     }
 
     public Task<FailurePoint> SetAsync(IReadOnlyList<ArangoServer> servers, string name, CancellationToken cancellationToken) =>
@@ -83,6 +96,11 @@ internal sealed class TopologyFailurePoints(
 
     public async Task ClearAsync(ServerSelection? servers, CancellationToken cancellationToken)
     {
+        while (servers is null && _requestPoints.TryDequeue(out var requestPoint))
+        {
+            await requestPoint.DisposeAsync().ConfigureAwait(false);
+        }
+
         var clearedServers = SelectRunning(servers);
         await Task.WhenAll(clearedServers.Select(server => ClearAllAsync(server, cancellationToken))).ConfigureAwait(false);
         var clearedPoints = _activePoints.FindAll(point => point.Servers.All(clearedServers.Contains));

@@ -19,7 +19,7 @@ public abstract class ArangoFixture<TSpec, TTopology> : TopologyFixture<TSpec>
     /// <summary>A token (JWT) with superuser rights on every server; <see langword="null"/> without authentication.</summary>
     public string? Token => Arango.Token;
 
-    /// <summary>Sets named switches inside the servers.</summary>
+    /// <summary>Sets failure points at requests, and named switches inside the servers.</summary>
     public IFailurePoints FailurePoints => Arango.FailurePoints;
 
     /// <summary>Kills, suspends and disconnects servers.</summary>

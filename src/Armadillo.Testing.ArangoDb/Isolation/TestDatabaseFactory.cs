@@ -29,8 +29,12 @@ internal static class TestDatabaseFactory
         var login = new DatabaseLogin(name, user, RandomNumberGenerator.GetHexString(24, lowercase: true), topology.Spec.Authentication);
         await CreateEmptyAsync(topology, login, cancellationToken).ConfigureAwait(false);
 
-        var reachable = topology.Servers.Where(server => server.Role is ArangoRole.Coordinator or ArangoRole.SingleServer);
-        var database = new TestDatabase(login, [.. reachable.Select(server => server.ClientEndpoint)]) { Realm = hasRealm ? user : "" };
+        var reachable = topology.Servers.Where(server => server.Role is ArangoRole.Coordinator or ArangoRole.SingleServer).ToList();
+        var database = new TestDatabase(login, [.. reachable.Select(server => server.ClientEndpoint)])
+        {
+            Realm = hasRealm ? user : "",
+            Servers = [.. reachable.Select(server => server.Instance)],
+        };
         try
         {
             await MigrateAsync(topology, login, cancellationToken).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Databases;
+using Armadillo.Testing.Kits;
 
 namespace Armadillo.Testing.ArangoDb;
 
@@ -38,10 +39,20 @@ public sealed partial class ArangoServer
         string query, JsonObject? parameters = null, string database = SystemDatabase, CancellationToken cancellationToken = default) =>
         await GetRequests(database).QueryAsync(query, parameters, cancellationToken).ConfigureAwait(false);
 
-    private DatabaseRequests GetRequests(string database)
+    /// <summary>Returns the requests for the library's own work, which never hit a failure point.</summary>
+    internal DatabaseRequests GetDirectRequests(string database) => GetRequests(database, Endpoint);
+
+    /// <summary>A test's requests pass the link only for its failure points. Otherwise they work during a fault of the link.</summary>
+    private DatabaseRequests GetRequests(string database) =>
+        GetRequests(database, Instance.HasRequestFailurePoints() ? ClientEndpoint : Endpoint);
+
+    private DatabaseRequests GetRequests(string database, Uri endpoint)
     {
         ArgumentException.ThrowIfNullOrEmpty(database);
+        var root = $"/_db/{Uri.EscapeDataString(database)}";
         return new DatabaseRequests(
-            Name, (method, path, body, token) => SendAsync(method, $"/_db/{Uri.EscapeDataString(database)}/{path}", body, token));
+            Name,
+            (method, path, body, token) =>
+                _connection.SendAsync(this, endpoint, method, $"{root}/{path}", body, _noHeaders, RequestTimeout, token));
     }
 }

@@ -58,6 +58,7 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
 
     public TestDatabase CreateDatabase(Instance instance, DatabaseLogin login) => new(login, [instance.ClientEndpoint!])
     {
+        Servers = [instance],
         OnClientCreated = client =>
         {
             _databaseClients.Add(client);
@@ -67,13 +68,25 @@ internal sealed class ArangoTopologyClient(Topology topology, string? token, Fun
 
     public Task<ArangoResponse> SendAsync(
         ArangoServer server, HttpMethod method, string path, JsonNode? body, IReadOnlyDictionary<string, string> headers, TimeSpan timeout, CancellationToken cancellationToken) =>
+        SendAsync(server, server.Endpoint, method, path, body, headers, timeout, cancellationToken);
+
+    public Task<ArangoResponse> SendAsync(
+        ArangoServer server,
+        Uri endpoint,
+        HttpMethod method,
+        string path,
+        JsonNode? body,
+        IReadOnlyDictionary<string, string> headers,
+        TimeSpan timeout,
+        CancellationToken cancellationToken) =>
         topology.CancelOnCrashAsync(
             async linkedToken =>
             {
                 using var timeoutSource = Deadline.After(timeout * TimeoutMultiplier, time).CreateTokenSource(linkedToken);
                 try
                 {
-                    return await new ArangoHttp(_client, _token).SendAsync(server.Endpoint, method, path, body, headers, timeoutSource.Token).ConfigureAwait(false);
+                    return await new ArangoHttp(_client, _token).SendAsync(endpoint, method, path, body, headers, timeoutSource.Token)
+                        .ConfigureAwait(false);
                 }
                 catch (OperationCanceledException e) when (!linkedToken.IsCancellationRequested)
                 {

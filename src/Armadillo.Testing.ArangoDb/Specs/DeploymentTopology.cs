@@ -30,6 +30,7 @@ internal static class DeploymentTopology
             AcquireLease = spec.Migrations.Count > 0 && server.Role == spec.EntryPointRole && number == 1
                 ? (_, token) => new DatabaseLease(spec.Login, server.Endpoint, GetCurrentToken(spec)).AcquireAsync(spec.User, token)
                 : null,
+            CreateProtocol = static () => new Wire.ArangoProtocol(),
             Readiness = ServerConditions.RespondsWithRole(secrets, server.Role),
 
             // ArangoServer.Id reads this file, which servers started by this library write themselves.

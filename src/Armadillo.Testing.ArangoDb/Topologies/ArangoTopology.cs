@@ -45,7 +45,7 @@ public abstract partial class ArangoTopology : IAsyncDisposable
     /// <summary>All servers: agents, then database servers, then coordinators, then those that were added.</summary>
     public IReadOnlyList<ArangoServer> Servers => _servers;
 
-    /// <summary>Sets failure points, which are named switches inside the servers, in builds that have them.</summary>
+    /// <summary>Sets failure points at requests, and named switches inside the servers in builds that have them.</summary>
     public IFailurePoints FailurePoints => TopologyFailurePoints;
 
     /// <summary>Kills, suspends and, with <c>AllowLinkFaults</c> of the spec, disconnects servers.</summary>

@@ -2,7 +2,7 @@ using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.ArangoDb.Wire;
 
-/// <summary>Tells sweeps what the requests to ArangoDB mean: documents, AQL queries, cursors and stream transactions.</summary>
+/// <summary>Tells sweeps and failure points what the requests to ArangoDB mean: documents, queries, cursors and transactions.</summary>
 internal sealed class ArangoProtocol : HttpWireProtocol
 {
     private const int MaxTextLength = 2000;
@@ -17,7 +17,7 @@ internal sealed class ArangoProtocol : HttpWireProtocol
             return DescribeBatch(call);
         }
 
-        // The headers are read only during a sweep, and one of them names the transaction.
+        // The headers are read only for a sweep or a failure point, and one of them names the transaction.
         if (request.Headers.Count == 0)
         {
             return request;
@@ -33,8 +33,11 @@ internal sealed class ArangoProtocol : HttpWireProtocol
             return DescribeDocuments(call, documents);
         }
 
-        return _transactions.Describe(call) ?? SchemaRequests.Describe(call) ?? request;
+        return _transactions.Describe(call) ?? SchemaRequests.Describe(call) ?? AgencyCalls.Describe(call) ?? request;
     }
+
+    protected override string FindDatabase(HttpRequestTarget target) =>
+        target.Path.Split('/', StringSplitOptions.RemoveEmptyEntries) is ["_db", var name, ..] ? Uri.UnescapeDataString(name) : "_system";
 
     protected override bool ReadsResponseBody(ProtocolRequest request) => request is ArangoRequest;
 

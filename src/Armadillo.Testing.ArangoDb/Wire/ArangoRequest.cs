@@ -16,12 +16,15 @@ internal sealed class ArangoRequest(RequestKind kind, string name) : ProtocolReq
     public bool IsCounted { get; init; }
 
     /// <summary>Returns the object in a body; null for anything else, such as VelocyPack or compressed data.</summary>
-    public static JsonElement? ParseObject(string? body)
+    public static JsonElement? ParseObject(string? body) => Parse(body) is { ValueKind: JsonValueKind.Object } json ? json : null;
+
+    /// <summary>Returns the JSON in a body; null for anything else.</summary>
+    public static JsonElement? Parse(string? body)
     {
         try
         {
             var options = new JsonDocumentOptions { AllowDuplicateProperties = false, MaxDepth = MaxDepth };
-            return JsonElement.Parse(body ?? "null", options) is { ValueKind: JsonValueKind.Object } json ? json : null;
+            return JsonElement.Parse(body ?? "null", options);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
         {

@@ -46,7 +46,7 @@ public sealed class MariaDbServer
     {
         var database = await CreateTestDatabaseAsync(cancellationToken).ConfigureAwait(false);
         KeepChangeOfSetUp();
-        return new TestMariaDb(database.Name, database.ConnectionString, async () =>
+        return new TestMariaDb(database.Name, database.ConnectionString, Instance, async () =>
         {
             await database.DisposeAsync().ConfigureAwait(false);
             KeepChangeOfSetUp();
@@ -60,7 +60,8 @@ public sealed class MariaDbServer
     internal async Task<TestMariaDb> CreateTestDatabaseAsync(CancellationToken cancellationToken)
     {
         var name = await _databases.CreateAsync(cancellationToken).ConfigureAwait(false);
-        return new TestMariaDb(name, _databases.GetConnectionString(name), () => _databases.DropAsync(name, CancellationToken.None));
+        return new TestMariaDb(
+            name, _databases.GetConnectionString(name), Instance, () => _databases.DropAsync(name, CancellationToken.None));
     }
 
     internal Task<bool> IsWaitingForLockAsync(long connection, CancellationToken cancellationToken) =>

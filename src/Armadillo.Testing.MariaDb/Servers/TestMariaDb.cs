@@ -1,3 +1,6 @@
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.MariaDb;
 
 /// <summary>A migrated database that belongs to one test. Tests that ask for one run in parallel on the same server.</summary>
@@ -17,10 +20,17 @@ namespace Armadillo.Testing.MariaDb;
 /// <param name="ConnectionString">The connection string for MySqlConnector and MySql.Data.</param>
 public sealed record TestMariaDb(string Name, string ConnectionString) : IAsyncDisposable
 {
+    private readonly Instance? _server;
     private Func<Task>? _dropAsync;
 
-    internal TestMariaDb(string name, string connectionString, Func<Task> dropAsync)
-        : this(name, connectionString) => _dropAsync = dropAsync;
+    internal TestMariaDb(string name, string connectionString, Instance server, Func<Task> dropAsync)
+        : this(name, connectionString) => (_server, _dropAsync) = (server, dropAsync);
+
+    /// <summary>
+    /// The failure points at the requests of connections whose current database is this one. Tests that set them still run in parallel.
+    /// The fixture needs <c>[ObserveConnections]</c>.
+    /// </summary>
+    public FailurePointSet FailurePoints => KitServerExtensions.GetFailurePoints(_server is null ? [] : [_server], Name);
 
     /// <summary>
     /// Closes the connections to the database and drops it. The library calls this for a database that it injected into a test class.

@@ -24,6 +24,34 @@ internal sealed class BoundValues(int count)
     /// <summary>The parameters whose values were sent ahead, and so are missing from the next command.</summary>
     private readonly HashSet<int> _sentAhead = [];
 
+    /// <summary>The types of a command that a failure point has kept from the server; null when the server has the current ones.</summary>
+    private byte[]? _withheldTypes;
+
+    /// <summary>Remembers the types of a COM_STMT_EXECUTE that the server does not get.</summary>
+    /// <inheritdoc cref="AddWithheldTypes" path="/param"/>
+    public void WithholdTypes(ReadOnlySpan<byte> command, bool hasAttributes)
+    {
+        if (count > 0 && FindTypes(command, hasAttributes) is var types && !command[types].IsEmpty)
+        {
+            _withheldTypes = command[types].ToArray();
+        }
+    }
+
+    /// <summary>Returns a COM_STMT_EXECUTE with the types that its client believes the server to have; null when it needs none.</summary>
+    /// <param name="command">The whole command after its first byte.</param>
+    /// <param name="hasAttributes">Whether the connection has query attributes.</param>
+    public byte[]? AddWithheldTypes(ReadOnlySpan<byte> command, bool hasAttributes)
+    {
+        if (_withheldTypes is not { } withheld)
+        {
+            return null;
+        }
+
+        _withheldTypes = null;
+        var types = FindTypes(command, hasAttributes);
+        return command[types].IsEmpty ? [.. command[..(types.Start.Value - 1)], 1, .. withheld, .. command[types.End..]] : null;
+    }
+
     /// <summary>Notes a COM_STMT_SEND_LONG_DATA.</summary>
     public void AddLongData(int parameter) => _sentAhead.Add(parameter);
 
@@ -104,6 +132,26 @@ internal sealed class BoundValues(int count)
     }
 
     /// <returns>A bit for each parameter that says whether it is null.</returns>
+    /// <summary>Returns where the types are. The byte before them is zero if there are none.</summary>
+    private Range FindTypes(ReadOnlySpan<byte> command, bool hasAttributes)
+    {
+        var rest = command[HeaderLength..];
+        var total = hasAttributes ? PacketScanner.TakeNumber(ref rest) : count;
+        Take(ref rest, (total + 7) / 8);
+        var hasTypes = Take(ref rest, 1)[0] != 0;
+        var start = command.Length - rest.Length;
+        for (var index = 0; hasTypes && index < total; index++)
+        {
+            Take(ref rest, 2);
+            if (hasAttributes)
+            {
+                Take(ref rest, PacketScanner.TakeNumber(ref rest));
+            }
+        }
+
+        return start..(command.Length - rest.Length);
+    }
+
     private ReadOnlySpan<byte> TakeNullsAndTypes(scoped ref ReadOnlySpan<byte> data, bool hasAttributes)
     {
         var total = hasAttributes ? PacketScanner.TakeNumber(ref data) : count;

@@ -1,12 +1,14 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.MariaDb.Wire;
 
 /// <summary>Reads one connection to MariaDB or MySQL. See https://mariadb.com/kb/en/clientserver-protocol/.</summary>
-internal sealed class MariaDbReader : ProtocolReader
+internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReader
 {
     private const uint CompressionCapabilities = 0x20 | 0x4000000;
     private const uint TlsCapability = 0x800;
@@ -34,6 +36,8 @@ internal sealed class MariaDbReader : ProtocolReader
     private readonly StatementTexts<uint> _statements = new();
     private readonly Dictionary<uint, BoundValues> _parameters = [];
     private uint? _capabilities;
+    private uint _lastPrepared;
+    private bool _hasWithheldTypes;
     private bool _isInTransaction;
     private Part _part;
     private long _remainingDefinitions;
@@ -52,9 +56,13 @@ internal sealed class MariaDbReader : ProtocolReader
         Definitions,
     }
 
-    private bool SendsEof => (_capabilities & NoEofCapability) == 0;
+    public string? Database { get; private set; }
 
-    private bool HasQueryAttributes => (_capabilities & QueryAttributesCapability) != 0;
+    public bool IsMariaDb { get; private set; }
+
+    public bool HasQueryAttributes => (_capabilities & QueryAttributesCapability) != 0;
+
+    private bool SendsEof => (_capabilities & NoEofCapability) == 0;
 
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
@@ -68,6 +76,7 @@ internal sealed class MariaDbReader : ProtocolReader
         if (_capabilities is null)
         {
             _capabilities = ReadCapabilities(payload);
+            Database = LoginPackets.FindInHandshake(payload, _capabilities.Value);
             return ProtocolRequest.Passing;
         }
 
@@ -99,6 +108,72 @@ internal sealed class MariaDbReader : ProtocolReader
         return null;
     }
 
+    public byte[] Amend(ProtocolRequest request, byte[] bytes)
+    {
+        if (!_hasWithheldTypes || bytes is not [_, _, _, 0, 0x17, ..])
+        {
+            return bytes;
+        }
+
+        var command = bytes.AsSpan(PacketScanner.HeaderLength + 1);
+        return FindParametersOfLastOrGiven(command)?.AddWithheldTypes(command, HasQueryAttributes) is { } amended
+            ? PacketScanner.Compose(sequenceNumber: 0, [0x17, .. amended])
+            : bytes;
+    }
+
+    /// <summary>Notes a COM_STMT_EXECUTE that the server does not get. Its client may never send the types of the parameters again.</summary>
+    /// <param name="command">The command after its first byte.</param>
+    public void OnWithheld(ReadOnlySpan<byte> command)
+    {
+        FindParametersOfLastOrGiven(command)?.WithholdTypes(command, HasQueryAttributes);
+        _hasWithheldTypes = true;
+    }
+
+    /// <summary>Notes a rollback that the client does not see.</summary>
+    public void OnHiddenRollback()
+    {
+        _isInTransaction = false;
+        _sql.SetRolledBack();
+    }
+
+    /// <summary>Removes the attributes before the text of a COM_QUERY.</summary>
+    /// <returns>False when they have values of any type, so that the text cannot be found.</returns>
+    public bool TrySkipAttributes(ref ReadOnlySpan<byte> body)
+    {
+        if (!HasQueryAttributes)
+        {
+            return true;
+        }
+
+        var count = (int)PacketScanner.TakeNumber(ref body);
+        PacketScanner.TakeNumber(ref body);
+        if (count == 0)
+        {
+            return true;
+        }
+
+        // Tracing adds attributes, which are strings. After the bitmap of nulls and a flag come all types and names, then all values.
+        var bitmapLength = (count + 7) / 8;
+        var areStrings = !body[..bitmapLength].ContainsAnyExcept((byte)0);
+        body = body[(bitmapLength + 1)..];
+        for (var index = 0; index < 2 * count && areStrings; index++)
+        {
+            if (index < count)
+            {
+                areStrings = body[0] is 0x0F or >= 0xF9;
+                body = body[2..];
+            }
+
+            var length = (int)PacketScanner.TakeNumber(ref body);
+            body = body[length..];
+        }
+
+        return areStrings;
+    }
+
+    [GeneratedRegex(@"^\s*USE\s*(?:`(?<name>[^`]+)`|\s(?<name>[^\s;`]+))\s*(?:;|$)", RegexOptions.IgnoreCase)]
+    private static partial Regex UseStatement();
+
     private static uint ReadCapabilities(ReadOnlySpan<byte> login)
     {
         var capabilities = BinaryPrimitives.ReadUInt32LittleEndian(login);
@@ -120,6 +195,7 @@ internal sealed class MariaDbReader : ProtocolReader
         _part = Part.Start;
         if (payload[0] != Error)
         {
+            IsMariaDb = payload.IndexOf("MariaDB"u8) >= 0;
             _sql.SessionId = BinaryPrimitives.ReadUInt32LittleEndian(payload[(payload.IndexOf((byte)0) + 1)..]);
         }
     }
@@ -129,7 +205,13 @@ internal sealed class MariaDbReader : ProtocolReader
         switch (command)
         {
             case 0x03: // COM_QUERY
-                _sql.AddStatements(ReadQueryText(body), _requests.IsTruncated);
+                var text = TrySkipAttributes(ref body) ? Encoding.UTF8.GetString(body) : null;
+                if (text is not null && UseStatement().Match(text) is { Success: true } use)
+                {
+                    Database = use.Groups["name"].Value;
+                }
+
+                _sql.AddStatements(text, _requests.IsTruncated);
                 return _sql.EndRequest();
             case 0x16: // COM_STMT_PREPARE
                 var prepared = (Encoding.UTF8.GetString(body), _requests.IsTruncated);
@@ -155,8 +237,10 @@ internal sealed class MariaDbReader : ProtocolReader
             case 0x04 or 0x1C: // COM_FIELD_LIST, COM_STMT_FETCH
                 return new CommandRequest(static first => first == End);
             case 0x11 or 0x1F: // COM_CHANGE_USER, COM_RESET_CONNECTION
+                Database = command == 0x11 ? LoginPackets.FindInChangeOfUser(body, _capabilities!.Value) : Database;
                 return new CommandRequest(static first => first == Ok) { Reset = _sql.EndRequest() };
             case 0x02 or 0x09 or 0x0E or 0x1B: // COM_INIT_DB, COM_STATISTICS, COM_PING, COM_SET_OPTION
+                Database = command == 0x02 ? Encoding.UTF8.GetString(body) : Database;
                 return new CommandRequest(static _ => true);
             default:
                 throw new InvalidDataException(string.Create(CultureInfo.InvariantCulture, $"it uses the unknown command {command}"));
@@ -166,39 +250,8 @@ internal sealed class MariaDbReader : ProtocolReader
     private BoundValues? FindParameters(ReadOnlySpan<byte> body) =>
         _parameters.GetValueOrDefault(BinaryPrimitives.ReadUInt32LittleEndian(body));
 
-    /// <returns>Null when attributes with values of any type come first.</returns>
-    private string? ReadQueryText(ReadOnlySpan<byte> body)
-    {
-        if (!HasQueryAttributes)
-        {
-            return Encoding.UTF8.GetString(body);
-        }
-
-        var count = (int)PacketScanner.TakeNumber(ref body);
-        PacketScanner.TakeNumber(ref body);
-        if (count == 0)
-        {
-            return Encoding.UTF8.GetString(body);
-        }
-
-        // Tracing adds attributes, which are strings. After the bitmap of nulls and a flag come all types and names, then all values.
-        var bitmapLength = (count + 7) / 8;
-        var areStrings = !body[..bitmapLength].ContainsAnyExcept((byte)0);
-        body = body[(bitmapLength + 1)..];
-        for (var index = 0; index < 2 * count && areStrings; index++)
-        {
-            if (index < count)
-            {
-                areStrings = body[0] is 0x0F or >= 0xF9;
-                body = body[2..];
-            }
-
-            var length = (int)PacketScanner.TakeNumber(ref body);
-            body = body[length..];
-        }
-
-        return areStrings ? Encoding.UTF8.GetString(body) : null;
-    }
+    private BoundValues? FindParametersOfLastOrGiven(ReadOnlySpan<byte> body) =>
+        BinaryPrimitives.ReadUInt32LittleEndian(body) == LastStatement ? _parameters.GetValueOrDefault(_lastPrepared) : FindParameters(body);
 
     private ProtocolResponse? ReadPacket(ReadOnlySpan<byte> payload, ProtocolRequest request)
     {
@@ -254,6 +307,7 @@ internal sealed class MariaDbReader : ProtocolReader
         if (_part == Part.Start)
         {
             var id = BinaryPrimitives.ReadUInt32LittleEndian(payload[1..]);
+            _lastPrepared = id;
             _statements.Set(id, request.Statement);
             if (_statements.Find(id) is not null)
             {
@@ -285,7 +339,7 @@ internal sealed class MariaDbReader : ProtocolReader
                 return EndResult(ReadOk(payload), request);
             case Part.Start when marker == LocalFile:
                 _upload = request;
-                return new ProtocolResponse("ready for the data") { IsInTransaction = true };
+                return new ProtocolResponse("ready for the data") { IsInTransaction = true, AsksForData = true };
             case Part.Start:
                 // MariaDB adds a flag that says whether the client has the definitions of the columns already.
                 var columns = PacketScanner.TakeNumber(ref payload);

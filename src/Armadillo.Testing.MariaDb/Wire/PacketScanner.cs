@@ -6,7 +6,7 @@ namespace Armadillo.Testing.MariaDb.Wire;
 /// <summary>Finds the packets of one direction. A payload of 16 MiB or more is sent as several packets, and counts as one here.</summary>
 internal sealed class PacketScanner
 {
-    private const int HeaderLength = 4;
+    public const int HeaderLength = 4;
     private const int MaxPayloadLength = 0xFFFFFF;
 
     private readonly ByteScanner _scanner = new();
@@ -25,6 +25,16 @@ internal sealed class PacketScanner
     public bool IsHuge => _beginning is not null;
 
     private ReadOnlySpan<byte> Packet => _beginning is null ? _scanner.Kept : _beginning;
+
+    /// <param name="sequenceNumber">Its position in the exchange.</param>
+    /// <param name="payload">Less than 16 MiB.</param>
+    public static byte[] Compose(byte sequenceNumber, ReadOnlySpan<byte> payload)
+    {
+        byte[] packet = [0, 0, 0, 0, .. payload];
+        BinaryPrimitives.WriteInt32LittleEndian(packet, payload.Length);
+        packet[3] = sequenceNumber;
+        return packet;
+    }
 
     /// <summary>Removes an integer whose first byte tells its length.</summary>
     public static long TakeNumber(ref ReadOnlySpan<byte> data)

@@ -92,7 +92,7 @@ public sealed class MongoDbServer
     internal TestMongoDb CreateDatabase()
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"armadillo_test_{Interlocked.Increment(ref _databaseCount)}");
-        return new TestMongoDb(name, MongoUrl.WithDatabase(ConnectionString, name));
+        return new TestMongoDb(name, MongoUrl.WithDatabase(ConnectionString, name), Members.GetFailurePoints(name));
     }
 
     /// <summary>Repeated, because an election may interrupt it.</summary>

@@ -49,6 +49,9 @@ public sealed class MongoProtocol : IWireProtocol
 
         public bool HasChanged { get; set; }
 
+        /// <summary>The database of its first command; null when that was not seen.</summary>
+        public string? Database { get; set; }
+
         public string Writes => string.Join(", ", _writes);
 
         public void AddWrite(string name)

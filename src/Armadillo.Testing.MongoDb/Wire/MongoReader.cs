@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.MongoDb.Wire;
 
 /// <summary>Reads one connection. See https://www.mongodb.com/docs/manual/reference/mongodb-wire-protocol/.</summary>
-internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
+internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader, IFailurePointReader
 {
     private const int HeaderLength = 16;
     private const int MaxMessageLength = 64 * 1024 * 1024;
@@ -43,9 +44,9 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
     /// </summary>
     private static readonly long[] _schemaRefusals = [26, 27, 48, 68, 85, 86];
 
-    /// <summary>The type and the name of each field that tells the transaction.</summary>
+    /// <summary>The type and the name of each field that tells the transaction or the database.</summary>
     private static readonly byte[][] _sessionElements =
-        [[0x03, .. "lsid\0"u8], [0x08, .. "autocommit\0"u8], [0x08, .. "startTransaction\0"u8]];
+        [[0x03, .. "lsid\0"u8], [0x08, .. "autocommit\0"u8], [0x08, .. "startTransaction\0"u8], [0x02, .. "$db\0"u8]];
 
     private readonly ByteScanner _requests = new();
     private readonly ByteScanner _responses = new();
@@ -54,6 +55,8 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
     private readonly byte[] _tail = new byte[1024];
 
     private long? _connectionId;
+
+    public string? Database { get; private set; }
 
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
@@ -252,6 +255,12 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
             transaction = protocol.GetTransaction(Convert.ToHexString(session), isNew: fields.ContainsKey("startTransaction"));
         }
 
+        // A commit is sent to the database admin.
+        var addressed = fields.GetValueOrDefault("$db") as string;
+        transaction?.Database ??= addressed;
+        Database = transaction is not null && addressed == "admin" ? transaction.Database : addressed;
+        var isBetweenMembers = addressed == "local" || command.StartsWith("replSet", StringComparison.Ordinal);
+
         var mayHaveEffect = kind == RequestKind.Write && transaction is null;
         var role = TransactionRole.None;
 
@@ -285,6 +294,7 @@ internal sealed class MongoReader(MongoProtocol protocol) : ProtocolReader
             MayWait = command == "getMore" && fields.ContainsKey("maxTimeMS"),
             SessionId = _connectionId,
             ReadStatements = () => CommandStatements.Read(command, target as string, kind, sections),
+            ReadNewStatements = isBetweenMembers ? static () => [] : null,
         };
     }
 

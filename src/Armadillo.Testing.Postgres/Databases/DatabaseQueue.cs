@@ -320,7 +320,11 @@ internal sealed class DatabaseQueue(
     }
 
     private TestDatabase CreateHandle(int number, Func<string, NpgsqlDataSource> getDataSource) =>
-        new(number, superuserClient.Access, clientPort, pooledPort, getDataSource, ReturnAsync) { Replication = replicas };
+        new(number, superuserClient.Access, clientPort, pooledPort, getDataSource, ReturnAsync)
+        {
+            Replication = replicas,
+            Server = superuserClient.Server,
+        };
 
     private TestDatabase? TakeReusableDatabase()
     {

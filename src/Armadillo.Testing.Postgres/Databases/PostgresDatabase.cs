@@ -1,3 +1,4 @@
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
@@ -93,6 +94,15 @@ public class PostgresDatabase
         }
     }
 
+    /// <summary>
+    /// The failure points at the requests to this database alone, also through PgBouncer. Tests that set them still run in parallel. The
+    /// fixture needs <c>[ObserveConnections]</c>.
+    /// </summary>
+    public FailurePointSet FailurePoints => field ??= KitServerExtensions.GetFailurePoints(Server is null ? [] : [Server], Name);
+
+    /// <summary>The server that has it; null for a database that only the library uses.</summary>
+    internal Instance? Server { get; init; }
+
     /// <summary>This database on each replica of the server, where it is read-only. Empty without replicas.</summary>
     public IReadOnlyList<PostgresDatabase> Replicas { get; private set; } = [];
 
@@ -118,6 +128,7 @@ public class PostgresDatabase
                 new(Name, User, Password, replica.ClientEndpoint!.Port, pooledPort: null, value.CreateDataSource)
                 {
                     GetServerRun = replica.GetLastRun,
+                    Server = replica,
                 };
         }
     }
@@ -167,7 +178,8 @@ public class PostgresDatabase
     public override string ToString() => $"{Name} on {Host}:{Port}";
 
     /// <summary>Returns the same database behind other ports of the server and of PgBouncer.</summary>
-    internal PostgresDatabase WithPorts(int port, int? pooledPort) => new(Name, User, Password, port, pooledPort) { Address = Address };
+    internal PostgresDatabase WithPorts(int port, int? pooledPort) =>
+        new(Name, User, Password, port, pooledPort) { Address = Address, Server = Server };
 
     /// <summary>Closes the connections of this object, and those of Npgsql's pools with the same connection string.</summary>
     /// <param name="keepsDataSource">Whether another database of this name will use the data source.</param>

@@ -19,6 +19,7 @@ public sealed class PostgresInstance : PostgresDatabase
         : base($"{instanceName}_db", $"{instanceName}_user", password, server.Port, server.PooledPort, server.Spec.CreateDataSource)
     {
         _server = server;
+        Server = server.Instance;
         GetServerRun = () => server.Instance.GetLastRun();
         Replication = server.Replication;
         InstanceName = instanceName;

@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
 using System.Globalization;
-using System.Text;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
+using static Armadillo.Testing.Postgres.Wire.WireMessages;
 
 namespace Armadillo.Testing.Postgres.Wire;
 
@@ -9,9 +10,8 @@ namespace Armadillo.Testing.Postgres.Wire;
 /// Reads one connection. A request ends with Query or Sync, and its response with ReadyForQuery.
 /// See https://www.postgresql.org/docs/current/protocol-message-formats.html.
 /// </summary>
-internal sealed class PostgresReader : ProtocolReader
+internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
 {
-    private const int HeaderLength = 5;
     private const int SslRequest = 80877103;
     private const int GssRequest = 80877104;
     private const int MaxStartupLength = 10_000;
@@ -44,6 +44,13 @@ internal sealed class PostgresReader : ProtocolReader
 
     /// <summary>Whether a notice has said that the object of the current statement exists.</summary>
     private bool _isDuplicate;
+
+    public string? Database { get; private set; }
+
+    public bool IsWithinResponse => _responses.IsIncomplete;
+
+    /// <summary>What the last response has said: I outside of a transaction, T inside, and E inside one that has failed.</summary>
+    public char TransactionStatus { get; private set; } = 'I';
 
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
@@ -88,8 +95,6 @@ internal sealed class PostgresReader : ProtocolReader
         return null;
     }
 
-    private static long GetLength(ReadOnlySpan<byte> header) => 1L + BinaryPrimitives.ReadInt32BigEndian(header[1..]);
-
     private static long GetStartupLength(ReadOnlySpan<byte> header)
     {
         var length = BinaryPrimitives.ReadInt32BigEndian(header);
@@ -98,35 +103,23 @@ internal sealed class PostgresReader : ProtocolReader
             : throw new InvalidDataException(header[0] == 0x16 ? "it uses TLS" : "it does not speak the protocol of PostgreSQL");
     }
 
-    /// <summary>Removes a string that ends with a zero, or with the bytes that were kept.</summary>
-    private static string TakeString(ref ReadOnlySpan<byte> body, out bool isTruncated)
-    {
-        var end = body.IndexOf((byte)0);
-        isTruncated = end < 0;
-        var text = Encoding.UTF8.GetString(isTruncated ? body : body[..end]);
-        body = isTruncated ? [] : body[(end + 1)..];
-        return text;
-    }
-
-    /// <summary>Returns a field of an error or a notice; null when it has none of this type.</summary>
-    private static string? FindField(ReadOnlySpan<byte> fields, char type)
-    {
-        while (!fields.IsEmpty)
-        {
-            if (TakeString(ref fields, out _) is [var first, .. var value] && first == type)
-            {
-                return value;
-            }
-        }
-
-        return null;
-    }
-
     /// <summary>
     /// The codes are duplicate_table, duplicate_schema and duplicate_object. A notice with a context is about a statement of a trigger.
     /// </summary>
     private static bool ReportsDuplicate(ReadOnlySpan<byte> notice) =>
         FindField(notice, 'C') is "42P07" or "42P06" or "42710" && FindField(notice, 'W') is null;
+
+    /// <summary>A client that names no database gets that of its user.</summary>
+    private static string? FindDatabase(ReadOnlySpan<byte> startupParameters)
+    {
+        var parameters = new Dictionary<string, string>(StringComparer.Ordinal);
+        while (!startupParameters.IsEmpty)
+        {
+            parameters[TakeString(ref startupParameters, out _)] = TakeString(ref startupParameters, out _);
+        }
+
+        return parameters.GetValueOrDefault("database") is { Length: > 0 } database ? database : parameters.GetValueOrDefault("user");
+    }
 
     private ProtocolRequest? ReadStartup(ref ReadOnlySpan<byte> data)
     {
@@ -137,6 +130,7 @@ internal sealed class PostgresReader : ProtocolReader
 
         _awaitsEncryptionChoice = BinaryPrimitives.ReadInt32BigEndian(_requests.Kept[4..]) is SslRequest or GssRequest;
         _hasStarted = !_awaitsEncryptionChoice;
+        Database = FindDatabase(_requests.Kept[8..]);
         return ProtocolRequest.Passing;
     }
 
@@ -226,6 +220,11 @@ internal sealed class PostgresReader : ProtocolReader
 
     private ProtocolResponse? ReadServerMessage(char type, ReadOnlySpan<byte> body, ProtocolRequest? request)
     {
+        if (type == 'Z')
+        {
+            TransactionStatus = (char)body[0];
+        }
+
         switch (type)
         {
             case 'K':
@@ -245,7 +244,7 @@ internal sealed class PostgresReader : ProtocolReader
                 break;
             case 'G' when request is not null:
                 _copy = request;
-                return new ProtocolResponse("ready for the data") { IsInTransaction = true };
+                return new ProtocolResponse("ready for the data") { IsInTransaction = true, AsksForData = true };
             case 'W':
                 throw new InvalidDataException("it streams replication data");
             case 'Z' when !_isLoggedIn:

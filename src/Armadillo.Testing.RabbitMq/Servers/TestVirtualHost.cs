@@ -1,3 +1,6 @@
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.RabbitMq;
 
 /// <summary>
@@ -15,6 +18,12 @@ public sealed class TestVirtualHost
 
     /// <summary>The address for <c>ConnectionFactory.Uri</c>, with user, password and virtual host.</summary>
     public string ConnectionString => new Uri(new Uri(_server.ConnectionString), Name).AbsoluteUri;
+
+    /// <summary>
+    /// The failure points that delay, pause or disconnect the publishes and acknowledgements of this virtual host alone. Tests that set
+    /// them still run in parallel. The fixture needs <c>[ObserveConnections]</c>.
+    /// </summary>
+    public FailurePointSet FailurePoints => field ??= KitServerExtensions.GetFailurePoints([_server.Instance], Name);
 
     /// <summary>Returns the number of messages in each queue, by the name of the queue.</summary>
     public Task<IReadOnlyDictionary<string, int>> GetQueueLengthsAsync(CancellationToken cancellationToken = default) =>

@@ -31,6 +31,9 @@ internal sealed class AmqpChannel
     /// <summary>The same with the whole names of the exchange and the routing key.</summary>
     public string Destination { get; set; } = "publish";
 
+    /// <summary>Its exchange and its routing key, unless they are empty.</summary>
+    public IReadOnlyList<string> Route { get; set; } = [];
+
     /// <summary>The properties of that message.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Properties { get; set; } = [];
 
@@ -94,15 +97,19 @@ internal sealed class AmqpChannel
     }
 
     /// <returns>The effect; null when it waits for a commit.</returns>
-    public ProtocolRequest? EndPublish() => Apply(new ProtocolRequest(RequestKind.Write, Publish)
+    public ProtocolRequest? EndPublish()
     {
-        MayHaveEffect = true,
-        HasResponse = false,
-        Content = Body.ToString(),
-        Destination = Destination,
-        Headers = Properties,
-        ReadStatements = AmqpStatements.Write,
-    });
+        var route = Route;
+        return Apply(new ProtocolRequest(RequestKind.Write, Publish)
+        {
+            MayHaveEffect = true,
+            HasResponse = false,
+            Content = Body.ToString(),
+            Destination = Destination,
+            Headers = Properties,
+            ReadStatements = () => AmqpStatements.Publish(route),
+        });
+    }
 
     public void BeginTransaction() => (_uncommitted, _uncommittedMessages) = ([], null);
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.RabbitMq.Wire;
 
@@ -8,7 +9,7 @@ namespace Armadillo.Testing.RabbitMq.Wire;
 /// Reads one connection in AMQP 0-9-1. The effects are publishes, acknowledgements, commits and the removal of messages. None of them has
 /// a response here, because confirmations are optional and come in batches. See https://www.rabbitmq.com/amqp-0-9-1-reference.
 /// </summary>
-internal sealed class AmqpReader : ProtocolReader
+internal sealed class AmqpReader : ProtocolReader, IFailurePointReader
 {
     private const int HeaderLength = 7;
     private const byte MethodFrame = 1;
@@ -24,6 +25,7 @@ internal sealed class AmqpReader : ProtocolReader
     /// <summary>The class in the upper half, and the method in the lower one.</summary>
     private enum Method
     {
+        ConnectionOpen = (10 << 16) | 40,
         ChannelClose = (20 << 16) | 40,
         ExchangeDelete = (40 << 16) | 20,
         ExchangeBind = (40 << 16) | 30,
@@ -47,6 +49,9 @@ internal sealed class AmqpReader : ProtocolReader
         TxCommit = (90 << 16) | 20,
         TxRollback = (90 << 16) | 30,
     }
+
+    /// <summary>The virtual host.</summary>
+    public string? Database { get; private set; }
 
     public override int ConsumerCount => _channels.Values.Sum(channel => channel.ConsumerCount);
 
@@ -105,10 +110,14 @@ internal sealed class AmqpReader : ProtocolReader
         var names = arguments[Math.Min(arguments.Length, sizeof(short))..];
         switch (method)
         {
+            case Method.ConnectionOpen:
+                Database = TakeString(ref arguments);
+                return null;
             case Method.Publish:
                 var parts = new[] { TakeString(ref names), TakeString(ref names) }.Where(part => part.Length > 0).ToList();
                 channel.Publish = $"publish {string.Join('/', parts.Select(RequestNames.Generalize))}";
                 channel.Destination = $"publish {string.Join('/', parts)}";
+                channel.Route = parts;
                 channel.Body = new ContentBuffer();
                 return null;
             case Method.Ack or Method.Nack or Method.Reject:

@@ -1,3 +1,7 @@
+using System.Globalization;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Redis;
 
 /// <summary>
@@ -13,6 +17,7 @@ public sealed class TestRedis
         _server = server;
         Number = number;
         Access = server.DescribeAccess(number);
+        FailurePoints = KitServerExtensions.GetFailurePoints([server.Instance], number.ToString(CultureInfo.InvariantCulture));
     }
 
     /// <summary>The number of the database.</summary>
@@ -23,6 +28,12 @@ public sealed class TestRedis
 
     /// <summary>The connection string as a URL, for clients in other languages.</summary>
     public string Url => Access["url"];
+
+    /// <summary>
+    /// The failure points at the commands for this database alone. Tests that set them still run in parallel. The fixture needs
+    /// <c>[ObserveConnections]</c>. <see cref="ExecuteAsync"/> never hits one.
+    /// </summary>
+    public FailurePointSet FailurePoints { get; }
 
     private Dictionary<string, string> Access { get; }
 

@@ -46,6 +46,26 @@ internal static class CommandKinds
         ZCOUNT ZINCRBY ZPOPMAX ZPOPMIN ZRANGE ZRANGEBYSCORE ZRANK ZREM ZREMRANGEBYRANK ZREMRANGEBYSCORE ZREVRANGE ZSCORE
         """);
 
+    /// <summary>These write, but need no further memory, so a full server still runs them.</summary>
+    private static readonly FrozenSet<string> _freeingMemory = Split("""
+        BLMPOP BLPOP BRPOP BZMPOP BZPOPMAX BZPOPMIN DEL EXPIRE EXPIREAT FLUSHALL FLUSHDB GETDEL GETEX HDEL HGETDEL HGETEX HPERSIST LMPOP LPOP
+        LREM LTRIM MIGRATE MOVE PERSIST PEXPIRE PEXPIREAT RENAME RENAMENX RPOP SMOVE SPOP SREM SWAPDB UNLINK XACK XACKDEL XAUTOCLAIM XCLAIM
+        XDEL XDELEX XREADGROUP XTRIM ZMPOP ZPOPMAX ZPOPMIN ZREM ZREMRANGEBYLEX ZREMRANGEBYRANK ZREMRANGEBYSCORE JSON.DEL JSON.FORGET
+        """);
+
+    /// <summary>These count as writes for sweeps, but change no key, so a replica runs them.</summary>
+    private static readonly FrozenSet<string> _withoutData = Split("""
+        ACL BGREWRITEAOF BGSAVE DEBUG FAILOVER GEORADIUSBYMEMBER_RO GEORADIUS_RO HEXPIRETIME HPEXPIRETIME LASTSAVE LATENCY LOLWUT MODULE
+        PUBLISH REPLICAOF SAVE SHUTDOWN SLAVEOF SLOWLOG SPUBLISH SUBSTR
+        """);
+
+    /// <summary>Returns whether a command may change a key. A script is taken to do so.</summary>
+    public static bool ChangesData(string command) => GetKind(command) == RequestKind.Write && !_withoutData.Contains(command);
+
+    public static bool NeedsMemory(string command) => ChangesData(command) && !_freeingMemory.Contains(command);
+
+    public static bool IsScript(string command) => command is "EVAL" or "EVALSHA" or "FCALL";
+
     /// <summary>Returns the name under which sweeps treat a key like a row of a table: its part before the first colon.</summary>
     public static string GetGroup(string key) =>
         RequestNames.Cut(RequestNames.Generalize(key.Split(':')[0]), MaxGroupLength).ToLowerInvariant();

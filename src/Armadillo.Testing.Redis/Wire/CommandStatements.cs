@@ -36,6 +36,27 @@ internal static class CommandStatements
         };
     }
 
+    /// <summary>Returns the statement for failure points, which has the whole keys, and the values of all words.</summary>
+    /// <param name="command">The name of the command, in upper case.</param>
+    /// <param name="words">The beginnings of its words, including the name.</param>
+    public static RequestStatement ReadWithKeys(string command, string[] words)
+    {
+        var statement = Read(command, [.. words.Take(RespScanner.MaxStrings)]);
+        if (statement.Source is null)
+        {
+            return statement;
+        }
+
+        var keys = CommandKeys.List(command, words[1..]);
+        var isWrite = statement.Operation == StatementOperation.Unknown && keys.Exists(key => key.Kind != TableAccessKind.Read);
+        return statement with
+        {
+            Operation = isWrite ? StatementOperation.Write : statement.Operation,
+            Keys = keys,
+            Values = words.Length > RespScanner.MaxStrings ? [.. ListValues(words)] : statement.Values,
+        };
+    }
+
     private static IEnumerable<TableAccess> ListAccesses(string command, string[] words, RequestKind kind)
     {
         var arguments = words[1..];

@@ -1,9 +1,11 @@
+using System.Globalization;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.Redis.Wire;
 
 /// <summary>Reads one connection.</summary>
-internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
+internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, IFailurePointReader
 {
     private const int MaxNames = 6;
     private const int MaxQueuedCommands = 100;
@@ -19,13 +21,21 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
     /// <summary>The commands since MULTI.</summary>
     private readonly List<Func<IReadOnlyList<RequestStatement>>> _queuedCommands = [];
 
+    /// <summary>The names of the commands since MULTI.</summary>
+    private readonly HashSet<string> _queuedNames = [];
+
     /// <summary>The writes since MULTI; null outside of a transaction.</summary>
     private List<string>? _queuedWrites;
     private bool _usesResp3;
     private bool _isSubscribed;
 
+    public string? Database { get; private set; } = "0";
+
+    public bool IsWithinResponse => _responses.IsIncomplete;
+
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
+        _requests.KeepsFurtherStrings = NeedsDetails;
         if (!_requests.TryRead(ref data))
         {
             return null;
@@ -43,6 +53,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
             throw new InvalidDataException($"it uses {command}");
         }
 
+        FollowDatabase(command, words);
         _usesResp3 |= command == "HELLO" && IsWord(words, 1, "3");
         if (command.EndsWith("SUBSCRIBE", StringComparison.Ordinal))
         {
@@ -106,6 +117,28 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
 
     private static IReadOnlyList<RequestStatement> ReadUnknown() => [new RequestStatement(StatementOperation.Unknown)];
 
+    private static IReadOnlyList<RequestStatement> ReadCommit() =>
+        [new RequestStatement(StatementOperation.Commit) { AreTablesComplete = true }];
+
+    private void FollowDatabase(string command, IReadOnlyList<string> words)
+    {
+        if (command == "SELECT" && words.Count > 1 && int.TryParse(words[1], CultureInfo.InvariantCulture, out var number))
+        {
+            Database = number.ToString(CultureInfo.InvariantCulture);
+        }
+        else if (command == "RESET")
+        {
+            Database = "0";
+        }
+    }
+
+    private Func<IReadOnlyList<RequestStatement>> ReadWithKeysLater(string command, IReadOnlyList<string> words)
+    {
+        return NeedsDetails ? Capture(command, [.. words, .. _requests.FurtherStrings]) : ReadUnknown;
+
+        static Func<IReadOnlyList<RequestStatement>> Capture(string name, string[] all) => () => [CommandStatements.ReadWithKeys(name, all)];
+    }
+
     private Func<IReadOnlyList<RequestStatement>> ReadLater(string command, IReadOnlyList<string> words)
     {
         return NeedsDetails ? Capture(command, [.. words]) : ReadUnknown;
@@ -121,6 +154,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
             // The arguments may be a password. StackExchange.Redis reads a key of its own when it connects.
             return new RedisRequest(RequestKind.Session, command)
             {
+                Command = command,
                 IsIndependent = !CommandKinds.UsesConnectionState(command),
                 ReadStatements = static () => [new RequestStatement(StatementOperation.Session)],
             };
@@ -129,6 +163,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
         var mayWait = CommandKinds.MayWait(command, words);
         return new RedisRequest(kind, GetName(command, words))
         {
+            Command = command,
             Text = string.Join(' ', words.Select(Shorten)),
             MayHaveEffect = kind == RequestKind.Write,
             MayWait = mayWait,
@@ -137,6 +172,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
             IsConditional = CommandKinds.IsConditional(command, words),
             EffectsWithoutRows = effect is null ? [] : [effect],
             ReadStatements = ReadLater(command, words),
+            ReadNewStatements = ReadWithKeysLater(command, words),
         };
     }
 
@@ -160,6 +196,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
             _queuedWrites = [];
             _queuedEffects.Clear();
             _queuedCommands.Clear();
+            _queuedNames.Clear();
         }
 
         if (_queuedWrites is not { } writes)
@@ -174,9 +211,12 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
 
         if (command == "EXEC")
         {
-            return writes.Count > 0
-                ? CreateCommit(writes)
-                : new RedisRequest(RequestKind.Read, command) { ReadStatements = ReadQueueLater() };
+            return CreateCommit(writes);
+        }
+
+        if (_queuedNames.Count < MaxQueuedCommands)
+        {
+            _queuedNames.Add(command);
         }
 
         if (effect is not null && _queuedEffects.Count < MaxNames && !_queuedEffects.Contains(effect))
@@ -196,23 +236,36 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
             _queuedCommands.Add(_queuedCommands.Count < MaxQueuedCommands ? readStatements : ReadUnknown);
         }
 
-        return new RedisRequest(RequestKind.Session, command) { ReadStatements = readStatements };
+        return new RedisRequest(RequestKind.Session, command)
+        {
+            Command = command,
+            IsQueued = command is not ("MULTI" or "DISCARD" or "RESET"),
+            ReadStatements = readStatements,
+            ReadNewStatements = ReadWithKeysLater(command, words),
+        };
     }
 
     /// <summary>The server runs the queued commands only when it gets EXEC.</summary>
     private Func<IReadOnlyList<RequestStatement>> ReadQueueLater()
     {
         var commands = _queuedCommands.ToList();
-        return () => [.. commands.SelectMany(read => read()), new RequestStatement(StatementOperation.Commit) { AreTablesComplete = true }];
+        return () => [.. commands.SelectMany(read => read()), .. ReadCommit()];
     }
 
-    private RedisRequest CreateCommit(List<string> writes) => new(RequestKind.Write, $"EXEC ({string.Join(", ", writes)})")
+    private RedisRequest CreateCommit(List<string> writes)
     {
-        MayHaveEffect = true,
-        IsConditional = true,
-        EffectsWithoutRows = [.. _queuedEffects],
-        ReadStatements = ReadQueueLater(),
-    };
+        var isWrite = writes.Count > 0;
+        return new RedisRequest(isWrite ? RequestKind.Write : RequestKind.Read, isWrite ? $"EXEC ({string.Join(", ", writes)})" : "EXEC")
+        {
+            Command = "EXEC",
+            MayHaveEffect = isWrite,
+            IsConditional = isWrite,
+            EffectsWithoutRows = isWrite ? [.. _queuedEffects] : [],
+            QueuedCommands = [.. _queuedNames],
+            ReadStatements = ReadQueueLater(),
+            ReadNewStatements = ReadCommit,
+        };
+    }
 
     private ProtocolResponse CreateResponse(RedisRequest request)
     {
@@ -235,11 +288,5 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader
             _ => Shorten(header),
         };
         return new ProtocolResponse(text) { HasEffect = request.MayHaveEffect && !(request.IsConditional && isEmpty) };
-    }
-
-    private sealed class RedisRequest(RequestKind kind, string name) : ProtocolRequest(kind, name)
-    {
-        /// <summary>Whether an empty reply means that it has changed nothing.</summary>
-        public bool IsConditional { get; init; }
     }
 }

@@ -14,9 +14,11 @@ internal sealed class RespScanner
     public const int MaxStrings = 12;
 
     private const int MaxStringLength = 200;
+    private const int MaxFurtherStrings = 10_000;
 
     private readonly ByteScanner _scanner = new();
     private readonly List<string> _strings = [];
+    private readonly List<string> _furtherStrings = [];
 
     /// <summary>The number of elements that the value still lacks, at any depth.</summary>
     private long _missing;
@@ -30,6 +32,15 @@ internal sealed class RespScanner
 
     /// <summary>The beginnings of its first bulk strings.</summary>
     public IReadOnlyList<string> Strings => _strings;
+
+    /// <summary>Whether it also keeps the <see cref="FurtherStrings"/>. Default: no.</summary>
+    public bool KeepsFurtherStrings { get; set; }
+
+    /// <summary>The beginnings of the bulk strings that follow <see cref="Strings"/>.</summary>
+    public IReadOnlyList<string> FurtherStrings => _furtherStrings;
+
+    /// <summary>Whether a value has been begun, and its end has not arrived yet.</summary>
+    public bool IsIncomplete => _missing > 0 || _scanner.IsIncomplete;
 
     /// <summary>The text of the script, if the value is a command with one.</summary>
     public byte[]? Script { get; private set; }
@@ -56,10 +67,7 @@ internal sealed class RespScanner
                     Script = _scanner.Kept[..(int)Math.Min(length, _scanner.Kept.Length)].ToArray();
                 }
 
-                if (_strings.Count < MaxStrings)
-                {
-                    _strings.Add(Encoding.UTF8.GetString(_scanner.Kept[..(int)Math.Min(length, MaxStringLength)]));
-                }
+                Keep(_scanner.Kept[..(int)Math.Min(length, MaxStringLength)]);
             }
         }
         while (--_missing > 0);
@@ -70,6 +78,18 @@ internal sealed class RespScanner
     private static long ParseLength(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out var length)
         ? length
         : throw new InvalidDataException("a value has an invalid length");
+
+    private void Keep(ReadOnlySpan<byte> beginning)
+    {
+        if (_strings.Count < MaxStrings)
+        {
+            _strings.Add(Encoding.UTF8.GetString(beginning));
+        }
+        else if (KeepsFurtherStrings && _furtherStrings.Count < MaxFurtherStrings)
+        {
+            _furtherStrings.Add(Encoding.UTF8.GetString(beginning));
+        }
+    }
 
     private bool IsBeforeScript() => _strings switch
     {
@@ -97,6 +117,7 @@ internal sealed class RespScanner
         {
             (Type, Header, Script, _missing) = (type, text, null, 1);
             _strings.Clear();
+            _furtherStrings.Clear();
         }
 
         switch (type)

@@ -1,16 +1,21 @@
 using System.Buffers;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.Links;
 
 /// <summary>
 /// Reads the traffic of one connection on its way into the pipes. Without a gate, it forwards every byte at once. With a gate, it forwards
 /// whole requests and responses, when the gate lets them pass. The client always gets its responses in the order of its requests.
+/// Failure points come after the gate, so it sees an injected error as the response of the server.
 /// </summary>
 internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, ITapOwner owner)
 {
     /// <summary>An incomplete request or response is forwarded when it has this size.</summary>
     private const int MaxIncompleteBytes = 1024 * 1024;
+
+    /// <summary>The same for a request while a failure point is set, which can inject an error only if it has all of the request.</summary>
+    private const int MaxInterceptedBytes = 8 * 1024 * 1024;
 
     /// <summary>So many requests without a response mean that the reader has lost its place.</summary>
     private const int MaxUnanswered = 200_000;
@@ -29,9 +34,15 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     private readonly ArrayBufferWriter<byte> _incompleteRequest = new();
     private readonly ArrayBufferWriter<byte> _toServer = new();
     private readonly ArrayBufferWriter<byte> _toClient = new();
+    private readonly TapInterference _interference = new();
     private ProtocolReader _reader = reader;
     private ArrayBufferWriter<byte>? _spareBuffer;
     private IWireGate? _gate;
+    private IRequestInterceptor? _interceptor;
+
+    /// <summary>Whether the request that is being read has begun before there was an interceptor, so that its details are missing.</summary>
+    private bool _predatesInterceptor;
+
     private WireExchange? _lastAnswered;
     private IDisposable? _pauseTimer;
     private LinkChunkKind? _clientEnding;
@@ -62,20 +73,24 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     /// <summary>Whether nothing is forwarded any more. Such a connection can only be broken.</summary>
     public bool IsFrozen { get; private set; }
 
+    public ProtocolReader Reader => _reader;
+
     public int ConsumerCount => _reader.ConsumerCount;
 
     /// <summary>The oldest request that the server is working on.</summary>
     public WireExchange? Pending => _unanswered.TryPeek(out var exchange) ? exchange : null;
 
-    public bool WantsRequests => !_hasClientEnded && !IsFrozen && _requestBytes < LinkPipe.Capacity;
+    public bool WantsRequests => !_hasClientEnded && !IsFrozen && _requestBytes < MaxHeldRequestBytes;
 
     public bool WantsResponses => !_hasServerEnded && !IsFrozen && _responseBytes < LinkPipe.Capacity;
+
+    private int MaxHeldRequestBytes => _interceptor is null ? LinkPipe.Capacity : MaxInterceptedBytes + LinkPipe.Capacity;
 
     /// <summary>Replaces the gate. What the previous one holds is released, and a frozen connection is broken.</summary>
     public void SetGate(IWireGate? gate)
     {
         _gate = gate;
-        _reader.NeedsDetails = gate is not null;
+        _reader.NeedsDetails = gate is not null || _interceptor is not null;
         if (IsFrozen)
         {
             Break();
@@ -90,6 +105,18 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         Pump();
     }
 
+    /// <summary>Shows the requests that begin from now on to another interceptor, or to none.</summary>
+    public void SetInterceptor(IRequestInterceptor? interceptor)
+    {
+        if (interceptor != _interceptor)
+        {
+            _interceptor = interceptor;
+            _predatesInterceptor = _isRequestBegun || _incompleteRequest.WrittenCount > 0;
+            _reader.NeedsDetails = _gate is not null || interceptor is not null;
+            Pump();
+        }
+    }
+
     /// <summary>Takes what has arrived from one end.</summary>
     public void Add(LinkDirections direction, LinkChunkKind kind, ReadOnlySpan<byte> data)
     {
@@ -102,7 +129,12 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         else if (kind != LinkChunkKind.Data)
         {
             (_hasServerEnded, _serverEnding) = (true, kind);
+            _interference.OnServerEnded();
             AbandonUnanswered();
+        }
+        else if (direction == LinkDirections.Responses && _interference.IsRewriting)
+        {
+            Read(direction, _interference.Rewrite(data, _toServer));
         }
         else
         {
@@ -141,6 +173,7 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     {
         IsFrozen = true;
         _pauseTimer?.Dispose();
+        _interference.OnClosed();
         foreach (var exchange in _undelivered.Concat(_unforwarded))
         {
             Abandon(exchange);
@@ -150,7 +183,7 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     private void Read(LinkDirections direction, ReadOnlySpan<byte> data)
     {
         var hasAdvanced = true;
-        while (!data.IsEmpty && !IsFrozen)
+        while (!data.IsEmpty && !IsFrozen && _interference.Ending != ConnectionEnding.Reset)
         {
             var count = direction == LinkDirections.Requests ? ReadRequest(data) : ReadResponse(data);
             if (count == 0 && !hasAdvanced)
@@ -192,9 +225,12 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
             var exchange = new WireExchange(this, request, _incompleteRequest.WrittenSpan.ToArray())
             {
                 IsIndependent = request.IsIndependent && !_isRequestBegun,
+                WasBegun = _isRequestBegun,
+                Database = (_reader as IFailurePointReader)?.Database,
+                Interceptor = _predatesInterceptor || request == ProtocolRequest.Passing ? null : _interceptor,
             };
             _incompleteRequest.ResetWrittenCount();
-            _isRequestBegun = false;
+            (_isRequestBegun, _predatesInterceptor) = (false, false);
             _undelivered.Add(exchange);
             if (request.HasResponse)
             {
@@ -225,14 +261,15 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
 
         // What the server sends without a request stays behind the response before it.
         var count = data.Length - rest.Length;
+        var bytes = _interference.WithholdsResponse ? _interference.Withhold(data[..count], response) : data[..count];
         if ((pending ?? _lastAnswered) is { IsForwarded: false } carrier && !CanPassAtOnce(carrier))
         {
-            (carrier.ResponseBytes ??= TakeBuffer()).Write(data[..count]);
-            _responseBytes += count;
+            (carrier.ResponseBytes ??= TakeBuffer()).Write(bytes);
+            _responseBytes += bytes.Length;
         }
         else
         {
-            _toClient.Write(data[..count]);
+            _toClient.Write(bytes);
         }
 
         if (response is not null && pending is not null)
@@ -308,10 +345,20 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     private void Pump()
     {
         DeliverRequests();
+        if (_interference.Ending is ConnectionEnding.Close or ConnectionEnding.Drain)
+        {
+            EndStreams();
+        }
+
         var isWithinRequest = !IsFrozen && !TryDeliverIncompleteRequest();
         var isWithinResponse = !IsFrozen && !TryForwardResponses();
         Flush(LinkDirections.Requests, _toServer);
         Flush(LinkDirections.Responses, _toClient);
+        if (_interference.Ending == ConnectionEnding.Reset)
+        {
+            Break();
+        }
+
         if (!IsFrozen)
         {
             ForwardEndings();
@@ -319,6 +366,22 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
 
         _pauseTimer?.Dispose();
         _pauseTimer = isWithinRequest || isWithinResponse ? owner.StartTimer(_maxPause, EndPause) : null;
+    }
+
+    /// <summary>Lets the server, and perhaps the client, see a normal end after what it has got so far.</summary>
+    private void EndStreams()
+    {
+        _undelivered.ForEach(Abandon);
+        _undelivered.Clear();
+        _incompleteRequest.ResetWrittenCount();
+        (_hasClientEnded, _clientEnding) = (true, LinkChunkKind.End);
+        if (_interference.Ending == ConnectionEnding.Close)
+        {
+            (_hasServerEnded, _serverEnding) = (true, LinkChunkKind.End);
+            AbandonUnanswered();
+        }
+
+        _interference.Ending = ConnectionEnding.None;
     }
 
     private void EndPause()
@@ -343,11 +406,11 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
                 exchange.IsRequestHeld = _gate?.HoldsRequest(exchange) ?? false;
             }
 
-            if (!exchange.IsRequestHeld && !IsFrozen)
+            if (!exchange.IsRequestHeld && !IsFrozen && IsAdmitted(exchange))
             {
                 Deliver(exchange);
             }
-            else if (exchange.IsIndependent)
+            else if (exchange is { IsIndependent: true, IsRequestHeld: true })
             {
                 isBehindHeld = true;
             }
@@ -368,9 +431,32 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         }
     }
 
+    private bool IsAdmitted(WireExchange exchange)
+    {
+        if (exchange.Interceptor is { } interceptor)
+        {
+            exchange.Interceptor = null;
+            exchange.Decide = interceptor.Intercept(exchange);
+        }
+
+        return _interference.Admits(exchange, isSettled: Pending is null && _reader is not IFailurePointReader { IsWithinResponse: true });
+    }
+
+    private ReadOnlySpan<byte> GetBytesForServer(WireExchange exchange)
+    {
+        if (exchange.Substitute is { } substitute)
+        {
+            return substitute.Span;
+        }
+
+        return _reader is IFailurePointReader own && !exchange.WasBegun
+            ? own.Amend(exchange.Request, exchange.RequestBytes)
+            : exchange.RequestBytes;
+    }
+
     private void Deliver(WireExchange exchange)
     {
-        _toServer.Write(exchange.RequestBytes);
+        _toServer.Write(GetBytesForServer(exchange));
         _requestBytes -= exchange.RequestBytes.Length;
         exchange.RequestBytes = [];
         exchange.IsDelivered = true;
@@ -385,17 +471,24 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
         }
 
         _gate?.OnDelivered(exchange);
+        if (exchange.Substitute is not null)
+        {
+            exchange.Substitute = null;
+            Read(LinkDirections.Responses, _interference.Rewrite([], _toServer));
+        }
     }
 
     /// <returns>False when bytes wait only for the rest of their request.</returns>
     private bool TryDeliverIncompleteRequest()
     {
-        if (_incompleteRequest.WrittenCount == 0 || _undelivered.Count > 0)
+        if (_incompleteRequest.WrittenCount == 0 || _undelivered.Count > 0 || _interference.HoldsLaterRequests)
         {
             return true;
         }
 
-        if (!_hasClientEnded && WaitsForRest(_incompleteRequest))
+        var mayBeIntercepted = _interceptor is not null && !_isPauseOver && !_isRequestBegun
+            && _incompleteRequest.WrittenCount < MaxInterceptedBytes;
+        if (!_hasClientEnded && (mayBeIntercepted || WaitsForRest(_incompleteRequest)))
         {
             return false;
         }

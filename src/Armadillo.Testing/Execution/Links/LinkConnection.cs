@@ -92,6 +92,13 @@ internal sealed class LinkConnection : ITapOwner
         Advance();
     }
 
+    /// <summary>Shows its requests to an interceptor, if that watches its port.</summary>
+    public void SetInterceptor(IRequestInterceptor interceptor)
+    {
+        Tap?.SetInterceptor(interceptor.Watches(Target) ? interceptor : null);
+        Advance();
+    }
+
     /// <summary>Applies a fault that has just begun, if the connection is in its scope.</summary>
     public void Add(LinkFault fault)
     {

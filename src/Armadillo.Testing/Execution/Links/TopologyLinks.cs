@@ -32,6 +32,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
     private Task _lastLookup = Task.CompletedTask;
     private long _connectionCount;
     private IWireGate? _gate;
+    private IRequestInterceptor? _interceptor;
     private volatile IReadOnlyList<LinkFault> _publishedFaults = [];
     private volatile LinkLoop? _loop;
 
@@ -61,6 +62,16 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
 
     /// <summary>Runs a command on the loop later, unless the links have closed. The loop itself may call this.</summary>
     public void Post(Action command) => _loop?.Post(command);
+
+    /// <summary>Runs a command on the loop after some time, unless the result is disposed first.</summary>
+    public IDisposable PostAfter(TimeSpan delay, Action command) => _timers.Start(delay, () => Post(command));
+
+    /// <summary>Shows the requests that begin from now on to an interceptor. Call it again when that watches other ports.</summary>
+    public void SetInterceptor(IRequestInterceptor interceptor) => _loop?.Invoke(() =>
+    {
+        _interceptor = interceptor;
+        ListConnections().ForEach(connection => connection.SetInterceptor(interceptor));
+    });
 
     /// <summary>Releases what the gate holds, and forwards every byte at once again.</summary>
     public Task RemoveGateAsync() => _loop?.Invoke(() => SetGate(null)) ?? Task.CompletedTask;
@@ -270,6 +281,7 @@ internal sealed class TopologyLinks(IReadOnlyList<LinkEndpoint> endpoints, TimeP
         var connection = new LinkConnection(socket, target, _loop!, _timers, closed => _connections.Remove(closed));
         _connections[connection] = _connectionCount++;
         connection.Tap?.SetGate(_gate);
+        connection.Tap?.SetInterceptor(_interceptor?.Watches(target) == true ? _interceptor : null);
         connection.Open(_faults);
         if (connection.NeedsCaller)
         {

@@ -57,6 +57,24 @@ internal sealed class WireExchange(ConnectionTap connection, ProtocolRequest req
     /// <summary>Whether other requests may overtake it, and it may overtake them.</summary>
     public bool IsIndependent { get; init; }
 
+    /// <summary>Whether the server has got the beginning of the request before its end had arrived.</summary>
+    public bool WasBegun { get; init; }
+
+    /// <summary>The database that it addresses; null when that is unknown.</summary>
+    public string? Database { get; init; }
+
+    /// <summary>The interceptor that has yet to see the request; null for none.</summary>
+    public IRequestInterceptor? Interceptor { get; set; }
+
+    /// <summary>Says what failure points do to the request; null if none has selected it.</summary>
+    public Func<Interference?>? Decide { get; set; }
+
+    /// <summary>Whether a failure point holds the request.</summary>
+    public bool IsPaused { get; set; }
+
+    /// <summary>What a failure point sends to the server instead; null for the request itself.</summary>
+    public ReadOnlyMemory<byte>? Substitute { get; set; }
+
     /// <summary>Whether the gate has seen the request.</summary>
     public bool WasOffered { get; set; }
 
@@ -84,6 +102,12 @@ internal sealed class WireExchange(ConnectionTap connection, ProtocolRequest req
     public void ReleaseRequest()
     {
         IsRequestHeld = false;
+        connection.Resume();
+    }
+
+    public void EndPause()
+    {
+        IsPaused = false;
         connection.Resume();
     }
 

@@ -21,6 +21,9 @@ public sealed class ByteScanner
     /// <summary>Whether <see cref="Kept"/> lacks the end.</summary>
     public bool IsTruncated => Length > Capacity;
 
+    /// <summary>Whether something has been begun, and its end has not arrived yet.</summary>
+    public bool IsIncomplete => !_isComplete && Length > 0;
+
     /// <summary>Reads up to and including the next line feed.</summary>
     /// <param name="data">The bytes. Those that are read are removed.</param>
     /// <returns>Whether the line is complete.</returns>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 
@@ -27,6 +28,12 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
 
     /// <summary>The body so far; null when it is not kept.</summary>
     public ContentBuffer? Content { get; } = keepsText ? new ContentBuffer() : null;
+
+    /// <summary>Takes the body, however long it is; null for none.</summary>
+    public IBufferWriter<byte>? WholeContent { get; init; }
+
+    /// <summary>Returns whether a header says where the body ends.</summary>
+    public static bool DescribesLength(string header) => header.ToUpperInvariant() is "CONTENT-LENGTH" or "TRANSFER-ENCODING";
 
     /// <returns>Whether the headers have ended.</returns>
     public bool TryReadHeaders(ref ReadOnlySpan<byte> data)
@@ -118,6 +125,7 @@ internal sealed class HttpBody(ByteScanner scanner, bool keepsText = false)
         var taken = before[..^data.Length];
         var suffixCount = (int)Math.Clamp(scanner.Length - length, 0, taken.Length);
         Content?.Append(taken[..^suffixCount]);
+        WholeContent?.Write(taken[..^suffixCount]);
         return isComplete;
     }
 

@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.Text;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.Protocols;
 
 /// <summary>Reads HTTP/1.1. Every request whose method is not a safe one counts as an effect, whatever its status.</summary>
 /// <param name="protocol">Says what the requests mean; null for a server without a kit.</param>
-internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolReader
+internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolReader, IFailurePointReader
 {
     private const string NotHttp = "its protocol is unknown";
     private const int MaxMethodLength = 16;
@@ -34,6 +35,8 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
         /// <summary>A body that ends with the connection.</summary>
         Rest,
     }
+
+    public string? Database { get; private set; }
 
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
@@ -178,6 +181,7 @@ internal sealed class HttpReader(HttpWireProtocol? protocol = null) : ProtocolRe
             ReadStatements = () => [CreateStatement(isSafe, path)],
         };
         var described = protocol?.Describe(request, body is { IsKept: true } ? text : null) ?? request;
+        Database = NeedsDetails ? protocol?.FindDatabase(request.HttpTarget) : null;
         described.HttpTarget = request.HttpTarget;
         described.IdempotencyKey = _requestBody.IdempotencyKey;
         described.ExpectsInterimResponse = _requestBody.ExpectsContinue;

@@ -23,4 +23,8 @@ public class HttpWireProtocol : IWireProtocol
     /// <param name="status">The status of the response.</param>
     /// <param name="body">Its body; <see langword="null"/> when it is too long or has no known end.</param>
     protected internal virtual ProtocolResponse? DescribeResponse(ProtocolRequest request, int status, string? body) => null;
+
+    /// <summary>Returns the database that a request addresses, for the failure points of one database. Default: none.</summary>
+    /// <param name="target">The address of the request.</param>
+    protected internal virtual string? FindDatabase(HttpRequestTarget target) => null;
 }

@@ -13,7 +13,7 @@ public abstract class ProtocolReader
     /// <summary>The number of subscriptions through which the server delivers messages to this connection.</summary>
     public virtual int ConsumerCount => 0;
 
-    /// <summary>Whether a sweep is running. Otherwise a reader can skip what only reports and schedules need.</summary>
+    /// <summary>Whether a sweep is running or a failure point is set. Otherwise a reader can skip what only they need.</summary>
     public bool NeedsDetails { get; internal set; } = true;
 
     /// <summary>Reads what the client has sent, up to the end of the next request.</summary>

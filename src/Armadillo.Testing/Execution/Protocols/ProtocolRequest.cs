@@ -7,6 +7,7 @@ public class ProtocolRequest(RequestKind kind, string name)
 {
     private string? _content;
     private IReadOnlyList<RequestStatement>? _statements;
+    private IReadOnlyList<RequestStatement>? _newStatements;
 
     /// <summary>Stands for bytes that pass at once and get no response of their own, such as a part of a login.</summary>
     public static ProtocolRequest Passing { get; } = new(RequestKind.Session, "") { HasResponse = false };
@@ -33,7 +34,17 @@ public class ProtocolRequest(RequestKind kind, string name)
     public Func<IReadOnlyList<RequestStatement>>? ReadStatements { get; init; }
 
     /// <summary>What it does in detail: one statement for each that the server runs. They are read on first use.</summary>
-    public IReadOnlyList<RequestStatement> Statements => _statements ??= ReadStatementsOrUnknown();
+    public IReadOnlyList<RequestStatement> Statements => _statements ??= ReadOrUnknown(ReadStatements);
+
+    /// <summary>Returns the <see cref="NewStatements"/>, like <see cref="ReadStatements"/>. Default: none, so all are new.</summary>
+    public Func<IReadOnlyList<RequestStatement>>? ReadNewStatements { get; init; }
+
+    /// <summary>
+    /// The statements that failure points can select: those that its own bytes carry. They lack what earlier requests have brought, such
+    /// as the queued commands of a commit.
+    /// </summary>
+    public IReadOnlyList<RequestStatement> NewStatements =>
+        _newStatements ??= ReadNewStatements is null ? Statements : ReadOrUnknown(ReadNewStatements);
 
     /// <summary>The method and the address of an HTTP request; <see langword="null"/> for other protocols.</summary>
     public HttpRequestTarget? HttpTarget { get; internal set; }
@@ -117,11 +128,11 @@ public class ProtocolRequest(RequestKind kind, string name)
     }
 
     /// <summary>A request that is too odd for its reader must not break the sweep that looks at it.</summary>
-    private IReadOnlyList<RequestStatement> ReadStatementsOrUnknown()
+    private IReadOnlyList<RequestStatement> ReadOrUnknown(Func<IReadOnlyList<RequestStatement>>? read)
     {
         try
         {
-            return ReadStatements?.Invoke() ?? PrintedRequests.Read(this);
+            return read?.Invoke() ?? PrintedRequests.Read(this);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

@@ -10,6 +10,9 @@ public sealed record ProtocolResponse(string Text)
     /// <summary>Whether the connection is inside a transaction afterwards. Default: no.</summary>
     public bool IsInTransaction { get; init; }
 
+    /// <summary>Whether the server asks for the data of a bulk import, which the client sends as its next request. Default: no.</summary>
+    public bool AsksForData { get; init; }
+
     /// <summary>The <see cref="ProtocolRequest.TransactionId"/> of a transaction that the request has begun. Default: none.</summary>
     public string? TransactionId { get; init; }
 }

@@ -25,6 +25,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     private readonly StringBuilder _pattern = new();
     private readonly List<string> _names = [];
     private readonly List<SentText> _sentTexts = [];
+    private int _flushedCount;
     private long _sentLength;
     private SqlBatch _batch = new();
 
@@ -102,12 +103,15 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
     public ProtocolRequest CreateFlush(string name)
     {
         var last = _sentTexts.LastOrDefault() ?? SentText.Unknown;
+        SentText[] unflushed = [.. _sentTexts.Skip(_flushedCount)];
+        _flushedCount = _sentTexts.Count;
         return new ProtocolRequest(RequestKind.Write, name)
         {
             Text = last.Shown,
             Pattern = last.Sql ?? name,
             HasResponse = false,
             ReadStatements = ReadLater([last]),
+            ReadNewStatements = ReadLater(unflushed),
         };
     }
 
@@ -140,11 +144,13 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             EffectsWithoutRows = _effectReader.ListLasting(_batch.Footprint.Effects),
             SqlEntries = [.. _batch.Footprint.Effects.Entries],
             ReadStatements = ReadLater([.. _sentTexts]),
+            ReadNewStatements = _flushedCount == 0 ? null : ReadLater([.. _sentTexts.Skip(_flushedCount)]),
         };
         _unansweredCount++;
         _batch = new SqlBatch();
         _names.Clear();
         _sentTexts.Clear();
+        _flushedCount = 0;
         _sentLength = 0;
         _text.Clear();
         _pattern.Clear();
@@ -166,6 +172,7 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             EffectsWithoutRows = paused.EffectsWithoutRows,
             SqlEntries = paused.SqlEntries,
             ReadStatements = () => paused.Statements,
+            ReadNewStatements = static () => [],
         };
     }
 
@@ -318,7 +325,11 @@ public sealed class SqlConversation(bool hasBackslashEscapes)
             return static () => [new RequestStatement(StatementOperation.Unknown) { IsSql = true }];
         }
 
-        return () => [.. texts.SelectMany(text => SqlStatements.Read(text.Sql, text.IsTruncated, hasEscapes, text.Parameters))];
+        return () =>
+        [
+            .. texts.SelectMany((text, index) => SqlStatements.Read(text.Sql, text.IsTruncated, hasEscapes, text.Parameters)
+                .Select(statement => statement with { TextIndex = index })),
+        ];
     }
 
     /// <summary>Returns whether the server counts the rows that a statement has changed as returned ones.</summary>

@@ -31,6 +31,11 @@ internal static partial class CrashHints
     /// <summary>One sentence, or <see langword="null"/> when the report speaks for itself.</summary>
     internal static string? Find(CrashReport report)
     {
+        if (report.WasInjected)
+        {
+            return null;
+        }
+
         if (report.IsPortConflict)
         {
             return $"{FindPortOwner(report) ?? "another process"} has its port.";

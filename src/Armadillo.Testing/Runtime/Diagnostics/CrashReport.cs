@@ -96,6 +96,9 @@ public sealed record CrashReport
     /// <summary>Hides what the text and the JSON would show of secrets in stacks and in reports of sanitizers.</summary>
     internal SecretMask? Secrets { get; init; }
 
+    /// <summary>Whether a failure point has killed the process, so that there is no cause to look for.</summary>
+    internal bool WasInjected { get; init; }
+
     /// <summary>The crash in one line: instance, exit, uptime.</summary>
     public string Summary => string.Create(
         CultureInfo.InvariantCulture,

@@ -9,7 +9,7 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
 
     private protected ActiveFailurePoint(string name, Fail fail, IFailurePointTarget target) => (Name, Fail, Target) = (name, fail, target);
 
-    /// <summary>The name of the point.</summary>
+    /// <summary>The name of the point, or the description of the requests that it selects.</summary>
     public string Name { get; }
 
     /// <summary>The action that the point performs.</summary>
@@ -19,6 +19,9 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
     internal abstract bool WasMissed { get; }
 
     private protected IFailurePointTarget Target { get; }
+
+    /// <summary>Where it is set, for messages.</summary>
+    private protected virtual string Location => Target.Name;
 
     /// <summary>The hits that were counted last.</summary>
     private protected abstract int KnownHits { get; }
@@ -33,7 +36,7 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
     /// <param name="count">The number of hits to wait for, counted since the point was set.</param>
     /// <param name="timeout">The timeout. Default: 30 s; multiplied by the option TimeoutMultiplier.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="TimeoutException">The point triggered fewer times. The message names the points that were hit.</exception>
+    /// <exception cref="TimeoutException">The point triggered fewer times. The message says what did arrive.</exception>
     /// <exception cref="NotSupportedException">The server does not count hits.</exception>
     public async Task WaitForHitAsync(int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
@@ -71,7 +74,7 @@ public abstract class ActiveFailurePoint : IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public override string ToString() => $"failure point '{Name}' of {Target.Name} ({Fail})";
+    public override string ToString() => $"failure point '{Name}' of {Location} ({Fail})";
 
     internal abstract Task ClearAsync(CancellationToken cancellationToken);
 

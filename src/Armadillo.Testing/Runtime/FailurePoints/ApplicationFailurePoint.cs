@@ -1,4 +1,3 @@
-using System.Globalization;
 using Armadillo.FailurePoints;
 
 namespace Armadillo.Testing.FailurePoints;
@@ -9,13 +8,9 @@ internal sealed class ApplicationFailurePoint : ActiveFailurePoint
     private readonly Lock _lock = new();
     private readonly Func<FailurePointHit, bool> _matches;
     private readonly Func<string> _explainMiss;
-    private readonly Random? _random;
+    private readonly HitCounter _counter;
     private readonly List<TaskCompletionSource<string>> _held = [];
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private object? _run;
-    private int _passCount;
-    private int _claimCount;
-    private int _hitCount;
     private bool _isCleared;
 
     public ApplicationFailurePoint(
@@ -23,7 +18,7 @@ internal sealed class ApplicationFailurePoint : ActiveFailurePoint
         : base(name, fail, target)
     {
         (_matches, _explainMiss, _run) = (matches, explainMiss, target.CurrentRun);
-        _random = fail.Probability is var (_, seed) ? new Random(seed ?? Random.Shared.Next()) : null;
+        _counter = new HitCounter(fail);
     }
 
     /// <summary>Whether it holds a caller, who would go on working after the test.</summary>
@@ -39,16 +34,16 @@ internal sealed class ApplicationFailurePoint : ActiveFailurePoint
     }
 
     /// <summary>Not by its hits: a crash counts only when the process has exited, and its clients notice that earlier.</summary>
-    internal override bool WasMissed => Volatile.Read(ref _claimCount) == 0;
+    internal override bool WasMissed => _counter.Claims == 0;
 
-    private protected override int KnownHits => Volatile.Read(ref _hitCount);
+    private protected override int KnownHits => _counter.Hits;
 
     private bool IsSet => !_isCleared && (Fail.SurvivesRestarts || _run is null || _run == Target.CurrentRun);
 
     public override async Task<int> CountHitsAsync(CancellationToken cancellationToken = default)
     {
         // A crash may be under way.
-        await WaitCoreAsync(Volatile.Read(ref _claimCount), cancellationToken).ConfigureAwait(false);
+        await WaitCoreAsync(_counter.Claims, cancellationToken).ConfigureAwait(false);
         return KnownHits;
     }
 
@@ -86,13 +81,11 @@ internal sealed class ApplicationFailurePoint : ActiveFailurePoint
         lock (_lock)
         {
             _run ??= Target.CurrentRun;
-            if (!IsSet || !_matches(hit) || ++_passCount <= Fail.Skips || _claimCount >= Fail.Limit
-                || _random?.NextDouble() >= Fail.Probability?.Value)
+            if (!IsSet || !_matches(hit) || !_counter.TryClaim())
             {
                 return null;
             }
 
-            _claimCount++;
             Target.Note($"failure point '{hit.Name}' hit: {Fail}");
             if (Fail.Action == FailAction.Crash)
             {
@@ -105,7 +98,7 @@ internal sealed class ApplicationFailurePoint : ActiveFailurePoint
                 FailAction.Return => Task.FromResult(Compose(TestHostClient.Return, Fail.Text!)),
                 _ => HoldAsync(cancellationToken),
             };
-            Count();
+            _counter.Count();
             return response;
         }
     }
@@ -120,17 +113,10 @@ internal sealed class ApplicationFailurePoint : ActiveFailurePoint
         await CountHitsAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    internal override string ExplainMiss() => _passCount == 0 ? _explainMiss()
-        : _passCount > _claimCount ? string.Create(CultureInfo.InvariantCulture, $"Its mode let {_passCount - _claimCount} callers pass.")
-        : "";
+    internal override string ExplainMiss() => _counter.Passes == 0 ? _explainMiss() : _counter.DescribeDeclined();
 
-    private protected override async Task WaitCoreAsync(int count, CancellationToken cancellationToken)
-    {
-        for (var changed = Volatile.Read(ref _changed); KnownHits < count; changed = Volatile.Read(ref _changed))
-        {
-            await changed.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-    }
+    private protected override Task WaitCoreAsync(int count, CancellationToken cancellationToken) =>
+        _counter.WaitAsync(count, cancellationToken);
 
     private async Task<string> CrashAsync()
     {
@@ -141,7 +127,7 @@ internal sealed class ApplicationFailurePoint : ActiveFailurePoint
         }
         finally
         {
-            Count();
+            _counter.Count();
         }
     }
 
@@ -175,11 +161,5 @@ internal sealed class ApplicationFailurePoint : ActiveFailurePoint
             _held.ForEach(caller => caller.SetResult(response));
             _held.Clear();
         }
-    }
-
-    private void Count()
-    {
-        Interlocked.Increment(ref _hitCount);
-        Interlocked.Exchange(ref _changed, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
     }
 }

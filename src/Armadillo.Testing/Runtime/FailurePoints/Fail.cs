@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.FailurePoints;
 
@@ -13,6 +14,7 @@ public sealed record Fail
     private Fail(FailAction action) => Action = action;
 
     /// <summary>Kills the process at the point. The exit is expected and does not fail the test.</summary>
+    /// <remarks>At a request, the server is killed before it gets the request, and <c>ICrashReports</c> has the report.</remarks>
     public static Fail Crash { get; } = new(FailAction.Crash);
 
     /// <summary>Holds the caller until the test releases it or clears the point.</summary>
@@ -22,7 +24,15 @@ public sealed record Fail
     /// </remarks>
     public static Fail Pause { get; } = new(FailAction.Pause);
 
+    /// <summary>Resets the connection of a request before the server has got the request.</summary>
+    public static Fail Disconnect { get; } = new(FailAction.Disconnect);
+
+    /// <summary>Lets the server finish a request, and then resets the connection in place of the response.</summary>
+    public static Fail LoseResponse { get; } = new(FailAction.LoseResponse);
+
     internal FailAction Action { get; }
+
+    internal ServerError? Error { get; private init; }
 
     internal string? Text { get; private init; }
 
@@ -64,6 +74,14 @@ public sealed record Fail
     /// </remarks>
     /// <param name="data">Arguments of the point, in the format of the server. Default: none.</param>
     public static Fail Enable(string? data = null) => new(FailAction.Enable) { Text = data };
+
+    /// <summary>Responds to a request with an error of its server. Tests take the errors from their kit, or from <c>HttpErrors</c>.</summary>
+    /// <param name="error">The error.</param>
+    public static Fail With(ServerError error)
+    {
+        ArgumentNullException.ThrowIfNull(error);
+        return new(FailAction.Error) { Error = error };
+    }
 
     /// <summary>Returns a copy that triggers at most once.</summary>
     public Fail Once() => Times(1);
@@ -110,9 +128,13 @@ public sealed record Fail
         var culture = CultureInfo.InvariantCulture;
         string?[] parts =
         [
-            Action == FailAction.Delay
-                ? string.Create(culture, $"delay by {Duration.TotalMilliseconds} ms")
-                : Action.ToString().ToLowerInvariant(),
+            Action switch
+            {
+                FailAction.Delay => string.Create(culture, $"delay by {Duration.TotalMilliseconds} ms"),
+                FailAction.LoseResponse => "lose the response",
+                FailAction.Error => Error!.ToString(),
+                _ => Action.ToString().ToLowerInvariant(),
+            },
             Skips > 0 ? string.Create(culture, $"after skipping {Skips}") : null,
             Probability is var (value, _) ? string.Create(culture, $"with probability {value}") : null,
             Probability is (_, { } seed) ? string.Create(culture, $"seed {seed}") : null,
@@ -130,4 +152,7 @@ internal enum FailAction
     Crash,
     Return,
     Enable,
+    Disconnect,
+    LoseResponse,
+    Error,
 }

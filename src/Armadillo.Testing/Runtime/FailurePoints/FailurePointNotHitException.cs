@@ -4,7 +4,14 @@ namespace Armadillo.Testing.FailurePoints;
 public sealed class FailurePointNotHitException : Exception
 {
     internal FailurePointNotHitException(ActiveFailurePoint point)
-        : base($"The {point} was never hit. {point.ExplainMiss()}".TrimEnd() + $" If that may happen, add {nameof(Fail.AllowNoEffect)}().")
+        : base(Describe(point))
     {
+    }
+
+    private static string Describe(ActiveFailurePoint point)
+    {
+        var text = $"The {point} was never hit. {point.ExplainMiss()}".TrimEnd();
+        var separator = text.Contains('\n', StringComparison.Ordinal) ? Environment.NewLine : " ";
+        return $"{text}{separator}If that may happen, add {nameof(Fail.AllowNoEffect)}().";
     }
 }

@@ -1,31 +1,40 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using Armadillo.FailurePoints;
+using Armadillo.Testing.RequestFailures;
 
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>
-/// The failure points of an application or a server. Get them from <c>FailurePoints</c> of its instance, or as a constructor parameter for
-/// code in the test process. A test's points are cleared after the test, and a point that never triggered fails the test.
+/// The failure points of an application, a server or one database. Get them from <c>FailurePoints</c> of the instance or the database, or
+/// as a constructor parameter for code in the test process. A test's points are cleared after the test, and a point that never triggered
+/// fails the test.
 /// </summary>
 public sealed class FailurePointSet
 {
     /// <summary>Names of activities contain data, so there may be any number of them.</summary>
     private const int MaxKnownNames = 1000;
 
-    private readonly IFailurePointTarget _target;
+    private readonly IFailurePointTarget? _target;
+    private readonly RequestScope? _requests;
     private readonly ConcurrentDictionary<string, bool> _passedNames = [];
     private ImmutableList<ActiveFailurePoint> _points = [];
     private IServerFailurePoints? _server;
 
-    internal FailurePointSet(IFailurePointTarget target) => _target = target;
+    /// <param name="target">The process that has named points; null for a database.</param>
+    /// <param name="requests">The requests that points can select; null for the test process.</param>
+    internal FailurePointSet(IFailurePointTarget? target, RequestScope? requests) => (_target, _requests) = (target, requests);
 
     /// <summary>Raised for each caller, before a point triggers for it.</summary>
     internal event Action<FailurePointHit>? Passed;
 
     /// <summary>The points that were set and not removed, including those that are cleared.</summary>
     internal IReadOnlyList<ActiveFailurePoint> Points => _points;
+
+    private IFailurePointTarget Target => _target ?? throw new NotSupportedException(
+        "The points of a database select requests, as in SetAsync(Requests.Commit, …). Set a named point on the server's instance.");
 
     /// <summary>
     /// Sets a failure point, which applies to every caller that arrives after this call. An application does not have to be running.
@@ -40,9 +49,42 @@ public sealed class FailurePointSet
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(fail);
         cancellationToken.ThrowIfCancellationRequested();
+        if (fail.Action is FailAction.Disconnect or FailAction.LoseResponse or FailAction.Error)
+        {
+            throw new NotSupportedException(
+                $"A named point cannot have the action '{fail}'. Select requests, as in SetAsync(Requests.Writing(\"{name}\"), …).");
+        }
+
         return _server is { } server
             ? await SetOnServerAsync(server, name, fail, cancellationToken).ConfigureAwait(false)
             : Set(name, fail, hit => hit.Name == name || (name is [.., '*'] && hit.Name.StartsWith(name[..^1], StringComparison.Ordinal)));
+    }
+
+    /// <summary>
+    /// Sets a failure point at some requests to the server, as it is shipped. The fixture needs <c>[ObserveConnections]</c>. The point sees
+    /// the requests of tests and applications that begin after this call, and never those of the library's health checks and resets.
+    /// </summary>
+    /// <param name="requests">The requests, for example <c>Requests.Writing("orders")</c>.</param>
+    /// <param name="fail">
+    /// An error from the kit or from <see cref="HttpErrors"/>, or one of <c>Fail.Delay</c>, <c>Pause</c>, <c>Disconnect</c>,
+    /// <c>LoseResponse</c> and <c>Crash</c>. Modes such as <c>AfterSkipping</c> count statements, of which a request may have several.
+    /// </param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <exception cref="InvalidOperationException">
+    /// The connections are not observed, or the point would disturb other tests. The message has the remedy.
+    /// </exception>
+    /// <exception cref="NotSupportedException">The server has no such error, or the action is for the points of an application.</exception>
+    /// <exception cref="TestSkippedException">The action is a crash, and the library has not started the server.</exception>
+    [OverloadResolutionPriority(-1)]
+    public Task<ActiveFailurePoint> SetAsync(Requests requests, Fail fail, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(requests);
+        ArgumentNullException.ThrowIfNull(fail);
+        cancellationToken.ThrowIfCancellationRequested();
+        var scope = _requests ?? throw new InvalidOperationException(
+            "These are the named points of the test process. Set a point at requests on their server or database, "
+            + "as in fixture[\"db\"].FailurePoints or database.FailurePoints.");
+        return Task.FromResult<ActiveFailurePoint>(scope.Set(requests, fail));
     }
 
     /// <summary>Connects these points to a server that has its own. For kits.</summary>
@@ -51,10 +93,10 @@ public sealed class FailurePointSet
 
     internal ActiveFailurePoint Set(string name, Fail fail, Func<FailurePointHit, bool> matches)
     {
-        _target.Check(fail);
+        Target.Check(fail);
         return fail.Action == FailAction.Enable
-            ? throw new NotSupportedException($"Fail.Enable is for the points of a server. For {_target.Name}, say what the point does.")
-            : Add(new ApplicationFailurePoint(name, fail, _target, matches, () => ExplainMiss(name)));
+            ? throw new NotSupportedException($"Fail.Enable is for the points of a server. For {Target.Name}, say what the point does.")
+            : Add(new ApplicationFailurePoint(name, fail, Target, matches, () => ExplainMiss(name)));
     }
 
     /// <summary>Clears and forgets points. The callers that they hold get an exception, so that they do no more work.</summary>
@@ -86,11 +128,11 @@ public sealed class FailurePointSet
     private async Task<ActiveFailurePoint> SetOnServerAsync(
         IServerFailurePoints server, string name, Fail fail, CancellationToken cancellationToken)
     {
-        _target.CheckAccess();
-        var mode = new ServerFailMode(fail, _target.Name);
-        if (_target.CurrentRun is null || _target.IsSuspended)
+        Target.CheckAccess();
+        var mode = new ServerFailMode(fail, Target.Name);
+        if (Target.CurrentRun is null || Target.IsSuspended)
         {
-            throw new InvalidOperationException($"The failure point '{name}' cannot be set, because {_target.Name} is not running.");
+            throw new InvalidOperationException($"The failure point '{name}' cannot be set, because {Target.Name} is not running.");
         }
 
         if (_points.OfType<ServerFailurePoint>().FirstOrDefault(point => point.IsSet && point.Name == name) is { } other)
@@ -98,7 +140,7 @@ public sealed class FailurePointSet
             throw new InvalidOperationException($"The {other} is still set, and a server has one mode for each name. Dispose it first.");
         }
 
-        var created = new ServerFailurePoint(name, fail, _target, server);
+        var created = new ServerFailurePoint(name, fail, Target, server);
         await server.SetAsync(name, mode, cancellationToken).ConfigureAwait(false);
         return Add(created);
     }
@@ -106,13 +148,13 @@ public sealed class FailurePointSet
     private ActiveFailurePoint Add(ActiveFailurePoint point)
     {
         ImmutableInterlocked.Update(ref _points, all => all.Add(point));
-        _target.Note($"failure point '{point.Name}' set: {point.Fail}");
+        Target.Note($"failure point '{point.Name}' set: {point.Fail}");
         return point;
     }
 
     private string ExplainMiss(string name) => Spelling.FindNearest(name, _passedNames.Keys) switch
     {
-        null => $"No failure point of {_target.Name} was passed. {_target.Advice}".TrimEnd(),
+        null => $"No failure point of {Target.Name} was passed. {Target.Advice}".TrimEnd(),
         var nearest when nearest == name => "It was passed, but not while it was set; a restart clears a point without AcrossRestarts.",
         var nearest => $"The nearest name that was passed is '{nearest}'.",
     };

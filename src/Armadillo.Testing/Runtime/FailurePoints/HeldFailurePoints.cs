@@ -12,6 +12,8 @@ internal sealed class HeldFailurePoints
 
     public bool HasAnyOf(object owner) => _entries.Exists(entry => entry.Owner == owner);
 
+    public bool Contains(IHeldFailurePoint point) => _entries.Exists(entry => entry.Point == point);
+
     public void Add(IHeldFailurePoint point, object? owner) => ImmutableInterlocked.Update(ref _entries, all => all.Add(new(point, owner)));
 
     /// <summary>Forgets a point if it belongs to the owner.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using Armadillo.FailurePoints;
 
@@ -22,10 +23,31 @@ internal sealed class LocalFailurePoints : IFailurePointTarget
     public LocalFailurePoints(TimeProvider time, Action<string> note, Func<TimeSpan, Deadline> getDeadline)
     {
         (Time, _note, _getDeadline) = (time, note, getDeadline);
-        Set = new FailurePointSet(this);
+        Set = new FailurePointSet(this, requests: null);
+    }
+
+    /// <summary>The points of the test that the calling code belongs to; null outside of tests.</summary>
+    public static LocalFailurePoints? Current
+    {
+        get
+        {
+            var points = _current.Value;
+            while (points?.Successor is { } successor)
+            {
+                points = successor;
+            }
+
+            return points;
+        }
     }
 
     public FailurePointSet Set { get; }
+
+    /// <summary>Identifies the test while it runs; null afterwards.</summary>
+    public object? RunningTest { get; set; }
+
+    /// <summary>The points that the test has set at requests, on any topology.</summary>
+    public ConcurrentQueue<RequestFailurePoint> RequestPoints { get; } = [];
 
     /// <summary>The points that take the place of these when their test has ended; null for none.</summary>
     public LocalFailurePoints? Successor { get; set; }
@@ -70,14 +92,6 @@ internal sealed class LocalFailurePoints : IFailurePointTarget
 
     public Deadline GetDeadline(TimeSpan timeout) => _getDeadline(timeout);
 
-    private static Task<string> RespondAsync(string name, CancellationToken cancellationToken)
-    {
-        var points = _current.Value;
-        while (points?.Successor is { } successor)
-        {
-            points = successor;
-        }
-
-        return points?.Set.RespondAsync(new FailurePointHit("", name, name), cancellationToken) ?? Task.FromResult(TestHostClient.Continue);
-    }
+    private static Task<string> RespondAsync(string name, CancellationToken cancellationToken) =>
+        Current?.Set.RespondAsync(new FailurePointHit("", name, name), cancellationToken) ?? Task.FromResult(TestHostClient.Continue);
 }

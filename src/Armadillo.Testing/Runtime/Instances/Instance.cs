@@ -73,7 +73,7 @@ public sealed class Instance : IInstanceInfo
     /// </summary>
     public ConnectionSelection Connections => new(this);
 
-    /// <summary>The failure points of a .NET application, or of a server whose kit offers them.</summary>
+    /// <summary>The failure points at the requests to the instance, and the named ones of a .NET application or a server.</summary>
     public FailurePointSet FailurePoints => _parts.FailurePoints.Set;
 
     /// <summary>The instance's directories.</summary>

@@ -1,9 +1,10 @@
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Links;
 
 namespace Armadillo.Testing.Instances;
 
 /// <summary>Connects the failure points of an instance to its process.</summary>
-internal sealed class InstanceFailurePoints : IFailurePointTarget
+internal sealed class InstanceFailurePoints : IRequestTarget
 {
     private const string HooksVariable = "DOTNET_STARTUP_HOOKS";
 
@@ -12,7 +13,7 @@ internal sealed class InstanceFailurePoints : IFailurePointTarget
     public InstanceFailurePoints(InstanceParts parts)
     {
         _parts = parts;
-        Set = new FailurePointSet(this);
+        Set = new FailurePointSet(this, new RequestScope([this], database: null));
     }
 
     public FailurePointSet Set { get; }
@@ -29,6 +30,10 @@ internal sealed class InstanceFailurePoints : IFailurePointTarget
     public int? ListenerPort { get; private set; }
 
     public TimeProvider Time => _parts.Host.Time;
+
+    public RequestFailurePoints RequestPoints => _parts.Host.RequestPoints;
+
+    public bool HasProtocol => _parts.Plan.Spec.CreateProtocol is not null;
 
     /// <summary>Returns the listener for the next launch; null when the instance has no failure points.</summary>
     public FailurePointListener? Listen()
@@ -81,6 +86,40 @@ internal sealed class InstanceFailurePoints : IFailurePointTarget
         run.IsKillRequested = true;
         return _parts.Stop.KillAsync(run, CancellationToken.None);
     }
+
+    public LinkTarget GetLink()
+    {
+        var links = RequestPoints.Links?.Callers.Endpoints.FirstOrDefault(endpoint => endpoint.Name == Name)?.Targets;
+        if (links is null or [{ IsObserved: false }, ..])
+        {
+            throw new InvalidOperationException(
+                $"The requests to {Name} are not observed, so no failure point can select them. Put [ObserveConnections] on the class of "
+                + "the fixture, or on a class derived from it: [ObserveConnections] public sealed class Servers : TheFixture;");
+        }
+
+        return links is [var first, ..]
+            ? first
+            : throw new InvalidOperationException(
+                $"No failure point can select the requests to {Name}, because {_parts.Plan.Upstream?.Obstacle ?? "it has no TCP port"}.");
+    }
+
+    public void CheckCrash()
+    {
+        _parts.ThrowIfExternal("a crash");
+        _parts.Plan.CallbackServer?.Require("killed", nameof(StartedServer.Kill));
+    }
+
+    public async Task CrashWithReportAsync(string cause)
+    {
+        var run = _parts.Run!;
+        run.InjectedCrash ??= cause;
+        run.IsKillRequested = true;
+        _parts.Plan.CallbackServer?.RequestKill();
+        await run.Process.KillTreeAsync(CancellationToken.None).ConfigureAwait(false);
+        await run.ExitHandled.Task.ConfigureAwait(false);
+    }
+
+    public string HideSecrets(string text) => _parts.Host.Secrets.Apply(text);
 
     public void Note(string text) => _parts.Note(text);
 

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Disks;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.Plans;
 using Armadillo.Testing.Readiness;
@@ -27,6 +28,8 @@ internal sealed record InstanceHost(string Topology, EventLog Events, Deadlines 
     public required SanitizerFindings Sanitizers { get; init; }
 
     public required TopologyDisks Disks { get; init; }
+
+    public required RequestFailurePoints RequestPoints { get; init; }
 
     /// <summary>Returns what starts an instance in a container.</summary>
     public required Func<IProcessLauncher> GetContainerLauncher { get; init; }

@@ -25,6 +25,9 @@ internal sealed class InstanceRun(IServerProcess process, long launchTimestamp, 
     /// <summary>The crash report, if it crashed; set before <see cref="ExitHandled"/>.</summary>
     public CrashReport? Crash { get; set; }
 
+    /// <summary>Describes the failure point that kills it, so that its exit is an expected crash; null for none.</summary>
+    public string? InjectedCrash { get; set; }
+
     /// <summary>The sanitizer reports that were new at its exit; earlier ones were collected while it ran.</summary>
     public IReadOnlyList<SanitizerReport> SanitizerReports { get; set; } = [];
 

@@ -55,6 +55,7 @@ internal static class CrashAnalysis
         // For an exit that a test expects, nobody needs them, and a .NET exception has its own.
         var wantsStacks = !isExpected && parts.Services.CrashOptions.StackTimeout > TimeSpan.Zero && causes is not [.., { Kind: FailureMessage.DotnetException }];
         var (core, stacks) = await ReadStacksAsync(parts, instance, exit, exit.Time - uptime - LaunchMargin, wantsStacks).ConfigureAwait(false);
+        var injectedCrash = instance.Parts.Run?.InjectedCrash is { } cause ? secrets.Apply(cause) : null;
         return new CrashReport
         {
             Secrets = secrets,
@@ -64,7 +65,9 @@ internal static class CrashAnalysis
             ServerDescription = parts.ServerDescription,
             Process = instance.LastProcess ?? spec.External?.Process ?? default,
             Exit = exit,
-            Meaning = await meaning.ConfigureAwait(false) ?? await DescribeBackgroundProcessAsync(instance, exit).ConfigureAwait(false) ?? CrashHints.Explain(exit, causes),
+            Meaning = injectedCrash ?? await meaning.ConfigureAwait(false)
+                ?? await DescribeBackgroundProcessAsync(instance, exit).ConfigureAwait(false) ?? CrashHints.Explain(exit, causes),
+            WasInjected = injectedCrash is not null,
             Uptime = uptime,
             CommandLine = secrets.Apply(instance.Plan.CommandLine),
             RestartCommand = spec.IsLaunched ? secrets.Apply(StartCommand.Compose(instance.Plan)) : null,

@@ -159,12 +159,16 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
     public Func<ProcessExit, TimeSpan, Task<CrashReport>>? TakeExpectedExitHandler(Instance instance)
     {
         // One that ran when its crash was expected may not fail at a later start.
-        if (_expectations.FirstOrDefault(e => e.Instance == instance && (e.IsForStart || instance.State != InstanceState.Starting)) is not { } expectation)
+        var expectation = _expectations.Find(e => e.Instance == instance && (e.IsForStart || instance.State != InstanceState.Starting));
+        if (expectation is not null)
+        {
+            Forget(expectation);
+        }
+        else if (instance.Parts.Run?.InjectedCrash is null)
         {
             return null;
         }
 
-        Forget(expectation);
         return async (exit, uptime) =>
         {
             var report = await CrashAnalysis.AnalyzeAsync(parts, instance, exit, uptime, isExpected: true).ConfigureAwait(false);
@@ -174,7 +178,7 @@ internal sealed class Crashes(TopologyParts parts) : ICrashReports, ICrashHandle
                 _reports = _reports.Add(report);
             }
 
-            expectation.SetReport(report);
+            expectation?.SetReport(report);
             return report;
         };
     }

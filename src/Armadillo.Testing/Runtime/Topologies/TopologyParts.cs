@@ -45,6 +45,7 @@ internal sealed class TopologyParts : IDisposable
             Hangs = Hangs,
             Sanitizers = Sanitizers,
             Disks = Disks,
+            RequestPoints = new RequestFailurePoints(() => Links),
             GetContainerLauncher = () => Containers.Launcher,
             SetInstanceDown = (name, isDown) => Links?.SetInstanceDown(name, isDown),
             IsContinued = plan.IsContinued,

@@ -40,7 +40,10 @@ public sealed class TestScope
         };
         SetUp = fixtures.SetUp;
         _failurePoints = new LocalFailurePoints(
-            assemblyRun.Services.GetRequiredService<TimeProvider>(), NoteOnTimelines, assemblyRun.GetDeadline);
+            assemblyRun.Services.GetRequiredService<TimeProvider>(), NoteOnTimelines, assemblyRun.GetDeadline)
+        {
+            RunningTest = run,
+        };
         _owner = ResourceOwner.ForTest(run.Test.DisplayName);
     }
 
@@ -153,6 +156,8 @@ public sealed class TestScope
         var points = _failurePoints.Set.Points;
         await _failurePoints.Set.RemoveAsync(points, CancellationToken.None).ConfigureAwait(false);
         FailurePointResults.Report(points, end);
+        _failurePoints.RunningTest = null;
+        await Task.WhenAll(_failurePoints.RequestPoints.Select(point => point.StopAsync())).ConfigureAwait(false);
         if (_assemblyRun.SuiteSweep is { } sweep)
         {
             var hasFailed = end.Outcome == TestOutcome.Failed;
@@ -160,6 +165,9 @@ public sealed class TestScope
         }
 
         await Leases.EndAsync(end, hasRun: true).ConfigureAwait(false);
+
+        // A test that has only created a database on a fixture has no lease, whose steps would have done this.
+        RequestPointResults.Report(_failurePoints.RequestPoints, end, _run, mayHaveMissed: false);
         await _services.DisposeAsync(end.Problems).ConfigureAwait(false);
         _owner.End();
         if (end.Problems.All.OfType<InstanceCrashedException>().FirstOrDefault() is { } crash)

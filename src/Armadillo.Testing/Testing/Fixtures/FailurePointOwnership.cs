@@ -53,6 +53,9 @@ public static class FailurePointOwnership
         topology.Parts.HeldFailurePoints.RemoveFromSetUp(point);
     }
 
+    /// <summary>Lets the points at the requests to a fixture's servers follow the same rules.</summary>
+    internal static void ApplyToRequestPoints(Topology topology) => topology.Parts.Host.RequestPoints.Owners = new Owners(topology);
+
     /// <param name="topology">The topology.</param>
     /// <param name="setUp">The set-up that is calling; null for code that serves all tests of the fixture.</param>
     private static bool IsOutsideOfTests(Topology topology, out SetUp? setUp)
@@ -76,5 +79,16 @@ public static class FailurePointOwnership
 
         // Without an adapter, nothing tells a test from other code.
         return AssemblyRun.Current is { TestCount: 0 } && topology.Events.CurrentTest is null;
+    }
+
+    private sealed class Owners(Topology topology) : IFailurePointOwners
+    {
+        public bool TryHold(IHeldFailurePoint point) => topology.TryHold(point);
+
+        public bool TryRelease(IHeldFailurePoint point)
+        {
+            topology.ReleaseByHandle(point);
+            return !topology.Parts.HeldFailurePoints.Contains(point);
+        }
     }
 }

@@ -1,8 +1,8 @@
 namespace Armadillo.Testing;
 
 /// <summary>
-/// Routes the connections to the servers of a fixture through links that read the traffic, so that sweeps find their points and orders
-/// there. It includes <see cref="AllowLinkFaultsAttribute"/>.
+/// Routes the connections to the servers of a fixture through links that read the traffic, so that failure points can select requests,
+/// and sweeps find their points and orders there. It includes <see cref="AllowLinkFaultsAttribute"/>.
 /// </summary>
 /// <remarks>
 /// <para>

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Baselines;
+using Armadillo.Testing.Kits;
 using Armadillo.Testing.TestBeds;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -84,6 +85,7 @@ internal static class TestBedFactory
             var testBed = new TestBed(definition.Fixture.GetType(), services, spec, assemblyRun?.Admission, reports)
             {
                 Summary = assemblyRun?.TimeSummary,
+                OnStarted = FailurePointOwnership.ApplyToRequestPoints,
             };
             var application = definition.GetBaselineApplication()?.Code;
             var isSelfContained = application is not null && ServerHandover.CapturesNothing(application);

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Armadillo.Testing.FailurePoints;
 
 namespace Armadillo.Testing.Kits;
 
@@ -48,6 +49,22 @@ public static class KitServerExtensions
         ArgumentNullException.ThrowIfNull(instance);
         ArgumentNullException.ThrowIfNull(client);
         instance.Parts.Clients.Add(client, afterReset);
+    }
+
+    /// <summary>Returns failure points at the requests to several servers, or to one database. They count their hits together.</summary>
+    /// <param name="servers">The servers, all of one topology. Without any, no point can be set.</param>
+    /// <param name="database">
+    /// The database as <c>IFailurePointReader.Database</c> names it; <see langword="null"/> for all. Tests that run in parallel can set
+    /// points for a database.
+    /// </param>
+    public static FailurePointSet GetFailurePoints(this IEnumerable<Instance> servers, string? database) =>
+        new(target: null, new RequestScope([.. servers.Select(server => server.Parts.FailurePoints)], database));
+
+    /// <summary>Returns whether a failure point is set at the requests to a server, which reaches only those that use its link.</summary>
+    public static bool HasRequestFailurePoints(this Instance instance)
+    {
+        ArgumentNullException.ThrowIfNull(instance);
+        return instance.Parts.Host.RequestPoints.All.Any(point => point.IsOn && point.Scope.Servers.Contains(instance.Parts.FailurePoints));
     }
 
     /// <summary>Whether tests use the topology in parallel, each only with something of its own.</summary>

@@ -43,6 +43,9 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
     /// <summary>Collects the time that the run could have saved; null without an adapter.</summary>
     public TimeSummary? Summary { get; init; }
 
+    /// <summary>Gets each topology when it has started, before any code of the fixture does.</summary>
+    public Action<Topology>? OnStarted { get; init; }
+
     /// <summary>Whether nothing depends on these very servers.</summary>
     public bool CanBeReplaced => _replacementObstacle is null;
 
@@ -157,6 +160,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
         {
             Topology = await (_standby.Value?.TakeOverAsync(topologySpec, reports.OnStarting, cancellationToken) ?? Task.FromResult<Topology?>(null)).ConfigureAwait(false)
                 ?? await services.GetRequiredService<ITopologyStarter>().StartAsync(topologySpec, reports.OnStarting, cancellationToken).ConfigureAwait(false);
+            OnStarted?.Invoke(Topology);
         }
         catch (Exception e)
         {

@@ -37,6 +37,7 @@ internal static class TestSteps
         new ServersWithoutKit(lease),
         new ServerState(lease),
         new FailurePointResults(lease),
+        new RequestPointResults(lease),
         new HeldPointsOn(lease),
     ];
 

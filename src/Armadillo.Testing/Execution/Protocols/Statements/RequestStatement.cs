@@ -15,6 +15,15 @@ public sealed record RequestStatement(StatementOperation Operation)
     /// </summary>
     public bool AreTablesComplete { get; init; }
 
+    /// <summary>
+    /// What the statement does to each whole key or routing key, which stands in <see cref="TableAccess.Table"/>. Failure points compare
+    /// their names with these instead of the <see cref="Tables"/>. Default: none.
+    /// </summary>
+    public IReadOnlyList<TableAccess> Keys { get; init; } = [];
+
+    /// <summary>The number of the text that it comes from, if its request has several, as a batch does. Default: 0.</summary>
+    public int TextIndex { get; init; }
+
     /// <summary>The literals, parameters and keys, in their order. Default: none.</summary>
     public IReadOnlyList<StatementValue> Values { get; init; } = [];
 

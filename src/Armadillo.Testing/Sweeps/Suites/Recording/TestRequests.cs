@@ -39,6 +39,13 @@ internal sealed class TestRequests(
         Func<SweptServers, Func<Task<Housekeeping>>, Task<Housekeeping>> getHousekeepingAsync,
         Func<Task<CapturedRequest>> passAsync)
     {
+        if (Leases.Exists(lease => lease.Topology.Parts.Host.RequestPoints.All.Any(point => point.IsOn)))
+        {
+            // Its copies would run without the failure that its test has arranged.
+            LeaveOut(await passAsync().ConfigureAwait(false), "its test has set a failure point", onlyIfUnsafe: true);
+            return;
+        }
+
         var recorder = new RequestRecorder(host, new RequestState(Leases));
         if (await WaitForTurnAsync(recorder).ConfigureAwait(false) is { } outer)
         {

@@ -1,0 +1,66 @@
+using System.Globalization;
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.MariaDb.Wire;
+
+namespace Armadillo.Testing.RequestFailures;
+
+/// <summary>The errors with which a failure point can make MariaDB or MySQL fail.</summary>
+/// <remarks>
+/// An error undoes its statement and skips the rest of a batch. A deadlock, and any error at a commit, rolls back the whole transaction.
+/// The statement itself does not run, and so uses no value of <c>AUTO_INCREMENT</c>.
+/// See https://mariadb.com/kb/en/mariadb-error-code-reference/.
+/// </remarks>
+/// <example><c>SetAsync(Requests.Writing("orders"), MariaDbErrors.Deadlock.Once())</c></example>
+public static class MariaDbErrors
+{
+    /// <summary>The protocol allows a message of this many bytes.</summary>
+    private const int MaxMessageLength = 512;
+
+    /// <summary>1213, <c>ER_LOCK_DEADLOCK</c>. It rolls back the transaction.</summary>
+    public static Fail Deadlock { get; } = Fail.With(
+        new MariaDbError("deadlock", 1213, "40001", static _ => "Deadlock found when trying to get lock; try restarting transaction"));
+
+    /// <summary>1205, <c>ER_LOCK_WAIT_TIMEOUT</c>. The transaction goes on, as it does without <c>innodb_rollback_on_timeout</c>.</summary>
+    public static Fail LockWaitTimeout { get; } = Fail.With(
+        new MariaDbError("lock wait timeout", 1205, "HY000", static _ => "Lock wait timeout exceeded; try restarting transaction"));
+
+    /// <summary>1290, <c>ER_OPTION_PREVENTS_STATEMENT</c>, as on a server with <c>read_only</c>. Writes and commits get it.</summary>
+    public static Fail ReadOnly { get; } = Fail.With(new MariaDbError("read only", 1290, "HY000", DescribeReadOnly) { AffectsReads = false });
+
+    /// <summary>1062, <c>ER_DUP_ENTRY</c>. Only writes get it.</summary>
+    /// <param name="key">The key as the message names it, for example <c>PRIMARY</c>, or in MySQL <c>orders.PRIMARY</c>.</param>
+    /// <param name="entry">The duplicate value. Default: empty.</param>
+    public static Fail DuplicateKey(string key, string entry = "")
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        ArgumentNullException.ThrowIfNull(entry);
+        var message = $"Duplicate entry '{entry}' for key '{key}'";
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(message.Length, MaxMessageLength, nameof(entry));
+        return Fail.With(new MariaDbError("duplicate key", 1062, "23000", _ => message) { AffectsReads = false, AffectsCommits = false });
+    }
+
+    /// <summary>
+    /// Any error. 1020, 1206, 1213 and 3101 roll back the transaction, and 1053, 1152, 1927 and 4031 close the connection, as they do in
+    /// the server.
+    /// </summary>
+    /// <param name="number">The number, from 1 to 65534.</param>
+    /// <param name="message">The message, of at most 512 characters.</param>
+    /// <param name="sqlState">The SQLSTATE of five digits or capital letters. Default: the general <c>HY000</c>.</param>
+    public static Fail Error(int number, string message, string sqlState = "HY000")
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(number);
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(number, ushort.MaxValue);
+        ArgumentException.ThrowIfNullOrEmpty(message);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(message.Length, MaxMessageLength, nameof(message));
+        ArgumentNullException.ThrowIfNull(sqlState);
+        if (sqlState.Length != 5 || !sqlState.All(character => char.IsAsciiDigit(character) || char.IsAsciiLetterUpper(character)))
+        {
+            throw new ArgumentException($"'{sqlState}' is no SQLSTATE, which has five digits or capital letters.", nameof(sqlState));
+        }
+
+        return Fail.With(new MariaDbError(string.Create(CultureInfo.InvariantCulture, $"error {number}"), number, sqlState, _ => message));
+    }
+
+    private static string DescribeReadOnly(string product) =>
+        $"The {product} server is running with the --read-only option so it cannot execute this statement";
+}

@@ -1,0 +1,46 @@
+using System.Text;
+using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
+
+namespace Armadillo.Testing.MariaDb.Wire;
+
+/// <summary>An error that a failure point injects. See https://mariadb.com/kb/en/err_packet/.</summary>
+/// <param name="name">What messages call it.</param>
+/// <param name="number">Its number.</param>
+/// <param name="sqlState">Its SQLSTATE.</param>
+/// <param name="getMessage">Gets the name of the product, and returns the message.</param>
+internal sealed class MariaDbError(string name, int number, string sqlState, Func<string, string> getMessage) : ServerError(name)
+{
+    public override string ServerKind => "MariaDB and MySQL";
+
+    /// <summary>Whether a plain query can get it. Default: yes.</summary>
+    public bool AffectsReads { get; init; } = true;
+
+    /// <summary>Whether a commit can get it. Default: yes.</summary>
+    public bool AffectsCommits { get; init; } = true;
+
+    /// <summary>A changed record under snapshot isolation, a full lock table, a deadlock, and a rollback by group replication.</summary>
+    private bool RollsBackTransaction => number is 1020 or 1206 or 1213 or 3101;
+
+    /// <summary>A shutdown, an aborted or killed connection, and a disconnection after inactivity.</summary>
+    private bool EndsConnection => number is 1053 or 1152 or 1927 or 4031;
+
+    public override bool BelongsTo(IWireProtocol? protocol) => protocol is MariaDbProtocol;
+
+    public override string? FindReasonToIgnore(ErrorSite site) => site.Statement.Operation switch
+    {
+        _ when EndsConnection => null,
+        StatementOperation.Begin or StatementOperation.Rollback => "the server does not fail at that statement",
+        StatementOperation.Commit when !AffectsCommits => $"the server never responds to a commit with '{this}'",
+        StatementOperation.Read when !AffectsReads => $"the server never responds to a read with '{this}'",
+        _ => null,
+    };
+
+    public override ErrorInjection Inject(ErrorSite site)
+    {
+        var message = getMessage(((MariaDbReader)site.Reader).IsMariaDb ? "MariaDB" : "MySQL");
+        byte[] error = [0xFF, (byte)number, (byte)(number >> 8), .. Encoding.UTF8.GetBytes($"#{sqlState}{message}")];
+        var rollsBack = !EndsConnection && (RollsBackTransaction || site.Statement.Operation == StatementOperation.Commit);
+        return MariaDbInjection.Create(site, error, rollsBack, EndsConnection);
+    }
+}

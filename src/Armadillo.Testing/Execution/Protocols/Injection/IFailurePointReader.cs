@@ -1,0 +1,19 @@
+namespace Armadillo.Testing.Protocols.Injection;
+
+/// <summary>What a <see cref="ProtocolReader"/> can add for failure points. A reader without it supports points of whole servers.</summary>
+public interface IFailurePointReader
+{
+    /// <summary>The database of the request that was read last; <see langword="null"/> when it is unknown.</summary>
+    string? Database { get; }
+
+    /// <summary>Whether only a part of the server's last message has arrived. A point waits for the rest. Default: no.</summary>
+    bool IsWithinResponse => false;
+
+    /// <summary>
+    /// Returns the bytes that the server gets for a request. A reader adds what the server has missed, because an injected error has
+    /// replaced an earlier request. Default: the same bytes.
+    /// </summary>
+    /// <param name="request">The request.</param>
+    /// <param name="bytes">All bytes of the request.</param>
+    byte[] Amend(ProtocolRequest request, byte[] bytes) => bytes;
+}

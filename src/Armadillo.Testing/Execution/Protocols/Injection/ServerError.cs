@@ -1,0 +1,35 @@
+namespace Armadillo.Testing.Protocols.Injection;
+
+/// <summary>
+/// An error that a failure point can inject into the protocol of a server. A kit derives from it, and offers its errors to tests through
+/// <c>Fail.With</c>. The methods run on the thread of the links, and must not block.
+/// </summary>
+/// <param name="name">What messages call the error, for example <c>deadlock</c>.</param>
+public abstract class ServerError(string name)
+{
+    /// <summary>The kind of server that has this error, for messages.</summary>
+    public abstract string ServerKind { get; }
+
+    /// <summary>Returns whether a server with a protocol has this error.</summary>
+    /// <param name="protocol">The protocol; <see langword="null"/> for a server without a kit, which is taken to speak HTTP.</param>
+    public abstract bool BelongsTo(IWireProtocol? protocol);
+
+    /// <summary>
+    /// Returns why the server would never respond to a statement with this error; <see langword="null"/> if it might, which is the default.
+    /// The point then ignores the statement.
+    /// </summary>
+    /// <param name="site">The statement.</param>
+    public virtual string? FindReasonToIgnore(ErrorSite site) => null;
+
+    /// <summary>Returns whether the server goes on with the other statements of the request after this error. Default: no.</summary>
+    /// <param name="site">The first statement that fails.</param>
+    public virtual bool FailsStatementsSeparately(ErrorSite site) => false;
+
+    /// <summary>Returns how the request fails, so that it leaves what the server's own error would leave.</summary>
+    /// <param name="site">The statements that fail.</param>
+    /// <exception cref="NotSupportedException">That is not possible. The request passes, and the test fails with the message.</exception>
+    public abstract ErrorInjection Inject(ErrorSite site);
+
+    /// <inheritdoc/>
+    public override string ToString() => name;
+}

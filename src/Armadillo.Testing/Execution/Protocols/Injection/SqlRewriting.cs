@@ -1,0 +1,51 @@
+using System.Text;
+
+namespace Armadillo.Testing.Protocols.Injection;
+
+/// <summary>Replaces one statement in an SQL text that may have several.</summary>
+public static class SqlRewriting
+{
+    /// <summary>Returns the text with another statement in place of one. The other bytes stay as they are, in any encoding.</summary>
+    /// <param name="sql">The text.</param>
+    /// <param name="hasBackslashEscapes">Whether it is the dialect with backslashes in strings and <c>#</c> comments.</param>
+    /// <param name="index">The position of the statement among those that are not empty.</param>
+    /// <param name="replacement">The other statement, in ASCII.</param>
+    /// <exception cref="NotSupportedException">The statement may be a part of another one, or follows an upload.</exception>
+    public static byte[] ReplaceStatement(ReadOnlySpan<byte> sql, bool hasBackslashEscapes, int index, string replacement)
+    {
+        // Latin-1 has one character for each byte, so positions in the text are positions in the request.
+        var text = Encoding.Latin1.GetString(sql);
+        var positions = new List<Range>();
+        var statements = SqlTokens.Split(text, hasBackslashEscapes, keepsStrings: false, positions);
+        if (index >= statements.Count)
+        {
+            throw new NotSupportedException("the request is too long to find the statement in it");
+        }
+
+        var earlier = statements.Take(index).Select(tokens => tokens.ConvertAll(token => token.ToUpperInvariant())).ToList();
+        if (earlier.Exists(OpensBlock))
+        {
+            throw new NotSupportedException("the statement may be a part of a compound statement or of a definition");
+        }
+
+        if (earlier.Exists(AsksForUpload))
+        {
+            throw new NotSupportedException("an earlier statement of the request waits for data from the client");
+        }
+
+        var earlierCount = earlier.Sum(tokens => tokens.Count);
+        var before = index == 0 ? "" : text[..positions[earlierCount - 1].End] + ";";
+        var after = text[positions[earlierCount + statements[index].Count - 1].End..];
+        return Encoding.Latin1.GetBytes(before + replacement + after);
+    }
+
+    private static bool OpensBlock(List<string> words) => words switch
+    {
+        ["BEGIN", "NOT", ..] or [_, ":", ..] or ["IF" or "CASE" or "LOOP" or "WHILE" or "REPEAT" or "FOR", ..] => true,
+        ["CREATE" or "ALTER", ..] => words.Contains("BEGIN") || words.Count(word => word == "(") > words.Count(word => word == ")"),
+        _ => false,
+    };
+
+    private static bool AsksForUpload(List<string> words) =>
+        (words[0] == "COPY" && words.Contains("STDIN")) || (words[0] == "LOAD" && words.Contains("LOCAL"));
+}

@@ -1,0 +1,150 @@
+using System.Globalization;
+using System.Text;
+using Armadillo.Testing.Links;
+using Armadillo.Testing.Protocols;
+
+namespace Armadillo.Testing.FailurePoints;
+
+/// <summary>
+/// What has arrived at a failure point without hitting it, for the message that says so. It keeps names and no values. Safe for use from
+/// several threads.
+/// </summary>
+internal sealed class ArrivedRequests
+{
+    private const int MaxLines = 30;
+    private const int MaxNames = 5;
+
+    private readonly Lock _lock = new();
+    private readonly OrderedDictionary<string, int> _requests = [];
+    private readonly OrderedDictionary<string, int> _ignored = [];
+    private readonly SortedSet<string> _unreadable = new(StringComparer.Ordinal);
+    private int _unlistedCount;
+
+    /// <summary>Whether requests have arrived for other databases than the point's.</summary>
+    public bool HasOtherDatabases { get; set; }
+
+    /// <summary>A server that has got requests after its restart had ended the point; null for none.</summary>
+    public string? RestartedServer { get; set; }
+
+    /// <summary>Names one statement of a request, with what it reads and writes.</summary>
+    public static string Describe(ProtocolRequest request, int index)
+    {
+        var statement = request.NewStatements[index];
+        var name = statement.IsSql ? NameSql(statement) : request.Name;
+        var accesses = statement.Keys.Count > 0 ? statement.Keys : statement.Tables;
+        if (accesses.Count == 0)
+        {
+            return name;
+        }
+
+        var parts = accesses.GroupBy(access => access.Kind == TableAccessKind.Read ? "reads" : "writes", GetName)
+            .Select(group => $"{group.Key} {string.Join(", ", group.Distinct().Take(MaxNames))}");
+        return $"{name} ({string.Join("; ", parts)})";
+
+        string GetName(TableAccess access) => statement.Keys.Count > 0 ? RequestNames.Generalize(access.Table) : access.Table;
+    }
+
+    public void Add(ProtocolRequest request)
+    {
+        foreach (var (index, statement) in request.NewStatements.Index())
+        {
+            if (statement.Operation != StatementOperation.Session)
+            {
+                Count(_requests, Describe(request, index));
+            }
+        }
+    }
+
+    /// <summary>Notes a statement that the point has selected, and that could not get its error.</summary>
+    public void AddIgnored(ProtocolRequest request, int index, string reason) => Count(_ignored, $"{Describe(request, index)}: {reason}");
+
+    public void AddUnreadable(ConnectionTap connection)
+    {
+        lock (_lock)
+        {
+            var reason = connection.UnreadableReason;
+            _unreadable.Add($"A connection to {connection.Target.Server} cannot be read, because {reason}. {GetRemedy(connection)}".TrimEnd());
+        }
+    }
+
+    /// <param name="hasSelected">Whether the point has selected any statement.</param>
+    public string Explain(bool hasSelected)
+    {
+        lock (_lock)
+        {
+            var text = new StringBuilder().AppendJoin(' ', _unreadable);
+            if (RestartedServer is { } server)
+            {
+                text.Append(CultureInfo.InvariantCulture, $" A restart of {server} has ended the point; AcrossRestarts() prevents that.");
+            }
+
+            if (text.Length == 0 && !hasSelected && _requests.Count + _ignored.Count == 0)
+            {
+                text.Append(HasOtherDatabases
+                    ? "Only requests for other databases have arrived."
+                    : "No request has arrived. The code under test must use the connection string, Address, HttpClient or ClientEndpoint, "
+                        + "because Endpoint and the library's own requests go around the link.");
+            }
+
+            AppendList(text, "It has selected these, and let them pass:", _ignored);
+            AppendList(text, "These have arrived, and it has not selected them:", _requests);
+            if (_unlistedCount > 0)
+            {
+                text.AppendLine().Append(CultureInfo.InvariantCulture, $"  and {_unlistedCount} more");
+            }
+
+            return text.ToString().Trim();
+        }
+    }
+
+    private static string NameSql(RequestStatement statement)
+    {
+        if (statement.Outline is not { } outline)
+        {
+            return "SQL that is too long to read";
+        }
+
+        var verb = new string([.. outline.TrimStart('(', ' ').TakeWhile(char.IsAsciiLetter)]).ToUpperInvariant();
+        return statement.Routine is null ? verb : $"{verb} {statement.Routine}";
+    }
+
+    private static string GetRemedy(ConnectionTap connection) => (connection.UnreadableReason, connection.Target.Protocol) switch
+    {
+        ("it uses TLS", { PlainTextSettings: { } settings }) => $"Add {settings} to the client's connection string.",
+        ("it uses TLS", null or HttpWireProtocol) => "Use an http:// address, and let the server listen without a certificate.",
+        ("it uses TLS", _) => "Turn off TLS in the client's connection string.",
+        ("it uses GSS encryption", _) => "Add GSS Encryption Mode=Disable to the client's connection string.",
+        ("it uses compression", _) => "Remove the compression from the client's connection string.",
+        ("it uses HTTP/2", _) => "Let the client use HTTP/1.1, as with DefaultRequestVersion = HttpVersion.Version11.",
+        ("its protocol is unknown", null) => "If a kit has a class for that protocol, add Protocol = new …Protocol() to the server's spec.",
+        _ => "",
+    };
+
+    private static void AppendList(StringBuilder text, string heading, OrderedDictionary<string, int> lines)
+    {
+        if (lines.Count > 0)
+        {
+            text.AppendLine().Append(heading);
+        }
+
+        foreach (var (line, count) in lines)
+        {
+            text.AppendLine().Append(CultureInfo.InvariantCulture, $"  {count} × {line}");
+        }
+    }
+
+    private void Count(OrderedDictionary<string, int> lines, string line)
+    {
+        lock (_lock)
+        {
+            if (lines.TryGetValue(line, out var count) || lines.Count < MaxLines)
+            {
+                lines[line] = count + 1;
+            }
+            else
+            {
+                _unlistedCount++;
+            }
+        }
+    }
+}

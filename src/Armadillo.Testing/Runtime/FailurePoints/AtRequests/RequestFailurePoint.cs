@@ -1,0 +1,316 @@
+using System.Diagnostics;
+using Armadillo.Testing.Callbacks;
+using Armadillo.Testing.Links;
+using Armadillo.Testing.RequestFailures;
+
+namespace Armadillo.Testing.FailurePoints;
+
+/// <summary>A point at some requests to a server. The loop of the links acts for it, and the test controls it.</summary>
+internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestScope scope)
+    : ActiveFailurePoint(requests.ToString(), fail, scope.Servers[0]), IHeldFailurePoint
+{
+    private static readonly TimeSpan _predicateTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+    private readonly List<HeldRequest> _held = [];
+    private readonly List<Task> _crashes = [];
+
+    /// <summary>The process of each server to which the point applies. A server that had none gets its next one.</summary>
+    private readonly Dictionary<IRequestTarget, object?> _runs = [];
+
+    private readonly TaskCompletionSource<Exception> _problem = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _isOn;
+
+    public RequestScope Scope => scope;
+
+    public bool IsOn => _isOn;
+
+    /// <summary>The test that has set it; null for other code.</summary>
+    public object? Test { get; set; }
+
+    /// <summary>Whether a fixture or a set-up has set it for each of its tests.</summary>
+    public bool IsHeld { get; set; }
+
+    /// <summary>Starts anew for each test that a held point is turned on for.</summary>
+    public HitCounter Counter { get; private set; } = new(fail);
+
+    public ArrivedRequests Arrivals { get; private set; } = new();
+
+    /// <summary>Why the point could not do what it was set for; null when nothing has gone wrong.</summary>
+    public Exception? Problem => _problem.Task.IsCompleted ? _problem.Task.Result : null;
+
+    /// <summary>Whether it was holding a request of another instance when it was stopped. That instance would go on with the work.</summary>
+    public bool HasInterruptedInstance { get; private set; }
+
+    internal override bool WasMissed => Counter.Hits == 0 && Problem is null;
+
+    private protected override int KnownHits => Counter.Hits;
+
+    private protected override string Location => scope.ToString();
+
+    private RequestFailurePoints Registry => scope.Servers[0].RequestPoints;
+
+    private TopologyLinks Links => Registry.Links!;
+
+    public void TurnOn()
+    {
+        lock (_lock)
+        {
+            (Counter, Arrivals, HasInterruptedInstance) = (new HitCounter(Fail), new ArrivedRequests(), false);
+            foreach (var server in scope.Servers)
+            {
+                _runs[server] = server.CurrentRun;
+            }
+
+            _isOn = true;
+        }
+
+        Registry.Publish();
+        Note($"set: {Fail}");
+    }
+
+    /// <summary>Turns the point off, and breaks the connections of the requests that it holds, so that they never reach the server.</summary>
+    public Task StopAsync()
+    {
+        return TurnOffAsync(Break);
+
+        void Break(WireExchange exchange)
+        {
+            HasInterruptedInstance |= !exchange.IsAbandoned && !exchange.Connection.Target.IsForTests;
+            exchange.Connection.Break();
+        }
+    }
+
+    /// <summary>Removes a stopped point from its topology.</summary>
+    /// <returns>False when that has been done before.</returns>
+    public bool TryForget() => Registry.Remove(this);
+
+    /// <summary>Returns the positions of the statements that it selects in a request.</summary>
+    public List<int> Select(WireExchange exchange)
+    {
+        if (!_isOn || Problem is not null || scope.FindServer(exchange.Connection.Target) is not { } server)
+        {
+            return [];
+        }
+
+        if (exchange.Connection.UnreadableReason is not null)
+        {
+            Arrivals.AddUnreadable(exchange.Connection);
+            return [];
+        }
+
+        if (scope.Database is not null && exchange.Database != scope.Database)
+        {
+            Arrivals.HasOtherDatabases = true;
+            return [];
+        }
+
+        if (!AppliesToRunOf(server))
+        {
+            Arrivals.RestartedServer = server.Name;
+            return [];
+        }
+
+        var selected = requests.RunsUserCode ? SelectGuarded(exchange) : requests.Select(exchange.Request);
+        if (selected.Count == 0)
+        {
+            Arrivals.Add(exchange.Request);
+        }
+
+        return selected;
+    }
+
+    public void CountHit(WireExchange exchange, int index, HitCounter counter)
+    {
+        GetServer(exchange).Note($"failure point '{Name}' hit by {ArrivedRequests.Describe(exchange.Request, index)}: {Fail}");
+        counter.Count();
+    }
+
+    public void Hold(WireExchange exchange)
+    {
+        lock (_lock)
+        {
+            var timer = Fail.Action == FailAction.Delay ? Links.PostAfter(Fail.Duration, () => EndDelay(exchange)) : null;
+            _held.Add(new HeldRequest(exchange, timer));
+        }
+    }
+
+    public void Crash(WireExchange exchange, int index, HitCounter counter)
+    {
+        var server = GetServer(exchange);
+        var request = ArrivedRequests.Describe(exchange.Request, index);
+        server.Note($"failure point '{Name}' hit by {request}: {Fail}");
+        lock (_lock)
+        {
+            _crashes.Add(Task.Run(CrashAsync, CancellationToken.None));
+        }
+
+        async Task CrashAsync()
+        {
+            try
+            {
+                await server.CrashWithReportAsync($"killed by the failure point '{Name}' at {request}").ConfigureAwait(false);
+                counter.Count();
+            }
+            catch (Exception e)
+            {
+                Refuse(exchange, e);
+            }
+
+            Links.Post(exchange.Connection.Break);
+        }
+    }
+
+    /// <summary>Makes the test fail, because the point could not act on a request. It selects nothing from then on.</summary>
+    public void Refuse(WireExchange exchange, Exception cause)
+    {
+        var message = $"The {this} cannot be applied to {exchange.Request.Name}, because {cause.Message.TrimEnd('.')}.";
+        Report(cause is NotSupportedException
+            ? new NotSupportedException(HideSecrets(message))
+            : new InvalidOperationException(HideSecrets($"The {this} failed at {exchange.Request.Name}: {cause.GetFirstLine()}"), cause));
+    }
+
+    public override async Task<int> CountHitsAsync(CancellationToken cancellationToken = default)
+    {
+        Task[] crashes;
+        lock (_lock)
+        {
+            crashes = [.. _crashes];
+        }
+
+        await Task.WhenAll(crashes).WaitAsync(cancellationToken).ConfigureAwait(false);
+        return KnownHits;
+    }
+
+    public override void ReleaseOne()
+    {
+        var first = Take(count: 1).FirstOrDefault()
+            ?? throw new InvalidOperationException($"The {this} holds no request. Wait for a hit first.");
+        Links.Post(first.EndPause);
+    }
+
+    public override void Release() => Take(int.MaxValue).ForEach(exchange => Links.Post(exchange.EndPause));
+
+    Task<bool> IHeldFailurePoint.ConfirmAsync(CancellationToken cancellationToken) => Task.FromResult(true);
+
+    Task IHeldFailurePoint.TurnOnAsync(CancellationToken cancellationToken)
+    {
+        TurnOn();
+        return Task.CompletedTask;
+    }
+
+    Task IHeldFailurePoint.TurnOffAsync(CancellationToken cancellationToken) => StopAsync();
+
+    internal override Task ClearAsync(CancellationToken cancellationToken)
+    {
+        if (IsHeld && Registry.Owners!.TryRelease(this))
+        {
+            TryForget();
+        }
+
+        return TurnOffAsync(static exchange => exchange.EndPause());
+    }
+
+    internal override string ExplainMiss() => HideSecrets($"{Counter.DescribeDeclined()} {Arrivals.Explain(Counter.Passes > 0)}".Trim());
+
+    private protected override async Task WaitCoreAsync(int count, CancellationToken cancellationToken)
+    {
+        var hits = Counter.WaitAsync(count, cancellationToken);
+        if (await Task.WhenAny(hits, _problem.Task).ConfigureAwait(false) != hits)
+        {
+            throw Problem!;
+        }
+
+        await hits.ConfigureAwait(false);
+    }
+
+    private async Task TurnOffAsync(Action<WireExchange> endHeld)
+    {
+        if (Interlocked.Exchange(ref _isOn, false))
+        {
+            Note("cleared");
+        }
+
+        // On the loop, so that a request which it is just deciding about is not left behind.
+        Links.Post(() => Take(int.MaxValue).ForEach(endHeld));
+        Registry.Publish();
+        await CountHitsAsync(CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <summary>Runs the test's predicate on another thread, so that one which never returns does not stop all links for good.</summary>
+    private List<int> SelectGuarded(WireExchange exchange)
+    {
+        var selection = Task.Factory.StartNew(
+            () => requests.Select(exchange.Request), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        try
+        {
+            if (selection.Wait(Debugger.IsAttached ? Timeout.InfiniteTimeSpan : _predicateTimeout))
+            {
+                return selection.Result;
+            }
+
+            Report(new TimeoutException(
+                HideSecrets($"The predicate of the {this} has not returned within 5 s. It must not block, or use the servers.")));
+        }
+        catch (AggregateException e)
+        {
+            Refuse(exchange, e.InnerException!);
+        }
+
+        return [];
+    }
+
+    private bool AppliesToRunOf(IRequestTarget server)
+    {
+        lock (_lock)
+        {
+            return Fail.SurvivesRestarts || (_runs[server] ??= server.CurrentRun) == server.CurrentRun;
+        }
+    }
+
+    private void EndDelay(WireExchange exchange)
+    {
+        lock (_lock)
+        {
+            if (_held.RemoveAll(held => held.Exchange == exchange) == 0)
+            {
+                return;
+            }
+        }
+
+        exchange.EndPause();
+    }
+
+    private List<WireExchange> Take(int count)
+    {
+        lock (_lock)
+        {
+            var taken = _held.Take(count).ToList();
+            _held.RemoveRange(0, taken.Count);
+            taken.ForEach(held => held.Timer?.Dispose());
+            return taken.ConvertAll(held => held.Exchange);
+        }
+    }
+
+    private void Report(Exception problem)
+    {
+        if (_problem.TrySetResult(problem))
+        {
+            Target.Note(problem.Message);
+        }
+    }
+
+    private void Note(string text)
+    {
+        foreach (var server in scope.Servers)
+        {
+            server.Note($"failure point '{Name}'{(scope.Database is null ? "" : $" of {scope.Database}")} {text}");
+        }
+    }
+
+    private IRequestTarget GetServer(WireExchange exchange) => scope.FindServer(exchange.Connection.Target)!;
+
+    private string HideSecrets(string text) => scope.Servers[0].HideSecrets(text);
+
+    private sealed record HeldRequest(WireExchange Exchange, IDisposable? Timer);
+}

@@ -91,7 +91,7 @@ create_project() {
             dotnet add reference ../armadillo/src/Armadillo.Testing.Xunit ../armadillo/src/Armadillo.Testing.ArangoDb >/dev/null
             sed -i 's|</Project>|  <Import Project="../armadillo/emulator/InRepository.targets" />\n</Project>|' ./*.csproj
             echo "[assembly: Armadillo.Testing.ArmadilloTestFramework]" > Assembly.cs
-            first_test "IClassFixture<ClusterFixture>" > UnitTest1.cs ;;
+            first_test ": ClusterFixture;" > UnitTest1.cs ;;
         *) echo "Unknown framework '$1'. Use xunit, xunit3, xunit4, nunit, mstest, tunit, servers, postgres, efcore8 or submodule." >&2; exit 64 ;;
     esac
 }

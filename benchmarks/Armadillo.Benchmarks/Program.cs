@@ -34,6 +34,7 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["test-overhead"] = ("a lease, a failure point and an empty test on a running cluster", TestOverhead.RunAsync),
     ["link-latency"] = ("requests, connections and a stream through a link against the direct way", LinkLatency.RunAsync),
     ["observed-link"] = ("queries through a link that reads the protocol against the direct way", ObservedLink.RunAsync),
+    ["unmatched-point"] = ("queries through such a link with and without a point that does not select them", UnmatchedPoint.RunAsync),
     ["emulator-start"] = ("the emulator's roles against a bare web server: spawn to first 200, memory", EmulatorStart.RunAsync),
     ["postgres-start"] = ("PostgreSQL from the cache to the first query of a migrated database", PostgresStart.RunAsync),
     ["test-databases"] = ("a clean database for each test, compared with other ways to get one", TestDatabases.RunAsync),

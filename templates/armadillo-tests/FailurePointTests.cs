@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb;
+using Armadillo.Testing.RequestFailures;
 #if (isXunit)
 using Xunit;
 #endif
@@ -13,19 +14,23 @@ using Microsoft.VisualStudio.TestTools.UnitTesting;
 
 namespace ServerTests1;
 
+// The attribute lets failure points select the requests to the servers.
+[ObserveConnections]
+public sealed class ObservedCluster : ClusterFixture;
+
 #if (isXunit)
-public sealed class FailurePointTests(ClusterFixture cluster, IFailurePoints failurePoints) : IClassFixture<ClusterFixture>
+public sealed class FailurePointTests(ObservedCluster cluster, IFailurePoints failurePoints) : IClassFixture<ObservedCluster>
 #endif
 #if (framework == "nunit")
 [TopologyTests]
-public sealed class FailurePointTests(ClusterFixture cluster, IFailurePoints failurePoints)
+public sealed class FailurePointTests(ObservedCluster cluster, IFailurePoints failurePoints)
 #endif
 #if (framework == "tunit")
-public sealed class FailurePointTests(ClusterFixture cluster, IFailurePoints failurePoints)
+public sealed class FailurePointTests(ObservedCluster cluster, IFailurePoints failurePoints)
 #endif
 #if (framework == "mstest")
 [TopologyTests]
-public sealed partial class FailurePointTests(ClusterFixture cluster, IFailurePoints failurePoints)
+public sealed partial class FailurePointTests(ObservedCluster cluster, IFailurePoints failurePoints)
 #endif
 {
 #if (isXunit)
@@ -37,19 +42,18 @@ public sealed partial class FailurePointTests(ClusterFixture cluster, IFailurePo
 #if (framework == "mstest")
     [TestMethod]
 #endif
-    [RequiresFailurePoints] // Skips the test on a release build of arangod.
-    public async Task An_insert_fails_at_the_failure_point()
+    public async Task An_insert_fails_once_with_a_write_conflict()
     {
         var coordinator = cluster.Coordinators[0];
         await coordinator.CreateCollectionAsync("orders");
-        var leader = (await cluster.Cluster.GetShardsAsync("orders"))[0].Leader!;
 
-        await failurePoints.SetAsync(leader, "RocksDBCollection::insertFail1Always");
+        await failurePoints.SetAsync(Requests.Writing("orders"), ArangoErrors.WriteConflict.Once());
 
 #if (framework == "nunit")
         await Assert.ThatAsync(() => coordinator.InsertAsync("orders", new JsonObject()), Throws.TypeOf<ArangoRequestException>());
 #else
         await Assert.ThrowsAsync<ArangoRequestException>(() => coordinator.InsertAsync("orders", new JsonObject()));
 #endif
+        await coordinator.InsertAsync("orders", new JsonObject());
     }
 }

@@ -1,4 +1,6 @@
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.Postgres;
+using Armadillo.Testing.RequestFailures;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
@@ -98,6 +100,26 @@ public sealed class PostgresImageTests : ContainerTest
         await tests.RunAsync(async () => Assert.Equal(42, await tests.Fixture.RunAsync("SELECT id FROM t")));
     }
 
+    [Fact]
+    [Needs("container-engine")]
+    public async Task Failure_points_inject_an_error_and_a_crash_into_a_container()
+    {
+        await CreateImageAsync();
+        await using var tests = new TestSeries<ObservedInContainer>(() => new());
+        var system = tests.Fixture;
+
+        await tests.RunAsync(async () =>
+        {
+            await system["db"].FailurePoints.SetAsync(Requests.Writing("t"), PostgresErrors.Deadlock);
+            await system["db"].FailurePoints.SetAsync(Requests.Reading("t"), Fail.Crash);
+
+            Assert.Equal("40P01", (await Assert.ThrowsAsync<PostgresException>(() => system.RunAsync("DELETE FROM t"))).SqlState);
+            await Assert.ThrowsAsync<NpgsqlException>(() => system.RunAsync("SELECT id FROM t"));
+            Assert.True(Assert.Single(system.Topology.CrashReports.ForCurrentTest).WasExpected);
+        });
+        await tests.RunAsync(async () => Assert.Equal(42, await system.RunAsync("SELECT id FROM t")));
+    }
+
     private static async Task TestResetsAsync(string? engine, string slowPath)
     {
         await CreateImageAsync();
@@ -192,7 +214,10 @@ public sealed class PostgresImageTests : ContainerTest
         }
     }
 
-    private sealed class InContainer(string? engine, int replicas) : SystemFixture(new PostgresSpec
+    [ObserveConnections]
+    private sealed class ObservedInContainer() : InContainer(engine: null, replicas: 0);
+
+    private class InContainer(string? engine, int replicas) : SystemFixture(new PostgresSpec
     {
         Name = "db",
         Replicas = replicas,

@@ -63,21 +63,20 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
         }
     }
 
-    [Fact]
-    public async Task The_test_with_a_failure_point_is_skipped_on_a_release_build()
-    {
-        var output = await projects["With_xunit"].CheckAsync(
-            "env", "ARMADILLO_ARANGODB__OPTIONS=emulator.failure-tests=false",
-            "dotnet", "test", "--no-build", "--filter", "FailurePointTests", "--logger", "console;verbosity=detailed");
-
-        Assert.Matches(@"Skipped: +1\b", output);
-        Assert.Contains("a build without failure points", output, StringComparison.Ordinal);
-    }
+    [Theory]
+    [InlineData("With_xunit", "FailurePointTests")]
+    [InlineData("With_nunit", "FailurePointTests")]
+    [InlineData("Readme_xunit", "ConflictTests")]
+    [InlineData("Readme_nunit", "ConflictTests")]
+    public async Task The_first_failure_point_works_without_the_debug_API(string project, string filter) => AssertPassed(
+        1,
+        await projects[project].CheckAsync(
+            "env", "ARMADILLO_ARANGODB__OPTIONS=emulator.failure-tests=false", "dotnet", "test", "--no-build", "--filter", filter));
 
     [Theory]
-    [InlineData("xunit", "--filter DiskTests|CrashReportTests|ElectionTests|OrderTests")]
-    [InlineData("xunit3", "--filter-class DiskTests CrashReportTests ElectionTests OrderTests")]
-    [InlineData("nunit", "--filter DiskTests|CrashReportTests|ElectionTests|OrderTests")]
+    [InlineData("xunit", "--filter ConflictTests|CrashReportTests|ElectionTests|OrderTests")]
+    [InlineData("xunit3", "--filter-class ConflictTests CrashReportTests ElectionTests OrderTests")]
+    [InlineData("nunit", "--filter ConflictTests|CrashReportTests|ElectionTests|OrderTests")]
     [Needs("postgres")]
     public async Task The_examples_of_the_README_pass_on_the_newest_version_of_a_framework(string framework, string filter) =>
         AssertPassed(4, await RunTestsAsync($"Readme_{framework}", filter.Split(' ')));

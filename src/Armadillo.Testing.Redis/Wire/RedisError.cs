@@ -28,6 +28,11 @@ internal sealed class RedisError(string text, Func<string, bool, bool> refuses) 
             return "Redis does not fail at that command";
         }
 
+        if (request.Command == "EXEC" && site.Reader is RedisReader { HasTransactionFailed: true })
+        {
+            return "its transaction had failed before";
+        }
+
         var isRefused = request.Command == "EXEC"
             ? request.QueuedCommands.Any(command => refuses(command, false))
             : refuses(request.Command, request.IsQueued);

@@ -33,6 +33,9 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
 
     public bool IsWithinResponse => _responses.IsIncomplete;
 
+    /// <summary>Whether the server has refused to queue a command since the last MULTI, so that the EXEC fails by itself.</summary>
+    public bool HasTransactionFailed { get; private set; }
+
     public override ProtocolRequest? ReadRequest(ref ReadOnlySpan<byte> data)
     {
         _requests.KeepsFurtherStrings = NeedsDetails;
@@ -270,6 +273,7 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
     private ProtocolResponse CreateResponse(RedisRequest request)
     {
         var (type, header) = (_responses.Type, _responses.Header);
+        HasTransactionFailed = request.IsQueued && (HasTransactionFailed || type is '-' or '!');
         if (type is '-' or '!')
         {
             // A script keeps what it has written before its error.

@@ -1,22 +1,25 @@
 using System.Text.Json.Nodes;
 using Armadillo.Testing;
 using Armadillo.Testing.ArangoDb;
+using Armadillo.Testing.RequestFailures;
 
 namespace Examples.Readme.ThreeFixtures;
 
 #region README.md
-public sealed class DiskTests(ClusterFixture cluster, TestDatabase db, IFailurePoints failurePoints) : IClassFixture<ClusterFixture>
+[ObserveConnections]
+public sealed class Cluster : ClusterFixture;
+
+public sealed class ConflictTests(TestDatabase db, IFailurePoints failurePoints) : IClassFixture<Cluster>
 {
     [Fact]
-    public async Task An_insert_fails_when_the_shard_leader_cannot_write()
+    public async Task An_insert_fails_once_with_a_write_conflict()
     {
-        var coordinator = cluster.Coordinators[0];
-        await coordinator.CreateCollectionAsync("orders", database: db.Name);
-        var leader = (await cluster.Cluster.GetShardsAsync("orders", db.Name))[0].Leader!;
+        await db.CreateCollectionAsync("orders");
 
-        await failurePoints.SetAsync(leader, "RocksDBCollection::insertFail1Always");
+        await failurePoints.SetAsync(Requests.Writing("orders"), ArangoErrors.WriteConflict.Once());
 
-        await Assert.ThrowsAsync<ArangoRequestException>(() => coordinator.InsertAsync("orders", new JsonObject(), db.Name));
+        await Assert.ThrowsAsync<ArangoRequestException>(() => db.InsertAsync("orders", new JsonObject()));
+        await db.InsertAsync("orders", new JsonObject());
     }
 }
 

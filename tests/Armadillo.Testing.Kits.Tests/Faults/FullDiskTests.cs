@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using Armadillo.Testing.Etcd;
 using Armadillo.Testing.Postgres;
 using Armadillo.Testing.Redis;
+using Armadillo.Testing.RequestFailures;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
@@ -14,7 +15,7 @@ namespace Armadillo.Testing.Kits.Tests.Faults;
 public sealed class FullDiskTests
 {
     [Fact]
-    public async Task Npgsql_gets_disk_full_and_recovers()
+    public async Task Npgsql_gets_disk_full_as_from_a_failure_point_and_recovers()
     {
         const string Insert = "INSERT INTO sales SELECT generate_series(1, 1000)";
         await using var series = new TestSeries<Till>(static () => new Till());
@@ -23,10 +24,17 @@ public sealed class FullDiskTests
 
         await series.RunAsync(async () =>
         {
+            PostgresException injected;
+            await using (await db.FailurePoints.SetAsync(Requests.Writing("sales"), PostgresErrors.DiskFull))
+            {
+                injected = await Assert.ThrowsAsync<PostgresException>(() => QueryAsync(Insert));
+            }
+
             await using (await till.Topology.Faults.FillDiskAsync(db))
             {
                 var failure = await Assert.ThrowsAsync<PostgresException>(() => QueryAsync(Insert));
                 Assert.Equal(PostgresErrorCodes.DiskFull, failure.SqlState);
+                Assert.Equal((failure.Severity, failure.SqlState, failure.Hint), (injected.Severity, injected.SqlState, injected.Hint));
                 await till.Topology.WaitAsync(Condition.LogLine("No space left on device"), db, TimeSpan.FromMinutes(1));
             }
 
@@ -129,6 +137,7 @@ public sealed class FullDiskTests
     }
 
     [AllowDiskFaults]
+    [ObserveConnections]
     private sealed class Till() : SystemFixture(
         new PostgresSpec { Name = "db", Migrations = [Postgres.Migration.FromSql("CREATE TABLE sales (id integer)")] });
 

@@ -1,6 +1,7 @@
 using System.IO.Enumeration;
 using System.Runtime.CompilerServices;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
 
 namespace Armadillo.Testing.RequestFailures;
 
@@ -122,6 +123,12 @@ public sealed class Requests
         var selected = new List<int>();
         foreach (var (index, statement) in request.NewStatements.Index())
         {
+            if (SqlRewriting.DefinesBody(statement))
+            {
+                // What follows looks like statements, and does not run.
+                break;
+            }
+
             if (statement.Operation != StatementOperation.Session && _matches(request, statement))
             {
                 selected.Add(index);

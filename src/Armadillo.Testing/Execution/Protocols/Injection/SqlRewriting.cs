@@ -39,6 +39,12 @@ public static class SqlRewriting
         return Encoding.Latin1.GetBytes(before + replacement + after);
     }
 
+    /// <summary>Returns whether a statement begins a routine, a trigger or a rule whose body goes on after the next semicolon.</summary>
+    internal static bool DefinesBody(RequestStatement statement) =>
+        statement is { IsSql: true, Operation: StatementOperation.Unknown, Source: { } source }
+        && SqlTokens.Split(source.ToUpperInvariant(), hasBackslashEscapes: false) is [["CREATE" or "ALTER", ..] words, ..]
+        && OpensBlock(words);
+
     private static bool OpensBlock(List<string> words) => words switch
     {
         ["BEGIN", "NOT", ..] or [_, ":", ..] or ["IF" or "CASE" or "LOOP" or "WHILE" or "REPEAT" or "FOR", ..] => true,

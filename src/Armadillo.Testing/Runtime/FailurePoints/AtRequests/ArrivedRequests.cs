@@ -44,11 +44,13 @@ internal sealed class ArrivedRequests
         string GetName(TableAccess access) => statement.Keys.Count > 0 ? RequestNames.Generalize(access.Table) : access.Table;
     }
 
-    public void Add(ProtocolRequest request)
+    /// <param name="request">The request.</param>
+    /// <param name="selected">The positions of the statements that the point has selected, in ascending order.</param>
+    public void AddUnselected(ProtocolRequest request, List<int> selected)
     {
         foreach (var (index, statement) in request.NewStatements.Index())
         {
-            if (statement.Operation != StatementOperation.Session)
+            if (statement.Operation != StatementOperation.Session && selected.BinarySearch(index) < 0)
             {
                 Count(_requests, Describe(request, index));
             }

@@ -112,11 +112,7 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         }
 
         var selected = requests.RunsUserCode ? SelectGuarded(exchange) : requests.Select(exchange.Request);
-        if (selected.Count == 0)
-        {
-            Arrivals.Add(exchange.Request);
-        }
-
+        Arrivals.AddUnselected(exchange.Request, selected);
         return selected;
     }
 

@@ -1,0 +1,54 @@
+using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.RequestFailures;
+using MongoDB.Bson;
+using MongoDB.Driver;
+
+namespace Armadillo.Testing.MongoDb.Tests;
+
+[ObserveConnections]
+public sealed class ObservedMongoDb : MongoDbFixture;
+
+[Needs("mongod")]
+[Slow]
+public sealed class RequestPointTests(TestMongoDb database) : IClassFixture<ObservedMongoDb>, IDisposable
+{
+    private readonly MongoClient _client = new(database.ConnectionString);
+
+    private IMongoCollection<BsonDocument> Orders => _client.GetDatabase(database.Name).GetCollection<BsonDocument>("orders");
+
+    public void Dispose() => _client.Dispose();
+
+    [Fact]
+    public async Task The_driver_repeats_a_long_write_whose_response_is_lost_and_the_server_runs_it_once()
+    {
+        var point = await database.FailurePoints.SetAsync(Requests.Writing("orders"), Fail.LoseResponse.Once());
+        var otherDatabase = _client.GetDatabase($"{database.Name}_other");
+        await otherDatabase.GetCollection<BsonDocument>("orders").InsertOneAsync([]);
+        await _client.DropDatabaseAsync(otherDatabase.DatabaseNamespace.DatabaseName);
+        Assert.Equal(0, await point.CountHitsAsync());
+
+        await Orders.FindOneAndUpdateAsync<BsonDocument>(
+            "{ _id: 1 }", $"{{ $inc: {{ n: 1 }}, $set: {{ note: '{new string('x', 100_000)}' }} }}", new() { IsUpsert = true });
+
+        Assert.Equal(1, await point.CountHitsAsync());
+        Assert.Equal(1, (await Orders.Find("{}").SingleAsync())["n"]);
+    }
+
+    [Fact]
+    public async Task A_paused_commit_belongs_to_the_database_of_its_transaction()
+    {
+        await Orders.InsertOneAsync([]);
+        var point = await database.FailurePoints.SetAsync(Requests.Commit, Fail.Pause);
+        using var session = await _client.StartSessionAsync();
+        session.StartTransaction();
+        await Orders.InsertOneAsync(session, []);
+
+        var commit = session.CommitTransactionAsync();
+        await point.WaitForHitAsync();
+
+        Assert.Equal(1, await Orders.CountDocumentsAsync("{}"));
+        point.Release();
+        await commit;
+        Assert.Equal(2, await Orders.CountDocumentsAsync("{}"));
+    }
+}

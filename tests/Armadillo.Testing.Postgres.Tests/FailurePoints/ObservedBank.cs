@@ -1,0 +1,57 @@
+using System.Globalization;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Tests.FailurePoints;
+
+/// <summary>A server behind PgBouncer. Its table <c>traps</c> makes the writes to <c>payments</c> fail for real.</summary>
+[ObserveConnections]
+public sealed class ObservedBank() : PostgresFixture(SqlMigration.FromSql(Schema))
+{
+    public const string Order = "INSERT INTO orders VALUES (1)";
+    public const string Payment = "INSERT INTO payments VALUES (1)";
+
+    private const string Schema = """
+        CREATE TABLE orders (id int);
+        CREATE TABLE payments (id int);
+        CREATE TABLE accounts (id int PRIMARY KEY, balance int, code int CONSTRAINT one_code UNIQUE DEFERRABLE);
+        INSERT INTO accounts VALUES (1, 100, 1), (2, 100, 2);
+        CREATE TABLE traps (moment text);
+        CREATE SEQUENCE sprung;
+        CREATE FUNCTION spring() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+            IF EXISTS (SELECT FROM traps WHERE moment = TG_NAME) THEN
+                IF nextval('sprung') = 1 THEN RAISE SQLSTATE '40001'; END IF;
+            END IF;
+            RETURN NEW;
+        END $$;
+        CREATE TRIGGER statement AFTER INSERT ON payments FOR EACH ROW EXECUTE FUNCTION spring();
+        CREATE CONSTRAINT TRIGGER commit AFTER INSERT ON payments INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION spring();
+        """;
+
+    public static async Task<NpgsqlConnection> OpenAsync(string connectionString)
+    {
+        var connection = new NpgsqlConnection(connectionString);
+        await connection.OpenAsync();
+        return connection;
+    }
+
+    public static async Task RunAsync(NpgsqlConnection connection, string sql)
+    {
+        await using var command = new NpgsqlCommand(sql, connection);
+        await command.ExecuteNonQueryAsync();
+    }
+
+    /// <summary>Returns what an application can tell about the outcome.</summary>
+    public static async Task<string> ObserveAsync(Func<Task> action) => await Record.ExceptionAsync(action) switch
+    {
+        null => "ok",
+        PostgresException e => string.Create(CultureInfo.InvariantCulture, $"{e.Severity} {e.SqlState} transient={e.IsTransient}"),
+        var other => $"{other.GetType().Name}({(other.GetBaseException() as PostgresException)?.SqlState})",
+    };
+
+    public static Task<string?> ReadRowsAsync(PostgresDatabase database) => database.ExecuteScalarAsync<string>("""
+        SELECT format('%s orders, %s payments, %s accounts', (SELECT count(*) FROM orders), (SELECT count(*) FROM payments), count(*))
+        FROM accounts
+        """);
+
+    protected override PostgresSpec Configure(PostgresSpec spec) => spec with { PgBouncer = true, Superuser = true };
+}

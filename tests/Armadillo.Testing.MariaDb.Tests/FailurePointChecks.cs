@@ -45,7 +45,7 @@ public abstract class FailurePointChecks(ObservedMariaDb fixture, TestMariaDb da
 
     /// <summary>A user without the privilege to write to a read-only server.</summary>
     private string ClerkConnectionString =>
-        new MySqlConnectionStringBuilder(database.ConnectionString) { UserID = "clerk", Password = "clerk", Pooling = false }.ConnectionString;
+        new MySqlConnectionStringBuilder(database.ConnectionString) { UserID = "clerk", Password = "clerk", Pooling = false }.ToString();
 
     [Fact]
     public async Task A_deadlock_rolls_back_the_transaction_like_the_real_one()

@@ -65,7 +65,8 @@ public interface IFailurePoints
 
     /// <summary>
     /// Clears all named failure points of the selected servers, whoever set them; on a running deployment, only those that were set through
-    /// this object. Servers that do not run are skipped. Without a selection, it also clears the points at requests that this object has set.
+    /// this object. Servers that do not run are skipped. Without a selection, it also clears the points at requests that this object has
+    /// set.
     /// </summary>
     /// <param name="servers">Servers. Default: all.</param>
     /// <param name="cancellationToken">Cancels the requests.</param>

@@ -25,7 +25,8 @@ public static class MariaDbErrors
         new MariaDbError("lock wait timeout", 1205, "HY000", static _ => "Lock wait timeout exceeded; try restarting transaction"));
 
     /// <summary>1290, <c>ER_OPTION_PREVENTS_STATEMENT</c>, as on a server with <c>read_only</c>. Writes and commits get it.</summary>
-    public static Fail ReadOnly { get; } = Fail.With(new MariaDbError("read only", 1290, "HY000", DescribeReadOnly) { AffectsReads = false });
+    public static Fail ReadOnly { get; } =
+        Fail.With(new MariaDbError("read only", 1290, "HY000", DescribeReadOnly) { AffectsReads = false });
 
     /// <summary>1062, <c>ER_DUP_ENTRY</c>. Only writes get it.</summary>
     /// <param name="key">The key as the message names it, for example <c>PRIMARY</c>, or in MySQL <c>orders.PRIMARY</c>.</param>

@@ -14,7 +14,9 @@ internal static class LoginPackets
 
     /// <returns>Null for none.</returns>
     public static string? FindInHandshake(ReadOnlySpan<byte> payload, uint capabilities) =>
-        (capabilities & DatabaseCapability) == 0 || payload.Length < FixedLength ? null : FindAfterUser(payload[FixedLength..], capabilities);
+        (capabilities & DatabaseCapability) == 0 || payload.Length < FixedLength
+            ? null
+            : FindAfterUser(payload[FixedLength..], capabilities);
 
     /// <param name="body">A COM_CHANGE_USER after its first byte.</param>
     /// <param name="capabilities">Those of the client.</param>

@@ -121,7 +121,9 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
             : bytes;
     }
 
-    /// <summary>Notes a COM_STMT_EXECUTE that the server does not get. Its client may never send the types of the parameters again.</summary>
+    /// <summary>
+    /// Notes a COM_STMT_EXECUTE that the server does not get. Its client may never send the types of the parameters again.
+    /// </summary>
     /// <param name="command">The command after its first byte.</param>
     public void OnWithheld(ReadOnlySpan<byte> command)
     {
@@ -251,7 +253,9 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
         _parameters.GetValueOrDefault(BinaryPrimitives.ReadUInt32LittleEndian(body));
 
     private BoundValues? FindParametersOfLastOrGiven(ReadOnlySpan<byte> body) =>
-        BinaryPrimitives.ReadUInt32LittleEndian(body) == LastStatement ? _parameters.GetValueOrDefault(_lastPrepared) : FindParameters(body);
+        BinaryPrimitives.ReadUInt32LittleEndian(body) == LastStatement
+            ? _parameters.GetValueOrDefault(_lastPrepared)
+            : FindParameters(body);
 
     private ProtocolResponse? ReadPacket(ReadOnlySpan<byte> payload, ProtocolRequest request)
     {

@@ -9,7 +9,9 @@ internal static class AmqpStatements
 
     /// <summary>Stands for a publish to an exchange with a routing key.</summary>
     public static IReadOnlyList<RequestStatement> Publish(IEnumerable<string> names) =>
-        [new RequestStatement(StatementOperation.Write) { Keys = [.. names.Select(name => new TableAccess(TableAccessKind.Insert, name))] }];
+    [
+        new RequestStatement(StatementOperation.Write) { Keys = [.. names.Select(name => new TableAccess(TableAccessKind.Insert, name))] },
+    ];
 
     public static IReadOnlyList<RequestStatement> Commit() => [new RequestStatement(StatementOperation.Commit)];
 

@@ -139,7 +139,8 @@ internal sealed class RedisReader(PublishingScripts scripts) : ProtocolReader, I
     {
         return NeedsDetails ? Capture(command, [.. words, .. _requests.FurtherStrings]) : ReadUnknown;
 
-        static Func<IReadOnlyList<RequestStatement>> Capture(string name, string[] all) => () => [CommandStatements.ReadWithKeys(name, all)];
+        static Func<IReadOnlyList<RequestStatement>> Capture(string name, string[] all) =>
+            () => [CommandStatements.ReadWithKeys(name, all)];
     }
 
     private Func<IReadOnlyList<RequestStatement>> ReadLater(string command, IReadOnlyList<string> words)

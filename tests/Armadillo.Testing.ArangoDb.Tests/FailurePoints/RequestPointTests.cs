@@ -253,7 +253,9 @@ public sealed class RequestPointTests(RequestPointTests.Servers servers) : IClas
     {
         /// <summary>The status, and the number of the error for each document or for all.</summary>
         public string Outline =>
-            $"{Status} {string.Join(',', (Body as JsonArray)?.Select(item => $"{item!["errorNum"]}{item["_key"]}") ?? [$"{Body!["errorNum"]}"])} "
-            + string.Join(',', ErrorCounts.Split(',').Order(StringComparer.Ordinal));
+            $"{Status} {string.Join(',', Results)} {string.Join(',', ErrorCounts.Split(',').Order(StringComparer.Ordinal))}";
+
+        private IEnumerable<string> Results =>
+            (Body as JsonArray)?.Select(item => $"{item!["errorNum"]}{item["_key"]}") ?? [$"{Body!["errorNum"]}"];
     }
 }

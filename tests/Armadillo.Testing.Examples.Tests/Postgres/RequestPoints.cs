@@ -31,9 +31,8 @@ public sealed class PauseTests(TestDatabase database) : IClassFixture<ObservedSh
     [Fact]
     public async Task A_later_order_overtakes_a_paused_one()
     {
-        var orders = new Orders(database.DataSource);
-
         #region docs/failure-points.md
+        var orders = new Orders(database.DataSource);
         await using var point = await database.FailurePoints.SetAsync(Requests.Writing("orders"), Fail.Pause.Once());
         var first = orders.PlaceAsync("tea", 2);
         await point.WaitForHitAsync();

@@ -106,14 +106,16 @@ public sealed class ServerPointTests(ForeignServer foreign) : IClassFixture<Fore
                 await using var connection = await OpenAsync(bank.ConnectionString);
                 await RunAsync(connection, Order);
                 await bank.Server.Instance.FailurePoints.SetAsync(Requests.Containing("orders"), PostgresErrors.ReadOnly);
-                await RunAsync(connection, "SELECT FROM orders; UPDATE accounts SET balance = 7654321 WHERE id IN (SELECT id FROM payments)");
+                await RunAsync(
+                    connection, "SELECT FROM orders; UPDATE accounts SET balance = 7654321 WHERE id IN (SELECT id FROM payments)");
                 await RunAsync(connection, "UPDATE accounts SET balance = 7654321");
                 await bank.Topology.WaitUntilIdleAsync();
             },
             [bank]);
 
         var message = Assert.IsType<FailurePointNotHitException>(Assert.Single(problems)).Message;
-        Assert.Contains("1 × SELECT (reads orders): PostgreSQL never responds to a read with 'read only'", message, StringComparison.Ordinal);
+        Assert.Contains(
+            "1 × SELECT (reads orders): PostgreSQL never responds to a read with 'read only'", message, StringComparison.Ordinal);
         Assert.Contains("1 × UPDATE (writes accounts; reads payments)", message, StringComparison.Ordinal);
         Assert.Contains("1 × UPDATE (writes accounts)", message, StringComparison.Ordinal);
         Assert.DoesNotContain("7654321", message, StringComparison.Ordinal);

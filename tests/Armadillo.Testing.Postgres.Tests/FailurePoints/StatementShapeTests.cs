@@ -39,7 +39,8 @@ public sealed class StatementShapeTests(TestDatabase database) : IClassFixture<O
     [Fact]
     public Task A_prepared_statement_fails_once_and_works_afterwards() => CompareAsync("statement", async connection =>
     {
-        await using var command = new NpgsqlCommand("INSERT INTO payments VALUES ($1)", connection) { Parameters = { new() { Value = 1 } } };
+        await using var command = new NpgsqlCommand("INSERT INTO payments VALUES ($1)", connection);
+        command.Parameters.AddWithValue(1);
         await command.PrepareAsync();
         _seen.Add(await ObserveAsync(command.ExecuteNonQueryAsync));
         _seen.Add(await ObserveAsync(command.ExecuteNonQueryAsync));
@@ -127,6 +128,7 @@ public sealed class StatementShapeTests(TestDatabase database) : IClassFixture<O
         await psql.WaitForExitAsync();
 
         // Only the server's own commit reports its tag before a deferred trigger has failed it.
-        return string.Join('\n', output.Split('\n').Where(line => line.StartsWith("ERROR", StringComparison.Ordinal) || line == "ROLLBACK"));
+        var lines = output.Split('\n').Where(line => line.StartsWith("ERROR", StringComparison.Ordinal) || line == "ROLLBACK");
+        return string.Join('\n', lines);
     }
 }

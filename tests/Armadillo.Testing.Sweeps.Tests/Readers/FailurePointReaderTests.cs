@@ -23,7 +23,8 @@ public sealed class FailurePointReaderTests
         Assert.Equal([("c", 0)], sync.NewStatements.Select(statement => (statement.Tables[0].Table, statement.TextIndex)));
         Assert.Equal(3, sync.Statements.Count);
 
-        static byte[] Execute(string sql) => [.. Message('P', $"\0{sql}\0\0\0"), .. Message('B', new('\0', 8)), .. Message('E', new('\0', 5))];
+        static byte[] Execute(string sql) =>
+            [.. Message('P', $"\0{sql}\0\0\0"), .. Message('B', new('\0', 8)), .. Message('E', new('\0', 5))];
 
         static byte[] Message(char type, string body) => [(byte)type, 0, 0, 0, (byte)(body.Length + 4), .. Encoding.ASCII.GetBytes(body)];
     }
@@ -34,7 +35,8 @@ public sealed class FailurePointReaderTests
         var reader = new MariaDbProtocol().CreateReader();
         Respond(null, Packet(0, [10, .. "11-MariaDB\0"u8, 1, 0, 0, 0]));
         Read(reader, Packet(1, [0, 0, 0, 1, .. new byte[28]]));
-        Respond(Read(reader, Packet(0, [0x16, .. "INSERT INTO a VALUES (?)"u8])), [.. Packet(1, [0, 1, 0, 0, 0, 0, 0, 1, 0]), .. Packet(2, [3])]);
+        var prepare = Read(reader, Packet(0, [0x16, .. "INSERT INTO a VALUES (?)"u8]));
+        Respond(prepare, [.. Packet(1, [0, 1, 0, 0, 0, 0, 0, 1, 0]), .. Packet(2, [3])]);
         byte[] head = [0x17, 1, 0, 0, 0, 0, 1, 0, 0, 0, 0];
         var (withTypes, without) = (Packet(0, [.. head, 1, 1, 0, 7]), Packet(0, [.. head, 0, 8]));
 
@@ -54,7 +56,8 @@ public sealed class FailurePointReaderTests
     [InlineData("/*!50000 A */; B", 0, "X; B")]
     [InlineData(";; A; -- B;\n C", 1, ";; A;X")]
     public void One_statement_of_a_text_is_replaced(string sql, int index, string expected) => Assert.Equal(
-        expected, Encoding.UTF8.GetString(SqlRewriting.ReplaceStatement(Encoding.UTF8.GetBytes(sql), hasBackslashEscapes: true, index, "X")));
+        expected,
+        Encoding.UTF8.GetString(SqlRewriting.ReplaceStatement(Encoding.UTF8.GetBytes(sql), hasBackslashEscapes: true, index, "X")));
 
     [Theory]
     [InlineData("BEGIN NOT ATOMIC DO 1; DELETE FROM a; END")]

@@ -120,7 +120,8 @@ public sealed class RequestActionTests : IAsyncLifetime, IAsyncDisposable
     public Task A_text_and_a_predicate_select_by_the_body_and_the_headers() => _tests.RunAsync(async () =>
     {
         await Points.SetAsync(Requests.Containing("card  DECLINED").And(_charges), HttpErrors.Status(402));
-        await Points.SetAsync(Requests.Matching((request, _) => request.Headers.Any(header => header.Key == "Tenant")), HttpErrors.Status(403));
+        var ofTenants = Requests.Matching((request, _) => request.Headers.Any(header => header.Key == "Tenant"));
+        await Points.SetAsync(ofTenants, HttpErrors.Status(403));
 
         Assert.Equal("200 ok", await Stub.PostAsync("/charges", "card accepted"));
         Assert.Equal("200 ok", await Stub.PostAsync("/other", "card declined"));

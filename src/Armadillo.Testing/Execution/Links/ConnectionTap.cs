@@ -40,7 +40,9 @@ internal sealed class ConnectionTap(LinkTarget target, ProtocolReader reader, IT
     private IWireGate? _gate;
     private IRequestInterceptor? _interceptor;
 
-    /// <summary>Whether the request that is being read has begun before there was an interceptor, so that its details are missing.</summary>
+    /// <summary>
+    /// Whether the request that is being read has begun before there was an interceptor, so that its details are missing.
+    /// </summary>
     private bool _predatesInterceptor;
 
     private WireExchange? _lastAnswered;

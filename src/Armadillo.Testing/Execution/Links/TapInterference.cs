@@ -16,7 +16,9 @@ internal sealed class TapInterference
     private Interference.LoseResponse? _loss;
     private ArrayBufferWriter<byte>? _withheld;
 
-    /// <summary>Whether the server has asked for the data of the request whose response is lost, so that one more request must pass.</summary>
+    /// <summary>
+    /// Whether the server has asked for the data of the request whose response is lost, so that one more request must pass.
+    /// </summary>
     private bool _awaitsData;
 
     private bool _awaitsServerEnd;
@@ -32,7 +34,9 @@ internal sealed class TapInterference
     /// <summary>Whether the client gets nothing of what the server sends.</summary>
     public bool WithholdsResponse => _loss is not null && !_awaitsData;
 
-    /// <summary>Returns whether a request may be delivered now. Its <see cref="WireExchange.Substitute"/> is set if it is to fail.</summary>
+    /// <summary>
+    /// Returns whether a request may be delivered now. Its <see cref="WireExchange.Substitute"/> is set if it is to fail.
+    /// </summary>
     /// <param name="exchange">The request.</param>
     /// <param name="isSettled">Whether the server has responded to all earlier requests.</param>
     public bool Admits(WireExchange exchange, bool isSettled)
@@ -165,7 +169,9 @@ internal sealed class TapInterference
         }
     }
 
-    /// <summary>The server may need more than the request to respond, such as a body that was announced, or the data of an import.</summary>
+    /// <summary>
+    /// The server may need more than the request to respond, such as a body that was announced, or the data of an import.
+    /// </summary>
     private bool AdmitsDuringLoss(WireExchange exchange)
     {
         if (exchange.Request == ProtocolRequest.Passing)

@@ -75,7 +75,9 @@ public sealed record Fail
     /// <param name="data">Arguments of the point, in the format of the server. Default: none.</param>
     public static Fail Enable(string? data = null) => new(FailAction.Enable) { Text = data };
 
-    /// <summary>Responds to a request with an error of its server. Tests take the errors from their kit, or from <c>HttpErrors</c>.</summary>
+    /// <summary>
+    /// Responds to a request with an error of its server. Tests take the errors from their kit, or from <c>HttpErrors</c>.
+    /// </summary>
     /// <param name="error">The error.</param>
     public static Fail With(ServerError error)
     {

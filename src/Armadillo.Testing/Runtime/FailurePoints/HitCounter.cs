@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Armadillo.Testing.FailurePoints;
 
 /// <summary>
-/// Decides by the mode of a point for which callers it acts, and counts them. A caller is claimed first, and counts as a hit when the action
-/// has taken place. Safe for use from several threads.
+/// Decides by the mode of a point for which callers it acts, and counts them. A caller is claimed first, and counts as a hit when the
+/// action has taken place. Safe for use from several threads.
 /// </summary>
 internal sealed class HitCounter(Fail fail)
 {

@@ -1,6 +1,8 @@
 namespace Armadillo.Testing.Protocols.Injection;
 
-/// <summary>The request at which a failure point injects an error. The server has responded to all earlier ones on its connection.</summary>
+/// <summary>
+/// The request at which a failure point injects an error. The server has responded to all earlier ones on its connection.
+/// </summary>
 /// <param name="Reader">The reader of the connection. It may have read later requests already.</param>
 /// <param name="Request">The request.</param>
 /// <param name="Bytes">All bytes of the request.</param>

@@ -108,7 +108,8 @@ public sealed class Requests
     public Requests And(Requests other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        return new Requests($"{this} and {other}", (request, statement) => _matches(request, statement) && other._matches(request, statement))
+        return new Requests(
+            $"{this} and {other}", (request, statement) => _matches(request, statement) && other._matches(request, statement))
         {
             RunsUserCode = RunsUserCode || other.RunsUserCode,
         };

@@ -64,8 +64,8 @@ internal sealed class ArrivedRequests
     {
         lock (_lock)
         {
-            var reason = connection.UnreadableReason;
-            _unreadable.Add($"A connection to {connection.Target.Server} cannot be read, because {reason}. {GetRemedy(connection)}".TrimEnd());
+            var problem = $"A connection to {connection.Target.Server} cannot be read, because {connection.UnreadableReason}.";
+            _unreadable.Add($"{problem} {GetRemedy(connection)}".TrimEnd());
         }
     }
 

@@ -39,7 +39,9 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
     /// <summary>Why the point could not do what it was set for; null when nothing has gone wrong.</summary>
     public Exception? Problem => _problem.Task.IsCompleted ? _problem.Task.Result : null;
 
-    /// <summary>Whether it was holding a request of another instance when it was stopped. That instance would go on with the work.</summary>
+    /// <summary>
+    /// Whether it was holding a request of another instance when it was stopped. That instance would go on with the work.
+    /// </summary>
     public bool HasInterruptedInstance { get; private set; }
 
     internal override bool WasMissed => Counter.Hits == 0 && Problem is null;
@@ -69,7 +71,9 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         Note($"set: {Fail}");
     }
 
-    /// <summary>Turns the point off, and breaks the connections of the requests that it holds, so that they never reach the server.</summary>
+    /// <summary>
+    /// Turns the point off, and breaks the connections of the requests that it holds, so that they never reach the server.
+    /// </summary>
     public Task StopAsync()
     {
         return TurnOffAsync(Break);

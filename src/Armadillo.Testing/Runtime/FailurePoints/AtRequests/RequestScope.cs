@@ -3,7 +3,9 @@ using Armadillo.Testing.RequestFailures;
 
 namespace Armadillo.Testing.FailurePoints;
 
-/// <summary>The requests that a set of failure points can select: those to some servers of a topology, or to one database on them.</summary>
+/// <summary>
+/// The requests that a set of failure points can select: those to some servers of a topology, or to one database on them.
+/// </summary>
 /// <param name="servers">The servers; none for a database that belongs to no topology.</param>
 /// <param name="database">The database; null for all.</param>
 internal sealed class RequestScope(IReadOnlyList<IRequestTarget> servers, string? database)
@@ -12,7 +14,9 @@ internal sealed class RequestScope(IReadOnlyList<IRequestTarget> servers, string
 
     public string? Database => database;
 
-    /// <summary>Returns the server behind a port; null when it is not in scope. A kit's server may have further ports for other uses.</summary>
+    /// <summary>
+    /// Returns the server behind a port; null when it is not in scope. A kit's server may have further ports for other uses.
+    /// </summary>
     public IRequestTarget? FindServer(LinkTarget target) =>
         servers.FirstOrDefault(server => server.Name == target.Server && (target.Protocol is not null || !server.HasProtocol));
 

@@ -3,8 +3,8 @@ using Armadillo.Testing.FailurePoints;
 namespace Armadillo.Testing.TestLifetime.Steps;
 
 /// <summary>
-/// Clears the failure points that a test has set at requests, and fails it for those that never acted or could not. Those of its fixture and
-/// its set-ups are turned off until the next test.
+/// Clears the failure points that a test has set at requests, and fails it for those that never acted or could not. Those of its fixture
+/// and its set-ups are turned off until the next test.
 /// </summary>
 internal sealed class RequestPointResults(TopologyLease lease) : RestoringStep
 {

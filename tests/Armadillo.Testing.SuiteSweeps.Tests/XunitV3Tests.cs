@@ -35,6 +35,7 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
     [Theory]
     [InlineData("partly swept | POST /gap/gift | its copy does not send UPDATE counters")]
     [InlineData("not swept | GET /gap/wait | it was still running when its test went on")]
+    [InlineData("not swept | POST /gap/deadlock | its test has set a failure point")]
     [InlineData("passed | GET /gap/track")]
     [InlineData("not swept | POST /gap/memory | it wrote nothing to an observed server")]
     [InlineData("wrong data | PUT /gap/a/{id} + PUT /gap/b/{id} | race of two requests")]

@@ -20,7 +20,7 @@ internal sealed class ReaderProject
     private static readonly string[] _namespaces =
     [
         "System.Net", "System.Net.Http.Json", "System.Text", "System.Text.Json.Nodes",
-        "Armadillo.Testing.FailurePoints", "Armadillo.Testing.Kits",
+        "Armadillo.Testing.FailurePoints", "Armadillo.Testing.Kits", "Armadillo.Testing.RequestFailures",
         "Microsoft.AspNetCore.Builder", "Microsoft.AspNetCore.Http",
         "Microsoft.AspNetCore.Hosting", "Microsoft.AspNetCore.Mvc.Testing", "Microsoft.EntityFrameworkCore",
         "Microsoft.Extensions.DependencyInjection", "Microsoft.Extensions.Logging", "MongoDB.Bson", "MongoDB.Driver", "Npgsql",

@@ -1,5 +1,6 @@
 using Armadillo.Testing;
 using Armadillo.Testing.Postgres;
+using Armadillo.Testing.RequestFailures;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.Logging;
@@ -48,6 +49,7 @@ public sealed class Gaps(Counters counters) : IClassFixture<Counters>, IAsyncLif
         });
         _app.MapGet("/gap/track", () => RunAsync("INSERT INTO audit VALUES ('track')"));
         _app.MapPost("/gap/memory", () => ++_gifts);
+        _app.MapPost("/gap/deadlock", () => RunAsync("INSERT INTO audit VALUES ('deadlock')"));
         _app.MapPut("/gap/a/{id}", async (int id) =>
             await RunAsync($"UPDATE counters SET a = 1, b = {await RunAsync($"SELECT b FROM counters WHERE id = {id}")} WHERE id = {id}"));
         _app.MapPut("/gap/b/{id}", (int id) => RunAsync($"UPDATE counters SET b = 1 WHERE id = {id}"));
@@ -76,6 +78,13 @@ public sealed class Gaps(Counters counters) : IClassFixture<Counters>, IAsyncLif
 
     [Fact]
     public Task Writes_to_memory() => Client.PostAsync("/gap/memory", null);
+
+    [Fact]
+    public async Task Sets_a_failure_point()
+    {
+        await counters.Server.Instance.FailurePoints.SetAsync(Requests.Writing("audit"), PostgresErrors.Deadlock);
+        await Assert.ThrowsAsync<PostgresException>(() => Client.PostAsync("/gap/deadlock", null));
+    }
 
     [Fact]
     public async Task Writes_during_another_request()

@@ -34,19 +34,22 @@ internal sealed class CursorRoute(ServerContext server) : DataRoute(server)
 
         Server.Cursors.CountQuery();
         Server.Recordings.Queries.Add(new RecentRequest(Server.Time.GetUtcNow(), request.Database, query, BindVars: body["bindVars"]?.ToJsonString()));
-        var read = QueryReader.Read(query);
-        if (read.Modify is not null)
-        {
-            CheckWritable();
-        }
-
         var collections = CollectionsOf(request);
-        var execution = new QueryExecution(Server, body, read, (name, writes) => OpenAsync(request, collections, name, writes));
-        return Batch(await execution.RunAsync(request.Database, request.Identity.User, request.Aborted), 201);
+        var execution = new QueryExecution(Server, new QueryRequest(query, body, request.Database, request.Identity.User)
+        {
+            Open = (name, writes) => OpenAsync(request, collections, name, writes),
+            IsInStreamTransaction = IsInTransaction(request),
+        });
+        return Batch(await QueryThread.RunAsync(() => execution.Run(request.Aborted)), 201);
     }
 
     private async Task<IDocuments> OpenAsync(ServerRequest request, ICollections collections, string name, bool writes)
     {
+        if (writes)
+        {
+            CheckWritable();
+        }
+
         if (Server.State.Role == ServerRole.Single && request.Database == Database.System && name == UserDocument.Collection)
         {
             if (!request.Identity.IsAdmin)
@@ -57,16 +60,7 @@ internal sealed class CursorRoute(ServerContext server) : DataRoute(server)
             return new UserDocuments(Server.Users);
         }
 
-        IDocuments documents;
-        try
-        {
-            documents = await collections.FindAsync(request.Database, name, request.Aborted);
-        }
-        catch (DataError e) when (e.Number == 1203)
-        {
-            throw new DataError(404, 1203, $"AQL: collection or view not found: {name} (while parsing)");
-        }
-
+        var documents = await collections.FindAsync(request.Database, name, request.Aborted);
         CheckRights(request.Identity, request.Database, documents.CollectionName, writes);
         return documents;
     }

@@ -1,168 +1,237 @@
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Documents;
+using Armadillo.ArangodEmulator.Graphs;
 using Armadillo.ArangodEmulator.Server;
+using Armadillo.ArangodEmulator.Queries.Errors;
+using Armadillo.ArangodEmulator.Queries.Expressions;
+using Armadillo.ArangodEmulator.Queries.Modifications;
+using Armadillo.ArangodEmulator.Queries.Operations;
+using Armadillo.ArangodEmulator.Queries.Parsing;
+using Armadillo.ArangodEmulator.Queries.Runtime;
+using Armadillo.ArangodEmulator.Queries.Values;
 
 namespace Armadillo.ArangodEmulator.Queries;
 
-/// <summary>One query of a client, from what he has sent to the cursor.</summary>
-/// <param name="server">Where it runs.</param>
-/// <param name="body">Query, bind variables and options.</param>
-/// <param name="query">The query as it was read.</param>
-/// <param name="open">Gives a collection by name to read or (true) to write in it; checks that it is there and the rights to it.</param>
-internal sealed class QueryExecution(ServerContext server, JsonObject body, Query query, Func<string, bool, Task<IDocuments>> open)
+/// <summary>Takes one query from its text to a cursor. It blocks, so it runs on a <see cref="QueryThread"/>.</summary>
+internal sealed class QueryExecution(ServerContext server, QueryRequest request)
 {
-    private const int DefaultBatch = 1000;
+    private const int DefaultBatchSize = 1000;
+    private const int DefaultWarningCount = 10;
+
+    // A timer accepts a little more.
+    private const double MaxSeconds = 4_000_000;
 
     private readonly QueryProfile _profile = new(server.Time);
-    private readonly JsonObject _binds = body["bindVars"] as JsonObject ?? [];
-    private readonly JsonObject _options = body["options"] as JsonObject ?? [];
+    private readonly StoreLock _store = new(server.State.Role == ServerRole.Single ? server.Data.Gate : null, server.Time);
 
     private static TimeSpan DefaultTimeToLive => TimeSpan.FromSeconds(30);
 
-    private bool IsStream => AqlValues.IsTrue(_options["stream"]);
-
-    public async Task<Cursor> RunAsync(string database, string user, CancellationToken cancellationToken)
+    public Cursor Run(CancellationToken cancellationToken)
     {
-        if (AqlValues.Number(_options["profile"]) > 1)
+        if (request.Options["profile"].Number > 1)
         {
             throw DataError.NotEmulated("profiles with the plan of a query");
         }
 
-        _profile.End("initializing", "parsing", "optimizing ast");
-        var names = QueryNames.Of(query);
-        var scope = new QueryScope(_binds, open);
-        await OpenAllAsync(names, scope, cancellationToken);
-        _profile.End("loading collections", "instantiating plan", "optimizing plan", "instantiating executors");
-
-        var startedAt = server.Time.GetTimestamp();
-        var memory = new QueryMemory(MemoryLimit(), PlanNodes());
-        var run = new QueryRun(query, scope, memory);
-        using var running = new RunningQuery(await server.NextOwnIdAsync(cancellationToken), database, user, (string)body["query"]!, _binds)
-        {
-            StartedAt = server.Time.GetUtcNow(),
-            IsStream = IsStream,
-            Modifies = query.Modify is not null,
-        };
-        await TrackedAsync(database, running, async token =>
-        {
-            await (names.Sleeps ? SleepAsync(token) : Task.CompletedTask);
-            await RunAsync(run, token);
-            (running.Warnings, running.PeakMemory) = (scope.Warnings.Count, memory.Peak);
-        }, cancellationToken);
-        _profile.End("executing", "finalizing");
-        return new Cursor(
-            running.Id,
-            run.Rows,
-            body["batchSize"] is null ? DefaultBatch : Math.Max((int)AqlValues.Number(body["batchSize"]), 1),
-            body["ttl"] is null ? DefaultTimeToLive : TimeSpan.FromSeconds(AqlValues.Number(body["ttl"])),
-            Extra(run, scope, memory, server.Time.GetElapsedTime(startedAt)))
-        {
-            IsStream = IsStream,
-            ShowCount = !IsStream && AqlValues.IsTrue(body["count"]),
-            AllowsRetry = AqlValues.IsTrue(_options["allowRetry"]),
-        };
-    }
-
-    /// <summary>A collection that is not there is an error before anything runs, as is one that may not be read or written.</summary>
-    private async Task OpenAllAsync(QueryNames names, QueryScope scope, CancellationToken cancellationToken)
-    {
-        var row = new Evaluation(scope, new QueryMemory(0), cancellationToken);
-        foreach (var collection in names.Collections)
-        {
-            await open(row.CollectionName(collection)!, false);
-        }
-
-        if (query.Modify is { } modify)
-        {
-            var written = await open(row.CollectionName(modify.Collection) ?? throw QueryTokens.NotRead(), true);
-            await written.PrepareWriteAsync([], cancellationToken);
-        }
-    }
-
-    /// <summary>While it runs, others can see the query and end it; so does its own limit of time.</summary>
-    private async Task TrackedAsync(
-        string database, RunningQuery running, Func<CancellationToken, Task> run, CancellationToken cancellationToken)
-    {
-        var most = AqlValues.Number(_options["maxRuntime"]);
-        using var limit = new CancellationTokenSource(most > 0 ? TimeSpan.FromSeconds(most) : Timeout.InfiniteTimeSpan, server.Time);
-        using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, running.Killed, limit.Token);
-        server.Queries.Begin(database, running);
-        var exitCode = 0;
+        var maxRuntime = request.Options["maxRuntime"].Number;
+        using var timeout = new CancellationTokenSource(maxRuntime > 0 ? Seconds(maxRuntime) : Timeout.InfiniteTimeSpan, server.Time);
+        using var ends = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            await run(ends.Token);
+            return Run(CreateContext(ends.Token), ends);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            exitCode = 1500;
-            throw new DataError(410, exitCode, "AQL: query killed (while executing)");
+            throw new DataError(410, 1500, "AQL: query killed (while executing)");
         }
-        catch (DataError e)
+    }
+
+    private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, 0, MaxSeconds));
+
+    /// <summary>Runs one phase, and adds arangod's words for it to the message of an error.</summary>
+    private static T InPhase<T>(Func<QueryError, string> phase, Func<T> run)
+    {
+        try
         {
-            exitCode = e.Number;
+            return run();
+        }
+        catch (Exception e) when ((e as QueryError ?? e.InnerException as QueryError) is { } error)
+        {
+            // Sorting wraps what its comparer throws.
+            throw error.ToDataError(phase(error));
+        }
+    }
+
+    /// <summary>arangod names the nodes of its plan in some messages. They are known for two recorded queries.</summary>
+    private static string PlanNodes(QueryBlock block, QueryError error) => block switch
+    {
+        { Operations: [ChangeOperation { Verb: DocumentVerb.Remove, Selector: Literal }] } => "[node #3: RemoveNode] ",
+        {
+            Operations: [ForOperation { Source: RangeOperation }, SortOperation { Keys: [{ Value: VariableReference }] }],
+            Result: VariableReference,
+        } when error.Number == 32 => "[node #3: EnumerateListNode] [node #4: SortNode] [node #4: SortNode] [node #5: ReturnNode] ",
+        _ => "",
+    };
+
+    private Cursor Run(QueryContext context, CancellationTokenSource ends)
+    {
+        _profile.End("initializing");
+        var (query, row) = InPhase(static _ => "(while parsing)", () => Parse(context));
+        _profile.End("parsing", "optimizing ast", "loading collections");
+        InPhase(static _ => "(while instantiating plan)", () => Prepare(query, row));
+        _profile.End("instantiating plan", "optimizing plan", "instantiating executors");
+
+        var startedAt = server.Time.GetTimestamp();
+        var id = _store.Wait(server.NextOwnIdAsync(context.Cancellation).AsTask());
+        using var running = new RunningQuery(id, request.Database, request.User, request.Text, request.Body["bindVars"] as JsonObject ?? [])
+        {
+            StartedAt = server.Time.GetUtcNow(),
+            IsStream = request.IsStream,
+            Modifies = query.Modifications.Count > 0,
+        };
+        using var kill = running.Killed.Register(ends.Cancel);
+        var results = Tracked(running, context, () => InPhase(e => PlanNodes(query.Root, e) + "(while executing)", () => Execute(query, row)));
+        _profile.End("executing", "finalizing");
+
+        var batchSize = request.Settings["batchSize"].IsNull ? DefaultBatchSize : Math.Max(request.Settings["batchSize"].ToPosition(), 1);
+        var timeToLive = request.Settings["ttl"].IsNull ? DefaultTimeToLive : Seconds(request.Settings["ttl"].Number);
+        var extra = Extra(context, results.Count, server.Time.GetElapsedTime(startedAt));
+        return new Cursor(running.Id, results.ConvertAll(JsonValues.ToJson), batchSize, timeToLive, extra)
+        {
+            IsStream = request.IsStream,
+            ShowCount = !request.IsStream && request.Settings["count"].IsTrue,
+            AllowsRetry = request.Options["allowRetry"].IsTrue,
+        };
+    }
+
+    private (ParsedQuery Query, Row Row) Parse(QueryContext context)
+    {
+        if (context.Parameters.Type is not (AqlType.Null or AqlType.Object))
+        {
+            throw new QueryError(1550, "invalid structure of bind parameters");
+        }
+
+        var query = QueryParser.Parse(request.Text);
+        var row = new Row(context, query.VariableCount);
+        QueryBinding.Bind(query, row, server.Options.Flag("query.allow-collections-in-expressions"));
+        return (query, row);
+    }
+
+    private ParsedQuery Prepare(ParsedQuery query, Row row)
+    {
+        foreach (var operation in query.Operations)
+        {
+            operation.Prepare(row);
+        }
+
+        if (query.Root.Operations.OfType<LimitOperation>().LastOrDefault() is { } limit)
+        {
+            limit.CountsAll = request.Options["fullCount"].IsTrue;
+        }
+
+        return query;
+    }
+
+    private List<AqlValue> Execute(ParsedQuery query, Row row)
+    {
+        _store.Enter();
+        try
+        {
+            return new QueryTransaction(server, query, row.Context, _store).Run(() => query.Root.Run(row));
+        }
+        finally
+        {
+            _store.Exit();
+        }
+    }
+
+    /// <summary>While it runs, others can see the query and kill it.</summary>
+    private List<AqlValue> Tracked(RunningQuery running, QueryContext context, Func<List<AqlValue>> run)
+    {
+        server.Queries.Begin(request.Database, running);
+        var exitCode = 0;
+        try
+        {
+            return run();
+        }
+        catch (Exception e) when (e is DataError or OperationCanceledException)
+        {
+            exitCode = (e as DataError)?.Number ?? 1500;
             throw;
         }
         finally
         {
-            server.Queries.End(database, running, exitCode);
+            running.Warnings = context.Warnings.Entries.Count;
+            running.PeakMemory = context.Memory.Peak;
+            server.Queries.End(request.Database, running, exitCode);
         }
     }
 
-    /// <summary>A query sleeps before it runs, all its sleeps together: while it runs, others have to wait.</summary>
-    private async Task SleepAsync(CancellationToken cancellationToken)
+    private QueryContext CreateContext(CancellationToken cancellationToken)
     {
-        var scope = new QueryScope(_binds, open);
-        await RunAsync(new QueryRun(query, scope, new QueryMemory(0)) { IsRehearsal = true }, cancellationToken);
-        await Task.Delay(scope.Slept, server.Time, cancellationToken);
+        var warningCount = request.Options["maxWarningCount"] is { IsNumber: true } count ? count.ToInteger() : DefaultWarningCount;
+        var failsOnWarning = request.Options["failOnWarning"] is { IsBool: true } flag ? flag.IsTrue : server.Options.Flag("query.fail-on-warning");
+        return new QueryContext
+        {
+            Parameters = request.Settings["bindVars"],
+            Data = CreateData(cancellationToken),
+            Order = new ValueOrder(server.Collation),
+            Memory = new QueryMemory(MemoryLimit()),
+            Warnings = new QueryWarnings(warningCount, failsOnWarning),
+            Time = server.Time,
+            ServerVersion = Product.ServerVersion,
+            User = request.User.Length > 0 ? request.User : null,
+            Cancellation = cancellationToken,
+        };
     }
 
-    private Task RunAsync(QueryRun run, CancellationToken cancellationToken)
+    private QueryData CreateData(CancellationToken cancellationToken)
     {
-        if (server.State.Role != ServerRole.Single)
+        var isSingle = server.State.Role == ServerRole.Single;
+        return new QueryData(request.Open, _store, cancellationToken)
         {
-            return run.RunAsync(cancellationToken);
-        }
-
-        // A single server waits for nobody, so all is done when the call returns, and under one lock queries do not mix with others.
-        lock (server.Data.Gate)
-        {
-            return run.RunAsync(cancellationToken);
-        }
+            Database = request.Database,
+            Graphs = new(() => [.. _store.Wait(new GraphStore(server).AllAsync(request.Database, cancellationToken)).Select(Graph.FromDocument)]),
+            RequiresWith = !isSingle || server.Options.Flag("query.require-with"),
+            DeducesVertexCollections = Product.IsAtLeast(3, 12, 6),
+            ObservesOwnWrites = new(() => isSingle || (string?)server.Databases.Describe(request.Database)["sharding"] == "single"),
+            IsInTransaction = request.IsInStreamTransaction,
+        };
     }
 
     /// <summary>From the source: a query may have a higher limit than the server's when --query.memory-limit-override allows it.</summary>
     private long MemoryLimit()
     {
         var usual = server.Options.Number("query.memory-limit");
-        var wanted = (body["memoryLimit"] ?? _options["memoryLimit"]) is JsonValue v && v.TryGetValue<long>(out var bytes) ? bytes : 0;
-        return wanted <= 0 ? usual : usual <= 0 || server.Options.Flag("query.memory-limit-override") ? wanted : Math.Min(wanted, usual);
+        var wanted = (long)(request.Settings["memoryLimit"].IsNull ? request.Options : request.Settings)["memoryLimit"].Number;
+        if (wanted <= 0)
+        {
+            return usual;
+        }
+
+        return usual <= 0 || server.Options.Flag("query.memory-limit-override") ? wanted : Math.Min(wanted, usual);
     }
 
-    /// <summary>As recorded, for a loop over an array that is sorted by its variable and given back; other plans are not known.</summary>
-    private string PlanNodes() =>
-        query is { Clauses: [ForClause loop, SortClause { Keys: [{ Value: Name sorted }] }], Return: Name result }
-        && loop.Source is Binary { Operator: ".." } or ArrayOf && sorted.Text == loop.Variable && result.Text == loop.Variable
-            ? " [node #3: EnumerateListNode] [node #4: SortNode] [node #4: SortNode] [node #5: ReturnNode]"
-            : "";
-
-    private JsonObject Extra(QueryRun run, QueryScope scope, QueryMemory memory, TimeSpan elapsed)
+    private JsonObject Extra(QueryContext context, int resultCount, TimeSpan elapsed)
     {
         var extra = new JsonObject
         {
-            ["warnings"] = scope.Warnings,
+            ["warnings"] = context.Warnings.Entries,
             ["stats"] = new QueryFigures
             {
-                Written = run.Written,
-                Ignored = run.Ignored,
-                Scanned = scope.Scanned,
-                Filtered = run.Filtered,
-                FullCount = AqlValues.IsTrue(_options["fullCount"]) && query.HasLimit ? run.FullCount : null,
-                PeakMemory = memory.Peak,
+                Written = context.Written,
+                Ignored = context.Ignored,
+                Scanned = context.Scanned,
+                Filtered = context.Filtered,
+
+                // As in the source, it is never less than the number of results, also without a LIMIT.
+                FullCount = request.Options["fullCount"].IsTrue ? int.CreateSaturating(Math.Max(context.FullCount, resultCount)) : null,
+                PeakMemory = context.Memory.Peak,
                 Elapsed = elapsed,
             }.ToJson(),
         };
-        if (AqlValues.IsTrue(_options["profile"]))
+        if (request.Options["profile"].IsTrue)
         {
             extra["profile"] = _profile.ToJson();
         }

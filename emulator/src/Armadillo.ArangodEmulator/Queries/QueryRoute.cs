@@ -1,6 +1,9 @@
 using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Databases;
 using Armadillo.ArangodEmulator.Http;
+using Armadillo.ArangodEmulator.Queries.Errors;
+using Armadillo.ArangodEmulator.Queries.Parsing;
+using Armadillo.ArangodEmulator.Queries.Values;
 using Armadillo.ArangodEmulator.Server;
 
 namespace Armadillo.ArangodEmulator.Queries;
@@ -12,11 +15,12 @@ internal sealed class QueryRoute(ServerContext server) : DataRoute(server)
 
     public override IEnumerable<string> Paths => ["/_api/query"];
 
-    protected override Task<Reply> AnswerAsync(ServerRequest request, JsonNode? body) => Task.FromResult(Answer(request, body));
+    protected override Task<Reply> AnswerAsync(ServerRequest request, JsonNode? body) => request is { Method: "POST", Suffixes: [] }
+        ? QueryThread.RunAsync(() => Parse(BodyObject(body)))
+        : Task.FromResult(Answer(request, body));
 
     private Reply Answer(ServerRequest request, JsonNode? body) => (request.Method, request.Suffixes) switch
     {
-        ("POST", []) => Parse(BodyObject(body)),
         ("GET", ["properties"]) => Reply.Ok(Server.Queries.Options(request.Database).ToJson()),
         ("PUT", ["properties"]) => Reply.Ok(Server.Queries.Change(request.Database, BodyObject(body)).ToJson()),
         ("GET", ["current" or Slow]) => new Reply(200, Server.Queries.List(Wanted(request), request.Suffixes[0] == Slow)),
@@ -32,15 +36,27 @@ internal sealed class QueryRoute(ServerContext server) : DataRoute(server)
 
     private static Reply Parse(JsonObject body)
     {
-        var query = QueryReader.Read(body["query"] is JsonValue text && text.TryGetValue<string>(out var given) ? given : "");
-        var names = QueryNames.Of(query);
-        return Reply.Ok(new JsonObject
+        if (JsonValues.FromJson(body["query"]).AsString is not { Length: > 0 } text)
         {
-            ["parsed"] = true,
-            ["collections"] = new JsonArray([.. names.Collections.OfType<Name>().Select(static n => (JsonNode)n.Text)]),
-            ["bindVars"] = new JsonArray([.. names.Binds.Select(static b => (JsonNode)b)]),
-            ["ast"] = QueryTree.Of(query),
-        });
+            throw new DataError(400, 1502, "query is empty");
+        }
+
+        try
+        {
+            var query = QueryParser.Parse(text);
+            var collections = query.Collections.Where(static use => !use.Collection.IsParameter).Select(static use => use.Collection.Text);
+            return Reply.Ok(new JsonObject
+            {
+                ["parsed"] = true,
+                ["collections"] = AqlValue.Array(collections.Distinct()).ToJson(),
+                ["bindVars"] = AqlValue.Array(query.Parameters.Distinct()).ToJson(),
+                ["ast"] = QueryTree.Of(query),
+            });
+        }
+        catch (QueryError e)
+        {
+            throw e.ToDataError(phase: null);
+        }
     }
 
     /// <summary>The database of the request, or null for all of them.</summary>

@@ -1,32 +1,32 @@
 using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Queries.Errors;
+using Armadillo.ArangodEmulator.Queries.Expressions;
+using Armadillo.ArangodEmulator.Queries.Operations;
+using Armadillo.ArangodEmulator.Queries.Parsing;
+using Armadillo.ArangodEmulator.Queries.Runtime;
+using Armadillo.ArangodEmulator.Queries.Values;
 
 namespace Armadillo.ArangodEmulator.Queries;
 
-/// <summary>The syntax tree that arangod shows of a query, for the clauses of which an answer was recorded.</summary>
+/// <summary>The syntax tree that arangod shows of a query, for the operations of which an answer was recorded.</summary>
 internal sealed class QueryTree
 {
-    private static readonly Dictionary<string, string> _operators = new(StringComparer.Ordinal)
-    {
-        ["+"] = "plus",
-        ["-"] = "minus",
-        ["*"] = "times",
-        ["/"] = "division",
-        ["%"] = "modulus",
-        [".."] = "range",
-        ["&&"] = "logical and",
-        ["AND"] = "logical and",
-        ["||"] = "logical or",
-        ["OR"] = "logical or",
-    };
+    private readonly Dictionary<Variable, int> _ids = [];
 
-    private readonly Dictionary<string, int> _variables = new(StringComparer.Ordinal);
-
-    public static JsonArray Of(Query query)
+    public static JsonArray Of(ParsedQuery query)
     {
         var tree = new QueryTree();
-        var nodes = query.Clauses.Select(tree.Node).ToList();
-        return new JsonArray(Node("root", [.. nodes, Node("return", tree.Node(query.Return ?? throw QueryTokens.NotRead()))]));
+        var nodes = query.Root.Operations.Select(tree.Node).ToList();
+        var hasWith = query.Collections.Exists(static use => use.Kind == AccessKind.Declaration);
+        if (hasWith || query.Root is not { Result: { } result, IsDistinct: false })
+        {
+            throw Refusal();
+        }
+
+        return new JsonArray(Node("root", [.. nodes, Node("return", tree.Node(result))]));
     }
+
+    private static QueryError Refusal() => QueryError.Refusal("the syntax tree of more than loops, filters, variables and limits");
 
     private static JsonObject Node(string type, params JsonNode[] children)
     {
@@ -39,51 +39,55 @@ internal sealed class QueryTree
         return node;
     }
 
-    private static JsonObject Value(JsonNode? value) => new() { ["type"] = "value", ["value"] = value?.DeepClone() };
+    private static JsonObject Value(AqlValue value) => new() { ["type"] = "value", ["value"] = value.ToJson() };
 
     private static JsonObject Named(string type, string name) => new() { ["type"] = type, ["name"] = name };
 
-    private JsonObject Node(Clause clause)
+    private static JsonObject Named(string type, string name, JsonNode child) =>
+        new() { ["type"] = type, ["name"] = name, ["subNodes"] = new JsonArray(child) };
+
+    private static string TypeOf(string symbol) => symbol switch
     {
-        switch (clause)
-        {
-            case ForClause loop:
-                // The source first: it does not see the variable. The last node would hold the options.
-                var source = Node(loop.Source);
-                return Node("for", Declared(loop.Variable), source, Node("no-op"));
-            case LetClause let:
-                var value = Node(let.Value);
-                return Node("let", Declared(let.Variable), value);
-            case FilterClause filter:
-                return Node("filter", Node(filter.Condition));
-            case LimitClause limit:
-                return Node("limit", limit.Offset is null ? Value(0) : Node(limit.Offset), Node(limit.Count));
-            default:
-                throw QueryTokens.NotRead();
-        }
-    }
+        "+" => "plus",
+        "-" => "minus",
+        "*" => "times",
+        "/" => "division",
+        "%" => "modulus",
+        ".." => "range",
+        "AND" => "logical and",
+        "OR" => "logical or",
+        "NOT" => "not",
+        _ => $"compare {symbol}",
+    };
+
+    private JsonObject Node(Operation operation) => operation switch
+    {
+        // The last node would hold the options.
+        ForOperation { Variable.Name.Length: > 0, HasOptions: false } loop =>
+            Node("for", Numbered("variable", loop.Variable), Node(loop.Source), Node("no-op")),
+        LetOperation { Variable.Name.Length: > 0 } let => Node("let", Numbered("variable", let.Variable), Node(let.Value)),
+        FilterOperation filter => Node("filter", Node(filter.Condition)),
+        LimitOperation limit => Node("limit", limit.Offset is null ? Value(0) : Node(limit.Offset), Node(limit.Count)),
+        _ => throw Refusal(),
+    };
 
     private JsonObject Node(Expression expression) => expression switch
     {
         Literal literal => Value(literal.Value),
-        Name name when _variables.TryGetValue(name.Text, out var id) => Numbered("reference", name.Text, id),
-        Name name => Named("collection", name.Text),
-        Bind bind => Named("parameter", bind.Key),
-        Access { Member: Literal { Value: JsonValue member } } access when member.TryGetValue<string>(out var attribute) =>
-            new JsonObject { ["type"] = "attribute access", ["name"] = attribute, ["subNodes"] = new JsonArray(Node(access.Target)) },
-        Binary { Operator: not "IN" } binary =>
-            Node(_operators.GetValueOrDefault(binary.Operator) ?? $"compare {binary.Operator}", Node(binary.Left), Node(binary.Right)),
-        Unary unary => Node(unary.Operator == "!" ? "unary not" : "unary minus", Node(unary.Operand)),
-        Call call => new JsonObject
-        {
-            ["type"] = "function call",
-            ["name"] = call.Function,
-            ["subNodes"] = new JsonArray(Node("array", [.. call.Arguments.Select(Node)])),
-        },
-        _ => throw QueryTokens.NotRead(),
+        VariableReference reference => Numbered("reference", reference.Variable),
+        CollectionReference collection => Named(collection.IsParameter ? "parameter" : "collection", collection.Text),
+        BindParameter parameter => Named("parameter", parameter.Name),
+        AttributeAccess access => Named("attribute access", access.Name, Node(access.Target)),
+        IndexedAccess { Index: Literal { Value.AsString: { } name } } access => Named("attribute access", name, Node(access.Target)),
+        BinaryOperation { Symbol: not ("IN" or "NOT IN") } binary => Node(TypeOf(binary.Symbol), Node(binary.Left), Node(binary.Right)),
+        UnaryOperation unary => Node($"unary {TypeOf(unary.Symbol)}", Node(unary.Operand)),
+        FunctionCall call => Named("function call", call.Name, Node("array", [.. call.Arguments.Select(Node)])),
+        _ => throw Refusal(),
     };
 
-    private JsonObject Declared(string variable) => Numbered("variable", variable, _variables[variable] = _variables.Count);
-
-    private static JsonObject Numbered(string type, string name, int id) => new() { ["type"] = type, ["name"] = name, ["id"] = id };
+    private JsonObject Numbered(string type, Variable variable)
+    {
+        _ids.TryAdd(variable, _ids.Count);
+        return new JsonObject { ["type"] = type, ["name"] = variable.Name, ["id"] = _ids[variable] };
+    }
 }

@@ -32,9 +32,9 @@ internal sealed class NotEmulatedRoute : IRoute
         "/_admin/server/databaseDefaults", "/_admin/server/encryption",
         "/_admin/server/tls", "/_admin/statistics", "/_admin/statistics-description", "/_admin/supervisionState", "/_admin/support-info",
         "/_admin/system-report", "/_admin/telemetrics", "/_admin/usage-metrics", "/_admin/wal",
-        "/_api/agency/agency-callbacks", "/_api/aql", "/_api/aql-builtin", "/_api/aqlfunction", "/_api/batch", "/_api/cluster/agency-cache",
+        "/_api/agency/agency-callbacks", "/_api/aql", "/_api/aql-builtin", "/_api/batch", "/_api/cluster/agency-cache",
         "/_api/cluster/cluster-info", "/_api/document-state", "/_api/dump", "/_api/endpoint", "/_api/engine/stats", "/_api/explain",
-        "/_api/foxx", "/_api/key-generators", "/_api/query-cache", "/_api/query-plan-cache", "/_api/replication",
+        "/_api/key-generators", "/_api/replication",
         "/_api/simple", "/_api/ttl", "/_api/upload", "/_api/wal", "/_internal/traverser",
     ];
 

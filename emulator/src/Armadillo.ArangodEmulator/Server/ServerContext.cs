@@ -12,6 +12,7 @@ using Armadillo.ArangodEmulator.Jobs;
 using Armadillo.ArangodEmulator.Logging;
 using Armadillo.ArangodEmulator.Options;
 using Armadillo.ArangodEmulator.Queries;
+using Armadillo.ArangodEmulator.Queries.Strings;
 using Armadillo.ArangodEmulator.Recording;
 using Armadillo.ArangodEmulator.Replication;
 using Armadillo.ArangodEmulator.Sharding;
@@ -85,6 +86,8 @@ internal sealed class ServerContext : IDisposable
     public required CursorStore Cursors { get; init; }
 
     public required QueryTracking Queries { get; init; }
+
+    public Collation Collation => field ??= new Collation(Options.Text("default-language"), Options.Text("icu-language"));
 
     public required JobStore Jobs { get; init; }
 

@@ -1,0 +1,19 @@
+using Armadillo.ArangodEmulator.Queries.Expressions;
+using Armadillo.ArangodEmulator.Queries.Runtime;
+
+namespace Armadillo.ArangodEmulator.Queries.Operations;
+
+/// <summary>A high-level operation, such as FOR or SORT. It takes rows from the operation before it as they are needed.</summary>
+internal abstract class Operation
+{
+    /// <summary>The expressions that it evaluates for its rows.</summary>
+    public abstract IEnumerable<Expression?> Expressions { get; }
+
+    /// <summary>Evaluates and checks what must be known before the query runs.</summary>
+    public virtual void Prepare(Row row)
+    {
+    }
+
+    /// <summary>Yields once for each output row, with its values in <paramref name="row"/>.</summary>
+    public abstract IEnumerable<Row> Run(IEnumerable<Row> input, Row row);
+}

@@ -1,0 +1,88 @@
+using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Databases;
+using Armadillo.ArangodEmulator.Documents;
+using Armadillo.ArangodEmulator.Queries.Values;
+
+namespace Armadillo.ArangodEmulator.Queries.Runtime;
+
+/// <summary>A collection as one query sees it: what the query has read once stays the same, also after its own writes.</summary>
+internal sealed class QueryCollection(IDocuments documents, StoreLock store, CancellationToken cancellationToken)
+{
+    private readonly Dictionary<string, AqlValue> _lookedUp = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _changedKeys = new(StringComparer.Ordinal);
+    private List<AqlValue>? _snapshot;
+    private Dictionary<string, AqlValue>? _snapshotByKey;
+
+    public string Name { get; } = documents.CollectionName;
+
+    public bool IsEdge { get; } = documents.IsEdge;
+
+    public bool WaitForSync { get; } = documents.WaitForSync;
+
+    /// <summary>Where reads and writes go. The query's own transaction replaces it.</summary>
+    public IDocuments Source { get; set; } = documents;
+
+    public IReadOnlyList<AqlValue> Scan() =>
+        _snapshot ??= [.. store.Wait(Source.AllAsync(cancellationToken)).Select(JsonValues.FromJson)];
+
+    /// <summary>Returns a document, or null.</summary>
+    public AqlValue Find(string key)
+    {
+        if (_lookedUp.TryGetValue(key, out var known))
+        {
+            return known;
+        }
+
+        if (_snapshot is not null)
+        {
+            return FindInSnapshot(key);
+        }
+
+        if (!DocumentKeys.IsKey(key))
+        {
+            return AqlValue.Null;
+        }
+
+        var outcome = Apply(new DocumentCommand(DocumentVerb.Read, new DocumentOptions(), [new DocumentItem(key, null)]))[0];
+        return _lookedUp[key] = outcome.Error is DataError { Number: 1202 } ? AqlValue.Null : JsonValues.FromJson(outcome.Get());
+    }
+
+    /// <summary>Returns a document, or null. For many documents, one scan is faster than a request for each.</summary>
+    public AqlValue FindInSnapshot(string key)
+    {
+        if (_snapshotByKey is null)
+        {
+            _snapshotByKey = new Dictionary<string, AqlValue>(Scan().Count, StringComparer.Ordinal);
+            foreach (var document in Scan())
+            {
+                _snapshotByKey[document["_key"].ToText()] = document;
+            }
+        }
+
+        return _snapshotByKey.GetValueOrDefault(key);
+    }
+
+    /// <summary>
+    /// Returns an item that changes a document only if it still has the revision that the query has read. The new content may depend
+    /// on that revision, so a change by somebody else in between is a conflict.
+    /// </summary>
+    /// <param name="key">The key of the document.</param>
+    /// <param name="content">The new attributes.</param>
+    /// <param name="requiredRevision">The revision that the query itself demands, if any.</param>
+    public DocumentItem Guard(string key, JsonObject content, string? requiredRevision)
+    {
+        content.Remove("_key");
+        content.Remove("_rev");
+        var isFirstChange = _changedKeys.Add(key);
+        var wasRead = _snapshot is not null || _lookedUp.ContainsKey(key);
+        var revision = requiredRevision ?? (isFirstChange && wasRead ? Find(key)["_rev"].AsString : null);
+        if (revision is not null)
+        {
+            content["_rev"] = revision;
+        }
+
+        return new DocumentItem(key, content);
+    }
+
+    public IReadOnlyList<DocumentOutcome> Apply(DocumentCommand command) => store.Wait(Source.ApplyAsync(command, cancellationToken));
+}

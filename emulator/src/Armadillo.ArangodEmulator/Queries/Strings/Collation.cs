@@ -1,0 +1,98 @@
+using System.Text;
+using Armadillo.ArangodEmulator.Queries.Errors;
+
+namespace Armadillo.ArangodEmulator.Queries.Strings;
+
+/// <summary>Sorts strings and changes their case in the server's language, which is English unless an option names another.</summary>
+internal sealed class Collation : IComparer<string>
+{
+    // The root order of the Unicode CLDR. Letters that differ only in case have the same rank, and other control characters have none.
+    private const string AsciiOrder = "\t\n\v\f\r _-,;:!?.'\"()[]{}@*/\\&#%`^+<=>|~$0123456789abcdefghijklmnopqrstuvwxyz";
+
+    private readonly byte[] _ranks = new byte[128];
+    private readonly string _locale;
+    private readonly bool _isEnglish;
+    private readonly bool _capitalsFirst;
+    private readonly Lazy<Comparison<string>?> _icuOrder;
+
+    /// <param name="defaultLanguage">The value of --default-language, which sorts capitals before small letters.</param>
+    /// <param name="icuLanguage">The value of --icu-language, which sorts exactly as ICU does.</param>
+    public Collation(string defaultLanguage, string icuLanguage)
+    {
+        _capitalsFirst = icuLanguage.Length == 0;
+        var language = _capitalsFirst ? defaultLanguage : icuLanguage;
+        _locale = language.Length == 0 ? "en_US" : language;
+        _isEnglish = _locale is "en" or "en_US" or "en_GB";
+        _icuOrder = new Lazy<Comparison<string>?>(() => Icu.Installed?.OpenOrder(_locale, _capitalsFirst));
+        for (var i = 0; i < AsciiOrder.Length; i++)
+        {
+            _ranks[AsciiOrder[i]] = (byte)(i + 1);
+            _ranks[char.ToUpperInvariant(AsciiOrder[i])] = (byte)(i + 1);
+        }
+    }
+
+    public int Compare(string? x, string? y)
+    {
+        if (x == y)
+        {
+            return 0;
+        }
+
+        if (_isEnglish && CompareAscii(x!, y!) is { } order)
+        {
+            return order;
+        }
+
+        if (_icuOrder.Value is not { } compare)
+        {
+            throw QueryError.Refusal($"the order of '{x}' and '{y}' in the language {_locale} on a machine without the ICU library");
+        }
+
+        return compare(x!, y!);
+    }
+
+    public string ChangeCase(string text, bool toUpper)
+    {
+        if (!(_isEnglish && Ascii.IsValid(text)) && Icu.Installed is { } icu)
+        {
+            return icu.ChangeCase(text, _locale, toUpper);
+        }
+
+        return toUpper ? text.ToUpperInvariant().Replace("ß", "SS", StringComparison.Ordinal) : text.ToLowerInvariant();
+    }
+
+    /// <summary>Returns null if a character without a rank comes before the decision.</summary>
+    private int? CompareAscii(string left, string right)
+    {
+        var byCase = 0;
+        for (var i = 0; i < Math.Max(left.Length, right.Length); i++)
+        {
+            if (RankAt(left, i) is not { } leftRank || RankAt(right, i) is not { } rightRank)
+            {
+                return null;
+            }
+
+            if (leftRank != rightRank)
+            {
+                return leftRank - rightRank;
+            }
+
+            if (byCase == 0)
+            {
+                byCase = left[i] - right[i];
+            }
+        }
+
+        return _capitalsFirst ? byCase : -byCase;
+    }
+
+    private int? RankAt(string text, int index)
+    {
+        if (index >= text.Length)
+        {
+            return 0;
+        }
+
+        return text[index] < _ranks.Length && _ranks[text[index]] > 0 ? _ranks[text[index]] : null;
+    }
+}

@@ -36,6 +36,7 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["observed-link"] = ("queries through a link that reads the protocol against the direct way", ObservedLink.RunAsync),
     ["unmatched-point"] = ("queries through such a link with and without a point that does not select them", UnmatchedPoint.RunAsync),
     ["emulator-start"] = ("the emulator's roles against a bare web server: spawn to first 200, memory", EmulatorStart.RunAsync),
+    ["aql-scaling"] = ("the emulator's COLLECT and traversal on ten times the data", AqlScaling.RunAsync),
     ["postgres-start"] = ("PostgreSQL from the cache to the first query of a migrated database", PostgresStart.RunAsync),
     ["test-databases"] = ("a clean database for each test, compared with other ways to get one", TestDatabases.RunAsync),
     ["arango-databases"] = ("a migrated ArangoDB database for each test, with more and more documents", ArangoDatabases.RunAsync),

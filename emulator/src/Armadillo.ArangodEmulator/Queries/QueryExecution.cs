@@ -91,7 +91,8 @@ internal sealed class QueryExecution(ServerContext server, QueryRequest request)
             Modifies = query.Modifications.Count > 0,
         };
         using var kill = running.Killed.Register(ends.Cancel);
-        var results = Tracked(running, context, () => InPhase(e => PlanNodes(query.Root, e) + "(while executing)", () => Execute(query, row)));
+        var results = Tracked(
+            running, context, () => InPhase(e => PlanNodes(query.Root, e) + "(while executing)", () => Execute(query, row)));
         _profile.End("executing", "finalizing");
 
         var batchSize = request.Settings["batchSize"].IsNull ? DefaultBatchSize : Math.Max(request.Settings["batchSize"].ToPosition(), 1);
@@ -171,7 +172,9 @@ internal sealed class QueryExecution(ServerContext server, QueryRequest request)
     private QueryContext CreateContext(CancellationToken cancellationToken)
     {
         var warningCount = request.Options["maxWarningCount"] is { IsNumber: true } count ? count.ToInteger() : DefaultWarningCount;
-        var failsOnWarning = request.Options["failOnWarning"] is { IsBool: true } flag ? flag.IsTrue : server.Options.Flag("query.fail-on-warning");
+        var failsOnWarning = request.Options["failOnWarning"] is { IsBool: true } flag
+            ? flag.IsTrue
+            : server.Options.Flag("query.fail-on-warning");
         return new QueryContext
         {
             Parameters = request.Settings["bindVars"],
@@ -192,7 +195,8 @@ internal sealed class QueryExecution(ServerContext server, QueryRequest request)
         return new QueryData(request.Open, _store, cancellationToken)
         {
             Database = request.Database,
-            Graphs = new(() => [.. _store.Wait(new GraphStore(server).AllAsync(request.Database, cancellationToken)).Select(Graph.FromDocument)]),
+            Graphs = new(() =>
+                [.. _store.Wait(new GraphStore(server).AllAsync(request.Database, cancellationToken)).Select(Graph.FromDocument)]),
             RequiresWith = !isSingle || server.Options.Flag("query.require-with"),
             DeducesVertexCollections = Product.IsAtLeast(3, 12, 6),
             ObservesOwnWrites = new(() => isSingle || (string?)server.Databases.Describe(request.Database)["sharding"] == "single"),

@@ -35,7 +35,8 @@ internal sealed class QueryTransaction(ServerContext server, ParsedQuery query, 
         {
             foreach (var collection in query.Modifications.Select(static write => write.Collection))
             {
-                collection.Source = store.Wait(transaction.FindAsync(context.Data.Database, collection.Name, context.Cancellation).AsTask());
+                collection.Source = store.Wait(
+                    transaction.FindAsync(context.Data.Database, collection.Name, context.Cancellation).AsTask());
             }
 
             context.Data.IsInTransaction = true;

@@ -87,7 +87,8 @@ internal sealed class ServerContext : IDisposable
 
     public required QueryTracking Queries { get; init; }
 
-    public Collation Collation => field ??= new Collation(Options.Text("default-language"), Options.Text("icu-language"));
+    public Collation Collation =>
+        field ??= new Collation(Options.Text("default-language"), Options.Text("icu-language"), Environment.GetEnvironmentVariable("LANG"));
 
     public required JobStore Jobs { get; init; }
 

@@ -13,6 +13,8 @@ internal sealed class ConformanceReport
 
     public required IReadOnlyList<TranscriptResult> Transcripts { get; init; }
 
+    public required IReadOnlyList<RecordedQuery> Queries { get; init; }
+
     public required IReadOnlyDictionary<string, IReadOnlyList<EndpointResult>> Endpoints { get; init; }
 
     public required IReadOnlyList<(int Code, string Name, string? Unreachable)> ExitCodes { get; init; }
@@ -53,6 +55,8 @@ internal sealed class ConformanceReport
         var (refused, unmade) = (Transcripts.Count(static t => t.NotEmulated), Transcripts.Count(static t => !t.Made));
         _groups.Add(("HTTP answers", Transcripts.Count(static t => t.Agrees), Transcripts.Count, Line(
             $"{refused} refused with 501, {unmade} cannot be asked for again, {Transcripts.Count(static t => t.Made && !t.NotEmulated && !t.Agrees)} differ")));
+        _groups.Add(("Results of AQL queries", Queries.Count(static q => q.Agrees), Queries.Count, Line(
+            $"{Queries.Count(static q => q.IsRefused)} refused with 501, {Queries.Count(static q => !q.Agrees && !q.IsRefused)} differ")));
         foreach (var version in RecordedOption.Versions)
         {
             var options = RecordedOption.Of(version).Count;

@@ -42,6 +42,7 @@ public sealed class ConformanceReportTests(ConformanceServers servers, ITestOutp
         {
             Replays = [.. LogReplay.Names.Select(LogReplay.Run)],
             Transcripts = transcripts,
+            Queries = await RecordedQuery.RunAllAsync(servers),
             Endpoints = new Dictionary<string, IReadOnlyList<EndpointResult>>
             {
                 ["single"] = await servers.EndpointsAsync("single"),

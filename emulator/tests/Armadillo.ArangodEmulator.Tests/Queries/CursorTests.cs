@@ -106,10 +106,8 @@ public sealed class CursorTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("FOR d IN products COLLECT t = d.t RETURN t")]
     [InlineData("RETURN GEO_DISTANCE([0, 0], [1, 1])")]
-    [InlineData("FOR v IN 1..2 OUTBOUND 'products/a' knows RETURN v")]
-    [InlineData("FOR d IN products REMOVE d IN products FOR i IN 1..2 RETURN i")]
+    [InlineData("FOR d IN products SEARCH d.x == 1 RETURN d")]
     public async Task What_is_beyond_the_emulator_is_refused_by_name(string query)
     {
         var answer = await QueryAsync(query);

@@ -35,7 +35,7 @@ public sealed class FunctionTests : IAsyncLifetime
     [Theory]
     [InlineData("1 / 0", 1562)]
     [InlineData("5 % 0", 1562)]
-    [InlineData("FIRST('a')", 1542)]
+    [InlineData("FIRST('a')", 1563)]
     [InlineData("SLEEP('a')", 1542)]
     public async Task What_has_no_value_is_null_and_a_warning(string expression, int code)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Armadillo.ArangodEmulator.Tests.Cluster;
 using Armadillo.ArangodEmulator.Tests.Processes;
 
@@ -41,6 +42,28 @@ public sealed class ClusterQueryTests
         var renamed = await cluster.SendAsync(HttpMethod.Put, "coordinator", "/_api/collection/a/rename", """{"name":"c"}""");
         Assert.Equal((501, 1470L), (renamed.Status, renamed.ErrorNum));
     }
+
+    [Fact]
+    public async Task A_coordinator_upserts_groups_and_traverses_across_shards()
+    {
+        const string Traversal = "FOR v IN 1..9 OUTBOUND 'c/1' e COLLECT odd = v.n % 2 WITH COUNT INTO n RETURN n";
+        await using var cluster = new TestCluster();
+        await cluster.StartAllAsync();
+        await PostAsync(cluster, "/_api/collection", """{"name":"c","numberOfShards":3}""");
+        await PostAsync(cluster, "/_api/collection", """{"name":"e","numberOfShards":3,"type":3}""");
+        var written = await QueryAsync(cluster, """
+            FOR n IN 1..6
+              UPSERT { n } INSERT { _key: TO_STRING(n), n } UPDATE {} IN c
+              FILTER n > 1
+              INSERT { _from: CONCAT('c/', n - 1), _to: NEW._id } INTO e
+            """);
+        Assert.True(written.Status == 201, written.Text);
+        Assert.Equal("[3,2]", (await QueryAsync(cluster, $"WITH c {Traversal}")).Body!["result"]!.ToJsonString());
+        Assert.Equal(1521, (await QueryAsync(cluster, Traversal)).ErrorNum);
+    }
+
+    private static Task<Answer> QueryAsync(TestCluster cluster, string query) =>
+        PostAsync(cluster, "/_api/cursor", new JsonObject { ["query"] = query }.ToJsonString());
 
     private static Task<Answer> PostAsync(TestCluster cluster, string path, string body) =>
         cluster.SendAsync(HttpMethod.Post, "coordinator", path, body);

@@ -169,7 +169,6 @@ public sealed class StreamTransactionTests : IAsyncLifetime
         var passed = await QueryAsync("FOR i IN ['x', 'a', 'y'] INSERT { _key: i, n: 9 } INTO products OPTIONS { ignoreErrors: true } RETURN NEW._key");
         Assert.Equal("""["x","y"]""", passed.Body!["result"]!.ToJsonString());
         Assert.Equal((2, 1), ((int?)passed.Body["extra"]!["stats"]!["writesExecuted"], (int?)passed.Body["extra"]!["stats"]!["writesIgnored"]));
-        Assert.Equal(501, (await QueryAsync("INSERT {} INTO products OPTIONS { exclusive: true }")).Status);
     }
 
     private Task<Answer> QueryAsync(string query) => PostAsync(_server, "/_api/cursor", new JsonObject { ["query"] = query }.ToJsonString());

@@ -134,7 +134,8 @@ internal sealed class Expansion : Expression
 }
 
 /// <summary><c>source[? quantifier FILTER …]</c></summary>
-internal sealed class ArrayTest(Expression source, Quantifier quantifier, InlineLoop loop) : Expression(source, quantifier.Count, loop.Filter)
+internal sealed class ArrayTest(Expression source, Quantifier quantifier, InlineLoop loop)
+    : Expression(source, quantifier.Count, loop.Filter)
 {
     protected override AqlValue Compute(Row row) =>
         source.Evaluate(row).AsArray is { } array

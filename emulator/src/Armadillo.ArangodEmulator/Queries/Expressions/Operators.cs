@@ -55,7 +55,8 @@ internal sealed class ArithmeticOperation(string symbol, Expression left, Expres
             "+" => first + second,
             "-" => first - second,
             "*" => first * second,
-            _ when second == 0 => row.Context.Warnings.Add(1562, IsConstant ? "division by zero" : $"in operator {Symbol}: division by zero"),
+            _ when second == 0 =>
+                row.Context.Warnings.Add(1562, IsConstant ? "division by zero" : $"in operator {Symbol}: division by zero"),
             "/" => first / second,
             _ => first % second,
         };
@@ -71,7 +72,8 @@ internal sealed class RangeOperation : BinaryOperation
     }
 
     /// <summary>Returns the numbers one by one, so that a loop can run over a range of any length.</summary>
-    public IEnumerable<AqlValue> Enumerate(Row row) => AqlArray.EnumerateRange(Left.Evaluate(row).ToInteger(), Right.Evaluate(row).ToInteger());
+    public IEnumerable<AqlValue> Enumerate(Row row) =>
+        AqlArray.EnumerateRange(Left.Evaluate(row).ToInteger(), Right.Evaluate(row).ToInteger());
 
     protected override AqlValue Compute(Row row) => AqlArray.Range(Left.Evaluate(row).ToInteger(), Right.Evaluate(row).ToInteger());
 }

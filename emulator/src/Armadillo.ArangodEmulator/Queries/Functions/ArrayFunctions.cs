@@ -2,7 +2,7 @@ using Armadillo.ArangodEmulator.Queries.Values;
 
 namespace Armadillo.ArangodEmulator.Queries.Functions;
 
-/// <summary>Reads and changes arrays by position. Which arguments may be null, and which warning a wrong one gets, follows the source.</summary>
+/// <summary>Reads and changes arrays by position. The treatment of null and of wrong arguments follows the source.</summary>
 internal static class ArrayFunctions
 {
     private static readonly AqlArray _empty = new([]);
@@ -14,7 +14,8 @@ internal static class ArrayFunctions
         "LAST" => AqlFunction.OfArray(1, 1, static (array, _) => array.At(-1)),
         "NTH" => AqlFunction.OfArray(2, 2, static (array, call) => call[1].ToInteger() is >= 0 and var i ? array.At(i) : AqlValue.Null),
         "POSITION" or "CONTAINS_ARRAY" => AqlFunction.OfArray(2, 3, Position),
-        "FLATTEN" => AqlFunction.OfArray(1, 2, static (array, call) => AqlValue.Array(array.Flatten((long)Math.Max(call[1].ToNumber(), 1)))),
+        "FLATTEN" => AqlFunction.OfArray(
+            1, 2, static (array, call) => AqlValue.Array(array.Flatten((long)Math.Max(call[1].ToNumber(), 1)))),
         "SORTED" => AqlFunction.OfArray(1, 1, static (array, call) => AqlValue.Array(array.Order(call.Context.Order))),
         "REVERSE" => new(1, 1, Reverse),
         "SLICE" => new(2, 3, Slice),

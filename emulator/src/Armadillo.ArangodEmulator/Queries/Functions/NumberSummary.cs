@@ -2,7 +2,7 @@ using Armadillo.ArangodEmulator.Queries.Values;
 
 namespace Armadillo.ArangodEmulator.Queries.Functions;
 
-/// <summary>Sums numbers up one by one, in the source's order of operations. Null is skipped, and any other type spoils the result.</summary>
+/// <summary>Sums numbers up in the source's order of operations. Null is skipped, and any other type spoils the result.</summary>
 internal sealed class NumberSummary
 {
     private long _count;

@@ -65,7 +65,8 @@ internal static class ServerFunctions
     private static AqlValue DecodeRevision(Call call)
     {
         const int CounterBits = 20;
-        if (call[0].AsString is not { Length: > 0 and <= 11 } text || !text.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+        if (call[0].AsString is not { Length: > 0 and <= 11 } text
+            || !text.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
         {
             return call.InvalidArgument();
         }

@@ -10,7 +10,8 @@ internal static class SetFunctions
     public static AqlFunction? Find(string name) => name switch
     {
         "UNIQUE" => AqlFunction.OfArray(1, 1, static (array, _) => AqlValue.Array(array.Distinct(Equality))),
-        "SORTED_UNIQUE" => AqlFunction.OfArray(1, 1, static (array, call) => AqlValue.Array(array.Distinct(Equality).Order(call.Context.Order))),
+        "SORTED_UNIQUE" => AqlFunction.OfArray(
+            1, 1, static (array, call) => AqlValue.Array(array.Distinct(Equality).Order(call.Context.Order))),
         "COUNT_DISTINCT" or "COUNT_UNIQUE" => AqlFunction.OfArray(1, 1, static (array, _) => array.Distinct(Equality).Count()),
         "UNION" => Combining(All, static call => call.InvalidArgument()),
         "UNION_DISTINCT" => Combining(static arrays => All(arrays).Distinct(Equality), static call => call.InvalidArgument()),

@@ -144,7 +144,8 @@ internal static class StringFunctions
             return call.InvalidArgument();
         }
 
-        return prefixes.Count(prefix => text.StartsWith(prefix.AsString!, StringComparison.Ordinal)) >= (hasCount ? call[2].ToInteger() : 1);
+        var matches = prefixes.Count(prefix => text.StartsWith(prefix.AsString!, StringComparison.Ordinal));
+        return matches >= (hasCount ? call[2].ToInteger() : 1);
     }
 
     private static AqlValue Repeat(Call call)

@@ -11,7 +11,8 @@ namespace Armadillo.ArangodEmulator.Queries.Modifications;
 /// <param name="selector">A key, or an object with a key.</param>
 /// <param name="content">What follows WITH; otherwise the selector is the content too.</param>
 /// <param name="target">The collection and the options.</param>
-internal sealed class ChangeOperation(DocumentVerb verb, Expression selector, Expression? content, WriteTarget target) : Modification(target)
+internal sealed class ChangeOperation(DocumentVerb verb, Expression selector, Expression? content, WriteTarget target)
+    : Modification(target)
 {
     public DocumentVerb Verb { get; } = verb;
 

@@ -115,7 +115,8 @@ internal abstract class Modification(WriteTarget target) : Operation
     protected List<AqlValue> Apply(DocumentVerb verb, DocumentOptions options, IReadOnlyList<DocumentItem> items, QueryContext context)
     {
         var answers = new List<AqlValue>(items.Count);
-        foreach (var outcome in context.Data.Write(Collection, new DocumentCommand(verb, options, items) { StopsAtFailure = !IgnoresErrors }))
+        var command = new DocumentCommand(verb, options, items) { StopsAtFailure = !IgnoresErrors };
+        foreach (var outcome in context.Data.Write(Collection, command))
         {
             if (outcome.Error is { } error)
             {

@@ -21,7 +21,8 @@ internal abstract class UpsertLookup(Expression search)
 
     public virtual void Observe(AqlValue document) => _written[document["_key"].ToText()] = document;
 
-    protected AqlValue Latest(QueryCollection collection, string key) => _written.TryGetValue(key, out var own) ? own : collection.Find(key);
+    protected AqlValue Latest(QueryCollection collection, string key) =>
+        _written.TryGetValue(key, out var own) ? own : collection.Find(key);
 
     protected AqlValue Latest(AqlValue document) => _written.GetValueOrDefault(document["_key"].ToText(), document);
 
@@ -115,7 +116,7 @@ internal sealed class ExampleLookup(Expression example) : UpsertLookup(example)
         {
             ObjectLiteral literal => literal.Members,
             BindParameter or Literal when expression.Evaluate(row).AsObject is { } bound =>
-                [.. bound.Attributes.Select(static attribute => new ObjectMember(new Literal(attribute.Name), new Literal(attribute.Value)))],
+                [.. bound.Attributes.Select(static a => new ObjectMember(new Literal(a.Name), new Literal(a.Value)))],
             _ => [],
         };
         if (members.Count == 0 && path.Length > 0)

@@ -91,7 +91,8 @@ internal sealed class CollectParser(ParserState state, ExpressionParser expressi
         }
 
         var kept = allowsKeep && _tokens.TakeWord("KEEP") ? _tokens.ReadList(ReadKept) : collectable;
-        return new ObjectLiteral([.. kept.Select(static variable => new ObjectMember(new Literal(variable.Name), new VariableReference(variable)))]);
+        return new ObjectLiteral(
+            [.. kept.Select(static variable => new ObjectMember(new Literal(variable.Name), new VariableReference(variable)))]);
     }
 
     private Variable ReadKept()

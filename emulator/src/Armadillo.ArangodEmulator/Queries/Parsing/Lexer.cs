@@ -100,7 +100,8 @@ internal sealed class Lexer(string query)
         SkipWhile(IsNameCharacter);
         var word = query[_start.._next];
         var capitals = word.ToUpperInvariant();
-        if (capitals == "AT" && query.AsSpan(_next).TrimStart(Whitespace) is var rest && rest.StartsWith("LEAST", StringComparison.OrdinalIgnoreCase))
+        if (capitals == "AT" && query.AsSpan(_next).TrimStart(Whitespace) is var rest
+            && rest.StartsWith("LEAST", StringComparison.OrdinalIgnoreCase))
         {
             _next = query.Length - rest.Length + "LEAST".Length;
             return Create(TokenKind.Symbol, "AT LEAST");
@@ -241,7 +242,8 @@ internal sealed class Lexer(string query)
     private char ReadCodeUnit()
     {
         const int Digits = 4;
-        if (_next + Digits > query.Length || !ushort.TryParse(query.AsSpan(_next, Digits), NumberStyles.AllowHexSpecifier, null, out var unit))
+        if (_next + Digits > query.Length
+            || !ushort.TryParse(query.AsSpan(_next, Digits), NumberStyles.AllowHexSpecifier, null, out var unit))
         {
             throw MalformedEscape();
         }

@@ -29,7 +29,8 @@ internal sealed class ModificationParser(ParserState state, ExpressionParser exp
     {
         var document = expressions.ReadBeforeCollection();
         var target = ReadTarget("INSERT");
-        var mayOverwrite = target.Options.Literal?.Members.Any(static m => m.Name is Literal { Value.AsString: "overwrite" or "overwriteMode" });
+        var mayOverwrite = target.Options.Literal?.Members
+            .Any(static m => m.Name is Literal { Value.AsString: "overwrite" or "overwriteMode" });
         var old = mayOverwrite == true ? state.Scopes.DeclareSpecial("OLD") : null;
         return new InsertOperation(document, target) { Old = old, New = state.Scopes.DeclareSpecial("NEW") };
     }
@@ -59,7 +60,8 @@ internal sealed class ModificationParser(ParserState state, ExpressionParser exp
 
         var verb = VerbOf(_tokens.Next().Text);
         var change = expressions.ReadBeforeCollection();
-        return new UpsertOperation(lookup, inserted, verb, change, ReadTarget("UPSERT")) { Old = old, New = state.Scopes.DeclareSpecial("NEW") };
+        var target = ReadTarget("UPSERT");
+        return new UpsertOperation(lookup, inserted, verb, change, target) { Old = old, New = state.Scopes.DeclareSpecial("NEW") };
     }
 
     private UpsertLookup ReadLookup()

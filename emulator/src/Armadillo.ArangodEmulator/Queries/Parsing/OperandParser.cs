@@ -19,7 +19,9 @@ internal sealed class OperandParser(ParserState state, ExpressionParser expressi
     }
 
     public Expression? ReadSimpleValue() =>
-        _tokens.Current is { Kind: TokenKind.Parameter, IsCollectionParameter: false } ? state.CreateParameter(_tokens.Next()) : ReadLiteral();
+        _tokens.Current is { Kind: TokenKind.Parameter, IsCollectionParameter: false }
+            ? state.CreateParameter(_tokens.Next())
+            : ReadLiteral();
 
     public ObjectLiteral ReadObject()
     {

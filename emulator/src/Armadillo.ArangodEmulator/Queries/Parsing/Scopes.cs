@@ -61,7 +61,7 @@ internal sealed class Scopes
         return _blocks.Peek().Innermost[name.Text] = new Variable(name.Text, VariableCount++);
     }
 
-    /// <summary>Declares OLD or NEW. It replaces that of an earlier write, and yields to a variable that the query calls the same.</summary>
+    /// <summary>Declares OLD or NEW. It replaces that of an earlier write, and yields to a variable of the same name.</summary>
     public Variable DeclareSpecial(string name) => _blocks.Peek().Innermost["$" + name] = CreateHidden();
 
     public Variable CreateHidden() => new("", VariableCount++);

@@ -3,9 +3,14 @@ using Armadillo.ArangodEmulator.Queries.Errors;
 
 namespace Armadillo.ArangodEmulator.Queries.Strings;
 
-/// <summary>Sorts strings and changes their case in the server's language, which is English unless an option names another.</summary>
+/// <summary>
+/// Sorts strings and changes their case in the server's language. Source: "Default server language changed" in the incompatible changes
+/// of 3.12.
+/// </summary>
 internal sealed class Collation : IComparer<string>
 {
+    private const string Posix = "en_US_POSIX";
+
     // The root order of the Unicode CLDR. Letters that differ only in case have the same rank, and other control characters have none.
     private const string AsciiOrder = "\t\n\v\f\r _-,;:!?.'\"()[]{}@*/\\&#%`^+<=>|~$0123456789abcdefghijklmnopqrstuvwxyz";
 
@@ -17,17 +22,20 @@ internal sealed class Collation : IComparer<string>
 
     /// <param name="defaultLanguage">The value of --default-language, which sorts capitals before small letters.</param>
     /// <param name="icuLanguage">The value of --icu-language, which sorts exactly as ICU does.</param>
-    public Collation(string defaultLanguage, string icuLanguage)
+    /// <param name="lang">The value of the variable LANG, which counts if neither option is set.</param>
+    public Collation(string defaultLanguage, string icuLanguage, string? lang)
     {
         _capitalsFirst = icuLanguage.Length == 0;
         var language = _capitalsFirst ? defaultLanguage : icuLanguage;
-        _locale = language.Length == 0 ? "en_US" : language;
-        _isEnglish = _locale is "en" or "en_US" or "en_GB";
+        _locale = language.Length == 0 ? ReadLocale(lang) : language;
+        _isEnglish = _locale is Posix or "en" or "en_US" or "en_GB";
         _icuOrder = new Lazy<Comparison<string>?>(() => Icu.Installed?.OpenOrder(_locale, _capitalsFirst));
         for (var i = 0; i < AsciiOrder.Length; i++)
         {
-            _ranks[AsciiOrder[i]] = (byte)(i + 1);
-            _ranks[char.ToUpperInvariant(AsciiOrder[i])] = (byte)(i + 1);
+            var small = AsciiOrder[i];
+            var capital = char.ToUpperInvariant(small);
+            _ranks[small] = (byte)(_locale == Posix ? small : i + 1);
+            _ranks[capital] = (byte)(_locale == Posix ? capital : i + 1);
         }
     }
 
@@ -59,6 +67,12 @@ internal sealed class Collation : IComparer<string>
         }
 
         return toUpper ? text.ToUpperInvariant().Replace("ß", "SS", StringComparison.Ordinal) : text.ToLowerInvariant();
+    }
+
+    private static string ReadLocale(string? lang)
+    {
+        var locale = lang?.Split('.', '@')[0];
+        return locale is null or "" or "C" or "POSIX" ? Posix : locale;
     }
 
     /// <summary>Returns null if a character without a rank comes before the decision.</summary>

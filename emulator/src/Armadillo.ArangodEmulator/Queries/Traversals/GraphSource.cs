@@ -54,7 +54,8 @@ internal sealed class GraphSource(
     {
         if (data.RequiresWith && CollectionOf(id) is var name && !data.IsDeclared(name))
         {
-            throw new QueryError(1521, $"collection not known to traversal: '{name}'. please add 'WITH {name}' as the first line in your AQL");
+            throw new QueryError(
+                1521, $"collection not known to traversal: '{name}'. please add 'WITH {name}' as the first line in your AQL");
         }
     }
 

@@ -32,5 +32,6 @@ internal sealed class PathQueue(TraversalOrder order)
     }
 
     /// <summary>Returns null when no path is left.</summary>
-    public GraphPath? Take() => _stack.TryPop(out var path) || _queue.TryDequeue(out path) || _byWeight.TryDequeue(out path, out _) ? path : null;
+    public GraphPath? Take() =>
+        _stack.TryPop(out var path) || _queue.TryDequeue(out path) || _byWeight.TryDequeue(out path, out _) ? path : null;
 }

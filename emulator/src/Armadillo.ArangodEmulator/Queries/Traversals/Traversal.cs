@@ -171,7 +171,8 @@ internal sealed class Traversal(Expression? depth, Expression start, GraphSource
         var connections = graph.ConnectionsOf(path.Vertex);
         foreach (var connection in connections)
         {
-            if (_options.VertexCollections.Count == 0 || _options.VertexCollections.Contains(GraphSource.CollectionOf(connection.Neighbour)))
+            if (_options.VertexCollections.Count == 0
+                || _options.VertexCollections.Contains(GraphSource.CollectionOf(connection.Neighbour)))
             {
                 GraphSource.CheckDeclared(connection.Neighbour, data);
                 queue.Add(path.Continue(connection, _options.Weights.Of(connection.Edge)));

@@ -58,7 +58,8 @@ internal sealed record TraversalOptions(
             var names = new HashSet<string>(StringComparer.Ordinal);
             foreach (var value in options[name].AsArray ?? new AqlArray(options[name].IsNull ? [] : [options[name]]))
             {
-                var collection = value.AsString ?? throw new QueryError(10, $"{name} option must be a string or an array of collection names");
+                var collection = value.AsString
+                    ?? throw new QueryError(10, $"{name} option must be a string or an array of collection names");
                 if (ofNamedGraph?.Contains(collection) == false)
                 {
                     throw source.Refusal($"{name} with '{collection}', which is not in the graph,");

@@ -1,0 +1,76 @@
+using System.Text.Json.Nodes;
+using Armadillo.ArangodEmulator.Tests.Processes;
+
+namespace Armadillo.ArangodEmulator.Tests.Queries;
+
+[Collection(QueryServer.Collection)]
+public sealed class ModificationTests(QueryServer server)
+{
+    [Fact]
+    public async Task An_upsert_sees_what_it_wrote_for_earlier_rows()
+    {
+        var c = await server.CreateCollectionAsync();
+        await server.AssertRowsAsync(
+            "[[null,1],[null,1],[1,2]]",
+            $"FOR k IN ['a', 'b', 'a'] UPSERT {{ k }} INSERT {{ k, n: 1 }} UPDATE {{ n: OLD.n + 1 }} IN {c} RETURN [OLD.n, NEW.n]");
+    }
+
+    [Theory]
+    [InlineData("INSERT { _key: 'a', b: 2 } INTO @@c OPTIONS { overwriteMode: 'update' }", "{'a':{'x':1},'b':2}")]
+    [InlineData("INSERT { _key: 'a', b: 2 } INTO @@c OPTIONS { overwriteMode: 'ignore' }", "{'a':{'x':1}}")]
+    [InlineData("UPDATE 'a' WITH { a: { y: 2 } } IN @@c", "{'a':{'x':1,'y':2}}")]
+    [InlineData("UPDATE 'a' WITH { a: null } IN @@c OPTIONS { keepNull: false }", "{}")]
+    [InlineData("UPSERT { _key: 'a' } INSERT {} REPLACE { b: OLD.a.x } IN @@c", "{'b':1}")]
+    public async Task A_document_is_changed_as_the_options_say(string query, string expected)
+    {
+        var parameters = $$"""{"@c":"{{await server.CreateCollectionAsync()}}"}""";
+        await server.RowsAsync("INSERT { _key: 'a', a: { x: 1 } } INTO @@c", parameters);
+        await server.RowsAsync(query, parameters);
+        await server.AssertRowsAsync($"[{expected}]", "FOR d IN @@c RETURN UNSET(d, '_key', '_id', '_rev')", parameters);
+    }
+
+    [Fact]
+    public async Task A_query_that_fails_leaves_none_of_its_collections_changed()
+    {
+        var (first, second) = (await server.CreateCollectionAsync(), await server.CreateCollectionAsync());
+        var answer = await server.QueryAsync($"FOR i IN 1..2 INSERT {{}} INTO {first} INSERT {{ _key: 'same' }} INTO {second}");
+        Assert.Equal((409, 1210L), (answer.Status, answer.ErrorNum));
+        await server.AssertRowsAsync("[0]", $"RETURN LENGTH({first}) + LENGTH({second})");
+    }
+
+    [Fact]
+    public async Task Concurrent_exclusive_upserts_make_one_document_and_lose_no_update()
+    {
+        var c = await server.CreateCollectionAsync();
+        var upsert = $"UPSERT {{ k: 1 }} INSERT {{ k: 1, n: 1 }} UPDATE {{ n: OLD.n + 1 }} IN {c} OPTIONS {{ exclusive: true }}";
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => server.RowsAsync(upsert)));
+        await server.AssertRowsAsync("[20]", $"FOR d IN {c} RETURN d.n");
+    }
+
+    [Fact]
+    public async Task Upserts_in_two_transactions_do_not_see_each_other_and_both_insert()
+    {
+        var c = await server.CreateCollectionAsync();
+        var upsert = new JsonObject { ["query"] = $"UPSERT {{ k: 1 }} INSERT {{ k: 1 }} UPDATE {{}} IN {c}" }.ToJsonString();
+        string[] transactions = [await BeginAsync(c), await BeginAsync(c)];
+        foreach (var id in transactions)
+        {
+            var answer = await Requests.SendAsync(HttpMethod.Post, server.Port, "/_api/cursor", null, upsert, ("x-arango-trx-id", id));
+            Assert.Equal(201, answer.Status);
+        }
+
+        await server.AssertRowsAsync("[0]", $"RETURN LENGTH({c})");
+        foreach (var id in transactions)
+        {
+            Assert.Equal(200, (await Requests.SendAsync(HttpMethod.Put, server.Port, $"/_api/transaction/{id}")).Status);
+        }
+
+        await server.AssertRowsAsync("[2]", $"RETURN LENGTH({c})");
+    }
+
+    private async Task<string> BeginAsync(string collection)
+    {
+        var answer = await server.PostAsync("/_api/transaction/begin", $$$"""{"collections":{"write":["{{{collection}}}"]}}""");
+        return (string)answer.Body!["result"]!["id"]!;
+    }
+}

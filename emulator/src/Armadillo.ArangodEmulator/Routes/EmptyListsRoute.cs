@@ -19,6 +19,8 @@ internal sealed class EmptyListsRoute : IRoute
         return (request.Method, root, request.Suffixes) switch
         {
             ("GET", Functions, [] or [_]) => request.OkAsync(new JsonObject { ["result"] = new JsonArray() }),
+            ("DELETE", Functions, [var name]) when !IsValidName(name) =>
+                request.ErrorAsync(400, 1580, $"error deleting AQL user function: '{name}' contains invalid characters"),
             ("DELETE", Functions, [_]) when request.QueryFlag("group") => request.OkAsync(new JsonObject { ["deletedCount"] = 0 }),
             ("DELETE", Functions, [var name]) => request.ErrorAsync(404, 1582, $"no AQL user function with name '{name}' found"),
             ("GET", Services or Plans, []) or ("GET", Results, ["entries"]) => request.JsonAsync(200, new JsonArray()),
@@ -26,4 +28,6 @@ internal sealed class EmptyListsRoute : IRoute
             _ => request.NotEmulatedAsync(),
         };
     }
+
+    private static bool IsValidName(string name) => name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '_' or ':');
 }

@@ -9,7 +9,7 @@ public sealed class LanguageTests(QueryServer server)
     [InlineData("[null < false, true < 0, 9 < '', 'z' < [], [9] < {}, [1] < [1, 0]]", "[true,true,true,true,true,true]")]
     [InlineData("['abc' LIKE 'a_c', 'abc' NOT LIKE '%b', 'abc' =~ '^a.c$', 'abc' !~ 'b', 2 NOT IN [1]]", "[true,true,true,false,true]")]
     [InlineData("[[1, 2] ALL > 0, [1, 2] ANY == 3, [] NONE IN [1], [1, 2, 3] AT LEAST (2) > 1]", "[true,false,true,true]")]
-    [InlineData("[[1, 2, 3][-1], { a: 1 }['a'], [1][5], null.a.b]", "[3,1,null,null]")]
+    [InlineData("[[1, 2, 3][-1], { a: 1 }['a'], [1][5], (null).a.b]", "[3,1,null,null]")]
     [InlineData("[{ a: [1, 2] }, { a: [3] }][*].a[**]", "[1,2,3]")]
     [InlineData("(1..9)[* FILTER CURRENT % 2 == 1 LIMIT 1, 2 RETURN CURRENT * 10]", "[30,50]")]
     [InlineData("[[1, 2][? 1 FILTER CURRENT > 1], [1, 2][? ALL FILTER CURRENT > 1], [][?]]", "[true,false,false]")]

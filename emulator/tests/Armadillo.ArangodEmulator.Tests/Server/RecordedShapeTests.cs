@@ -86,7 +86,7 @@ public sealed class RecordedShapeTests
     public async Task What_is_not_emulated_says_so_and_what_nobody_knows_is_unknown()
     {
         await using var server = await SingleServer.ReadyAsync("--server.authentication", "false");
-        var foxx = await server.GetAsync("/_api/foxx");
+        var foxx = await server.GetAsync("/_api/foxx/service");
         Assert.Equal(501, foxx.Status);
         Assert.Contains("Armadillo.ArangodEmulator", (string?)foxx.Body!["errorMessage"], StringComparison.Ordinal);
         Assert.Equal((404, 404L), await StatusAsync(server, "/_api/nonsense"));

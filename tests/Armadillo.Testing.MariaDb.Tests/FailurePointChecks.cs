@@ -117,6 +117,31 @@ public abstract class FailurePointChecks(ObservedMariaDb fixture, TestMariaDb da
     }
 
     [Fact]
+    public async Task The_queries_of_a_driver_that_connects_do_not_use_up_a_point()
+    {
+        await database.FailurePoints.SetAsync(Requests.Any, MariaDbErrors.Deadlock.Once());
+        await using var connection = new MySql.Data.MySqlClient.MySqlConnection(database.ConnectionString);
+        await connection.OpenAsync();
+
+        await Assert.ThrowsAnyAsync<DbException>(() => RunAsync(connection, Order));
+    }
+
+    [Fact]
+    public async Task Errors_pass_over_the_statements_that_cannot_get_them()
+    {
+        await using var connection = await OpenAsync(database.ConnectionString);
+        await database.FailurePoints.SetAsync(Requests.Commit, MariaDbErrors.Deadlock.Once());
+        await database.FailurePoints.SetAsync(Requests.Writing("orders"), MariaDbErrors.DuplicateKey("PRIMARY").Once());
+
+        await RunAsync(connection, "DELETE o FROM orders o; /* new */ INSERT IGNORE INTO orders VALUES (1); REPLACE orders VALUES (2)");
+        await RunAsync(connection, "COMMIT");
+
+        await RunAsync(connection, "BEGIN");
+        Assert.Equal(1062, (await Assert.ThrowsAsync<MySqlException>(() => RunAsync(connection, Order))).Number);
+        Assert.Equal(1213, (await Assert.ThrowsAsync<MySqlException>(() => RunAsync(connection, "COMMIT"))).Number);
+    }
+
+    [Fact]
     public async Task A_point_follows_the_current_database_of_a_connection()
     {
         await using var other = await fixture.CreateDatabaseAsync();

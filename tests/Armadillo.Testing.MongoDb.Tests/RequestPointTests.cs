@@ -35,6 +35,20 @@ public sealed class RequestPointTests(TestMongoDb database) : IClassFixture<Obse
     }
 
     [Fact]
+    public async Task An_aggregation_reads_and_writes_the_collections_of_its_stages()
+    {
+        var selection = Requests.Reading("orders").And(Requests.Reading("prices")).And(Requests.Writing("totals"));
+        await database.FailurePoints.SetAsync(selection, Fail.Disconnect);
+        BsonDocument[] stages =
+        [
+            BsonDocument.Parse("{ $facet: { all: [{ $lookup: { from: 'prices', pipeline: [], as: 'price' } }] } }"),
+            BsonDocument.Parse("{ $merge: { into: 'totals' } }"),
+        ];
+
+        await Assert.ThrowsAsync<MongoConnectionException>(() => Orders.AggregateToCollectionAsync<BsonDocument>(stages));
+    }
+
+    [Fact]
     public async Task A_paused_commit_belongs_to_the_database_of_its_transaction()
     {
         await Orders.InsertOneAsync([]);

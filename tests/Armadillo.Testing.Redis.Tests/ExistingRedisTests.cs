@@ -1,3 +1,4 @@
+using Armadillo.Testing.RequestFailures;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using StackExchange.Redis;
@@ -52,6 +53,24 @@ public sealed class ExistingRedisTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_database_of_a_test_gets_injected_errors()
+    {
+        await using var tests = new TestSeries<RedisFixture>(() => new Observed(Spec));
+
+        await tests.RunAsync(async () =>
+        {
+            var database = await tests.Fixture.Server.TakeDatabaseAsync(CancellationToken.None);
+            await using (var client = await ConnectionMultiplexer.ConnectAsync(database.ConnectionString))
+            {
+                await database.FailurePoints.SetAsync(Requests.Writing("cart"), RedisErrors.ReadOnly.Once());
+                await Assert.ThrowsAsync<RedisServerException>(() => client.GetDatabase().StringSetAsync("cart", "1"));
+            }
+
+            await tests.Fixture.Server.ReturnDatabaseAsync(database);
+        });
+    }
+
+    [Fact]
     public async Task Runs_at_the_same_time_get_different_databases_and_wait_for_a_free_one()
     {
         var asOptions = new RedisSpec { ExistingServer = $"{Foreign.Instance.Address},user=ci,password=p@ss:word,abortConnect=false" };
@@ -101,6 +120,12 @@ public sealed class ExistingRedisTests : IAsyncLifetime
 
         Assert.Contains("WRONGPASS", failure.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", failure.ToString(), StringComparison.Ordinal);
+    }
+
+    [ObserveConnections]
+    private sealed class Observed(RedisSpec wanted) : RedisFixture
+    {
+        protected override RedisSpec Configure(RedisSpec spec) => wanted;
     }
 
     private sealed class Seeded(RedisSpec wanted) : RedisFixture

@@ -28,7 +28,7 @@ public static class MariaDbErrors
     public static Fail ReadOnly { get; } =
         Fail.With(new MariaDbError("read only", 1290, "HY000", DescribeReadOnly) { AffectsReads = false });
 
-    /// <summary>1062, <c>ER_DUP_ENTRY</c>. Only writes get it.</summary>
+    /// <summary>1062, <c>ER_DUP_ENTRY</c>. Inserts and updates get it, but not with <c>IGNORE</c>.</summary>
     /// <param name="key">The key as the message names it, for example <c>PRIMARY</c>, or in MySQL <c>orders.PRIMARY</c>.</param>
     /// <param name="entry">The duplicate value. Default: empty.</param>
     public static Fail DuplicateKey(string key, string entry = "")
@@ -37,7 +37,12 @@ public static class MariaDbErrors
         ArgumentNullException.ThrowIfNull(entry);
         var message = $"Duplicate entry '{entry}' for key '{key}'";
         ArgumentOutOfRangeException.ThrowIfGreaterThan(message.Length, MaxMessageLength, nameof(entry));
-        return Fail.With(new MariaDbError("duplicate key", 1062, "23000", _ => message) { AffectsReads = false, AffectsCommits = false });
+        return Fail.With(new MariaDbError("duplicate key", 1062, "23000", _ => message)
+        {
+            AffectsReads = false,
+            AffectsCommits = false,
+            NeedsDuplicate = true,
+        });
     }
 
     /// <summary>

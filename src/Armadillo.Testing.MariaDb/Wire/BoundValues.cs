@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using Armadillo.Testing.Protocols;
 
@@ -11,7 +12,7 @@ namespace Armadillo.Testing.MariaDb.Wire;
 /// See https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_stmt_execute.html.
 /// </summary>
 /// <param name="count">The number of its placeholders.</param>
-internal sealed class BoundValues(int count)
+internal sealed partial class BoundValues(int count)
 {
     /// <summary>The identifier of the statement, the flags and the number of iterations.</summary>
     private const int HeaderLength = 9;
@@ -26,6 +27,9 @@ internal sealed class BoundValues(int count)
 
     /// <summary>The types of a command that a failure point has kept from the server; null when the server has the current ones.</summary>
     private byte[]? _withheldTypes;
+
+    /// <summary>Counts the placeholders itself, for a client that executes a statement before the server has responded to it.</summary>
+    public static BoundValues Of(string sql) => new(PlaceholderOrText().Matches(sql).Count(match => match.Value == "?"));
 
     /// <summary>Remembers the types of a COM_STMT_EXECUTE that the server does not get.</summary>
     /// <inheritdoc cref="AddWithheldTypes" path="/param"/>
@@ -91,6 +95,9 @@ internal sealed class BoundValues(int count)
         return values;
     }
 
+    [GeneratedRegex(@"\?|'(?:\\.|[^'\\])*'|""(?:\\.|[^""\\])*""|`[^`]*`|/\*.*?\*/|(?:#|--\s)[^\n]*", RegexOptions.Singleline)]
+    private static partial Regex PlaceholderOrText();
+
     private static ReadOnlySpan<byte> Take(scoped ref ReadOnlySpan<byte> data, long length)
     {
         var taken = data[..(int)Math.Min(length, int.MaxValue)];
@@ -131,7 +138,6 @@ internal sealed class BoundValues(int count)
             CultureInfo.InvariantCulture, $"{year:D4}-{time[2]:D2}-{time[3]:D2} {time[4]:D2}:{time[5]:D2}:{time[6]:D2}.{microseconds:D6}");
     }
 
-    /// <returns>A bit for each parameter that says whether it is null.</returns>
     /// <summary>Returns where the types are. The byte before them is zero if there are none.</summary>
     private Range FindTypes(ReadOnlySpan<byte> command, bool hasAttributes)
     {
@@ -152,6 +158,7 @@ internal sealed class BoundValues(int count)
         return start..(command.Length - rest.Length);
     }
 
+    /// <returns>A bit for each parameter that says whether it is null.</returns>
     private ReadOnlySpan<byte> TakeNullsAndTypes(scoped ref ReadOnlySpan<byte> data, bool hasAttributes)
     {
         var total = hasAttributes ? PacketScanner.TakeNumber(ref data) : count;

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Protocols.Injection;
 
@@ -9,7 +10,7 @@ namespace Armadillo.Testing.MariaDb.Wire;
 /// <param name="number">Its number.</param>
 /// <param name="sqlState">Its SQLSTATE.</param>
 /// <param name="getMessage">Gets the name of the product, and returns the message.</param>
-internal sealed class MariaDbError(string name, int number, string sqlState, Func<string, string> getMessage) : ServerError(name)
+internal sealed partial class MariaDbError(string name, int number, string sqlState, Func<string, string> getMessage) : ServerError(name)
 {
     public override string ServerKind => "MariaDB and MySQL";
 
@@ -18,6 +19,9 @@ internal sealed class MariaDbError(string name, int number, string sqlState, Fun
 
     /// <summary>Whether a commit can get it. Default: yes.</summary>
     public bool AffectsCommits { get; init; } = true;
+
+    /// <summary>Whether only a statement that stores a row and does not settle duplicates itself can get it. Default: no.</summary>
+    public bool NeedsDuplicate { get; init; }
 
     /// <summary>A changed record under snapshot isolation, a full lock table, a deadlock, and a rollback by group replication.</summary>
     private bool RollsBackTransaction => number is 1020 or 1206 or 1213 or 3101;
@@ -31,8 +35,13 @@ internal sealed class MariaDbError(string name, int number, string sqlState, Fun
     {
         _ when EndsConnection => null,
         StatementOperation.Begin or StatementOperation.Rollback => "the server does not fail at that statement",
+
+        // The status is that before the request, so it holds for the first statement only.
+        StatementOperation.Commit when site is { Indexes: [0], Reader: MariaDbReader { IsInTransaction: false } } =>
+            "there was no transaction to commit",
         StatementOperation.Commit when !AffectsCommits => $"the server never responds to a commit with '{this}'",
         StatementOperation.Read when !AffectsReads => $"the server never responds to a read with '{this}'",
+        _ when NeedsDuplicate && !CanFailAtDuplicate(site.Statement) => $"the server never responds to it with '{this}'",
         _ => null,
     };
 
@@ -43,4 +52,13 @@ internal sealed class MariaDbError(string name, int number, string sqlState, Fun
         var rollsBack = !EndsConnection && (RollsBackTransaction || site.Statement.Operation == StatementOperation.Commit);
         return MariaDbInjection.Create(site, error, rollsBack, EndsConnection);
     }
+
+    [GeneratedRegex(
+        @"^(?>\s|/\*.*?\*/|--.*?\n)*(?:REPLACE|(?:INSERT|UPDATE)\s+IGNORE)\b", RegexOptions.IgnoreCase | RegexOptions.Singleline)]
+    private static partial Regex SettlesDuplicates();
+
+    private static bool CanFailAtDuplicate(RequestStatement statement) =>
+        (statement.Operation == StatementOperation.Unknown
+            || statement.Tables.Any(access => access.Kind is not (TableAccessKind.Read or TableAccessKind.Delete)))
+        && !SettlesDuplicates().IsMatch(statement.Source ?? "");
 }

@@ -38,7 +38,6 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
     private uint? _capabilities;
     private uint _lastPrepared;
     private bool _hasWithheldTypes;
-    private bool _isInTransaction;
     private Part _part;
     private long _remainingDefinitions;
 
@@ -59,6 +58,9 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
     public string? Database { get; private set; }
 
     public bool IsMariaDb { get; private set; }
+
+    /// <summary>What the last response has said.</summary>
+    public bool IsInTransaction { get; private set; }
 
     public bool HasQueryAttributes => (_capabilities & QueryAttributesCapability) != 0;
 
@@ -134,7 +136,7 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
     /// <summary>Notes a rollback that the client does not see.</summary>
     public void OnHiddenRollback()
     {
-        _isInTransaction = false;
+        IsInTransaction = false;
         _sql.SetRolledBack();
     }
 
@@ -221,7 +223,8 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
                 return new PrepareRequest(prepared);
             case 0x17 or 0xFA: // COM_STMT_EXECUTE, COM_STMT_BULK_EXECUTE
                 var statement = _statements.Find(BinaryPrimitives.ReadUInt32LittleEndian(body));
-                var values = command == 0x17 ? FindParameters(body)?.Read(body, HasQueryAttributes, NeedsDetails) : null;
+                var parameters = FindParameters(body) ?? (NeedsDetails && statement is { } known ? BoundValues.Of(known.Sql) : null);
+                var values = command == 0x17 ? parameters?.Read(body, HasQueryAttributes, NeedsDetails) : null;
                 _sql.AddPreparedStatements(statement?.Sql, statement?.IsTruncated ?? false, values ?? []);
                 return _sql.EndRequest();
             case 0x19: // COM_STMT_CLOSE
@@ -272,12 +275,12 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
             case CommandRequest command when !command.IsLastPacket(marker):
                 return null;
             case CommandRequest { Reset: { } reset }:
-                _isInTransaction = false;
+                IsInTransaction = false;
                 _sql.IsAutocommit = true;
                 _sql.SetRolledBack();
                 return _sql.EndResponse(reset, isInTransaction: false);
             case CommandRequest:
-                return new ProtocolResponse("ok") { IsInTransaction = _isInTransaction };
+                return new ProtocolResponse("ok") { IsInTransaction = IsInTransaction };
             default:
                 return ReadResult(marker, payload, request);
         }
@@ -292,18 +295,18 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
 
         if (request is PrepareRequest or CommandRequest { Reset: null })
         {
-            return new ProtocolResponse("error") { IsInTransaction = _isInTransaction };
+            return new ProtocolResponse("error") { IsInTransaction = IsInTransaction };
         }
 
         // An error has no status. It leaves the transaction open, unless the server has resolved a deadlock with it.
         if (code == Deadlock)
         {
-            _isInTransaction = false;
+            IsInTransaction = false;
             _sql.SetRolledBack();
         }
 
         _sql.SetError(code.ToString(CultureInfo.InvariantCulture));
-        return _sql.EndResponse((request as CommandRequest)?.Reset ?? request, _isInTransaction);
+        return _sql.EndResponse((request as CommandRequest)?.Reset ?? request, IsInTransaction);
     }
 
     private ProtocolResponse? ReadPreparation(ReadOnlySpan<byte> payload, PrepareRequest request)
@@ -326,7 +329,7 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
             _remainingDefinitions--;
         }
 
-        return _remainingDefinitions == 0 ? new ProtocolResponse("ok") { IsInTransaction = _isInTransaction } : null;
+        return _remainingDefinitions == 0 ? new ProtocolResponse("ok") { IsInTransaction = IsInTransaction } : null;
 
         int CountPackets(ReadOnlySpan<byte> field)
         {
@@ -381,9 +384,9 @@ internal sealed partial class MariaDbReader : ProtocolReader, IFailurePointReade
     private ProtocolResponse? EndResult(int status, ProtocolRequest request)
     {
         _part = Part.Start;
-        _isInTransaction = (status & InTransactionStatus) != 0;
+        IsInTransaction = (status & InTransactionStatus) != 0;
         _sql.IsAutocommit = (status & AutocommitStatus) != 0;
-        return (status & MoreResultsStatus) != 0 ? null : _sql.EndResponse(request, _isInTransaction);
+        return (status & MoreResultsStatus) != 0 ? null : _sql.EndResponse(request, IsInTransaction);
     }
 
     private sealed class PrepareRequest((string Sql, bool IsTruncated) statement) : ProtocolRequest(RequestKind.Session, "PREPARE")

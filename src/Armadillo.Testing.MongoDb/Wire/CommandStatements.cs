@@ -37,7 +37,16 @@ internal static class CommandStatements
 
         var documents = command.GetValue("documents", null) as BsonArray ?? [];
         var inserted = documents.Select(document => new BsonElement("document", document));
-        return [Read(statement, name, [.. CommandText.ListParts(command.Skip(1)), .. inserted])];
+        statement = Read(statement, name, [.. CommandText.ListParts(command.Skip(1)), .. inserted]);
+        if (name == "aggregate")
+        {
+            var source = accessKind is null && collection is not null
+                ? [new TableAccess(TableAccessKind.Read, collection)]
+                : statement.Tables;
+            statement = statement with { Tables = [.. source, .. PipelineCollections.List(command.GetValue("pipeline", null))] };
+        }
+
+        return [statement];
     }
 
     private static TableAccessKind? GetAccessKind(string name, RequestKind kind, BsonDocument? command) => name switch

@@ -47,7 +47,7 @@ public static class PostgresErrors
             Hint = "Check free disk space.",
         });
 
-    /// <summary>23505, <c>unique_violation</c>. Writes get it, and commits, as with a deferred constraint.</summary>
+    /// <summary>23505, <c>unique_violation</c>. Inserts and updates get it, and commits, as with a deferred constraint.</summary>
     /// <param name="constraint">The name of the constraint or index, which drivers show as <c>ConstraintName</c>.</param>
     /// <param name="detail">The detail, for example <c>Key (email)=(a@example.com) already exists.</c> Default: none.</param>
     public static Fail UniqueViolation(string constraint, string? detail = null)
@@ -60,6 +60,7 @@ public static class PostgresErrors
         {
             Constraint = constraint,
             Detail = detail,
+            NeedsDuplicate = true,
             AffectsReads = false,
         });
     }

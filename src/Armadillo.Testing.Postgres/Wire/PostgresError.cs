@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Protocols.Injection;
 
@@ -8,7 +9,7 @@ namespace Armadillo.Testing.Postgres.Wire;
 /// <param name="name">What messages call it.</param>
 /// <param name="sqlState">Its code.</param>
 /// <param name="getMessage">Returns its message at a statement.</param>
-internal sealed class PostgresError(string name, string sqlState, Func<RequestStatement, string> getMessage) : ServerError(name)
+internal sealed partial class PostgresError(string name, string sqlState, Func<RequestStatement, string> getMessage) : ServerError(name)
 {
     public override string ServerKind => "PostgreSQL";
 
@@ -23,6 +24,9 @@ internal sealed class PostgresError(string name, string sqlState, Func<RequestSt
 
     /// <summary>Whether a commit can get it. Default: yes.</summary>
     public bool AffectsCommits { get; init; } = true;
+
+    /// <summary>Whether only a commit, or a statement that stores a row and does not skip duplicates, can get it. Default: no.</summary>
+    public bool NeedsDuplicate { get; init; }
 
     /// <summary>The server has these only as the last message of a connection: shutdowns, and timeouts of whole sessions.</summary>
     private bool IsFatal => sqlState is "57P01" or "57P02" or "57P03" or "57P04" or "57P05" or "25P03" or "25P04" or "53300";
@@ -41,6 +45,7 @@ internal sealed class PostgresError(string name, string sqlState, Func<RequestSt
             StatementOperation.Commit when status == 'I' => "there was no transaction to commit",
             StatementOperation.Commit when !AffectsCommits => $"PostgreSQL never responds to a commit with '{this}'",
             StatementOperation.Read when !AffectsReads => $"PostgreSQL never responds to a read with '{this}'",
+            _ when NeedsDuplicate && !CanFailAtDuplicate(site.Statement) => $"PostgreSQL never responds to it with '{this}'",
             _ => null,
         };
     }
@@ -61,6 +66,14 @@ internal sealed class PostgresError(string name, string sqlState, Func<RequestSt
 
         return PostgresInjection.Create(site, WireMessages.Compose('E', body.Append('\0').ToString()), endsConnection: IsFatal);
     }
+
+    [GeneratedRegex(@"\bON\s+CONFLICT\s+DO\s+NOTHING\b", RegexOptions.IgnoreCase)]
+    private static partial Regex SkipsDuplicates();
+
+    private static bool CanFailAtDuplicate(RequestStatement statement) =>
+        statement.Operation is StatementOperation.Unknown or StatementOperation.Commit
+        || (statement.Tables.Any(access => access.Kind is not (TableAccessKind.Read or TableAccessKind.Delete))
+            && !SkipsDuplicates().IsMatch(statement.Source ?? ""));
 
     /// <summary>The server folds a name without quotes to lower case.</summary>
     private static string? FindWrittenTable(RequestStatement statement)

@@ -42,6 +42,11 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
     /// <summary>The request whose COPY is receiving data.</summary>
     private ProtocolRequest? _copy;
 
+    private ProtocolRequest? _lastQuery;
+
+    /// <summary>The request whose client has ended the data of a COPY before the server asked for it, as asyncpg does.</summary>
+    private ProtocolRequest? _copyWithData;
+
     /// <summary>Whether a notice has said that the object of the current statement exists.</summary>
     private bool _isDuplicate;
 
@@ -141,7 +146,7 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
             case 'Q':
                 _sql.AddStatements(TakeString(ref body, out var isQueryTruncated), isQueryTruncated);
                 (_wasLastRequestSimple, _hasExecuted) = (true, false);
-                return _sql.EndRequest();
+                return _lastQuery = _sql.EndRequest();
             case 'F':
                 _sql.AddStatements("SELECT fastpath_function()");
                 return _sql.EndRequest();
@@ -181,6 +186,9 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
                 return _sql.EndRequest(commitLength: HeaderLength);
             case 'c' or 'f' when _copy is not null:
                 return EndCopy();
+            case 'c' or 'f':
+                _copyWithData = _lastQuery;
+                return ProtocolRequest.Passing;
             default:
                 // The client may wait for the server after these: a password, Flush, the data of a COPY.
                 return ProtocolRequest.Passing;
@@ -241,6 +249,9 @@ internal sealed class PostgresReader : ProtocolReader, IFailurePointReader
                 _isDuplicate = false;
                 _sql.SetError(FindField(body, 'C') ?? "");
                 _sql.SetRolledBack();
+                break;
+            case 'G' when request is not null && request == _copyWithData:
+                _copyWithData = null;
                 break;
             case 'G' when request is not null:
                 _copy = request;

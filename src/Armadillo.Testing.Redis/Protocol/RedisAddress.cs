@@ -20,6 +20,9 @@ internal sealed class RedisAddress(Uri endpoint, string? user, string? password,
 
     public RedisAddress WithLogin(string otherUser, string otherPassword) => new(endpoint, otherUser, otherPassword, options);
 
+    /// <summary>Returns the same login at another host and port, such as those of a link.</summary>
+    public RedisAddress At(string address) => new(new Uri($"{RedisInstances.Scheme}://{address}"), user, password, options);
+
     public static bool FitsConnectionString(string? value) =>
         value is null || (!value.Contains(',', StringComparison.Ordinal) && value == value.Trim());
 

@@ -95,7 +95,7 @@ public sealed class RedisServer
         return (await connection.ExecuteAsync(new Command(command), cancellationToken).ConfigureAwait(false)).Text;
     }
 
-    internal Dictionary<string, string> DescribeAccess(int database) => Lease?.Server.Describe(database)
+    internal Dictionary<string, string> DescribeAccess(int database) => Lease?.Server.At(Instance.Address).Describe(database)
         ?? RedisAddress.Describe(Instance.Address, database, Instance.Access.GetValueOrDefault("password"));
 
     internal async Task<TestRedis> TakeDatabaseAsync(CancellationToken cancellationToken)

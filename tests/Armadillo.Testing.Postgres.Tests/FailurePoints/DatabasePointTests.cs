@@ -22,6 +22,28 @@ public sealed class DatabasePointTests(ObservedBank bank, TestDatabase database)
         await Assert.ThrowsAsync<PostgresException>(() => database.ExecuteAsync(Order));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_driver_that_loads_its_types_does_not_use_up_a_point(bool selectsReads)
+    {
+        await database.FailurePoints.SetAsync(selectsReads ? Requests.Reading() : Requests.Any, PostgresErrors.Deadlock.Once());
+        await using var source = NpgsqlDataSource.Create(database.ConnectionString);
+        await using var connection = await source.OpenConnectionAsync();
+
+        await Assert.ThrowsAsync<PostgresException>(() => RunAsync(connection, "SELECT 1"));
+    }
+
+    [Fact]
+    public async Task A_unique_violation_passes_over_the_writes_that_cannot_cause_one()
+    {
+        await database.FailurePoints.SetAsync(Requests.Writing("orders"), PostgresErrors.UniqueViolation("one").Once());
+
+        await database.ExecuteAsync($"DELETE FROM orders; {Order} ON CONFLICT DO NOTHING");
+
+        await Assert.ThrowsAsync<PostgresException>(() => database.ExecuteAsync(Order));
+    }
+
     [Fact]
     public async Task A_test_that_shares_the_server_cannot_crash_it()
     {
@@ -119,6 +141,26 @@ public sealed class ServerPointTests(ForeignServer foreign) : IClassFixture<Fore
         Assert.Contains("1 × UPDATE (writes accounts; reads payments)", message, StringComparison.Ordinal);
         Assert.Contains("1 × UPDATE (writes accounts)", message, StringComparison.Ordinal);
         Assert.DoesNotContain("7654321", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_miss_says_that_a_name_has_no_schema_and_leaves_out_what_the_driver_asks()
+    {
+        await using var tests = new TestSeries<ObservedBank>(() => new());
+
+        var (_, problems) = await tests.TryRunAsync(
+            async () =>
+            {
+                await tests.Fixture.Server.Instance.FailurePoints.SetAsync(Requests.Writing("public.orders"), PostgresErrors.Deadlock);
+                await using var source = NpgsqlDataSource.Create(tests.Fixture.ConnectionString);
+                await using var connection = await source.OpenConnectionAsync();
+                await RunAsync(connection, Order);
+            },
+            [tests.Fixture]);
+
+        var message = Assert.Single(problems).Message;
+        Assert.Contains("Name a table without its schema and quotes.", message, StringComparison.Ordinal);
+        Assert.DoesNotContain("SELECT", message, StringComparison.Ordinal);
     }
 
     [Fact]

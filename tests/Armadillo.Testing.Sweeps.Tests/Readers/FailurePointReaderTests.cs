@@ -25,18 +25,43 @@ public sealed class FailurePointReaderTests
 
         static byte[] Execute(string sql) =>
             [.. Message('P', $"\0{sql}\0\0\0"), .. Message('B', new('\0', 8)), .. Message('E', new('\0', 5))];
+    }
 
-        static byte[] Message(char type, string body) => [(byte)type, 0, 0, 0, (byte)(body.Length + 4), .. Encoding.ASCII.GetBytes(body)];
+    [Fact]
+    public void A_COPY_whose_data_has_come_unasked_has_one_response()
+    {
+        var reader = new PostgresProtocol().CreateReader();
+        Read(reader, [0, 0, 0, 9, 0, 3, 0, 0, 0]);
+        Respond(reader, null, Message('Z', "I"));
+        var copy = Read(reader, Message('Q', "COPY a FROM STDIN\0"));
+        Read(reader, Message('d', "1\n"));
+        Read(reader, Message('c', ""));
+
+        var response = Respond(reader, copy, [.. Message('G', "\0\0\0"), .. Message('C', "COPY 1\0"), .. Message('Z', "I")]);
+
+        Assert.True(response is { AsksForData: false, HasEffect: true });
+    }
+
+    [Fact]
+    public void An_execution_that_follows_its_preparation_at_once_has_its_values()
+    {
+        var reader = new MariaDbProtocol().CreateReader();
+        Read(reader, Packet(1, [0, 0, 0, 1, .. new byte[28]]));
+        Read(reader, Packet(0, [0x16, .. "INSERT INTO a VALUES ('?', /* ? */ ?)"u8]));
+
+        var execution = Read(reader, Packet(0, [0x17, 255, 255, 255, 255, 0, 1, 0, 0, 0, 0, 1, 0xFD, 0, 3, .. "tea"u8]));
+
+        Assert.Equal([0], Requests.Containing("tea").Select(execution));
     }
 
     [Fact]
     public void MariaDB_gets_the_types_of_an_execution_that_has_failed_with_the_next_one()
     {
         var reader = new MariaDbProtocol().CreateReader();
-        Respond(null, Packet(0, [10, .. "11-MariaDB\0"u8, 1, 0, 0, 0]));
+        Respond(reader, null, Packet(0, [10, .. "11-MariaDB\0"u8, 1, 0, 0, 0]));
         Read(reader, Packet(1, [0, 0, 0, 1, .. new byte[28]]));
         var prepare = Read(reader, Packet(0, [0x16, .. "INSERT INTO a VALUES (?)"u8]));
-        Respond(prepare, [.. Packet(1, [0, 1, 0, 0, 0, 0, 0, 1, 0]), .. Packet(2, [3])]);
+        Respond(reader, prepare, [.. Packet(1, [0, 1, 0, 0, 0, 0, 0, 1, 0]), .. Packet(2, [3])]);
         byte[] head = [0x17, 1, 0, 0, 0, 0, 1, 0, 0, 0, 0];
         var (withTypes, without) = (Packet(0, [.. head, 1, 1, 0, 7]), Packet(0, [.. head, 0, 8]));
 
@@ -45,10 +70,6 @@ public sealed class FailurePointReaderTests
         var own = (IFailurePointReader)reader;
         Assert.Equal(Packet(0, [.. head, 1, 1, 0, 8]), own.Amend(Read(reader, without), without));
         Assert.Equal(without, own.Amend(Read(reader, without), without));
-
-        static byte[] Packet(byte number, byte[] payload) => [(byte)payload.Length, 0, 0, number, .. payload];
-
-        void Respond(ProtocolRequest? request, ReadOnlySpan<byte> bytes) => reader.ReadResponse(ref bytes, request);
     }
 
     [Theory]
@@ -67,4 +88,12 @@ public sealed class FailurePointReaderTests
         () => SqlRewriting.ReplaceStatement(Encoding.UTF8.GetBytes(sql), hasBackslashEscapes: true, 1, "X"));
 
     private static ProtocolRequest Read(ProtocolReader reader, ReadOnlySpan<byte> bytes) => reader.ReadRequest(ref bytes)!;
+
+    private static ProtocolResponse? Respond(ProtocolReader reader, ProtocolRequest? request, ReadOnlySpan<byte> bytes) =>
+        reader.ReadResponse(ref bytes, request);
+
+    private static byte[] Message(char type, string body) =>
+        [(byte)type, 0, 0, 0, (byte)(body.Length + 4), .. Encoding.ASCII.GetBytes(body)];
+
+    private static byte[] Packet(byte number, byte[] payload) => [(byte)payload.Length, 0, 0, number, .. payload];
 }

@@ -20,6 +20,7 @@ public sealed class SqlStatementTests
     [InlineData("SELECT 'UPDATE a SET b = 1' FROM t JOIN u ON t.id = u.id WHERE u.id = 1 FOR UPDATE", "Read t [+] | Read u [+]")]
     [InlineData("SELECT extract(year FROM born) FROM s.a, b, unnest(x) ORDER BY c, d", "Read a [] | Read b []")]
     [InlineData("COPY t (a) FROM STDIN; COPY u TO STDOUT", "OtherWrite t [] | Read u []")]
+    [InlineData("TRUNCATE TABLE ONLY s.t, u RESTART IDENTITY", "OtherWrite t [] | OtherWrite u []")]
     [InlineData("CREATE TRIGGER x AFTER UPDATE OF a ON t; REVOKE ALL ON t FROM u", "")]
     public void A_statement_has_its_tables_conditions_and_values(string sql, string expected) =>
         Assert.Equal(expected, StatementText.OfTables(Read(sql).Statements));
@@ -28,6 +29,15 @@ public sealed class SqlStatementTests
     [InlineData("UPDATE `t` SET `a` = \"x\" WHERE `id` = _utf8mb4'k\\'' AND v IS NULL; SELECT ROW_COUNT()", "Update t [id=k'+] a=x")]
     [InlineData("UPDATE t SET a = 1 # , b = 2\nWHERE id = 1", "Update t [id=1] a=1")]
     [InlineData("UPDATE \"t\" SET \"a\" = 'x' WHERE \"id\" = 1", "Update t [id=1] a=x")]
+    [InlineData("DELETE `o` FROM `orders` AS `o` WHERE `o`.`id` = 1", "Delete orders [id=1]")]
+    [InlineData("DELETE o.*, pay FROM s.orders o LEFT JOIN pay ON o.id = pay.id, u", "Delete orders [] | Delete pay [] | Read u []")]
+    [InlineData("DELETE FROM p USING orders JOIN pay p USING (id) WHERE p.id = 1", "Delete pay [+] | Read orders [+]")]
+    [InlineData("UPDATE orders o JOIN pay p ON o.id = p.id SET p.t = 1", "Update pay [] t=1 | Read orders []")]
+    [InlineData("UPDATE IGNORE a, b SET a.x = 1, b.y = (SELECT 1 FROM c) WHERE a.id = 1", "Update a [+] | Update b [+] | Read c []")]
+    [InlineData("UPDATE a JOIN (SELECT id FROM b) AS x USING (id) SET a.t = 1", "Update a [] t=1 | Read b []")]
+    [InlineData("LOAD DATA LOCAL INFILE 'f' IGNORE INTO TABLE `pay` (id)", "OtherWrite pay []")]
+    [InlineData("SET STATEMENT max_statement_time = 1 FOR REPLACE INTO pay VALUES (1)", "OtherWrite pay []")]
+    [InlineData("SET STATEMENT a = 1 FOR; DELETE; UPDATE; DELETE FROM", "")]
     public void The_reader_names_the_dialect(string sql, string expected) =>
         Assert.Equal(expected, StatementText.OfTables(Read(sql, hasBackslashEscapes: true).Statements));
 

@@ -130,6 +130,16 @@ public sealed class RequestActionTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal("403", await Stub.PostAsync("/other"));
     });
 
+    [Theory]
+    [InlineData("""{ "to": "m\u00FCller\u002B1@example.com" }""")]
+    [InlineData("to=m%C3%BCller%2B1%40example.com")]
+    public Task A_text_is_found_in_an_encoded_body(string body) => _tests.RunAsync(async () =>
+    {
+        await Points.SetAsync(Requests.Containing("müller+1@example.com"), HttpErrors.Status(402));
+
+        Assert.Equal("402", await Stub.PostAsync("/charges", body));
+    });
+
     [Fact]
     public Task Responses_keep_their_order_in_a_pipeline_and_a_HEAD_gets_no_body() => _tests.RunAsync(async () =>
     {

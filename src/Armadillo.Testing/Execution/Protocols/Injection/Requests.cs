@@ -9,7 +9,8 @@ namespace Armadillo.Testing.RequestFailures;
 /// <remarks>
 /// A selection looks at each statement of a request: an SQL statement, also a prepared one or a part of a batch, a command, a query or a
 /// document. It sees what the client sends, and not what views, triggers, procedures and foreign keys make of that. What concerns only the
-/// connection, such as a login, a ping or <c>SET</c>, is never selected.
+/// connection, such as a login, a ping or <c>SET</c>, is never selected. <see cref="Any"/> and names with a star also pass over the
+/// queries with which a driver loads types and settings.
 /// </remarks>
 /// <example><c>Requests.Writing("orders").And(Requests.Containing("status"))</c></example>
 public sealed class Requests
@@ -22,7 +23,9 @@ public sealed class Requests
 
     /// <summary>Selects every read, write and commit.</summary>
     public static Requests Any { get; } = new(
-        "any request", static (_, statement) => statement.Operation is not (StatementOperation.Begin or StatementOperation.Rollback));
+        "any request",
+        static (request, statement) =>
+            statement.Operation is not (StatementOperation.Begin or StatementOperation.Rollback) && !DriverQueries.Include(request));
 
     /// <summary>Selects the statement that begins a transaction.</summary>
     public static Requests Begin { get; } =
@@ -33,6 +36,9 @@ public sealed class Requests
 
     /// <summary>Whether it runs a predicate of the test, which may throw or hang.</summary>
     internal bool RunsUserCode { get; private init; }
+
+    /// <summary>Whether it has a name with a dot or quotes, which a key may have, but hardly a table.</summary>
+    internal bool HasQualifiedName { get; private init; }
 
     /// <summary>Selects the statements that read a table, a collection or a key.</summary>
     /// <param name="name">
@@ -53,11 +59,7 @@ public sealed class Requests
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(text);
         var wanted = SqlConversation.JoinLines(text);
-        return new Requests($"requests with \"{wanted}\"", (request, statement) => ListTexts(request, statement).Any(HasText));
-
-        bool HasText(string? candidate) => candidate is not null
-            && (wanted.Contains(' ', StringComparison.Ordinal) ? SqlConversation.JoinLines(candidate) : candidate)
-            .Contains(wanted, StringComparison.OrdinalIgnoreCase);
+        return new Requests($"requests with \"{wanted}\"", new StatementTextSearch(wanted).IsIn);
     }
 
     /// <summary>Selects HTTP requests by their method and path.</summary>
@@ -112,6 +114,7 @@ public sealed class Requests
             $"{this} and {other}", (request, statement) => _matches(request, statement) && other._matches(request, statement))
         {
             RunsUserCode = RunsUserCode || other.RunsUserCode,
+            HasQualifiedName = HasQualifiedName || other.HasQualifiedName,
         };
     }
 
@@ -143,7 +146,13 @@ public sealed class Requests
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         var kind = isWrite ? "writes" : "reads";
-        return new Requests(name == "*" ? kind : $"{kind} of {name}", (_, statement) => Matches(statement));
+        var isPattern = name.Contains('*', StringComparison.Ordinal);
+        return new Requests(
+            name == "*" ? kind : $"{kind} of {name}",
+            (request, statement) => Matches(statement) && !(isPattern && DriverQueries.Include(request)))
+        {
+            HasQualifiedName = name.AsSpan().ContainsAny(".\"`"),
+        };
 
         bool Matches(RequestStatement statement)
         {
@@ -156,14 +165,6 @@ public sealed class Requests
             return (hasKeys ? statement.Keys : statement.Tables)
                 .Any(access => (access.Kind != TableAccessKind.Read) == isWrite && IsLike(access.Table, name, ignoresCase: !hasKeys));
         }
-    }
-
-    private static IEnumerable<string?> ListTexts(ProtocolRequest request, RequestStatement statement)
-    {
-        var own = statement.Values.Select(value => value.Text).Prepend(statement.Source);
-
-        // The texts of a request with several statements would select all of them.
-        return statement.IsSql || request.Statements.Count > 1 ? own : [.. own, request.Text, request.Destination, request.Content];
     }
 
     /// <summary>Only the star is a wildcard. Keys and addresses may have the other characters that the matcher knows.</summary>

@@ -80,8 +80,16 @@ internal static class SqlStatements
 
     private static RequestStatement Read(List<string> tokens, List<SqlTerm> terms)
     {
-        var summary = SqlSummary.Of(tokens);
-        var statement = new RequestStatement(summary.Operation) { IsSql = true, Routine = summary.Routine, Values = SqlValues.List(terms) };
+        var values = SqlValues.List(terms);
+        if (terms is [var first, var second, ..] && first.Is("SET") && second.Is("STATEMENT"))
+        {
+            // MariaDB runs what follows FOR with the settings before it.
+            tokens = tokens[(tokens.FindIndex(token => token.Equals("FOR", StringComparison.OrdinalIgnoreCase)) + 1)..];
+            terms = terms[(terms.FindIndex(term => term.Is("FOR")) + 1)..];
+        }
+
+        var summary = tokens.Count > 0 ? SqlSummary.Of(tokens) : new SqlSummary(StatementOperation.Session, "SET");
+        var statement = new RequestStatement(summary.Operation) { IsSql = true, Routine = summary.Routine, Values = values };
         if (summary.Operation is StatementOperation.Session or StatementOperation.Begin
             or StatementOperation.Commit or StatementOperation.Rollback)
         {

@@ -1,4 +1,6 @@
+using System.Collections.ObjectModel;
 using System.Text;
+using static Armadillo.Testing.Protocols.SqlClauses;
 
 namespace Armadillo.Testing.Protocols;
 
@@ -18,6 +20,9 @@ internal sealed class SqlTables
 
     private readonly List<SqlTerm> _terms;
     private readonly List<string> _words;
+
+    /// <summary>The words that a table follows in the join of an UPDATE or DELETE, which has been read as a whole.</summary>
+    private readonly HashSet<int> _joined = [];
 
     public SqlTables(List<SqlTerm> terms, StatementOperation operation)
     {
@@ -41,27 +46,6 @@ internal sealed class SqlTables
     };
 
     private static bool IsPartOfType(SqlTerm term) => term.IsName || term.Nesting != 0 || term.Word is ":" or "." or "," or SqlTokens.Value;
-
-    /// <summary>Splits at a separator that is outside of all parentheses.</summary>
-    private static List<List<SqlTerm>> SplitAt(List<SqlTerm> terms, string separator)
-    {
-        List<List<SqlTerm>> parts = [[]];
-        var depth = 0;
-        foreach (var term in terms)
-        {
-            depth += term.Nesting;
-            if (depth == 0 && term.Is(separator))
-            {
-                parts.Add([]);
-            }
-            else
-            {
-                parts[^1].Add(term);
-            }
-        }
-
-        return parts;
-    }
 
     /// <summary>Reads <c>alias.column = expression</c>; null for anything else.</summary>
     private static Equation? ReadEquation(List<SqlTerm> terms) => terms switch
@@ -125,7 +109,8 @@ internal sealed class SqlTables
                     yield return index;
                 }
             }
-            else if (SqlSummary.IsWritingVerb(_words, index) || (index == 0 && term.Is("TABLE")))
+            else if (SqlSummary.IsWritingVerb(_words, index) || (index == 0 && term.Is("TABLE"))
+                || (Is(0, "LOAD") && term.Is("INTO")))
             {
                 yield return index;
             }
@@ -134,9 +119,24 @@ internal sealed class SqlTables
 
     private IEnumerable<TableAccess> ReadClause(int start, StatementOperation operation)
     {
+        if (_joined.Contains(start))
+        {
+            return [];
+        }
+
+        if (SqlJoinedWrite.Find(_terms, start) is { } joined)
+        {
+            return ReadJoinedWrite(joined, start);
+        }
+
+        if (Is(start, "TRUNCATE"))
+        {
+            return ListTables(start).Select(table => new TableAccess(TableAccessKind.OtherWrite, table) { Filter = "" });
+        }
+
         if (Is(start, "FROM", "JOIN", "USING", "TABLE"))
         {
-            var tables = ListReadTables(start);
+            var tables = ListTables(start);
             var read = WithFilter(new TableAccess(TableAccessKind.Read, ""), start);
             return tables.Select(table => read with { Table = table });
         }
@@ -160,46 +160,44 @@ internal sealed class SqlTables
         ];
     }
 
-    private IEnumerable<string> ListReadTables(int start)
+    private List<TableAccess> ReadJoinedWrite(SqlJoinedWrite joined, int verb)
+    {
+        var depth = 0;
+        for (var index = verb + 1; index < joined.End; index++)
+        {
+            depth += _terms[index].Nesting;
+            if (depth == 0)
+            {
+                _joined.Add(index);
+            }
+        }
+
+        var isUpdate = Is(verb, "UPDATE");
+        var write = WithFilter(new TableAccess(isUpdate ? TableAccessKind.Update : TableAccessKind.Delete, ""), verb);
+        if (joined.Written.Count + joined.Read.Count > 1)
+        {
+            write = write with { Conditions = ReadOnlyDictionary<string, string>.Empty, HasFurtherCondition = write.Filter != "" };
+        }
+
+        var read = write with { Kind = TableAccessKind.Read };
+        write = isUpdate && joined.Written.Count == 1 ? WithAssignments(write, verb) : write;
+        return
+        [
+            .. joined.Written.Select(table => write with { Table = table }),
+            .. joined.Read.Select(table => read with { Table = table }),
+        ];
+    }
+
+    private IEnumerable<string> ListTables(int start)
     {
         // The list after FROM also has the tables that follow a join, after a comma.
         var items = SplitAt(ReadUntil(start + 1, _tableListEnds), ",");
-        foreach (var item in items.Take(Is(start, "JOIN") ? 1 : items.Count))
-        {
-            var name = item.SkipWhile(term => term.IsAny("ONLY", "LATERAL")).ToList();
-            var last = 0;
-            while (name.ElementAtOrDefault(last + 1)?.Word == ".")
-            {
-                last += 2;
-            }
-
-            if (name.ElementAtOrDefault(last) is { IsName: true } table && name.ElementAtOrDefault(last + 1)?.Word != "(")
-            {
-                yield return table.Name;
-            }
-        }
+        return items.Take(Is(start, "JOIN") ? 1 : items.Count).Select(FindTable).OfType<SqlTerm>().Select(table => table.Name);
     }
 
     private bool Is(int index, params ReadOnlySpan<string> words) => index >= 0 && index < _terms.Count && _terms[index].IsAny(words);
 
-    /// <summary>Returns the terms from a position to the end of its subquery, or to one of some words.</summary>
-    private List<SqlTerm> ReadUntil(int start, params string[] ends)
-    {
-        var depth = 0;
-        var terms = new List<SqlTerm>();
-        foreach (var term in _terms.Skip(start))
-        {
-            depth += term.Nesting;
-            if (depth < 0 || (depth == 0 && term.IsAny(ends)))
-            {
-                break;
-            }
-
-            terms.Add(term);
-        }
-
-        return terms;
-    }
+    private List<SqlTerm> ReadUntil(int start, params string[] ends) => SqlClauses.ReadUntil(_terms, start, ends);
 
     private TableAccess WithFilter(TableAccess access, int verb)
     {

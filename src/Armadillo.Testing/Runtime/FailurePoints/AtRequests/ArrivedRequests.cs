@@ -2,6 +2,8 @@ using System.Globalization;
 using System.Text;
 using Armadillo.Testing.Links;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Protocols.Injection;
+using Armadillo.Testing.RequestFailures;
 
 namespace Armadillo.Testing.FailurePoints;
 
@@ -19,6 +21,8 @@ internal sealed class ArrivedRequests
     private readonly OrderedDictionary<string, int> _ignored = [];
     private readonly SortedSet<string> _unreadable = new(StringComparer.Ordinal);
     private int _unlistedCount;
+    private volatile bool _hasAny;
+    private volatile bool _hasSql;
 
     /// <summary>Whether requests have arrived for other databases than the point's.</summary>
     public bool HasOtherDatabases { get; set; }
@@ -48,8 +52,15 @@ internal sealed class ArrivedRequests
     /// <param name="selected">The positions of the statements that the point has selected, in ascending order.</param>
     public void AddUnselected(ProtocolRequest request, List<int> selected)
     {
+        _hasAny = true;
+        if (DriverQueries.Include(request))
+        {
+            return;
+        }
+
         foreach (var (index, statement) in request.NewStatements.Index())
         {
+            _hasSql |= statement.IsSql;
             if (statement.Operation != StatementOperation.Session && selected.BinarySearch(index) < 0)
             {
                 Count(_requests, Describe(request, index));
@@ -69,8 +80,9 @@ internal sealed class ArrivedRequests
         }
     }
 
-    /// <param name="hasSelected">Whether the point has selected any statement.</param>
-    public string Explain(bool hasSelected)
+    /// <param name="selection">The selection of the point.</param>
+    /// <param name="hasSelected">Whether it has selected any statement.</param>
+    public string Explain(Requests selection, bool hasSelected)
     {
         lock (_lock)
         {
@@ -82,10 +94,17 @@ internal sealed class ArrivedRequests
 
             if (text.Length == 0 && !hasSelected && _requests.Count + _ignored.Count == 0)
             {
-                text.Append(HasOtherDatabases
-                    ? "Only requests for other databases have arrived."
-                    : "No request has arrived. The code under test must use the connection string, Address, HttpClient or ClientEndpoint, "
-                        + "because Endpoint and the library's own requests go around the link.");
+                text.Append(ExplainSilence());
+            }
+
+            if (selection.HasQualifiedName && _hasSql)
+            {
+                text.Append(" Name a table without its schema and quotes.");
+            }
+
+            if (_requests.Keys.Any(line => line.StartsWith("XA ", StringComparison.Ordinal)))
+            {
+                text.Append(" Requests.Commit ignores XA. For a TransactionScope, add UseXaTransactions=false to the connection string.");
             }
 
             AppendList(text, "It has selected these, and let them pass:", _ignored);
@@ -106,7 +125,13 @@ internal sealed class ArrivedRequests
             return "SQL that is too long to read";
         }
 
-        var verb = new string([.. outline.TrimStart('(', ' ').TakeWhile(char.IsAsciiLetter)]).ToUpperInvariant();
+        var words = outline.TrimStart('(', ' ').Split(' ', 3).Select(word => string.Concat(word.TakeWhile(char.IsAsciiLetter)));
+        var verb = words.Select(word => word.ToUpperInvariant()).ToArray() switch
+        {
+            ["XA", var command, ..] => $"XA {command}",
+            [var first, "PREPARED", ..] => $"{first} PREPARED",
+            var all => all[0],
+        };
         return statement.Routine is null ? verb : $"{verb} {statement.Routine}";
     }
 
@@ -134,6 +159,14 @@ internal sealed class ArrivedRequests
             text.AppendLine().Append(CultureInfo.InvariantCulture, $"  {count} × {line}");
         }
     }
+
+    private string ExplainSilence() => (_hasAny, HasOtherDatabases) switch
+    {
+        (true, _) => "Only requests that it cannot select have arrived, such as pings, SET, PREPARE and the reads of a queue.",
+        (_, true) => "Only requests for other databases have arrived.",
+        _ => "No request has arrived. The code under test must use the connection string, Address, HttpClient or ClientEndpoint, "
+            + "because Endpoint and the library's own requests go around the link.",
+    };
 
     private void Count(OrderedDictionary<string, int> lines, string line)
     {

@@ -211,7 +211,8 @@ internal sealed class RequestFailurePoint(Requests requests, Fail fail, RequestS
         return TurnOffAsync(static exchange => exchange.EndPause());
     }
 
-    internal override string ExplainMiss() => HideSecrets($"{Counter.DescribeDeclined()} {Arrivals.Explain(Counter.Passes > 0)}".Trim());
+    internal override string ExplainMiss() =>
+        HideSecrets($"{Counter.DescribeDeclined()} {Arrivals.Explain(requests, hasSelected: Counter.Passes > 0)}".Trim());
 
     private protected override async Task WaitCoreAsync(int count, CancellationToken cancellationToken)
     {

@@ -56,9 +56,8 @@ internal sealed class QueryExecution(ServerContext server, QueryRequest request)
         {
             return run();
         }
-        catch (Exception e) when ((e as QueryError ?? e.InnerException as QueryError) is { } error)
+        catch (QueryError error)
         {
-            // Sorting wraps what its comparer throws.
             throw error.ToDataError(phase(error));
         }
     }

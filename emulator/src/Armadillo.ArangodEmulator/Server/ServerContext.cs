@@ -88,7 +88,11 @@ internal sealed class ServerContext : IDisposable
     public required QueryTracking Queries { get; init; }
 
     public Collation Collation =>
-        field ??= new Collation(Options.Text("default-language"), Options.Text("icu-language"), Environment.GetEnvironmentVariable("LANG"));
+        field ??= new Collation(
+            Options.Text("default-language"),
+            Options.Text("icu-language"),
+            Environment.GetEnvironmentVariable("LANG"),
+            static () => Icu.Installed);
 
     public required JobStore Jobs { get; init; }
 

@@ -78,14 +78,8 @@ internal sealed class RangeOperation : BinaryOperation
     protected override AqlValue Compute(Row row) => AqlArray.Range(Left.Evaluate(row).ToInteger(), Right.Evaluate(row).ToInteger());
 }
 
-internal sealed class Comparison : BinaryOperation
+internal sealed class Comparison(string symbol, Expression left, Expression right) : BinaryOperation(symbol, left, right)
 {
-    public Comparison(string symbol, Expression left, Expression right)
-        : base(symbol, left, right)
-    {
-        CanFail |= symbol is "<" or "<=" or ">" or ">=";
-    }
-
     public static bool Holds(string symbol, AqlValue left, AqlValue right, ValueOrder order) => symbol switch
     {
         "==" => ValueEquality.Instance.Equals(left, right),

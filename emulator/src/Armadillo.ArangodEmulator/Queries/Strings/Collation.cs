@@ -1,5 +1,4 @@
 using System.Text;
-using Armadillo.ArangodEmulator.Queries.Errors;
 
 namespace Armadillo.ArangodEmulator.Queries.Strings;
 
@@ -18,18 +17,21 @@ internal sealed class Collation : IComparer<string>
     private readonly string _locale;
     private readonly bool _isEnglish;
     private readonly bool _capitalsFirst;
+    private readonly Func<Icu?> _findIcu;
     private readonly Lazy<Comparison<string>?> _icuOrder;
 
     /// <param name="defaultLanguage">The value of --default-language, which sorts capitals before small letters.</param>
     /// <param name="icuLanguage">The value of --icu-language, which sorts exactly as ICU does.</param>
     /// <param name="lang">The value of the variable LANG, which counts if neither option is set.</param>
-    public Collation(string defaultLanguage, string icuLanguage, string? lang)
+    /// <param name="findIcu">Returns the ICU library, or null on a machine without it.</param>
+    public Collation(string defaultLanguage, string icuLanguage, string? lang, Func<Icu?> findIcu)
     {
+        _findIcu = findIcu;
         _capitalsFirst = icuLanguage.Length == 0;
         var language = _capitalsFirst ? defaultLanguage : icuLanguage;
         _locale = language.Length == 0 ? ReadLocale(lang) : language;
         _isEnglish = _locale is Posix or "en" or "en_US" or "en_GB";
-        _icuOrder = new Lazy<Comparison<string>?>(() => Icu.Installed?.OpenOrder(_locale, _capitalsFirst));
+        _icuOrder = new Lazy<Comparison<string>?>(() => findIcu()?.OpenOrder(_locale, _capitalsFirst));
         for (var i = 0; i < AsciiOrder.Length; i++)
         {
             var small = AsciiOrder[i];
@@ -46,22 +48,17 @@ internal sealed class Collation : IComparer<string>
             return 0;
         }
 
-        if (_isEnglish && CompareAscii(x!, y!) is { } order)
+        if (_isEnglish && CompareRanks(x!, y!, onlyAscii: true) is { } order)
         {
             return order;
         }
 
-        if (_icuOrder.Value is not { } compare)
-        {
-            throw QueryError.Refusal($"the order of '{x}' and '{y}' in the language {_locale} on a machine without the ICU library");
-        }
-
-        return compare(x!, y!);
+        return _icuOrder.Value is { } compare ? compare(x!, y!) : CompareRanks(x!, y!, onlyAscii: false)!.Value;
     }
 
     public string ChangeCase(string text, bool toUpper)
     {
-        if (!(_isEnglish && Ascii.IsValid(text)) && Icu.Installed is { } icu)
+        if (!(_isEnglish && Ascii.IsValid(text)) && _findIcu() is { } icu)
         {
             return icu.ChangeCase(text, _locale, toUpper);
         }
@@ -75,13 +72,14 @@ internal sealed class Collation : IComparer<string>
         return locale is null or "" or "C" or "POSIX" ? Posix : locale;
     }
 
-    /// <summary>Returns null if a character without a rank comes before the decision.</summary>
-    private int? CompareAscii(string left, string right)
+    /// <summary>With <paramref name="onlyAscii"/>, returns null if a character outside the table comes before the decision.</summary>
+    private int? CompareRanks(string left, string right, bool onlyAscii)
     {
         var byCase = 0;
         for (var i = 0; i < Math.Max(left.Length, right.Length); i++)
         {
-            if (RankAt(left, i) is not { } leftRank || RankAt(right, i) is not { } rightRank)
+            var (leftRank, rightRank) = (RankAt(left, i), RankAt(right, i));
+            if (onlyAscii && Math.Max(leftRank, rightRank) >= _ranks.Length)
             {
                 return null;
             }
@@ -100,13 +98,14 @@ internal sealed class Collation : IComparer<string>
         return _capitalsFirst ? byCase : -byCase;
     }
 
-    private int? RankAt(string text, int index)
+    /// <summary>Characters outside the table follow those in it, in the order of their codes.</summary>
+    private int RankAt(string text, int index)
     {
         if (index >= text.Length)
         {
             return 0;
         }
 
-        return text[index] < _ranks.Length && _ranks[text[index]] > 0 ? _ranks[text[index]] : null;
+        return text[index] < _ranks.Length && _ranks[text[index]] > 0 ? _ranks[text[index]] : _ranks.Length + text[index];
     }
 }

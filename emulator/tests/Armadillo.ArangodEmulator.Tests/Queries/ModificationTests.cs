@@ -30,6 +30,14 @@ public sealed class ModificationTests(QueryServer server)
     }
 
     [Fact]
+    public async Task Another_collection_can_be_counted_after_a_write()
+    {
+        var c = await server.CreateCollectionAsync();
+        await server.AssertRowsAsync("[3]", $"INSERT {{}} INTO {c} RETURN LENGTH(products)");
+        Assert.Equal(1579, (await server.QueryAsync($"INSERT {{}} INTO {c} RETURN LENGTH({c})")).ErrorNum);
+    }
+
+    [Fact]
     public async Task A_query_that_fails_leaves_none_of_its_collections_changed()
     {
         var (first, second) = (await server.CreateCollectionAsync(), await server.CreateCollectionAsync());

@@ -39,7 +39,8 @@ internal sealed class OperandParser(ParserState state, ExpressionParser expressi
 
     public FunctionCall CreateCall(string name, List<Expression> arguments, SourcePosition position)
     {
-        if (name is "LENGTH" or "COUNT" && arguments is [CollectionReference])
+        var countsCollection = name is "LENGTH" or "COUNT" && arguments is [CollectionReference];
+        if (countsCollection)
         {
             name = "COLLECTION_COUNT";
         }
@@ -51,7 +52,8 @@ internal sealed class OperandParser(ParserState state, ExpressionParser expressi
             collection.IsOperand = false;
         }
 
-        if (function.ReadsDocuments)
+        // arangod checks this before it replaces LENGTH.
+        if (function.ReadsDocuments && !countsCollection)
         {
             state.Query.NoteDynamicRead($"function {name}");
         }

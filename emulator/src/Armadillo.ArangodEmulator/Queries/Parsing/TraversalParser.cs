@@ -31,6 +31,11 @@ internal sealed class TraversalParser(ParserState state, ExpressionParser expres
                 throw QueryError.Syntax("SHORTEST_PATH has one or two return variables, and no depth", position);
             }
 
+            if (state.Query.Modifications.Count > 0)
+            {
+                state.Query.DeferredError ??= QueryError.Refusal("SHORTEST_PATH after a write", position);
+            }
+
             return ReadShortestPath(names, direction);
         }
 
@@ -47,6 +52,7 @@ internal sealed class TraversalParser(ParserState state, ExpressionParser expres
     private Traversal ReadTraversal(List<Token> names, Expression? depth, Direction direction, SourcePosition position)
     {
         var start = expressions.Read();
+        state.Query.NoteDynamicRead("traversal");
         var graph = ReadGraph(direction);
         var variables = Declare(names);
         var (prune, pruneResult) = ReadPrune();
@@ -84,7 +90,6 @@ internal sealed class TraversalParser(ParserState state, ExpressionParser expres
 
     private GraphSource ReadGraph(Direction direction)
     {
-        state.Query.NoteDynamicRead("traversal");
         if (!_tokens.Take("GRAPH"))
         {
             return new GraphSource(direction, null, _tokens.ReadList(() => ReadEdges(direction)));

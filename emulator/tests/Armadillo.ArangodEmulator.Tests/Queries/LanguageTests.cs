@@ -9,6 +9,7 @@ public sealed class LanguageTests(QueryServer server)
     [InlineData("[null < false, true < 0, 9 < '', 'z' < [], [9] < {}, [1] < [1, 0]]", "[true,true,true,true,true,true]")]
     [InlineData("['abc' LIKE 'a_c', 'abc' NOT LIKE '%b', 'abc' =~ '^a.c$', 'abc' !~ 'b', 2 NOT IN [1]]", "[true,true,true,false,true]")]
     [InlineData("[[1, 2] ALL > 0, [1, 2] ANY == 3, [] NONE IN [1], [1, 2, 3] AT LEAST (2) > 1]", "[true,false,true,true]")]
+    [InlineData("[5 IN 1..1e12, 5 IN 9..5, 1.5 IN 1..2, '1' IN 1..2, 0 NOT IN 1..1e12]", "[true,true,false,false,true]")]
     [InlineData("[[1, 2, 3][-1], { a: 1 }['a'], [1][5], (null).a.b]", "[3,1,null,null]")]
     [InlineData("[{ a: [1, 2] }, { a: [3] }][*].a[**]", "[1,2,3]")]
     [InlineData("(1..9)[* FILTER CURRENT % 2 == 1 LIMIT 1, 2 RETURN CURRENT * 10]", "[30,50]")]
@@ -54,6 +55,7 @@ public sealed class LanguageTests(QueryServer server)
     [InlineData("RETURN @a", "{}", 400, 1551)]
     [InlineData("RETURN 1", """{"a":1}""", 400, 1552)]
     [InlineData("FOR i IN 'text' RETURN i", "{}", 400, 1563)]
+    [InlineData("FOR i IN [] FOR j IN @a RETURN j", """{"a":null}""", 400, 1563)]
     [InlineData("INSERT {} INTO products FOR p IN products RETURN p", "{}", 400, 1579)]
     public async Task An_invalid_query_gets_the_error_of_arangod(string query, string parameters, int status, long number)
     {

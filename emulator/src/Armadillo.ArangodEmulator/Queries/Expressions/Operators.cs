@@ -75,6 +75,14 @@ internal sealed class RangeOperation : BinaryOperation
     public IEnumerable<AqlValue> Enumerate(Row row) =>
         AqlArray.EnumerateRange(Left.Evaluate(row).ToInteger(), Right.Evaluate(row).ToInteger());
 
+    /// <summary>Looks only at the bounds, so that the range can have any length.</summary>
+    public bool Contains(AqlValue value, Row row)
+    {
+        var (from, to) = (Left.Evaluate(row).ToInteger(), Right.Evaluate(row).ToInteger());
+        return value.IsNumber && double.IsInteger(value.Number)
+            && value.ToInteger() >= Math.Min(from, to) && value.ToInteger() <= Math.Max(from, to);
+    }
+
     protected override AqlValue Compute(Row row) => AqlArray.Range(Left.Evaluate(row).ToInteger(), Right.Evaluate(row).ToInteger());
 }
 
@@ -92,7 +100,9 @@ internal sealed class Comparison(string symbol, Expression left, Expression righ
         _ => !Holds("IN", left, right, order),
     };
 
-    protected override AqlValue Compute(Row row) => Holds(Symbol, Left.Evaluate(row), Right.Evaluate(row), row.Context.Order);
+    protected override AqlValue Compute(Row row) => Symbol is "IN" or "NOT IN" && Right is RangeOperation range
+        ? range.Contains(Left.Evaluate(row), row) == (Symbol == "IN")
+        : Holds(Symbol, Left.Evaluate(row), Right.Evaluate(row), row.Context.Order);
 }
 
 /// <summary><c>condition ? whenTrue : whenFalse</c>. Without the second operand, the condition takes its place.</summary>

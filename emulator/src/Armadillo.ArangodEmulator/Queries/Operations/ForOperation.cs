@@ -23,6 +23,11 @@ internal sealed class ForOperation(Variable variable, Expression source, Operati
         {
             row.Context.Data.DeclareScan(collection.GetName(row.Context));
         }
+        else if (Source is Literal or BindParameter)
+        {
+            // arangod rejects a constant that is not an array even if the loop never runs.
+            _ = Items(row);
+        }
     }
 
     public override IEnumerable<Row> Run(IEnumerable<Row> input, Row row)

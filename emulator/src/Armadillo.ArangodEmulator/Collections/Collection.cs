@@ -107,11 +107,16 @@ internal sealed class Collection(string database, CollectionProperties propertie
     public void Put(JsonObject document)
     {
         var key = (string)document["_key"]!;
+        var revision = (string)document["_rev"]!;
+        if (!TryGet(key, out var present) || (string?)present["_rev"] != revision)
+        {
+            Revision = revision;
+        }
+
         Remove(key);
         Indexes.ForEach(i => i.Add(document));
         _documents[++_last] = document;
         _positions[key] = _last;
-        Revision = (string)document["_rev"]!;
         LastValue = long.TryParse(key, out var number) ? Math.Max(number, LastValue) : LastValue;
     }
 

@@ -54,7 +54,10 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
         var old = Get(key, Expected(patch));
         var merged = (JsonObject)old.DeepClone();
         Merge(merged, patch);
-        return Store(key, old, merged);
+
+        // As in the source, an empty patch without a condition locks the document, but keeps its revision.
+        var isEmpty = options.IfMatch is null && !options.IsRestore && patch.All(static attribute => attribute.Key == "_key");
+        return Store(key, old, merged, isEmpty ? (string?)old["_rev"] : null);
     }
 
     public DocumentChange Remove(string key, string? revision)
@@ -69,7 +72,7 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
     public string? Expected(JsonNode? body) => options.IfMatch
         ?? (!options.IgnoreRevs && body is JsonObject o && o["_rev"] is JsonValue v && v.TryGetValue<string>(out var revision) ? revision : null);
 
-    private DocumentChange Store(string key, JsonObject? old, JsonObject content)
+    private DocumentChange Store(string key, JsonObject? old, JsonObject content, string? keptRevision = null)
     {
         var document = new JsonObject { ["_key"] = key, ["_id"] = $"{CollectionName}/{key}" };
         if (collection.IsEdge)
@@ -78,7 +81,7 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
             document["_to"] = End(content, "_to");
         }
 
-        document["_rev"] = data.Ticks.NextRevision();
+        document["_rev"] = keptRevision ?? data.Ticks.NextRevision();
         foreach (var (name, value) in content)
         {
             if (name is not ("_key" or "_id" or "_rev") && !(collection.IsEdge && name is "_from" or "_to"))
@@ -118,6 +121,10 @@ internal sealed class DocumentOperations(IDocumentWriter data, Collection collec
             if (value is null && !options.KeepNull)
             {
                 target.Remove(name);
+            }
+            else if (!options.KeepNull && value is JsonObject added && !target.ContainsKey(name))
+            {
+                target[name] = MergedAttributes.Merge([], added, keepNull: false);
             }
             else
             {

@@ -20,6 +20,7 @@ public sealed class ModificationTests(QueryServer server)
     [InlineData("INSERT { _key: 'a', b: 2 } INTO @@c OPTIONS { overwriteMode: 'ignore' }", "{'a':{'x':1}}")]
     [InlineData("UPDATE 'a' WITH { a: { y: 2 } } IN @@c", "{'a':{'x':1,'y':2}}")]
     [InlineData("UPDATE 'a' WITH { a: null } IN @@c OPTIONS { keepNull: false }", "{}")]
+    [InlineData("UPDATE 'a' WITH { b: { c: null, d: 1 } } IN @@c OPTIONS { keepNull: false }", "{'a':{'x':1},'b':{'d':1}}")]
     [InlineData("UPSERT { _key: 'a' } INSERT {} REPLACE { b: OLD.a.x } IN @@c", "{'b':1}")]
     public async Task A_document_is_changed_as_the_options_say(string query, string expected)
     {
@@ -27,6 +28,18 @@ public sealed class ModificationTests(QueryServer server)
         await server.RowsAsync("INSERT { _key: 'a', a: { x: 1 } } INTO @@c", parameters);
         await server.RowsAsync(query, parameters);
         await server.AssertRowsAsync($"[{expected}]", "FOR d IN @@c RETURN UNSET(d, '_key', '_id', '_rev')", parameters);
+    }
+
+    [Theory]
+    [InlineData("UPDATE 'a' WITH {}", "[true]")]
+    [InlineData("UPSERT { n: 1 } INSERT {} UPDATE {}", "[true]")]
+    [InlineData("UPDATE 'a' WITH { n: 1 }", "[false]")]
+    [InlineData("REPLACE 'a' WITH {}", "[false]")]
+    public async Task Only_an_empty_update_keeps_the_revision(string write, string expected)
+    {
+        var c = await server.CreateCollectionAsync();
+        await server.RowsAsync($"INSERT {{ _key: 'a', n: 1 }} INTO {c}");
+        await server.AssertRowsAsync(expected, $"{write} IN {c} RETURN OLD._rev == NEW._rev");
     }
 
     [Fact]

@@ -61,6 +61,6 @@ internal sealed class ChangeOperation(DocumentVerb verb, Expression selector, Ex
             return null;
         }
 
-        return Collection.Guard(key, document, RequiredRevision(selected));
+        return Collection.Guard(Verb, key, document, RequiredRevision(selected));
     }
 }

@@ -67,7 +67,7 @@ internal sealed class UpsertOperation(
         var verb = old.IsNull ? DocumentVerb.Insert : changeVerb;
         var item = old.IsNull
             ? new DocumentItem(null, document)
-            : Collection.Guard(old["_key"].ToText(), document, RequiredRevision(changeValue));
+            : Collection.Guard(verb, old["_key"].ToText(), document, RequiredRevision(changeValue));
         var options = CreateOptions() with { ReturnOld = false, ReturnNew = true };
         return Apply(verb, options, [item], row.Context)[0]["new"];
     }

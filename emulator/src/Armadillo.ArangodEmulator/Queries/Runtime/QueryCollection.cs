@@ -66,13 +66,20 @@ internal sealed class QueryCollection(IDocuments documents, StoreLock store, Can
     /// Returns an item that changes a document only if it still has the revision that the query has read. The new content may depend
     /// on that revision, so a change by somebody else in between is a conflict.
     /// </summary>
+    /// <param name="verb">What is done to the document.</param>
     /// <param name="key">The key of the document.</param>
     /// <param name="content">The new attributes.</param>
     /// <param name="requiredRevision">The revision that the query itself demands, if any.</param>
-    public DocumentItem Guard(string key, JsonObject content, string? requiredRevision)
+    public DocumentItem Guard(DocumentVerb verb, string key, JsonObject content, string? requiredRevision)
     {
         content.Remove("_key");
         content.Remove("_rev");
+        if (verb == DocumentVerb.Update && content.Count == 0 && requiredRevision is null)
+        {
+            // It changes nothing, not even the revision.
+            return new DocumentItem(key, content);
+        }
+
         var isFirstChange = _changedKeys.Add(key);
         var wasRead = _snapshot is not null || _lookedUp.ContainsKey(key);
         var revision = requiredRevision ?? (isFirstChange && wasRead ? Find(key)["_rev"].AsString : null);

@@ -10,6 +10,8 @@ public sealed class LanguageTests(QueryServer server)
     [InlineData("['abc' LIKE 'a_c', 'abc' NOT LIKE '%b', 'abc' =~ '^a.c$', 'abc' !~ 'b', 2 NOT IN [1]]", "[true,true,true,false,true]")]
     [InlineData("[[1, 2] ALL > 0, [1, 2] ANY == 3, [] NONE IN [1], [1, 2, 3] AT LEAST (2) > 1]", "[true,false,true,true]")]
     [InlineData("[5 IN 1..1e12, 5 IN 9..5, 1.5 IN 1..2, '1' IN 1..2, 0 NOT IN 1..1e12]", "[true,true,false,false,true]")]
+    [InlineData("[{} == { a: null }, COUNT_DISTINCT([{}, { a: null }, { b: null }, {}]), UNIQUE([[], [null]])]", "[true,3,[[],[null]]]")]
+    [InlineData("(FOR o IN [{}, { a: null }, {}] RETURN DISTINCT o)", "[{},{'a':null}]")]
     [InlineData("[[1, 2, 3][-1], { a: 1 }['a'], [1][5], (null).a.b]", "[3,1,null,null]")]
     [InlineData("[{ a: [1, 2] }, { a: [3] }][*].a[**]", "[1,2,3]")]
     [InlineData("(1..9)[* FILTER CURRENT % 2 == 1 LIMIT 1, 2 RETURN CURRENT * 10]", "[30,50]")]

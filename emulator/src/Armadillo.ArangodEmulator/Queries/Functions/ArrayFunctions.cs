@@ -112,7 +112,7 @@ internal static class ArrayFunctions
         }
 
         var items = (call[0].AsArray ?? _empty).Concat(call[1].AsArray ?? new AqlArray([call[1]]));
-        return AqlValue.Array(call[2].IsTrue ? items.Distinct(ValueEquality.Instance) : items);
+        return AqlValue.Array(call[2].IsTrue ? items.Distinct(ValueEquality.InSets) : items);
     }
 
     private static IEnumerable<AqlValue> RemoveNth(AqlArray array, Call call)

@@ -5,13 +5,13 @@ namespace Armadillo.ArangodEmulator.Queries.Functions;
 /// <summary>Treats arrays as sets. Where the manual leaves the order open, recorded results are often reversed, and so are these.</summary>
 internal static class SetFunctions
 {
-    private static ValueEquality Equality => ValueEquality.Instance;
+    private static ValueEquality Equality => ValueEquality.InSets;
 
     public static AqlFunction? Find(string name) => name switch
     {
         "UNIQUE" => AqlFunction.OfArray(1, 1, static (array, _) => AqlValue.Array(array.Distinct(Equality))),
         "SORTED_UNIQUE" => AqlFunction.OfArray(
-            1, 1, static (array, call) => AqlValue.Array(array.Distinct(Equality).Order(call.Context.Order))),
+            1, 1, static (array, call) => AqlValue.Array(array.Distinct(ValueEquality.Instance).Order(call.Context.Order))),
         "COUNT_DISTINCT" or "COUNT_UNIQUE" => AqlFunction.OfArray(1, 1, static (array, _) => array.Distinct(Equality).Count()),
         "UNION" => Combining(All, static call => call.InvalidArgument()),
         "UNION_DISTINCT" => Combining(static arrays => All(arrays).Distinct(Equality), static call => call.InvalidArgument()),

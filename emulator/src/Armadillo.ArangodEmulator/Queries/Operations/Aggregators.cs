@@ -17,7 +17,8 @@ internal abstract class Aggregator
         "MAX" => static context => new Extreme(context.Order, sign: 1),
         "PUSH" => static context => new Collector(context, new List<AqlValue>(), AqlValue.Array),
         "UNIQUE" => static context => new Collector(context, NewSet(), AqlValue.Array),
-        "SORTED_UNIQUE" => static context => new Collector(context, NewSet(), values => AqlValue.Array(values.Order(context.Order))),
+        "SORTED_UNIQUE" => static context => new Collector(
+            context, new HashSet<AqlValue>(ValueEquality.Instance), values => AqlValue.Array(values.Order(context.Order))),
         "COUNT_DISTINCT" or "COUNT_UNIQUE" => static context => new Collector(context, NewSet(), static values => values.Count),
         not "PRODUCT" when NumberSummary.FindResult(function) is { } result => _ => new Summary(result),
         _ when BitFunctions.FindOperator(function) is { } combine => _ => new Bits(combine),
@@ -26,7 +27,7 @@ internal abstract class Aggregator
 
     public abstract void Add(AqlValue value);
 
-    private static HashSet<AqlValue> NewSet() => new(ValueEquality.Instance);
+    private static HashSet<AqlValue> NewSet() => new(ValueEquality.InSets);
 
     private sealed class Counter : Aggregator
     {

@@ -18,7 +18,7 @@ internal sealed record QueryBlock(IReadOnlyList<Operation> Operations, Expressio
         }
 
         var results = new List<AqlValue>();
-        var seen = IsDistinct ? new HashSet<AqlValue>(ValueEquality.Instance) : null;
+        var seen = IsDistinct ? new HashSet<AqlValue>(ValueEquality.InSets) : null;
         foreach (var _ in rows)
         {
             if (Result?.Evaluate(row) is { } value && seen?.Add(value) != false)

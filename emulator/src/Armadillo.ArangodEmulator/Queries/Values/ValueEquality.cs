@@ -1,9 +1,13 @@
 namespace Armadillo.ArangodEmulator.Queries.Values;
 
-/// <summary>The equality of AQL: strings are compared exactly, and a missing element or attribute counts as null.</summary>
-internal sealed class ValueEquality : IEqualityComparer<AqlValue>
+/// <summary>The equality of AQL, which compares strings exactly.</summary>
+/// <param name="missingIsNull">Whether a missing element or attribute counts as null.</param>
+internal sealed class ValueEquality(bool missingIsNull) : IEqualityComparer<AqlValue>
 {
-    public static ValueEquality Instance { get; } = new();
+    public static ValueEquality Instance { get; } = new(missingIsNull: true);
+
+    /// <summary>The equality in arangod's hash sets, whose hash includes every element and attribute.</summary>
+    public static ValueEquality InSets { get; } = new(missingIsNull: false);
 
     public bool Equals(AqlValue x, AqlValue y) => x.Type == y.Type && x.Type switch
     {
@@ -51,10 +55,11 @@ internal sealed class ValueEquality : IEqualityComparer<AqlValue>
             }
         }
 
-        return true;
+        return missingIsNull || left.Count == right.Count;
     }
 
     private bool AreEqual(AqlObject left, AqlValue right) =>
-        left.Attributes.All(attribute => Equals(attribute.Value, right[attribute.Name]))
-        && right.AsObject!.Attributes.All(attribute => attribute.Value.IsNull || left.TryGet(attribute.Name, out _));
+        (missingIsNull || left.Count == right.AsObject!.Count)
+        && left.Attributes.All(attribute => Equals(attribute.Value, right[attribute.Name]))
+        && right.AsObject!.Attributes.All(attribute => (missingIsNull && attribute.Value.IsNull) || left.TryGet(attribute.Name, out _));
 }

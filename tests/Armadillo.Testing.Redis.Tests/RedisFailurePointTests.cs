@@ -31,18 +31,23 @@ public sealed class RedisFailurePointTests(RedisServer server, TestRedis databas
     [MemberData(nameof(Errors))]
     public async Task An_error_is_like_the_real_one(string code, string shape, RedisProtocol protocol)
     {
-        await using var connection = await ConnectAsync(protocol);
-        var redis = connection.GetDatabase();
+        // After READONLY, the driver refuses writes by itself until it has checked the role again. So each connection writes only once.
+        List<string> real;
+        await using (var first = await ConnectAsync(protocol))
+        {
+            real = await WhileFailingAsync(code, () => ObserveAsync(first.GetDatabase(), shape));
+        }
 
-        var real = await WhileFailingAsync(code, () => ObserveAsync(redis, shape));
+        await using var second = await ConnectAsync(protocol);
+        var redis = second.GetDatabase();
         await using (await database.FailurePoints.SetAsync(Requests.Any, GetError(code)))
         {
             Assert.Equal(real, await ObserveAsync(redis, shape));
         }
 
-        Assert.Contains(shape == "MULTI" ? "EXECABORT" : code, real[0], StringComparison.Ordinal);
+        Assert.Contains(shape == "MULTI" ? "EXECABORT" : code, real[1], StringComparison.Ordinal);
         Assert.Equal("0", await database.ExecuteAsync("DBSIZE"));
-        Assert.True(await redis.StringSetAsync("cart:1", "tea"));
+        Assert.False(await redis.KeyExistsAsync("cart:1"));
     }
 
     [Theory]
@@ -78,7 +83,7 @@ public sealed class RedisFailurePointTests(RedisServer server, TestRedis databas
     {
         await using var connection = await ConnectAsync(RedisProtocol.Resp2);
         var redis = connection.GetDatabase();
-        await database.FailurePoints.SetAsync(Requests.Writing("k40"), RedisErrors.ReadOnly);
+        await database.FailurePoints.SetAsync(Requests.Writing("k40"), RedisErrors.Error("NOREPLICAS Not enough good replicas."));
 
         await connection.GetDatabase(1).StringSetAsync("k40", "a");
         await Assert.ThrowsAsync<RedisServerException>(() => redis.ScriptEvaluateAsync("return redis.call('SET', KEYS[1], 1)", ["k40"]));
@@ -137,8 +142,8 @@ public sealed class RedisFailurePointTests(RedisServer server, TestRedis databas
     {
         var transaction = redis.CreateTransaction();
         IDatabaseAsync target = shape == "MULTI" ? transaction : redis;
-        List<Task> commands = [target.StringSetAsync("cart:1", "tea"), target.StringGetAsync("cart:1"), target.KeyDeleteAsync("cart:2")];
-        commands.AddRange(shape == "MULTI" ? [transaction.ExecuteAsync()] : []);
+        List<Task> commands = [target.StringGetAsync("cart:1"), target.StringSetAsync("cart:1", "tea")];
+        commands.AddRange(shape == "MULTI" ? [target.KeyDeleteAsync("cart:2"), transaction.ExecuteAsync()] : []);
         var outcomes = new List<string>();
         foreach (var command in commands)
         {

@@ -156,7 +156,8 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
         string? versionNumber = null;
         try
         {
-            var version = await client.System.GetVersionAsync().WaitAsync(ConnectTimeout, TimeProvider.System).ConfigureAwait(false);
+            var clock = Deadline.GetClock(TimeProvider.System);
+            var version = await client.System.GetVersionAsync().WaitAsync(ConnectTimeout, clock).ConfigureAwait(false);
             versionNumber = version.Version;
             if (Version.TryParse(version.APIVersion, out var apiVersion))
             {
@@ -164,9 +165,9 @@ internal sealed class ContainerEngine(IServiceProvider services) : IContainerEng
                 client = EngineClient.Create(_tunnel?.GetLocalAddress(address) ?? address, apiVersion);
             }
 
-            var information = await client.System.GetSystemInfoAsync().WaitAsync(ConnectTimeout, TimeProvider.System).ConfigureAwait(false);
+            var information = await client.System.GetSystemInfoAsync().WaitAsync(ConnectTimeout, clock).ConfigureAwait(false);
             var hostAccess = address.Endpoint.Scheme == "unix"
-                ? await OwnContainer.FindHostAccessAsync(client, _rootDirectory).WaitAsync(ConnectTimeout, TimeProvider.System).ConfigureAwait(false)
+                ? await OwnContainer.FindHostAccessAsync(client, _rootDirectory).WaitAsync(ConnectTimeout, clock).ConfigureAwait(false)
                 : null;
             EngineConnection connection;
             if (HostPlatform.IsLinux && _processLauncher is LinuxProcessLauncher launcher && await address.ResolveAsync().ConfigureAwait(false) is { } socket)

@@ -104,7 +104,7 @@ internal sealed record RunningDeployment(string? Token, IReadOnlyList<(ArangoRol
 
     private static JsonNode Send(HttpClient client, HttpMethod method, Uri uri, JsonNode? body = null)
     {
-        using var timeoutSource = new CancellationTokenSource(Timeout);
+        using var timeoutSource = new CancellationTokenSource(Timeout, Deadline.GetClock(TimeProvider.System));
         using var request = new HttpRequestMessage(method, uri) { Content = body is null ? null : new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json") };
         using var httpResponse = client.Send(request, timeoutSource.Token);
         using var reader = new StreamReader(httpResponse.Content.ReadAsStream(timeoutSource.Token));

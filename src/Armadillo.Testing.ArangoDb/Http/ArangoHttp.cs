@@ -22,7 +22,8 @@ internal sealed class ArangoHttp(HttpClient client, string? token)
         try
         {
             var request = SendAsync(endpoint, HttpMethod.Get, path, null, cancellationToken);
-            return (await (timeout is { } limit ? request.WaitAsync(limit, cancellationToken) : request).ConfigureAwait(false), "");
+            var clock = Deadline.GetClock(TimeProvider.System);
+            return (await (timeout is { } limit ? request.WaitAsync(limit, clock, cancellationToken) : request).ConfigureAwait(false), "");
         }
         catch (Exception e) when (e is ArangoRequestException or TimeoutException)
         {

@@ -36,7 +36,7 @@ internal sealed class AbandonedTransactions : IDisposable
     private async Task NoteOpenAsync(List<ArangoServer> servers, Func<ArangoServer, CancellationToken, Task<List<string>>> listAsync)
     {
         var deadline = Deadline.After(_gracePeriod, TimeProvider.System);
-        using var timeout = new CancellationTokenSource(_listTimeout);
+        using var timeout = new CancellationTokenSource(_listTimeout, Deadline.GetClock(TimeProvider.System));
         try
         {
             foreach (var server in servers)

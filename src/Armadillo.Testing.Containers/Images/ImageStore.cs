@@ -166,7 +166,7 @@ internal sealed class ImageStore(EngineConnection connection, ContainerOptions o
         var progress = new TransferProgress(image, report, time);
         report($"image {image}: {operation}");
         Exception? cause = null;
-        using var timeoutSource = new CancellationTokenSource(options.PullTimeout, time);
+        using var timeoutSource = new CancellationTokenSource(options.PullTimeout, Deadline.GetClock(time));
         try
         {
             await request(progress, timeoutSource.Token).ConfigureAwait(false);

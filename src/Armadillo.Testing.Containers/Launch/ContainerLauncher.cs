@@ -41,7 +41,8 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
     {
         try
         {
-            return await LaunchCoreAsync(launch, cancellationToken).WaitAsync(EngineTimeout, time, CancellationToken.None).ConfigureAwait(false);
+            return await LaunchCoreAsync(launch, cancellationToken)
+                .WaitAsync(EngineTimeout, Deadline.GetClock(time), CancellationToken.None).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -180,8 +181,9 @@ internal sealed class ContainerLauncher(EngineConnection connection, string topo
         _disposed = true;
         try
         {
-            await _created.DeleteAsync().WaitAsync(EngineTimeout, time).ConfigureAwait(false);
-            await Task.WhenAll(_processes.Select(process => process.Exited)).WaitAsync(EngineTimeout, time).ConfigureAwait(false);
+            await _created.DeleteAsync().WaitAsync(EngineTimeout, Deadline.GetClock(time)).ConfigureAwait(false);
+            await Task.WhenAll(_processes.Select(process => process.Exited)).WaitAsync(EngineTimeout, Deadline.GetClock(time))
+                .ConfigureAwait(false);
             await _created.Shared.DisposeAsync().ConfigureAwait(false);
         }
         catch (Exception e) when (e is TimeoutException || EngineError.IsEngineError(e))

@@ -120,7 +120,9 @@ internal sealed class ContainerProcess : IServerProcess
 
     /// <inheritdoc/>
     public async ValueTask KillTreeAsync(CancellationToken cancellationToken) =>
-        await KillTreeCoreAsync(cancellationToken).WaitAsync(ContainerLauncher.EngineTimeout, cancellationToken).ConfigureAwait(false);
+        await KillTreeCoreAsync(cancellationToken)
+            .WaitAsync(ContainerLauncher.EngineTimeout, Deadline.GetClock(TimeProvider.System), cancellationToken)
+            .ConfigureAwait(false);
 
     private async Task KillTreeCoreAsync(CancellationToken cancellationToken)
     {

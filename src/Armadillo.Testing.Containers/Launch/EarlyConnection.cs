@@ -27,7 +27,7 @@ internal static class EarlyConnection
                 .ConfigureAwait(false);
             var answer = new byte[512];
             var length = await connection.ReceiveAsync(answer, cancellationToken).AsTask()
-                .WaitAsync(AnswerTimeout, time, cancellationToken).ConfigureAwait(false);
+                .WaitAsync(AnswerTimeout, Deadline.GetClock(time), cancellationToken).ConfigureAwait(false);
             return length > 0 && !Encoding.Latin1.GetString(answer, 0, length).Contains("57P03", StringComparison.Ordinal);
         }
         catch (TimeoutException)

@@ -62,6 +62,17 @@ internal sealed class ManualTime : TimeProvider
         }
     }
 
+    /// <summary>Lets time pass in which nothing runs, as at a breakpoint. The timers that have become due fire afterwards.</summary>
+    public void Freeze(TimeSpan duration)
+    {
+        lock (_lock)
+        {
+            _now += duration;
+        }
+
+        Advance(TimeSpan.Zero);
+    }
+
     /// <summary>Advances the clock to the next timer and no further, so that the code which it wakes sees exactly its due time.</summary>
     public void FireNextTimer() =>
         (AdvanceToNextTimer(DateTimeOffset.MaxValue) ?? throw new InvalidOperationException("No timer is active.")).Fire();

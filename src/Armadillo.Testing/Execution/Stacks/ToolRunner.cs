@@ -49,7 +49,7 @@ internal sealed class ToolRunner(IProcessLauncher launcher, TimeProvider time, s
             var hasEnded = true;
             try
             {
-                await process.Exited.WaitAsync(timeout, time, cancellationToken).ConfigureAwait(false);
+                await process.Exited.WaitAsync(timeout, Deadline.GetClock(time), cancellationToken).ConfigureAwait(false);
             }
             catch (TimeoutException)
             {

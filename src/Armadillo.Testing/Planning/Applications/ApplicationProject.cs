@@ -1,5 +1,6 @@
 using System.Reflection;
 using Armadillo.Testing.Processes.Guarding;
+using Armadillo.Testing.Workspaces;
 using Microsoft.Extensions.Configuration;
 
 namespace Armadillo.Testing.Applications;
@@ -28,7 +29,18 @@ internal sealed class ApplicationProject
         IsWebApplication = File.ReadAllText(runtimeConfiguration).Contains("Microsoft.AspNetCore.App", StringComparison.Ordinal);
         _projectFiles = (AppContext.GetData(ProjectsKey) as string ?? "").Split('|', StringSplitOptions.RemoveEmptyEntries)
             .Select(entry => entry.Split('=', 2)).ToDictionary(parts => parts[0], parts => parts[1], StringComparer.Ordinal);
-        ContentDirectory = _projectFiles.TryGetValue(Name, out var projectFile) && Path.GetDirectoryName(projectFile) is { } directory && Directory.Exists(directory) ? directory : AppContext.BaseDirectory;
+        var projectFile = _projectFiles.TryGetValue(Name, out var recorded) ? BuiltTree.Current.Locate(recorded) : null;
+        if (Path.GetDirectoryName(projectFile) is { } directory && Directory.Exists(directory))
+        {
+            ContentDirectory = directory;
+        }
+        else
+        {
+            ContentDirectory = ApplicationOutput.FindDirectory(AssemblyPath) ?? AppContext.BaseDirectory;
+            ContentWarning = projectFile is null
+                ? null
+                : $"its project {projectFile} is not there, so it reads appsettings.json and wwwroot from {ContentDirectory}";
+        }
     }
 
     /// <summary>The program that runs .NET assemblies.</summary>
@@ -49,6 +61,9 @@ internal sealed class ApplicationProject
 
     /// <summary>Where its <c>appsettings.json</c> and <c>wwwroot</c> are: the project's directory, as for <c>dotnet run</c>.</summary>
     public string ContentDirectory { get; }
+
+    /// <summary>Says that <see cref="ContentDirectory"/> is a substitute; null when it is not.</summary>
+    public string? ContentWarning { get; }
 
     /// <inheritdoc cref="IApplicationInfo.FindConnectionStrings"/>
     public IReadOnlyList<string> FindConnectionStrings(IConfiguration settings, Func<string, bool> isForBackend)

@@ -1,7 +1,9 @@
 using System.ComponentModel;
 using Armadillo.Testing.Applications;
 using Armadillo.Testing.Identity;
+using Armadillo.Testing.Logs;
 using Armadillo.Testing.Specs;
+using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing;
 
@@ -11,6 +13,9 @@ namespace Armadillo.Testing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DotnetApplicationSpec : ITopologySpec
 {
+    /// <summary>The role of its instance.</summary>
+    internal const string Role = "application";
+
     /// <summary>The servers that the application uses, for example a <c>PostgresSpec</c>. Default: none.</summary>
     public ITopologySpec? Servers { get; init; }
 
@@ -67,18 +72,21 @@ public sealed record DotnetApplicationSpec : ITopologySpec
             nameof(DotnetApplicationSpec), ["It has no program. Derive a fixture from ApplicationFixture<Program>."]);
         var settings = ReadSettings(project);
         var endpoints = project.IsWebApplication ? new WebEndpoints(settings.Configuration) : null;
+        var assets = StaticAssetsManifest.FindOutdated(project.AssemblyPath, BuiltTree.Current);
         var instance = Adjust(new InstanceSpec
         {
             Name = project.Name.ToLowerInvariant(),
-            Role = "application",
+            Role = Role,
             RestartAfterEachTest = RestartAfterEachTest,
             HasFailurePoints = ObserveActivities || project.HasFailurePoints,
             ObservesActivities = ObserveActivities,
             Program = ApplicationProject.Host,
             Arguments = plan => [.. ApplicationOutput.GetArguments(project.AssemblyPath), .. Arguments.Select(text => fill(text, plan))],
             Environment = plan => GetVariables(project).Concat(endpoints?.GetVariables(plan.Self) ?? []).Concat(serverVariables)
+                .Concat(assets is null ? [] : [StaticAssetsManifest.GetVariable(plan.Self.Directories.Root)])
                 .Where(variable => !Environment.Keys.Contains(variable.Key, StringComparer.OrdinalIgnoreCase))
                 .Concat(Environment.Select(pair => KeyValuePair.Create(pair.Key, fill(pair.Value, plan)))),
+            Prepare = assets is null && project.ContentWarning is null ? null : (plan, token) => PrepareAsync(project, assets, plan, token),
             Ports = endpoints?.Ports ?? [],
             Scheme = endpoints?.Scheme,
             WorkingDirectory = project.ContentDirectory,
@@ -90,6 +98,22 @@ public sealed record DotnetApplicationSpec : ITopologySpec
     /// <summary>As for <c>dotnet run</c>.</summary>
     private static IEnumerable<KeyValuePair<string, string>> GetVariables(ApplicationProject project) =>
         [new("DOTNET_CONTENTROOT", project.ContentDirectory), new("ASPNETCORE_CONTENTROOT", project.ContentDirectory)];
+
+    /// <summary>Makes up for the files that are not where the build has left them, and names those that are missing.</summary>
+    private static Task PrepareAsync(ApplicationProject project, StaticAssetsManifest? assets, PlanContext plan, CancellationToken token)
+    {
+        if (project.ContentWarning is { } warning)
+        {
+            ConsoleLine.WriteAlways($"[{plan.Self.Name}] warning: {warning}");
+        }
+
+        if (assets?.MissingRoots.ToList() is [_, ..] missing)
+        {
+            ConsoleLine.WriteAlways($"[{plan.Self.Name}] warning: it runs without the static files of {string.Join(", ", missing)}");
+        }
+
+        return assets?.WriteAsync(plan.Self.Directories.Root, token) ?? Task.CompletedTask;
+    }
 
     private ApplicationSettings ReadSettings(ApplicationProject project) => new(project.ContentDirectory, Arguments, Environment);
 }

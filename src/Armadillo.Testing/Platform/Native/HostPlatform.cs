@@ -27,6 +27,9 @@ internal static class HostPlatform
     [SupportedOSPlatformGuard("windows")]
     public static bool IsWindows => OperatingSystem.IsWindows();
 
+    /// <summary>Software is usually installed with Homebrew.</summary>
+    public static bool UsesHomebrew => OperatingSystem.IsMacOS();
+
     public static int BusErrorSignal => OperatingSystem.IsMacOS() ? 10 : 7;
 
     public static int FirstUserSignal => OperatingSystem.IsMacOS() ? 30 : 10;

@@ -1,9 +1,11 @@
 using System.ComponentModel;
+using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing;
 
 /// <summary>
-/// A monotonic point in time that every wait inside an operation is clamped to. Changing the wall clock does not move it.
+/// A monotonic point in time that every wait inside an operation is clamped to. Changing the wall clock does not move it, and
+/// the time that somebody spends at a breakpoint does not count.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct Deadline : IEquatable<Deadline>
@@ -54,9 +56,14 @@ public readonly struct Deadline : IEquatable<Deadline>
         }
 
         ArgumentOutOfRangeException.ThrowIfLessThan(timeout, TimeSpan.Zero);
+        time = GetClock(time);
         var ticks = timeout.TotalSeconds * time.TimestampFrequency;
         return new Deadline(time, ticks >= long.MaxValue / 2 ? long.MaxValue / 2 : time.GetTimestamp() + (long)ticks);
     }
+
+    /// <summary>Returns the clock for other timeouts than deadlines. It stands still while somebody is at a breakpoint.</summary>
+    /// <param name="time">The clock of the service container. Any other than the system's is returned as it is.</param>
+    public static TimeProvider GetClock(TimeProvider time) => time == TimeProvider.System ? DebuggerClock.Shared : time;
 
     /// <summary>The earlier of two deadlines of the same clock.</summary>
     public Deadline LimitTo(Deadline other)

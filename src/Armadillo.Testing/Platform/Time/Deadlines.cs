@@ -14,6 +14,7 @@ namespace Armadillo.Testing.Time;
 /// only <c>StackTimeout</c> is multiplied</description>
 /// </item>
 /// </list>
+/// <para>No step loses time while somebody is at a breakpoint; see <see cref="DebuggerClock"/>.</para>
 /// </remarks>
 /// <param name="time">The clock.</param>
 /// <param name="multiplier">Factor for every timeout.</param>

@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Hosts;
+using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Idle;
 
@@ -33,12 +33,12 @@ internal static class IdleWatch
         ApplicationThreads.Leave();
         LibraryWork.EnterPolling();
         var history = new ActivityHistory(request.Rules);
-        var clock = Stopwatch.StartNew();
+        var start = request.Clock.GetTimestamp();
         try
         {
             for (var isFirstRound = true; ; isFirstRound = false)
             {
-                var roundStart = clock.Elapsed;
+                var roundStart = request.Clock.GetElapsedTime(start);
                 var samples = await Task.WhenAll(request.Sources.Select(source => ReadAsync(source, cancellationToken)))
                     .ConfigureAwait(false);
                 if (isFirstRound && request.Rules.IsStartup && !Array.Exists(samples, sample => sample.HasClients))
@@ -50,7 +50,7 @@ internal static class IdleWatch
                 foreach (var (source, sample) in request.Sources.Zip(samples))
                 {
                     interrupted.ForEach(sample.RemoveTransaction);
-                    history.Add(source.Name, sample, clock.Elapsed);
+                    history.Add(source.Name, sample, request.Clock.GetElapsedTime(start));
                 }
 
                 var verdict = history.EndRound(roundStart);
@@ -140,7 +140,11 @@ internal static class IdleWatch
 /// <param name="Sources">What is watched.</param>
 /// <param name="Rules">What counts as idle, and when the wait fails.</param>
 /// <param name="Deadline">The end of the test or the run.</param>
-internal sealed record IdleRequest(IReadOnlyList<WatchedProbe> Sources, IdleRules Rules, Deadline Deadline);
+internal sealed record IdleRequest(IReadOnlyList<WatchedProbe> Sources, IdleRules Rules, Deadline Deadline)
+{
+    /// <summary>Measures the quiet period. An application that stands at a breakpoint is not idle.</summary>
+    public TimeProvider Clock { get; init; } = DebuggerClock.Shared;
+}
 
 /// <summary>How a wait for an idle system ended.</summary>
 /// <param name="Verdict">Undecided when the deadline has passed.</param>

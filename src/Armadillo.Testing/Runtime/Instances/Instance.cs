@@ -63,7 +63,7 @@ public sealed class Instance : IInstanceInfo
     /// <para>Cookies and headers from <c>OnStartedAsync</c> stay. The client never uses a proxy for loopback addresses.</para>
     /// </remarks>
     /// <exception cref="InvalidOperationException">The instance has no port.</exception>
-    public HttpClient HttpClient => _parts.Clients.GetOwn(ReachableEndpoint);
+    public HttpClient HttpClient => _parts.Clients.GetOwn(ReachableEndpoint, isApplication: Role == DotnetApplicationSpec.Role);
 
     /// <summary>The address at which other instances reach the instance; the same as <see cref="Endpoint"/> without link faults.</summary>
     public Uri? PeerEndpoint => Plan.PeerEndpoint;

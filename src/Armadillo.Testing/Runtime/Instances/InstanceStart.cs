@@ -149,7 +149,8 @@ internal sealed class InstanceStart(InstanceParts parts)
     {
         try
         {
-            await run.ExitHandled.Task.WaitAsync(deadline.Clamp(Deadline.LongestTimer), parts.Host.Time, cancellationToken).ConfigureAwait(false);
+            var clock = Deadline.GetClock(parts.Host.Time);
+            await run.ExitHandled.Task.WaitAsync(deadline.Clamp(Deadline.LongestTimer), clock, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -248,6 +249,11 @@ internal sealed class InstanceStart(InstanceParts parts)
 
         _ = parts.Exit.WatchAsync(run, crashEndsWaits, startCancellation);
         _ = failurePoints?.ServeAsync(parts.FailurePoints.Set, process.Exited);
+        if (isProcess && plan.Spec.Role == DotnetApplicationSpec.Role)
+        {
+            _ = ApplicationBreaks.WatchAsync(process.Identity.Pid, process.Exited, parts.Note);
+        }
+
         if (isHeld && !hasDebugger)
         {
             DebuggerWait.WriteAttachInstructions(parts.Host.Topology, plan, process.Identity.Pid, parts.Host.Secrets);

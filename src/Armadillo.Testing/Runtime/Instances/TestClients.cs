@@ -6,17 +6,23 @@ namespace Armadillo.Testing.Instances;
 /// <summary>The HTTP clients that tests get for one instance. Their cookies and default headers belong to the running test.</summary>
 internal sealed class TestClients
 {
+    private static readonly TimeSpan _requestTimeout = TimeSpan.FromSeconds(100);
+
     private readonly Lock _lock = new();
     private readonly List<RememberedClient> _clients = [];
     private RememberedClient? _own;
+    private bool _isApplication;
 
     /// <summary>Returns the client of <see cref="Instance.HttpClient"/>.</summary>
-    public HttpClient GetOwn(Uri endpoint)
+    /// <param name="endpoint">The address of the instance.</param>
+    /// <param name="isApplication">Whether somebody may attach a debugger to the instance during a request.</param>
+    public HttpClient GetOwn(Uri endpoint, bool isApplication)
     {
         lock (_lock)
         {
             if (_own is null)
             {
+                _isApplication = isApplication;
                 _own = CreateOwn(new UriBuilder(endpoint) { Scheme = endpoint.Scheme == "https" ? "https" : "http" }.Uri);
                 _clients.Add(_own);
             }
@@ -58,16 +64,27 @@ internal sealed class TestClients
         }
     }
 
-    private static RememberedClient CreateOwn(Uri address)
+    private RememberedClient CreateOwn(Uri address)
     {
         var cookies = new CookieContainer();
-        var client = new LastingClient(new SocketsHttpHandler { CookieContainer = cookies, UseProxy = !address.IsLoopback })
+        var sockets = new SocketsHttpHandler { CookieContainer = cookies, UseProxy = !address.IsLoopback };
+        LastingClient client;
+        if (Debugger.IsAttached)
         {
-            BaseAddress = address,
-
             // While somebody debugs, a response may take any time.
-            Timeout = Debugger.IsAttached ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(100),
-        };
+            client = new LastingClient(sockets) { Timeout = Timeout.InfiniteTimeSpan };
+        }
+        else if (_isApplication)
+        {
+            var handler = new RequestTimeoutHandler(sockets, _requestTimeout, TimeProvider.System);
+            handler.Client = client = new LastingClient(handler) { Timeout = RequestTimeoutHandler.ClientTimeout };
+        }
+        else
+        {
+            client = new LastingClient(sockets) { Timeout = _requestTimeout };
+        }
+
+        client.BaseAddress = address;
         return new RememberedClient(client, cookies, afterReset: null);
     }
 

@@ -5,6 +5,7 @@ using Armadillo.Testing.Logs;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes;
 using Armadillo.Testing.Stacks;
+using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Topologies;
 
@@ -141,7 +142,7 @@ internal static class CrashAnalysis
             return [];
         }
 
-        using var limit = new CancellationTokenSource(ScanTimeout);
+        using var limit = new CancellationTokenSource(ScanTimeout, DebuggerClock.Shared);
         var known = tail.Select(line => line.Text).ToHashSet(StringComparer.Ordinal);
         var found = FileErrors.ReadOr([], () =>
             instance.Log.Find(FailureMessages.FatalLineScanner, instance.Log.LaunchMark, maxLines: 20, limit.Token));

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Time;
+
 namespace Armadillo.Testing.Topologies;
 
 /// <summary>Notices that nothing happens any more: no server has written a line, and nothing has changed.</summary>
@@ -21,7 +23,14 @@ internal static class SilenceWatch
         var remaining = timeout;
         do
         {
-            await Task.Delay(remaining, time, cancellationToken).ConfigureAwait(false);
+            var stoppedTime = DebuggerClock.Shared.StoppedTime;
+            await Task.Delay(remaining, Deadline.GetClock(time), cancellationToken).ConfigureAwait(false);
+            if (DebuggerClock.Shared.StoppedTime != stoppedTime)
+            {
+                // Somebody has been at a breakpoint.
+                lastSign = time.GetUtcNow();
+            }
+
             if (getOutputLength() is var length && length != outputLength)
             {
                 // When the test has written it is not known, so the time starts again.

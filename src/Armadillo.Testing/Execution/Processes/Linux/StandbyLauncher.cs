@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
 using Armadillo.Testing.Processes.Guarding;
+using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Processes;
 
@@ -63,7 +64,7 @@ internal sealed class StandbyLauncher : IProcessLauncher
             connection, processes, servers.Count > 0 ? InstanceMarker.GetLauncherPrefix(servers[0].Marker) : null, next);
         try
         {
-            await connection.Ready.WaitAsync(_connectionTimeout, TimeProvider.System).ConfigureAwait(false);
+            await connection.Ready.WaitAsync(_connectionTimeout, DebuggerClock.Shared).ConfigureAwait(false);
             foreach (var (server, process) in guarded)
             {
                 process.Identity = server.Process;

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Runtime.Versioning;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Processes.Guarding;
+using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Processes;
 
@@ -30,7 +31,7 @@ internal sealed class WindowsInterrupts : IDisposable
             using var sender = WindowsProcessStart.Start(CreateLaunch(pid), job, hasConsole: false);
 
             // The system's clock, because that of a test may stand still.
-            var error = await sender.WaitForExitAsync(cancellationToken).WaitAsync(_timeout, TimeProvider.System, cancellationToken)
+            var error = await sender.WaitForExitAsync(cancellationToken).WaitAsync(_timeout, DebuggerClock.Shared, cancellationToken)
                 .ConfigureAwait(false);
             if (error != 0)
             {

@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Processes;
 
@@ -118,7 +119,7 @@ internal sealed class WindowsServerProcess : IServerProcess
         try
         {
             await Task.WhenAll([Exited, .. processes.Select(process => (Task)process.WaitForExitAsync(cancellationToken))])
-                .WaitAsync(_killTimeout, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+                .WaitAsync(_killTimeout, DebuggerClock.Shared, cancellationToken).ConfigureAwait(false);
         }
         finally
         {

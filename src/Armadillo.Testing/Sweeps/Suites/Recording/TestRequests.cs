@@ -3,6 +3,7 @@ using Armadillo.Testing.Adapters;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
+using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Sweeps.Suites;
 
@@ -150,7 +151,7 @@ internal sealed class TestRequests(
     private async Task WaitOrCutOffAsync(RequestRecorder running, TimeSpan patience)
     {
         await running.Begun.ConfigureAwait(false);
-        await running.Finished.Task.WaitAsync(patience, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await running.Finished.Task.WaitAsync(patience, DebuggerClock.Shared).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await FinishAsync(running).ConfigureAwait(false);
     }
 

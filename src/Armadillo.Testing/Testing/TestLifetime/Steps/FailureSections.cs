@@ -2,6 +2,7 @@ using Armadillo.Testing.Bundles;
 using Armadillo.Testing.Readiness;
 using Armadillo.Testing.Specs;
 using Armadillo.Testing.Stacks;
+using Armadillo.Testing.Time;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
@@ -45,7 +46,7 @@ internal static class FailureSections
         }
 
         // One after another: reading the test pauses this process.
-        using var timeoutSource = new CancellationTokenSource(_sectionTimeout);
+        using var timeoutSource = new CancellationTokenSource(_sectionTimeout, DebuggerClock.Shared);
         IReadOnlyList<InstanceStacks> servers = [];
         try
         {
@@ -75,7 +76,7 @@ internal static class FailureSections
 
     private static async Task<BundleSection?> DescribeAsync(string title, Func<CancellationToken, Task<string?>> describeAsync)
     {
-        using var timeoutSource = new CancellationTokenSource(_sectionTimeout);
+        using var timeoutSource = new CancellationTokenSource(_sectionTimeout, DebuggerClock.Shared);
         try
         {
             return await describeAsync(timeoutSource.Token).WaitAsync(timeoutSource.Token).ConfigureAwait(false) is { } text ? new BundleSection(title, text) : null;

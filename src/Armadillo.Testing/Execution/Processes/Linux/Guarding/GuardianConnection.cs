@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
 using Armadillo.Testing.Native;
+using Armadillo.Testing.Time;
 
 namespace Armadillo.Testing.Processes.Guarding;
 
@@ -121,13 +122,13 @@ internal sealed class GuardianConnection
         Close();
         try
         {
-            await Ended.WaitAsync(EndTimeout, TimeProvider.System).ConfigureAwait(false);
+            await Ended.WaitAsync(EndTimeout, DebuggerClock.Shared).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
             // It waits for processes that not even SIGKILL ends (stuck in the kernel), or somebody suspended it.
             _ = ProcessHandle.Signal(Identity.Pid, Identity.StartTicks, LibC.SigKill);
-            await Ended.WaitAsync(EndTimeout, TimeProvider.System).ConfigureAwait(false);
+            await Ended.WaitAsync(EndTimeout, DebuggerClock.Shared).ConfigureAwait(false);
         }
 
         // It closes its pipes a moment before it is gone.

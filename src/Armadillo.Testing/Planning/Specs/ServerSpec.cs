@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using Armadillo.Testing.Identity;
 using Armadillo.Testing.Specs;
+using Armadillo.Testing.Workspaces;
 
 namespace Armadillo.Testing;
 
@@ -207,8 +208,9 @@ public sealed record ServerSpec : ITopologySpec
     private string FindWorkingDirectory(string path)
     {
         // The build writes the directory of the project into the runtime configuration.
-        string?[] origins = [AppContext.BaseDirectory, AppContext.GetData("Armadillo.Testing.ProjectDirectory") as string];
-        var candidates = origins.OfType<string>().Where(Path.IsPathFullyQualified).Select(origin => Path.GetFullPath(path, origin))
+        var project = AppContext.GetData("Armadillo.Testing.ProjectDirectory") as string ?? "";
+        string[] origins = [AppContext.BaseDirectory, BuiltTree.Current.Locate(project)];
+        var candidates = origins.Where(Path.IsPathFullyQualified).Select(origin => Path.GetFullPath(path, origin))
             .Distinct(StringComparer.Ordinal).ToList();
         return candidates.Find(Directory.Exists) ?? throw new SpecException(
             $"Server '{Name}'",

@@ -43,6 +43,8 @@ public static class ArangoDbServiceCollectionExtensions
             .WithBaselines(CreateBaselines, static spec => spec.Parts.Any(part => part.Source is ArangoSpec { ResetData: true }))
             .WithResetWarning(FindResetWarning)
             .WithRecordReader(static topology => GetEntryPoint(topology).Instance, CreateRecordReader)
+            .WithResourceReader<TestDatabase>(static (topology, database) =>
+                new Records.ArangoRecords(topology, GetEntryPoint(topology), database))
             .WithActivityProbe(static topology => GetEntryPoint(topology).Instance, CreateProbe);
         services.AddTransient(static provider => GetTopologies(provider).Only.FailurePoints);
         services.AddTransient(static provider => provider.GetRequiredService<KitServers<IAgency>>().Only);
@@ -111,8 +113,8 @@ public static class ArangoDbServiceCollectionExtensions
 
     private static Records.ArangoRecords? CreateRecordReader(ArangoTopology topology)
     {
-        var hasData = topology is { Spec.ResetData: true, IsDeployment: false } and not ArangoAgency;
-        return hasData ? new Records.ArangoRecords(GetEntryPoint(topology), topology.Exclusions) : null;
+        var hasData = topology is { IsDeployment: false } and not ArangoAgency;
+        return hasData ? new Records.ArangoRecords(topology, GetEntryPoint(topology)) : null;
     }
 
     private static ActivityProbe CreateProbe(ArangoTopology topology) =>

@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
+using Armadillo.Testing.MariaDb.Clients;
 using Armadillo.Testing.MariaDb.Connections;
 using Armadillo.Testing.MariaDb.Sql;
 using Armadillo.Testing.Records;
@@ -7,17 +9,33 @@ using MySqlConnector;
 namespace Armadillo.Testing.MariaDb.Records;
 
 /// <summary>Reads the rows of the clients' databases.</summary>
-internal sealed class MariaDbRecords(ServerContext server) : RecordReader
+/// <param name="server">The server.</param>
+/// <param name="isolated">The only database to read; null for all.</param>
+internal sealed class MariaDbRecords(ServerContext server, string? isolated = null) : RecordReader
 {
+    public override int HighestLimit => int.MaxValue;
+
+    public override ConnectCommand GetConnectCommand()
+    {
+        var login = Login.Parse(server.Instance.Plan.DirectAccess["connectionString"]);
+        var client = ProgramSearch.FindBeside(server.Executable, server.Product.Client) ?? server.Product.Client;
+        var port = login.Port.ToString(CultureInfo.InvariantCulture);
+        return new ConnectCommand(client, ["--protocol=tcp", "-h", login.Host, "-P", port, "-u", login.User, isolated ?? server.Database])
+        {
+            Password = ("MYSQL_PWD", login.Password),
+        };
+    }
+
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {
         var session = await SqlSession.OpenAsync(server, cancellationToken).ConfigureAwait(false);
         await using var closesSession = session.ConfigureAwait(false);
+        var isWanted = isolated is null ? IsOwn(session, "c.table_schema") : $"c.table_schema = {SqlText.Literal(isolated)}";
         var columns = await session.QueryAsync(
             $"""
             SELECT c.table_schema, c.table_name, c.column_name, c.extra, c.data_type, c.column_key
             FROM information_schema.columns c JOIN information_schema.tables t USING (table_schema, table_name)
-            WHERE {IsOwn(session, "c.table_schema")} AND t.table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY c.ordinal_position
+            WHERE {isWanted} AND t.table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY c.ordinal_position
             """,
             cancellationToken).ConfigureAwait(false);
         var references = await ReadReferencesAsync(session, cancellationToken).ConfigureAwait(false);
@@ -35,7 +53,7 @@ internal sealed class MariaDbRecords(ServerContext server) : RecordReader
                 continue;
             }
 
-            var target = records.GetTable(name, $"{database}.{name}");
+            var target = records.GetTable(name, isolated is null ? $"{database}.{name}" : name);
             var counted = table.FirstOrDefault(column => column[3].Contains("auto_increment", StringComparison.Ordinal));
             target.SequenceField = counted?[2];
             target.KeyFields = [.. table.Where(column => column[5] == "PRI").Select(column => column[2])];
@@ -44,8 +62,8 @@ internal sealed class MariaDbRecords(ServerContext server) : RecordReader
             // The server formats every type, including the dates and decimals that .NET cannot hold.
             var values = table.Select(column => $"CAST({SqlText.Quote(column[2])} AS BINARY) AS {SqlText.Quote(column[2])}");
             var source = $"{SqlText.Quote(database)}.{SqlText.Quote(name)}";
-            var query = $"SELECT {string.Join(", ", values)} FROM {source} LIMIT {RecordTable.MaxRecords + 1}";
-            (await session.QueryAsync(query, ToJson, cancellationToken).ConfigureAwait(false)).ForEach(target.Add);
+            var query = $"SELECT {string.Join(", ", values)} FROM {source} LIMIT {records.MaxRecords + 1}";
+            await session.QueryAsync(query, row => Add(target, row), cancellationToken).ConfigureAwait(false);
             if (records.KeyRanges is { } ranges && records.IsWritten(name) && counted is [.., "int" or "bigint", _])
             {
                 await MoveCounterAsync(session, source, counted[2], ranges, cancellationToken).ConfigureAwait(false);
@@ -120,7 +138,8 @@ internal sealed class MariaDbRecords(ServerContext server) : RecordReader
         """,
         cancellationToken);
 
-    private static string ToJson(MySqlDataReader row)
+    /// <summary>Adds each row as it arrives, so that the table can end a read that has become too large.</summary>
+    private static RecordTable Add(RecordTable table, MySqlDataReader row)
     {
         var record = new JsonObject();
         for (var index = 0; index < row.FieldCount; index++)
@@ -128,6 +147,7 @@ internal sealed class MariaDbRecords(ServerContext server) : RecordReader
             record[row.GetName(index)] = row.IsDBNull(index) ? null : RecordTable.ToText(row.GetFieldValue<byte[]>(index));
         }
 
-        return record.ToJsonString();
+        table.Add(record.ToJsonString());
+        return table;
     }
 }

@@ -55,7 +55,7 @@ public sealed class MariaDbServer
 
     internal MariaDbProbe CreateProbe() => new(_context);
 
-    internal Records.MariaDbRecords CreateRecordReader() => new(_context);
+    internal Records.MariaDbRecords CreateRecordReader(TestMariaDb? isolated = null) => new(_context, isolated?.Name);
 
     internal async Task<TestMariaDb> CreateTestDatabaseAsync(CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.MongoDb.Baselines;
+using Armadillo.Testing.MongoDb.Protocol;
 using Armadillo.Testing.Records;
 using MongoDB.Bson;
 using MongoDB.Bson.IO;
@@ -7,9 +8,17 @@ using MongoDB.Bson.IO;
 namespace Armadillo.Testing.MongoDb.Records;
 
 /// <summary>Reads the documents of the clients' collections from the primary.</summary>
-internal sealed class MongoDbRecords(MongoDbServer server) : RecordReader
+/// <param name="server">The server.</param>
+/// <param name="isolated">The only database to read; null for all.</param>
+internal sealed class MongoDbRecords(MongoDbServer server, TestMongoDb? isolated = null) : RecordReader
 {
     private static readonly JsonWriterSettings _json = new() { OutputMode = JsonOutputMode.RelaxedExtendedJson };
+
+    public override int HighestLimit => int.MaxValue;
+
+    public override bool StartsEmpty => true;
+
+    public override ConnectCommand GetConnectCommand() => new("mongosh", [isolated?.ConnectionString ?? server.ConnectionString]);
 
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {
@@ -19,16 +28,15 @@ internal sealed class MongoDbRecords(MongoDbServer server) : RecordReader
         {
             var all = await Catalog.ReadAsync(primary, new ResetExclusions([]), withIndexes: false, cancellationToken)
                 .ConfigureAwait(false);
-            foreach (var name in all.Collections.Keys.Except(catalog.Collections.Keys).Where(name => records.Wants(name.Name)))
+            foreach (var name in all.Collections.Keys.Except(catalog.Collections.Keys).Where(IsWanted))
             {
                 records.AddExcluded(name.Name);
             }
         }
 
-        foreach (var (name, _) in catalog.Collections.Where(
-            entry => !entry.Key.IsSystem && !entry.Value.IsView && records.Wants(entry.Key.Name)))
+        foreach (var (name, _) in catalog.Collections.Where(entry => !entry.Key.IsSystem && !entry.Value.IsView && IsWanted(entry.Key)))
         {
-            var find = new BsonDocument { { "find", name.Name }, { "limit", RecordTable.MaxRecords + 1 } };
+            var find = new BsonDocument { { "find", name.Name }, { "limit", records.MaxRecords + 1 } };
             var table = records.GetTable(name.Name, name.ToString());
             table.KeyFields = ["_id", "_id.$oid", "_id.$binary.base64"];
             foreach (var document in await primary.ReadAsync(name.Database, find, cancellationToken).ConfigureAwait(false))
@@ -37,6 +45,8 @@ internal sealed class MongoDbRecords(MongoDbServer server) : RecordReader
                 table.Add(new BsonDocument(document.OrderBy(field => field.Name, StringComparer.Ordinal)).ToJson(_json));
             }
         }
+
+        bool IsWanted(CollectionName name) => records.Wants(name.Name) && (isolated is null || name.Database == isolated.Name);
     }
 
     public override async Task<TableGraph?> ReadSchemaAsync(CancellationToken cancellationToken)

@@ -35,6 +35,8 @@ public static class PostgresServiceCollectionExtensions
             .WithAdvice("remaining connection slots are reserved", ConnectionAdvice)
             .WithActivityProbe(static server => server.Instance, static server => new PostgresProbe(server))
             .WithRecordReader(static server => server.Instance, static server => new Records.PostgresRecords(server))
+            .WithResourceReader<TestDatabase>(static (server, database) =>
+                database == server.Queue.MainDatabase ? null : new Records.PostgresRecords(server, database))
             .WithLockProbe(
                 static server => [server.Instance], static (server, _, id, token) => PostgresLocks.IsWaitingAsync(server, id, token))
             .WithBundleSection(

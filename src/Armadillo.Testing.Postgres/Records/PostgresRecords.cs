@@ -1,3 +1,4 @@
+using System.Globalization;
 using Armadillo.Testing.Postgres.Databases;
 using Armadillo.Testing.Records;
 using Npgsql;
@@ -5,7 +6,9 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Records;
 
 /// <summary>Reads the rows of the databases that a reset covers, as the server writes them in JSON.</summary>
-internal sealed class PostgresRecords(PostgresServer server) : RecordReader
+/// <param name="server">The server.</param>
+/// <param name="isolated">The only database to read; null for those that a reset covers.</param>
+internal sealed class PostgresRecords(PostgresServer server, TestDatabase? isolated = null) : RecordReader
 {
     /// <summary>The sequence of a table is that of its key, or else of its first column with one.</summary>
     private const string TableQuery = """
@@ -28,9 +31,24 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
         FROM pg_constraint k JOIN pg_attribute a ON a.attrelid = k.conrelid AND a.attnum = ANY (k.conkey) WHERE k.contype = 'f'
         """;
 
-    private IEnumerable<string> Databases => server.Instances.All.Concat<PostgresDatabase>(server.KeptDatabases)
+    public override int HighestLimit => int.MaxValue;
+
+    private IEnumerable<string> Databases => isolated is null ? ResetDatabases : [isolated.Name];
+
+    private IEnumerable<string> ResetDatabases => server.Instances.All.Concat<PostgresDatabase>(server.KeptDatabases)
         .Concat(server.GetCreatedDatabases(Kits.ResourceOwner.Current?.Test)).Append(server.Queue.MainDatabase)
         .Select(database => database.Name).Distinct();
+
+    public override ConnectCommand GetConnectCommand()
+    {
+        var database = isolated ?? server.Queue.MainDatabase;
+        var client = server.Installation?.GetPath("psql") is { } path && File.Exists(path) ? path : "psql";
+        var port = server.Access.Port.ToString(CultureInfo.InvariantCulture);
+        return new ConnectCommand(client, ["-h", database.Host, "-p", port, "-U", database.User, "-d", database.Name])
+        {
+            Password = ("PGPASSWORD", database.Password),
+        };
+    }
 
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {
@@ -57,13 +75,13 @@ internal sealed class PostgresRecords(PostgresServer server) : RecordReader
 
             // One statement sees all tables at the same moment.
             var selects = tables.Select((table, index) =>
-                $"(SELECT {index}, to_jsonb(whole_row.*)::text FROM ONLY {table.Sql} whole_row LIMIT {RecordTable.MaxRecords + 1})");
+                $"(SELECT {index}, to_jsonb(whole_row.*)::text FROM ONLY {table.Sql} whole_row LIMIT {records.MaxRecords + 1})");
             await QueryAsync(
                 connection, string.Join(" UNION ALL ", selects), row => targets[row.GetInt32(0)].Add(row.GetString(1)), cancellationToken)
                 .ConfigureAwait(false);
             lent.Complete();
 
-            string Qualify(Table table) => $"{database}.{table.Schema}.{table.Name}";
+            string Qualify(Table table) => isolated is null ? $"{database}.{table.Schema}.{table.Name}" : $"{table.Schema}.{table.Name}";
         }
     }
 

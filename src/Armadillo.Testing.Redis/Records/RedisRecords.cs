@@ -7,24 +7,43 @@ using Armadillo.Testing.Redis.Wire;
 namespace Armadillo.Testing.Redis.Records;
 
 /// <summary>Reads each key as a record. The keys with the same part before the first colon are one table.</summary>
-internal sealed class RedisRecords(RedisServer server) : RecordReader
+/// <param name="server">The server.</param>
+/// <param name="isolated">The number of the only database to read; null for all.</param>
+internal sealed class RedisRecords(RedisServer server, int? isolated = null) : RecordReader
 {
     private const int ScanCount = 1000;
 
     /// <summary>The end of the year 9999.</summary>
     private const long MaxUnixMilliseconds = 253_402_300_799_999;
 
+    public override int HighestLimit => int.MaxValue;
+
+    public override bool StartsEmpty => true;
+
+    private int? OnlyDatabase => isolated ?? server.Lease?.Database.Number;
+
+    public override ConnectCommand GetConnectCommand()
+    {
+        var endpoint = server.Instance.Endpoint!;
+        var access = server.DescribeAccess(OnlyDatabase ?? 0);
+        string[] user = access.TryGetValue("user", out var name) ? ["--user", name] : [];
+        return new ConnectCommand("redis-cli", ["-h", endpoint.IdnHost, "-p", $"{endpoint.Port}", "-n", $"{OnlyDatabase ?? 0}", .. user])
+        {
+            Password = ("REDISCLI_AUTH", access.GetValueOrDefault("password")),
+        };
+    }
+
     public override async Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
     {
         using var connection = await RedisConnection.OpenAsync(server.Instance, cancellationToken).ConfigureAwait(false);
-        List<int> databases = server.Lease is { } lease
-            ? [lease.Database.Number]
+        List<int> databases = OnlyDatabase is { } number
+            ? [number]
             : [.. (await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false)).Databases.Select(
                 entry => entry.Number)];
         foreach (var database in databases)
         {
             await connection.ExecuteAsync(new Command("SELECT", database), cancellationToken).ConfigureAwait(false);
-            var (cursor, seen) = ("0", new HashSet<string>());
+            var (cursor, seen, counts) = ("0", new HashSet<string>(), new Dictionary<string, int>());
             do
             {
                 var page = (await connection.ExecuteAsync(new Command("SCAN", cursor, "COUNT", ScanCount), cancellationToken)
@@ -37,10 +56,13 @@ internal sealed class RedisRecords(RedisServer server) : RecordReader
                     records.AddExcluded(CommandKinds.GetGroup(excluded.Text!));
                 }
 
-                keys.RemoveAll(key => server.Exclusions.Contains(key.Text!));
+                keys.RemoveAll(key => server.Exclusions.Contains(key.Text!) || IsBeyondLimit(CommandKinds.GetGroup(key.Text!)));
                 await AddAsync(connection, database, keys, records, cancellationToken).ConfigureAwait(false);
             }
             while (cursor != "0");
+
+            // Some keys may expire before they are read, and a table that is cut must still have more records than the limit.
+            bool IsBeyondLimit(string group) => (counts[group] = counts.GetValueOrDefault(group) + 1) > 2L * records.MaxRecords;
         }
     }
 

@@ -56,6 +56,18 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
         return (test.Output, problems);
     }
 
+    /// <summary>Runs a test that asks only for an isolated resource, and that fails after its body.</summary>
+    /// <returns>Its output.</returns>
+    public async Task<string> RunFailingAsync<TResource>(Func<TResource, Task> bodyAsync)
+    {
+        var test = new Test($"test {Interlocked.Increment(ref _count)}");
+        var scope = await _run.BeginAsync(test, typeof(ClassWith<TResource>), [Fixture], []);
+        scope.Enter();
+        await bodyAsync((TResource)scope.Resolve(typeof(TResource)));
+        Assert.Empty(await scope.EndAsync(TestOutcome.Failed, new InvalidOperationException("on purpose")));
+        return test.Output;
+    }
+
     /// <summary>Runs a test whose constructor gets the arguments.</summary>
     public async Task<(string Output, IReadOnlyList<Exception> Problems)> TryRunAsync(Func<Task> bodyAsync, IReadOnlyList<object> arguments)
     {
@@ -71,6 +83,11 @@ internal sealed class TestSeries<TFixture> : IAsyncDisposable
     {
         await Fixture.StopAsync();
         await _run.DisposeAsync();
+    }
+
+    private sealed class ClassWith<TResource>(TResource resource)
+    {
+        public TResource Resource => resource;
     }
 
     private sealed class Test(string name) : ITestRun

@@ -51,6 +51,21 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
 
     [Fact]
     [Needs("chromium")]
+    public async Task Changed_rows_are_a_table_whose_values_stay_text()
+    {
+        const string Markup = "</script><img src=x onerror=fail()>";
+        BundleRow[] rows = [new("changed", [new("1"), new(Markup) { Before = "tea" }]), new("added", [new("2"), null])];
+        await using var page = await browser.OpenAsync(1280, "light");
+
+        await page.GoToAsync(WriteBundle(new BundleSection("Changed rows of db", "") { Tables = [new(Markup, ["id", Markup], rows)] }));
+
+        Assert.Equal($"changed1tea → {Markup}", await GetTextAsync(page, "#changes tr:nth-child(2)"));
+        Assert.Equal("added2", await GetTextAsync(page, "#changes tr:nth-child(3)"));
+        Assert.Equal(0, await CountAsync(page, "img"));
+    }
+
+    [Fact]
+    [Needs("chromium")]
     public async Task A_selected_time_range_filters_logs_and_events()
     {
         await _topology["quiet"].KillAsync();
@@ -126,10 +141,11 @@ public sealed class PageTests(Browser browser) : IClassFixture<Browser>, IAsyncL
     }
 
     /// <returns>The URL of its page.</returns>
-    private string WriteBundle()
+    private string WriteBundle(params BundleSection[] sections)
     {
         var bundle = Path.Combine(_topology.Workspace.Directory, "bundle");
-        FailureBundle.Write(bundle + ".zip", _topology, "Orders.are_stored", new InvalidOperationException("expected 3, seen 2"), [new BundleSection("Agency", new string('x', 5000))]);
+        var failure = new InvalidOperationException("expected 3, seen 2");
+        FailureBundle.Write(bundle + ".zip", _topology, "Orders.are_stored", failure, [new("Agency", new string('x', 5000)), .. sections]);
         ZipFile.ExtractToDirectory(bundle + ".zip", bundle);
         return new Uri(Path.Combine(bundle, "index.html")).AbsoluteUri;
     }

@@ -68,6 +68,12 @@ public sealed class TestOptions
     public bool FullBundles { get; set; }
 
     /// <summary>
+    /// Whether the output and the failure bundle of a failed test show the rows that it has added, changed and removed. Nothing is read for
+    /// a test that passes. Default: true.
+    /// </summary>
+    public bool ShowChangedRows { get; set; } = true;
+
+    /// <summary>
     /// Whether a test fails when an alert is raised while it runs: an instance that is unhealthy, does not stop or reaches a limit.
     /// Default: false.
     /// </summary>

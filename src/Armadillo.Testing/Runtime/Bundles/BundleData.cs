@@ -67,7 +67,26 @@ internal sealed record BundleLogLine(double At, string Instance, bool IsImportan
 /// <param name="HasFailed">Whether the result is an error.</param>
 internal sealed record BundleRequest(double At, double Duration, string Instance, string Text, string Result, bool HasFailed);
 
-internal sealed record BundleSection(string Title, string Text);
+internal sealed record BundleSection(string Title, string Text)
+{
+    /// <summary>What the page shows instead of the text; null for none. Their secrets are already hidden.</summary>
+    public IReadOnlyList<BundleTable>? Tables { get; init; }
+
+    /// <summary>A sentence below the tables.</summary>
+    public string? Note { get; init; }
+}
+
+internal sealed record BundleTable(string Title, IReadOnlyList<string> Columns, IReadOnlyList<BundleRow> Rows);
+
+/// <param name="Change"><c>added</c>, <c>changed</c> or <c>removed</c>.</param>
+/// <param name="Cells">One for each column; null where the row has no such field.</param>
+internal sealed record BundleRow(string Change, IReadOnlyList<BundleCell?> Cells);
+
+internal sealed record BundleCell(string Value)
+{
+    /// <summary>The earlier value; null if it is the same.</summary>
+    public string? Before { get; init; }
+}
 
 /// <summary>The health of one server of a running topology.</summary>
 internal sealed record BundleHealth(string Instance, bool IsHealthy, string Detail);

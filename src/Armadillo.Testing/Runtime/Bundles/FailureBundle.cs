@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Bundles;
 
 /// <summary>
 /// Everything known about one failed test in one file: a page that opens offline, the log files, the events, and files for Perfetto and the Aspire
-/// dashboard. Unless it is a full one, it contains no secrets, core files or server data.
+/// dashboard. Unless it is a full one, it contains no secrets or core files, and of the data only the rows that the test has changed.
 /// </summary>
 internal static class FailureBundle
 {

@@ -94,9 +94,9 @@ public sealed class KitBuilder<TServer>
         return this;
     }
 
-    /// <summary>Lets sweeps without an invariant read the data of each server.</summary>
+    /// <summary>Lets sweeps without an invariant, and the report of a failed test, read the data of each server.</summary>
     /// <param name="getInstance">Returns the instance to which the clients send their requests.</param>
-    /// <param name="create">Creates the reader for one sweep; <see langword="null"/> for a server whose data is not reset.</param>
+    /// <param name="create">Creates the reader for one use; <see langword="null"/> for a server whose data is not reset.</param>
     public KitBuilder<TServer> WithRecordReader(Func<TServer, Instance> getInstance, Func<TServer, RecordReader?> create)
     {
         ArgumentNullException.ThrowIfNull(getInstance);
@@ -106,6 +106,21 @@ public sealed class KitBuilder<TServer>
             let reader = create(server)
             where reader is not null
             select (getInstance(server).Name, reader)));
+        return this;
+    }
+
+    /// <summary>Lets the report of a failed test read the data of its isolated resource.</summary>
+    /// <typeparam name="TResource">The type given to <see cref="WithTestResource"/>.</typeparam>
+    /// <param name="create">
+    /// Creates the reader; <see langword="null"/> for a resource that the reader of its server covers. The data is compared with that of a
+    /// new resource, so the qualified names of its tables must not contain the name of the resource.
+    /// </param>
+    public KitBuilder<TServer> WithResourceReader<TResource>(Func<TServer, TResource, RecordReader?> create)
+        where TResource : class
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        _services.AddSingleton(provider => new KitResourceReaders(
+            typeof(TResource), resource => create(provider.GetRequiredService<KitServers<TServer>>().Only, (TResource)resource)));
         return this;
     }
 

@@ -15,6 +15,8 @@ internal sealed class DbConnectionRecords(Func<DbConnection> createConnection) :
     /// </summary>
     private readonly Dictionary<InformationSchema.SchemaTable, IReadOnlyList<DbColumn>> _columns = [];
 
+    public override int HighestLimit => int.MaxValue;
+
     /// <summary>Returns a reader for each server whose spec has <see cref="InstanceSpec.CreateConnection"/>.</summary>
     public static IEnumerable<(string Server, RecordReader Reader)> CreateAll(Topology topology)
     {
@@ -114,7 +116,7 @@ internal sealed class DbConnectionRecords(Func<DbConnection> createConnection) :
         await using var closesRows = rows.ConfigureAwait(false);
 
         // Dialects differ in how they limit a query.
-        for (var count = 0; count <= RecordTable.MaxRecords && await rows.ReadAsync(token).ConfigureAwait(false); count++)
+        for (var count = 0; count <= records.MaxRecords && await rows.ReadAsync(token).ConfigureAwait(false); count++)
         {
             target.Add(ToJson(rows, target, records));
         }

@@ -11,6 +11,12 @@ public sealed class RecordSet
     /// <param name="wanted">The names of the tables that the actions write, in lower case; null for all.</param>
     internal RecordSet(IReadOnlySet<string>? wanted) => _wanted = wanted;
 
+    /// <summary>A table with more records is not compared, so a reader need not read more than one beyond.</summary>
+    public int MaxRecords { get; internal init; } = RecordTable.MaxRecords;
+
+    /// <summary>Is called for each record. Its exception ends the read.</summary>
+    internal Action<string>? OnRecord { get; init; }
+
     internal Dictionary<string, RecordTable> Tables { get; } = [];
 
     internal HashSet<string> Gaps { get; } = [];
@@ -54,7 +60,7 @@ public sealed class RecordSet
     {
         if (!Tables.TryGetValue(qualifiedName, out var table))
         {
-            table = Tables[qualifiedName] = new RecordTable(name, qualifiedName);
+            table = Tables[qualifiedName] = new RecordTable(name, qualifiedName) { OnRecord = OnRecord };
         }
 
         return table;

@@ -8,7 +8,7 @@ namespace Armadillo.Testing.Records;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecordTable
 {
-    /// <summary>A table with more records is not compared, so a reader need not read more than one beyond.</summary>
+    /// <summary>The value of <see cref="RecordSet.MaxRecords"/> in a sweep.</summary>
     public const int MaxRecords = 100_000;
 
     internal RecordTable(string name, string qualifiedName) => (Name, QualifiedName) = (name, qualifiedName);
@@ -34,6 +34,9 @@ public sealed class RecordTable
 
     internal List<string> Records { get; } = [];
 
+    /// <inheritdoc cref="RecordSet.OnRecord"/>
+    internal Action<string>? OnRecord { get; init; }
+
     /// <summary>The qualified name of the table to which each field refers.</summary>
     internal Dictionary<string, string> References { get; } = [];
 
@@ -44,7 +47,11 @@ public sealed class RecordTable
 
     /// <summary>Adds a record.</summary>
     /// <param name="json">A JSON object. Equal records have the same text. Times are in ISO 8601.</param>
-    public void Add(string json) => Records.Add(json);
+    public void Add(string json)
+    {
+        OnRecord?.Invoke(json);
+        Records.Add(json);
+    }
 
     /// <summary>Notes a foreign key.</summary>
     /// <param name="field">The field.</param>

@@ -2,6 +2,7 @@ using Armadillo.Testing.Baselines;
 using Armadillo.Testing.Hosts;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime.SetUps;
+using Armadillo.Testing.TestLifetime.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.TestLifetime;
@@ -20,6 +21,7 @@ internal sealed class TopologyLease
         Topology = testBed.Topology;
         Run = run;
         IsShared = isShared;
+        ChangedRows = new ChangedRows(this);
         Steps = TestSteps.Create(this);
     }
 
@@ -44,6 +46,17 @@ internal sealed class TopologyLease
 
     /// <summary>The set-up of the test's class; null when the adapter knows none.</summary>
     public SetUp? SetUp { get; set; }
+
+    /// <summary>The isolated resources that the test has got.</summary>
+    public List<(ITestResourceFactory Factory, object Resource)> Resources { get; } = [];
+
+    public ChangedRows ChangedRows { get; }
+
+    /// <summary>False after a crash, or when a part of the cleanup has failed.</summary>
+    public bool CanCleanUp => !_hasCleanupFailed && Crash is null;
+
+    /// <summary>Whether code has asked for a reset since the lease began.</summary>
+    public bool WasResetOnRequest { get; private set; }
 
     public IReadOnlyList<TestStep> Steps { get; }
 
@@ -74,7 +87,8 @@ internal sealed class TopologyLease
         Topology.Parts.Use.ThrowIfShared("A reset");
         var end = new TestEnd(TestOutcome.Passed, failure: null);
         await TestSteps.RestoreAsync(this, end).ConfigureAwait(false);
-        _cleanupClock = null;
+        WasResetOnRequest = true;
+        RestartCleanupClock();
         if (Crash is { } crash)
         {
             throw new InstanceCrashedException(crash);
@@ -83,13 +97,16 @@ internal sealed class TopologyLease
         end.Problems.ThrowIfAny();
     }
 
+    /// <summary>Gives the next part of the cleanup the whole timeout.</summary>
+    public void RestartCleanupClock() => _cleanupClock = null;
+
     /// <summary>
     /// Runs a part of the cleanup. After a crash, or when an earlier part has failed, the remaining parts are omitted, and the next test
     /// gets a fresh topology or none.
     /// </summary>
     public async Task CleanUpAsync(TestEnd end, string activity, Func<CancellationToken, Task> cleanUpAsync)
     {
-        if (_hasCleanupFailed || Crash is not null)
+        if (!CanCleanUp)
         {
             return;
         }

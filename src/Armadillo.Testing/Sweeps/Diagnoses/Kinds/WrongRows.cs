@@ -1,3 +1,4 @@
+using Armadillo.Testing.Secrets;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Diagnoses;

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Records;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Suites;

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Records;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Suites;

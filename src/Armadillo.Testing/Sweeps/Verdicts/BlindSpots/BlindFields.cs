@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Protocols;
+using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 

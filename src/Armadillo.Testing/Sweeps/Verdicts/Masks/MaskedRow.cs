@@ -1,4 +1,5 @@
 using System.Text;
+using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 

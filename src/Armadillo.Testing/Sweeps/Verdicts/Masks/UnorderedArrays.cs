@@ -1,4 +1,5 @@
 using System.Globalization;
+using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 

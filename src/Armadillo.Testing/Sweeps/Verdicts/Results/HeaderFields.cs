@@ -1,3 +1,5 @@
+using Armadillo.Testing.Records;
+
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>Selects the headers that an application sets.</summary>

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 

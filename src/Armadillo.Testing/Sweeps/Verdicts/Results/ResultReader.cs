@@ -67,7 +67,7 @@ internal sealed class ResultReader(ServerData data, SweepCoverage coverage, Func
             }
             else
             {
-                rows.AddRange(RecordChanges.List(key.Server, before, after));
+                rows.AddRange(ResultRow.ListChanges(key.Server, before, after));
             }
         }
 

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
@@ -15,24 +14,6 @@ internal enum RowKind
     Sent,
 
     Response,
-}
-
-/// <summary>One value of a row, as text.</summary>
-/// <param name="Name">Its path, such as <c>lines[0].price</c>.</param>
-/// <param name="Value">Null for a null.</param>
-internal readonly partial record struct Field(string Name, string? Value)
-{
-    /// <summary>The path without positions, such as <c>lines[].price</c>. All elements of an array share one mask.</summary>
-    public string Column => ToColumn(Name);
-
-    public static string ToColumn(string name) => name.Contains('[', StringComparison.Ordinal) ? Position().Replace(name, "[]") : name;
-
-    /// <summary>Returns the positions in a path, such as <c>[0]</c>.</summary>
-    public static IEnumerable<Match> FindPositions(string name) =>
-        name.Contains('[', StringComparison.Ordinal) ? Position().Matches(name) : [];
-
-    [GeneratedRegex(@"\[\d+\]")]
-    private static partial Regex Position();
 }
 
 /// <summary>A record, a message, a call or a response.</summary>
@@ -71,6 +52,14 @@ internal sealed record ResultRow(RowKind Kind, string Server, RecordTable Table,
             return [Subject, Delivery.Name, address, Delivery.Name.Split(' ', 2)[^1], address.Split(' ', 2)[^1]];
         }
     }
+
+    /// <summary>Returns a row for each record that differs between two states of a table.</summary>
+    public static List<ResultRow> ListChanges(string server, RecordTable? before, RecordTable? after) =>
+        RecordChanges.List(before, after).ConvertAll(record =>
+            new ResultRow(record.IsAdded ? RowKind.Added : RowKind.Removed, server, (after ?? before)!, record.Fields)
+            {
+                Counterpart = record.Counterpart,
+            });
 
     public string? GetValue(string? name) => Find(Fields, name);
 

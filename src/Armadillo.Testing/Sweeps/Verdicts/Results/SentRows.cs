@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Records;
+using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
@@ -8,7 +9,7 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 internal static class SentRows
 {
     public const string RequestField = Delivery.RequestField;
-    public const string QueryField = "query";
+    public const string QueryField = PossibleSecrets.QueryField;
     public const string IdempotencyKeyField = "idempotency key";
 
     /// <summary>Consumers recognize a copy by it, so it is compared as a field.</summary>

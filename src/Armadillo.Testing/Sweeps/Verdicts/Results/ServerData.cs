@@ -1,7 +1,6 @@
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Records;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
@@ -50,8 +49,7 @@ internal sealed class ServerData(SweepHost host, SweepCoverage coverage)
         var readers = new Dictionary<string, RecordReader>();
         foreach (var topology in servers.Topologies)
         {
-            var ofKits = topology.Parts.Services.Provider.GetServices<KitRecordReaders>().SelectMany(kit => kit.Create());
-            foreach (var (server, reader) in ofKits.Concat(DbConnectionRecords.CreateAll(topology)))
+            foreach (var (server, reader) in KitRecordReaders.CreateAll(topology).Where(entry => entry.Reader.ResetGap is null))
             {
                 readers.TryAdd(servers.GetName(topology, server), reader);
             }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 

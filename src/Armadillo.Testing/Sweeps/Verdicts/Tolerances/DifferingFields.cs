@@ -1,3 +1,5 @@
+using Armadillo.Testing.Records;
+
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>Finds the fields in which missing rows differ from surplus ones.</summary>

@@ -1,4 +1,5 @@
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 

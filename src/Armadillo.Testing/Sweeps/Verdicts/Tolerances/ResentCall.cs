@@ -1,3 +1,5 @@
+using Armadillo.Testing.Records;
+
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>A call or message that equals an earlier one of its run, at least apart from generated values.</summary>

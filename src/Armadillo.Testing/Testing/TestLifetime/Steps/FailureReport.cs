@@ -1,6 +1,5 @@
 using Armadillo.Testing.Bundles;
 using Armadillo.Testing.Callbacks;
-using Armadillo.Testing.Logs;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
@@ -9,8 +8,6 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
 {
     /// <summary>A crash report or a sweep names the cause, and the bundle has all that the servers say about the consequences.</summary>
     private const int MaxBriefLogCharacters = 1000;
-
-    private static readonly TimeSpan _holdTimeout = TimeSpan.FromHours(1);
 
     private LogSlices? _logs;
     private ServerUsageReport? _usage;
@@ -39,7 +36,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
     {
         if (end.Outcome == TestOutcome.Failed)
         {
-            await HoldServersAsync().ConfigureAwait(false);
+            await FailurePause.WaitAsync(lease).ConfigureAwait(false);
         }
 
         if (end.Failure is null)
@@ -94,17 +91,6 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
 
     private async Task<string?> DescribeUsageAsync() => _usage is null ? null : await _usage.DescribeAsync().ConfigureAwait(false);
 
-    /// <summary>Keeps the servers as they are until somebody has looked at them, when the options ask for it.</summary>
-    private async Task HoldServersAsync()
-    {
-        if (Options.LivePage == LivePageMode.PauseOnFailure && lease.TestBed.Reports.Page is { } page)
-        {
-            ConsoleLine.WriteAlways(
-                $"[{Topology.Name}] {lease.Run.Test.DisplayName} failed and waits. Look at {page.Address}, then run: armadillo continue");
-            await page.WaitForContinueAsync(_holdTimeout).ConfigureAwait(false);
-        }
-    }
-
     /// <summary>The error of a refused connection names only a port.</summary>
     private void ReportStoppedServers()
     {
@@ -138,6 +124,7 @@ internal sealed class FailureReport(TopologyLease lease) : TestStep
         try
         {
             var sections = _sections ?? await FailureSections.CollectAsync(lease, end).ConfigureAwait(false);
+            sections.InsertRange(0, lease.ChangedRows.Sections);
             if ((_usageText ?? await DescribeUsageAsync().ConfigureAwait(false)) is { } usage)
             {
                 sections.Add(new BundleSection("Usage", usage));

@@ -5,8 +5,6 @@ namespace Armadillo.Testing.TestLifetime.Steps;
 /// <summary>Creates the isolated resources that the test class asks for, for example a database, and removes them afterwards.</summary>
 internal sealed class TestResources(TopologyLease lease) : TestStep
 {
-    private readonly List<(ITestResourceFactory Factory, object Resource)> _resources = [];
-
     public override async Task BeginAsync()
     {
         if (lease.Arguments is not { } arguments)
@@ -18,14 +16,14 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
         {
             var resource = await lease.Topology
                 .CancelOnCrashAsync(token => factory.CreateAsync(lease.Run, token), lease.Run.CancellationToken).ConfigureAwait(false);
-            _resources.Add((factory, resource));
+            lease.Resources.Add((factory, resource));
             arguments.AddResource(factory.Type, resource);
         }
     }
 
     public override Task ExamineAsync(TestEnd end)
     {
-        if (end.Outcome == TestOutcome.Failed && _resources.Count > 0 && lease.TestBed.HasBaselineApplication)
+        if (end.Outcome == TestOutcome.Failed && lease.Resources.Count > 0 && lease.TestBed.HasBaselineApplication)
         {
             lease.Run.WriteOutput($"[{lease.Topology.Name}] possible cause: {StartupAdvice.IsolatedResource}");
         }
@@ -51,7 +49,7 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
     private async Task ReleaseAsync(ITestArguments arguments, TestEnd end)
     {
         await arguments.DisposeServicesAsync(lease.TestBed, end.Problems).ConfigureAwait(false);
-        await Task.WhenAll(_resources.Select(async entry =>
+        await Task.WhenAll(lease.Resources.Select(async entry =>
             await entry.Factory.ReleaseAsync(entry.Resource, end.Outcome).ConfigureAwait(false))).ConfigureAwait(false);
     }
 }

@@ -1,15 +1,17 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
-using Armadillo.Testing.Secrets;
 
-namespace Armadillo.Testing.Sweeps.Verdicts;
+namespace Armadillo.Testing.Secrets;
 
 /// <summary>Shows values that may be secrets, which no mask knows, as short hashes. Equal values still look equal.</summary>
 internal static partial class PossibleSecrets
 {
     /// <summary>A shorter value is rather a count or a state.</summary>
     public const int MinLength = 8;
+
+    /// <summary>The name of the field that holds the query of a URL, without its question mark.</summary>
+    public const string QueryField = "query";
 
     /// <param name="field">The name of the field.</param>
     /// <param name="text">Its value.</param>
@@ -31,7 +33,7 @@ internal static partial class PossibleSecrets
 
     private static string ReplaceParts(string field, string text, MatchEvaluator replace)
     {
-        text = field == SentRows.QueryField
+        text = field == QueryField
             ? BareQueryValue().Replace(text, replace)
             : Query().Replace(text, query => QueryValue().Replace(query.Value, replace));
         return RandomWord().Replace(NamedSecret().Replace(text, replace), replace);

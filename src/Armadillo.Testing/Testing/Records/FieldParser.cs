@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace Armadillo.Testing.Sweeps.Verdicts;
+namespace Armadillo.Testing.Records;
 
 /// <summary>Turns JSON into a flat list of fields.</summary>
 internal static partial class FieldParser

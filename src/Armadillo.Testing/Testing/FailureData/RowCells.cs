@@ -1,0 +1,123 @@
+using System.Globalization;
+using System.Text;
+using Armadillo.Testing.Bundles;
+using Armadillo.Testing.Records;
+using Armadillo.Testing.Secrets;
+
+namespace Armadillo.Testing.FailureData;
+
+/// <summary>Prepares the values of a changed row for display: without secrets, of limited length, and on one line.</summary>
+internal sealed class RowCells(SecretMask mask)
+{
+    private const int MaxValueLength = 200;
+
+    /// <summary>No more of a value is searched for secrets, or can be shown.</summary>
+    private const int MaxExaminedLength = 20_000;
+
+    /// <summary>What remains of the common beginning of two long values.</summary>
+    private const int ContextLength = 20;
+
+    /// <summary>Returns the first cells of a row: those of its key, then the changed ones, then all others.</summary>
+    public IEnumerable<RowCell> List(RecordTable table, ChangedRow row)
+    {
+        var (before, after) = (ToValues(row.Before), ToValues(row.After));
+        var isChangedRow = row.Change == RowChange.Changed;
+        var fields = row.After ?? row.Before!;
+
+        // The key of a cache entry says what its value is.
+        var hasSecretKey = fields.Any(field => field.Name == table.CacheKeyField && SecretNames.IsSecret(field.Value ?? ""));
+        return after.Keys.Union(before.Keys)
+            .Select(name => (Name: name, IsKey: table.KeyFields.Contains(name), IsChanged: isChangedRow && Differs(name)))
+            .OrderBy(column => !column.IsKey).ThenBy(column => !column.IsChanged)
+            .Select(column => new RowCell(ShowName(column.Name), column.IsKey, Show(column.Name, column.IsChanged)));
+
+        string ShowName(string name) => Escape(mask.Shorten(name, MaxValueLength));
+
+        bool Differs(string name) => before.TryGetValue(name, out var old) != after.TryGetValue(name, out var current) || old != current;
+
+        BundleCell Show(string name, bool isChanged)
+        {
+            var isSecret = HasSecretName(name) || (hasSecretKey && name != table.CacheKeyField);
+            var value = Hide(row.After is null ? before : after, name, isSecret);
+            if (!isChanged)
+            {
+                return new BundleCell(Format(value, skippedLength: 0));
+            }
+
+            var old = Hide(before, name, isSecret);
+            var commonLength = old.Text.AsSpan().CommonPrefixLength(value.Text);
+            var skippedLength = commonLength > MaxValueLength / 2 ? commonLength - ContextLength : 0;
+            return new BundleCell(Format(value, skippedLength)) { Before = Format(old, skippedLength) };
+        }
+    }
+
+    /// <summary>Writes line breaks and invisible characters as escapes, so that no value can pose as a line of the output.</summary>
+    public static string Escape(string text)
+    {
+        var escaped = new StringBuilder();
+        foreach (var rune in text.EnumerateRunes())
+        {
+            var isInvisible = Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format
+                or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator or UnicodeCategory.OtherNotAssigned;
+            escaped.Append(rune.Value switch
+            {
+                '\n' => @"\n",
+                '\r' => @"\r",
+                '\t' => @"\t",
+                _ when isInvisible => string.Create(CultureInfo.InvariantCulture, $@"\u{rune.Value:x4}"),
+                _ => rune.ToString(),
+            });
+        }
+
+        return escaped.ToString();
+    }
+
+    private static Dictionary<string, string?> ToValues(IReadOnlyList<Field>? fields) =>
+        (fields ?? []).DistinctBy(field => field.Name).ToDictionary(field => field.Name, field => field.Value);
+
+    /// <summary>Everything inside a secret object or array is secret too.</summary>
+    private static bool HasSecretName(string path) => path.Split('.', '[').Any(SecretNames.IsSecret);
+
+    private static string Format(Value value, int skippedLength)
+    {
+        if (!value.IsData)
+        {
+            return value.Text;
+        }
+
+        var text = skippedLength > 0 ? SecretMask.CutMark + value.Text[skippedLength..] : value.Text;
+        text = text.Length > MaxValueLength ? text[..MaxValueLength] + SecretMask.CutMark : text;
+        var needsQuotes = text is "" or "NULL" or "(missing)" || text.Any(c => char.IsWhiteSpace(c) || c is ',' or '"' or '\\');
+        return needsQuotes ? $"\"{Escape(text.Replace(@"\", @"\\").Replace("\"", "\\\""))}\"" : Escape(text);
+    }
+
+    private Value Hide(Dictionary<string, string?> values, string name, bool isSecret)
+    {
+        if (!values.TryGetValue(name, out var text))
+        {
+            return new Value("(missing)", IsData: false);
+        }
+
+        if (text is null)
+        {
+            return new Value("NULL", IsData: false);
+        }
+
+        if (isSecret && text.Length > 0)
+        {
+            return new Value(SecretText.Mask, IsData: false);
+        }
+
+        text = mask.Apply(text.Length > MaxExaminedLength ? text[..MaxExaminedLength] + SecretMask.CutMark : text);
+
+        // An object id looks like a token, and is what a developer searches for.
+        return new Value(name.EndsWith("$oid", StringComparison.Ordinal) ? text : PossibleSecrets.Hide(field: "", text), IsData: true);
+    }
+
+    /// <param name="Text">The text to show.</param>
+    /// <param name="IsData">False for a word that stands for a value.</param>
+    private readonly record struct Value(string Text, bool IsData);
+}
+
+/// <summary>One value of a changed row.</summary>
+internal sealed record RowCell(string Column, bool IsKey, BundleCell Content);

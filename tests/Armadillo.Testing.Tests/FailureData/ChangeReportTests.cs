@@ -1,0 +1,104 @@
+using System.Text.Json;
+using Armadillo.Testing.FailureData;
+using Armadillo.Testing.Records;
+using Armadillo.Testing.Secrets;
+
+namespace Armadillo.Testing.Tests.FailureData;
+
+public sealed class ChangeReportTests
+{
+    private readonly SecretMask _mask = new(directory: "\0");
+
+    [Fact]
+    public async Task A_row_begins_with_its_key_and_its_changed_columns()
+    {
+        var output = await DescribeAsync(
+            [new { name = "tea", id = 1, stock = 10 }, new { name = "rum", id = 2, stock = 1 }],
+            [new { name = "tea", id = 1, stock = 9 }, new { name = "gin", id = 3, stock = (int?)null }]);
+
+        Assert.Equal(
+            """
+            the test has changed 3 rows of db: items (1 changed, 1 added, 1 removed)
+              changed items  id=1, stock: 10 -> 9, name=tea
+              added   items  id=3, name=gin, stock=NULL
+              removed items  id=2, name=rum, stock=1
+            """.ReplaceLineEndings("\n"),
+            output);
+    }
+
+    [Theory]
+    [InlineData("NULL", "\"NULL\"")]
+    [InlineData("", "\"\"")]
+    [InlineData("a, b", "\"a, b\"")]
+    [InlineData("one\n::error::two", "\"one\\n::error::two\"")]
+    [InlineData("\u001b[31m\u202e", @"\u001b[31m\u202e")]
+    [InlineData("<b>Grüße</b>😀", "<b>Grüße</b>😀")]
+    public async Task A_value_cannot_be_mistaken_for_anything_else(string text, string shown) =>
+        Assert.EndsWith($"id=1, text={shown}", await DescribeAsync([], [new { id = 1, text }]), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Secrets_are_hidden_by_column_by_value_and_by_form()
+    {
+        _mask.Add(["open sesame"]);
+        var row = new { id = 1, pin = 1234, credentials = new { value = "abc" }, note = "say open sesame", link = "/reset?code=hunter22" };
+
+        var report = await CreateReportAsync([new { id = 1, pin = 4321 }], [row]);
+
+        var all = report.ToOutput(hasBundle: true) + JsonSerializer.Serialize(report.ToSection());
+        Assert.Contains("pin: *** -> ***", all, StringComparison.Ordinal);
+        Assert.All(["1234", "4321", "abc", "sesame", "hunter22"], secret => Assert.DoesNotContain(secret, all, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Long_values_are_shown_where_they_differ()
+    {
+        var common = new string('x', 5000);
+
+        var output = await DescribeAsync([new { id = 1, text = $"{common}old" }], [new { id = 1, text = $"{common}new" }]);
+
+        Assert.EndsWith($"text: …{common[..20]}old -> …{common[..20]}new", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_mass_update_is_cut_and_does_not_hide_a_single_insert()
+    {
+        var report = await CreateReportAsync(
+            [.. Enumerable.Range(1, 30_000).Select(id => new { id, stock = 1 })],
+            [.. Enumerable.Range(1, 30_001).Select(id => new { id, stock = 2 })]);
+
+        var lines = report.ToOutput(hasBundle: true).Split('\n');
+        Assert.Equal("the test has changed 30,001 rows of db: items (30,000 changed, 1 added)", lines[0]);
+        Assert.Equal(["  added   items  id=30001, stock=2", "  and 29,993 more; see the failure bundle"], lines[8..]);
+        var table = Assert.Single(report.ToSection().Tables!);
+        Assert.Equal((1000, "added"), (table.Rows.Count, table.Rows[^1].Change));
+        Assert.EndsWith("showing 1,000 of 30,001 rows", table.Title, StringComparison.Ordinal);
+    }
+
+    /// <summary>Such a reader returns an arbitrary part of the table, whose rows would look added and removed.</summary>
+    [Fact]
+    public async Task A_table_beyond_the_limit_of_its_reader_is_named_instead_of_compared()
+    {
+        var output = await DescribeAsync([new { id = 0 }], [.. Enumerable.Range(1, RecordTable.MaxRecords + 1).Select(id => new { id })]);
+
+        Assert.Equal("the test has changed no row of db\n  not compared: items (more than 100,000 rows)", output);
+    }
+
+    private static Task<DataSnapshot> ReadAsync(object[] rows) => DataSnapshot.ReadAsync(new Reader(rows), Deadline.Never);
+
+    private async Task<ChangeReport> CreateReportAsync(object[] before, object[] after) =>
+        new(DataChanges.Find("db", await ReadAsync(before), await ReadAsync(after)), _mask);
+
+    private async Task<string> DescribeAsync(object[] before, object[] after) =>
+        (await CreateReportAsync(before, after)).ToOutput(hasBundle: false);
+
+    private sealed class Reader(object[] rows) : RecordReader
+    {
+        public override Task ReadAsync(RecordSet records, CancellationToken cancellationToken)
+        {
+            var table = records.GetTable("items", "shop.items");
+            table.KeyFields = ["id"];
+            Array.ForEach(rows, row => table.Add(JsonSerializer.Serialize(row)));
+            return Task.CompletedTask;
+        }
+    }
+}

@@ -63,6 +63,12 @@ public sealed class KitImageTests : ContainerTest
 
     [Fact]
     [Needs("container-engine")]
+    public Task The_fallback_image_runs_where_the_server_is_missing() => UseAsync<TestRedis>(
+        new RedisSpec { FallbackImage = RedisImage, Executable = "/nowhere/redis-server" },
+        async database => Assert.Equal("PONG", await database.ExecuteAsync("PING")));
+
+    [Fact]
+    [Needs("container-engine")]
     public Task Redis_in_a_container_reads_its_password_from_the_file() => UseAsync<TestRedis>(
         new RedisSpec { Image = RedisImage, Arguments = ["--requirepass", "secret"] },
         async database => Assert.Equal("PONG", await database.ExecuteAsync("PING")));

@@ -12,6 +12,7 @@ public sealed class KitSurfaceTests
     {
         ["Name"] = typeof(string),
         ["Image"] = typeof(string),
+        ["FallbackImage"] = typeof(string),
         ["ExcludeFromReset"] = typeof(IReadOnlyList<string>),
         ["StartTimeout"] = typeof(TimeSpan),
         ["Adjust"] = typeof(Func<TopologySpec, TopologySpec>),

@@ -51,6 +51,18 @@ public sealed class NewProjectTests(Installation installation, NewProjects proje
         AssertPassed(1, await projects[$"With_{framework}"].CheckAsync("dotnet", command, "--no-build", option, filter));
 
     [Fact]
+    public async Task A_project_of_the_template_accepts_any_local_pack()
+    {
+        var project = await File.ReadAllTextAsync(Path.Combine(projects["With_xunit"].Directory, "With_xunit.csproj"));
+
+        Assert.Contains("""Include="Armadillo.Testing.Xunit" Version="0.1.*" """, project, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_settings_of_a_library_do_not_reach_its_output() => Assert.Empty(
+        Directory.GetFiles(Path.Combine(projects["Fixtures"].Directory, "bin"), "armadillo.json", SearchOption.AllDirectories));
+
+    [Fact]
     public async Task The_template_restores_the_packages_of_its_own_version()
     {
         foreach (var (framework, adapter) in NewProjects.Adapters)

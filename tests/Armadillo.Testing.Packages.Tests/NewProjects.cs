@@ -53,6 +53,7 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         await CreateWithUserTestsAsync("KitTests", KitsBeyondTemplate);
         await CreateWithUserTestsAsync("ChaosTests", Chaos);
         await CreateWithUserTestsAsync("ContainerTests", Containers, Testcontainers);
+        await CreateFixtureLibraryAsync();
         await BuildAsync();
     }
 
@@ -176,6 +177,15 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         return project;
     }
 
+    /// <summary>It has no assembly attribute, and the build fails if it is asked for one.</summary>
+    private async Task CreateFixtureLibraryAsync()
+    {
+        var project = await CreateAsync("Fixtures", "--server", "redis");
+        RemovePackage(project, "Microsoft.NET.Test.Sdk");
+        RemovePackage(project, "xunit.runner.visualstudio");
+        File.Delete(Path.Combine(project.Directory, "Assembly.cs"));
+    }
+
     private async Task BuildAsync()
     {
         var solution = installation.CreateShell("NewProjects");
@@ -183,6 +193,6 @@ public sealed class NewProjects(Installation installation) : IAsyncLifetime
         await File.WriteAllTextAsync(Path.Combine(solution.Directory, "NewProjects.slnx"), new XElement("Solution", projects).ToString());
 
         // CS0108 means that a new member of a base class collides with a member of the user.
-        await solution.CheckAsync("dotnet", "build", "-maxCpuCount:1", "-p:WarningsAsErrors=CS0108");
+        await solution.CheckAsync("dotnet", "build", "-maxCpuCount:1", "-p:WarningsAsErrors=CS0108", "-warnAsError:ARMADILLO001");
     }
 }

@@ -39,6 +39,24 @@ public sealed class PackageContentTests(Installation installation)
         Assert.All(compiled, entry => Assert.True(HasNativeCode(entry)));
     }
 
+    [Theory]
+    [InlineData("Armadillo.Testing")]
+    [InlineData("Armadillo.FailurePoints")]
+    public void An_assembly_stays_out_of_coverage_reports_and_still_names_its_symbols(string name)
+    {
+        using var package = ZipFile.OpenRead(installation.GetPackagePath(name));
+        using var file = Open(package.Entries.First(entry => entry.Name == $"{name}.dll" && entry.FullName[..4] == "lib/"));
+        var metadata = file.GetMetadataReader();
+
+        var attributes = metadata.GetAssemblyDefinition().GetCustomAttributes()
+            .Select(handle => metadata.GetCustomAttribute(handle).Constructor).Where(handle => handle.Kind == HandleKind.MemberReference)
+            .Select(handle => metadata.GetMemberReference((MemberReferenceHandle)handle).Parent)
+            .Select(type => metadata.GetString(metadata.GetTypeReference((TypeReferenceHandle)type).Name));
+
+        Assert.Contains("ExcludeFromCodeCoverageAttribute", attributes);
+        Assert.Contains(file.ReadDebugDirectory(), entry => entry.Type == DebugDirectoryEntryType.CodeView);
+    }
+
     [Fact]
     public void The_page_of_a_package_has_no_relative_link_which_a_feed_could_not_follow()
     {

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.ArangoDb.Programs;
 
 /// <summary>Finds the arangod selected by the environment.</summary>
@@ -6,6 +8,22 @@ internal static class ArangodLocator
     public const string VariableName = "ARMADILLO_ARANGOD";
 
     private const string ImagePrefix = "docker:";
+
+    private static readonly ServerProduct _product = new("ArangoDB", "ArangoDb", "arangodb:3.12")
+    {
+        PathSetting = nameof(Arangod),
+        RunsOnWindows = false,
+    };
+
+    public static bool IsChosenByVariable => !string.IsNullOrWhiteSpace(Environment.GetEnvironmentVariable(VariableName));
+
+    /// <summary>Chooses between the installed arangod and the fallback image.</summary>
+    public static (Arangod Arangod, ServerChoice Choice) Choose(string image)
+    {
+        var installed = InstalledProgram.TryFind("arangod");
+        var choice = _product.Choose(image, installed);
+        return (choice.Image is null ? Arangod.FromPath(installed!) : Arangod.FromImage(image), choice);
+    }
 
     /// <summary>Returns the arangod with this name: <c>emulator</c>, an address, <c>docker:</c> and an image, or a path. Null when there is no such file.</summary>
     public static Arangod? Parse(string name, string fullPath) => name switch
@@ -37,7 +55,7 @@ internal static class ArangodLocator
                    - in code: the spec's property Arangod, Arangod.FromPath("/path/to/arangod"), Arangod.FromImage("arangodb:3.12") or Arangod.Emulator()
                    - the variable {VariableName}: the path of an arangod, the address of a running deployment, docker:arangodb:3.12, or the word emulator
                    - in the file armadillo.json: the key ArangoDb:Arangod, for a fixture
-                   - arangod on PATH
+                   - arangod on PATH; with ArangoDb:FallbackImage, such as arangodb:3.12, that image runs wherever it is missing
                  """);
     }
 

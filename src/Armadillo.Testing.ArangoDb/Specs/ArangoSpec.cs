@@ -27,7 +27,15 @@ public abstract record ArangoSpec : ITopologySpec
 
     /// <summary>The arangod to run. Default: <see cref="Arangod.FromEnvironment"/>, at the time of the start.</summary>
     [FileSetting]
+    [ServerChoice]
     public Arangod? Arangod { get; init; }
+
+    /// <summary>
+    /// The image to run unless a fitting <c>arangod</c> is installed. With <c>arangodb:3.12</c>, an installed version 3.12 fits; with a tag
+    /// that names no version, any does. <see cref="Arangod"/> and its environment variable take precedence. Default: none.
+    /// </summary>
+    [ServerChoice(YieldsTo = [nameof(Arangod)])]
+    public string? FallbackImage { get; init; }
 
     /// <summary>
     /// The migrations that prepare <see cref="Database"/> and each <see cref="TestDatabase"/>, in order. With migrations, the data is
@@ -182,6 +190,12 @@ public abstract record ArangoSpec : ITopologySpec
             throw new SpecException(GetType().Name.Replace("Spec", "", StringComparison.Ordinal), problems);
         }
 
+        if (this is { FallbackImage: { Length: > 0 } image, Arangod: null } && !ArangodLocator.IsChosenByVariable)
+        {
+            var (arangod, choice) = ArangodLocator.Choose(image);
+            return choice.Explain((this with { Arangod = arangod }).ToTopologySpec());
+        }
+
         var resolvedSpec = Resolve();
         if (resolvedSpec.Arangod!.Address is null)
         {
@@ -201,6 +215,9 @@ public abstract record ArangoSpec : ITopologySpec
     bool ITopologySpec.IsFixtureExclusive => Migrations.Count > 0;
 
     IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _resetData is null ? [] : [nameof(ResetData)];
+
+    string? ITopologySpec.FindProgram(string name) =>
+        InstalledProgram.TryFindBeside(Arangod is { IsEmulator: false } ? Arangod.Program : null, name);
 
     void ITopologySpec.AddServices(IServiceCollection services) => services.AddArangoDb();
 

@@ -9,9 +9,16 @@ internal static class ProgramSearch
     /// <summary>Where packages and archives have the other programs, seen from the directory of the server.</summary>
     private static readonly string[] _neighbors = [".", "../bin", "../scripts"];
 
+    public static ServerProduct MariaDb { get; } = new("MariaDB", "MariaDb", "mariadb:11")
+    {
+        AptPackage = "mariadb-server",
+        DnfPackage = "mariadb-server",
+        HomebrewFormula = "mariadb",
+    };
+
     /// <exception cref="SpecException">It is not installed.</exception>
     public static string FindServer(string? executable) => executable is null
-        ? InstalledProgram.Find("mariadbd", "mariadb-server")
+        ? InstalledProgram.TryFind("mariadbd") ?? throw new SpecException("mariadbd", [$"'mariadbd' is not installed. {MariaDb.Advice}"])
         : TryFind(executable) ?? throw new SpecException(
             "MariaDb", [$"Executable '{executable}' was not found. Give the path of mariadbd or mysqld, or a name that is on PATH."]);
 
@@ -43,21 +50,5 @@ internal static class ProgramSearch
 
     private static string ResolveLinks(string path) => File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
 
-    private static string? TryFind(string program)
-    {
-        if (Path.GetDirectoryName(program) is { Length: > 0 })
-        {
-            return File.Exists(program) ? Path.GetFullPath(program) : null;
-        }
-
-        try
-        {
-            return Path.GetFullPath(InstalledProgram.Find(program, package: ""));
-        }
-        catch (SpecException)
-        {
-            // Its advice to give an image does not suit all callers.
-            return null;
-        }
-    }
+    private static string? TryFind(string program) => InstalledProgram.TryFind(program) is { } path ? Path.GetFullPath(path) : null;
 }

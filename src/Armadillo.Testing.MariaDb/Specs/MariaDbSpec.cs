@@ -81,7 +81,15 @@ public sealed record MariaDbSpec : ITopologySpec
     /// <summary>
     /// Runs the server from an image, for example <c>mariadb:11</c> or <c>mysql:8.4</c>. Default: the installed executable.
     /// </summary>
+    [ServerChoice(nameof(Executable), YieldsTo = [nameof(ExistingServer)])]
     public string? Image { get; init => field = _assigned.Add(value); }
+
+    /// <summary>
+    /// The image to run unless a fitting server is installed. With <c>mariadb:11</c>, an installed version 11 fits; with a tag that names
+    /// no version, any does. <see cref="Image"/> takes precedence. Default: none.
+    /// </summary>
+    [ServerChoice(YieldsTo = [nameof(Image), nameof(ExistingServer)])]
+    public string? FallbackImage { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// The path or name of <c>mariadbd</c> or MySQL's <c>mysqld</c>; with <see cref="Image"/>, in the image. Client tools are searched for
@@ -100,6 +108,7 @@ public sealed record MariaDbSpec : ITopologySpec
     /// deadlock error.</description></item>
     /// </list>
     /// </remarks>
+    [ServerChoice(nameof(Image), YieldsTo = [nameof(FallbackImage)], NeedsLocalFile = true)]
     public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>
@@ -150,6 +159,7 @@ public sealed record MariaDbSpec : ITopologySpec
     /// check dynamic SQL or migrations in code.
     /// </para>
     /// </remarks>
+    [ServerChoice]
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>
@@ -188,6 +198,11 @@ public sealed record MariaDbSpec : ITopologySpec
         if (MariaDbSpecProblems.Find(this).ToList() is [_, ..] problems)
         {
             throw new SpecException("MariaDb", problems);
+        }
+
+        if (this is { FallbackImage: { Length: > 0 } image, Image: null, ExistingServer: null or "" })
+        {
+            return MariaDbProduct.ChooseServer(this, image);
         }
 
         var existing = CreateLeaseRequest();
@@ -236,11 +251,14 @@ public sealed record MariaDbSpec : ITopologySpec
 
     IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assigned.Names;
 
+    string? ITopologySpec.FindProgram(string name) => MariaDbProduct.FindProgram(this, name);
+
     IReadOnlyList<string> ITopologySpec.FindInputFiles() => [.. Migrations.SelectMany(migration => migration.FindInputFiles()).Distinct()];
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<MariaDbSpec, MariaDbServer>(CreateServer, static server => server.Baselines.DisposeAsync())
         .WithRecordReader(static server => server.Instance, static server => server.CreateRecordReader())
+        .WithResourceReader<TestMariaDb>(static (server, database) => server.CreateRecordReader(database))
         .WithLockProbe(static server => [server.Instance], static (server, _, id, token) => server.IsWaitingForLockAsync(id, token))
         .WithTestResource(
             static (server, token) => server.CreateTestDatabaseAsync(token), static (_, test) => test.DisposeAsync().AsTask())

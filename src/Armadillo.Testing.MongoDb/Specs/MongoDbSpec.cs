@@ -26,9 +26,18 @@ public sealed record MongoDbSpec : ITopologySpec
     /// The kit starts <c>mongod</c> directly. It sets <c>GLIBC_TUNABLES=glibc.pthread.rseq=1</c>, because with the official image's value
     /// MongoDB 8 refuses the kernels 6.19 to 7.0.13.
     /// </remarks>
+    [ServerChoice(nameof(Executable))]
     public string? Image { get; init => field = _assigned.Add(value); }
 
+    /// <summary>
+    /// The image to run unless a fitting server is installed. With <c>mongo:8</c>, an installed version 8 fits; with a tag that names
+    /// no version, any does. <see cref="Image"/> takes precedence. Default: none.
+    /// </summary>
+    [ServerChoice(YieldsTo = [nameof(Image)])]
+    public string? FallbackImage { get; init => field = _assigned.Add(value); }
+
     /// <summary>The executable: a path, or a name on PATH. Default: <c>mongod</c>.</summary>
+    [ServerChoice(nameof(Image), YieldsTo = [nameof(FallbackImage)], NeedsLocalFile = true)]
     public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>The number of members, 1 to 7. A single server is a replica set, too, so that it has transactions. Default: 1.</summary>
@@ -60,8 +69,15 @@ public sealed record MongoDbSpec : ITopologySpec
     public Func<TopologySpec, TopologySpec> Adjust { get; init; } = static topology => topology;
 
     /// <inheritdoc/>
-    public TopologySpec ToTopologySpec() =>
-        Adjust(MongoDbTopologyBuilder.Build(this).WithStartTimeout(StartTimeout)) with { Source = this };
+    public TopologySpec ToTopologySpec()
+    {
+        if (this is { FallbackImage: { Length: > 0 } image, Image: null })
+        {
+            return MongoDbProduct.ChooseServer(this, image);
+        }
+
+        return Adjust(MongoDbTopologyBuilder.Build(this).WithStartTimeout(StartTimeout)) with { Source = this };
+    }
 
     /// <summary>Returns whether both specs describe the same servers, so that fixtures can share them.</summary>
     public bool Equals(MongoDbSpec? other) => SpecEquality.AreEqual(this, other);
@@ -73,6 +89,8 @@ public sealed record MongoDbSpec : ITopologySpec
 
     IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assigned.Names;
 
+    string? ITopologySpec.FindProgram(string name) => InstalledProgram.TryFindBeside(Executable, name);
+
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<MongoDbSpec, MongoDbServer>(static (topology, spec) => new MongoDbServer(
             topology,
@@ -80,6 +98,7 @@ public sealed record MongoDbSpec : ITopologySpec
             new ResetExclusions(spec.ExcludeFromReset),
             keepsHistory: spec.Settings.ContainsKey(DroppedFiles.HistorySetting)))
         .WithRecordReader(static server => server.Instance, static server => new Records.MongoDbRecords(server))
+        .WithResourceReader<TestMongoDb>(static (server, database) => new Records.MongoDbRecords(server, database))
         .WithLockProbe(static server => server.Members, static (_, member, id, token) => MongoLocks.IsWaitingAsync(member, id, token))
         .WithTestResource(
             static (server, _) => Task.FromResult(server.CreateDatabase()), static (server, database) => server.DropAsync(database))

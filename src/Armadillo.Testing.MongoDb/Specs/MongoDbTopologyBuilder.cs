@@ -59,6 +59,7 @@ internal static class MongoDbTopologyBuilder
             // In an image, it replaces the entry point, which would run it as a user without access to the directory.
             Program = spec.Executable ?? "mongod",
             Container = spec.Image is null ? null : new ContainerSpec(spec.Image),
+            InstallationAdvice = spec is { Image: null, Executable: null } ? MongoDbProduct.Product.Advice : null,
             Scheme = "mongodb",
             CreateProtocol = static () => new MongoProtocol(),
             Arguments = plan => GetArguments(spec, plan.Self),

@@ -41,6 +41,11 @@ internal sealed class TestClass(Type type, IReadOnlyList<object?> suppliedArgume
             return;
         }
 
+        if (MissingTools.FindSkipReason(FindTestFixture(currentTest)!) is { } reason)
+        {
+            throw new IgnoreException(reason);
+        }
+
         Run = TestTree.GetRun(currentTest) ?? (_ownRun = sharesFixtures
             ? throw new InvalidOperationException(
                 $"{type.Name} shares its fixtures with the assembly, which needs [assembly: {nameof(ArmadilloTestsAttribute)[..^"Attribute".Length]}].")

@@ -23,10 +23,17 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
         (Environment.GetEnvironmentVariable("ProgramW6432") ?? @"C:\Program Files") + @"\PostgreSQL\*\bin",
     ];
 
+    public static ServerProduct Product { get; } = new("PostgreSQL", "Postgres", "postgres:17")
+    {
+        AptPackage = "postgresql",
+        DnfPackage = "postgresql-server postgresql-contrib",
+        HomebrewFormula = "postgresql@17",
+        PathSetting = nameof(PostgresSpec.ProgramDirectory),
+        SeriesLength = 1,
+    };
+
     private static string NotInstalledText => "PostgreSQL is not installed: 'postgres' and 'initdb' are neither on PATH nor "
-        + (OperatingSystem.IsWindows()
-            ? @"in Program Files\PostgreSQL. Install it from https://www.postgresql.org/download/windows/, or give an image."
-            : "where distributions put them. On Debian and Ubuntu: apt-get install postgresql.");
+        + (OperatingSystem.IsWindows() ? @"in Program Files\PostgreSQL." : "where distributions put them.");
 
     public string ServerPath => GetPath("postgres");
 
@@ -74,7 +81,7 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
             ? NotInstalledText
             : string.Create(CultureInfo.InvariantCulture, $"PostgreSQL {(version is null ? $"{MinVersion} or later" : version)} is not installed. There is: {string.Join(", ", installations.Select(installation => $"{installation.Version} in {installation.ProgramDirectory}"))}."));
 
-        static SpecException CreateException(string problem) => new("Postgres", [$"{problem} To use an installation in another directory, set {nameof(PostgresSpec.ProgramDirectory)}."]);
+        static SpecException CreateException(string problem) => new("Postgres", [$"{problem} {Product.Advice}"]);
     }
 
     /// <summary>Finds the client programs for a server that others run. They may be installed without a server.</summary>

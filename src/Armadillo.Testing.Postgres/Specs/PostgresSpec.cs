@@ -131,26 +131,39 @@ public sealed record PostgresSpec : ITopologySpec
     /// <c>Superuser</c> they can change anything.
     /// </para>
     /// </remarks>
+    [ServerChoice]
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// The server's executable: a path, or a name on PATH. Its directory is the <see cref="ProgramDirectory"/>. Default: none.
     /// </summary>
+    [ServerChoice(nameof(Image), nameof(ProgramDirectory), YieldsTo = [nameof(Version), nameof(FallbackImage)])]
     public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>The major version, 15 or later. Default: the newest that is installed.</summary>
+    [ServerChoice(nameof(Image))]
     public int? Version { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// The directory of the executables <c>postgres</c> and <c>initdb</c>. Default: found on PATH and where distributions install them.
     /// </summary>
+    [ServerChoice(nameof(Image), nameof(Executable), YieldsTo = [nameof(Version), nameof(FallbackImage)])]
     public string? ProgramDirectory { get; init => field = _assigned.Add(value); }
 
     /// <summary>
     /// Runs the server from an image, for example <c>postgres:17</c>, so that nothing needs to be installed. Needs the package
     /// Armadillo.Testing.Containers and Docker or Podman. Default: none.
     /// </summary>
+    [ServerChoice(nameof(Version), nameof(ProgramDirectory), nameof(Executable), YieldsTo = [nameof(ExistingServer)])]
     public string? Image { get; init => field = _assigned.Add(value); }
+
+    /// <summary>
+    /// The image to run unless a fitting server is installed. With <c>postgres:17</c>, an installed version 17 fits; with a tag that names
+    /// no version, any does. <see cref="Version"/> overrides the version of the tag.
+    /// <see cref="Image"/> takes precedence. Default: none.
+    /// </summary>
+    [ServerChoice(YieldsTo = [nameof(Image), nameof(ExistingServer)])]
+    public string? FallbackImage { get; init => field = _assigned.Add(value); }
 
     /// <summary>Runs PgBouncer from an image, for example <c>edoburu/pgbouncer</c>. Default: the installed one.</summary>
     public string? PgBouncerImage { get; init => field = _assigned.Add(value); }
@@ -242,6 +255,9 @@ public sealed record PostgresSpec : ITopologySpec
     /// </summary>
     public bool KeepNewObjects { get; init => field = _assigned.Add(value); }
 
+    /// <summary>The <see cref="Version"/> that was asked for, once the fallback image has been chosen.</summary>
+    internal int? ImageVersion { get; init; }
+
     internal bool IsSuperuser => Superuser || User == "postgres";
 
     internal PostgresNames Names => PostgresNames.Create(Database, User);
@@ -250,7 +266,17 @@ public sealed record PostgresSpec : ITopologySpec
     public TopologySpec ToTopologySpec()
     {
         var problems = FindProblems().ToList();
-        return problems.Count == 0 ? Adjust(PostgresTopologyBuilder.Build(this)) with { Source = this } : throw new SpecException("Postgres", problems);
+        if (problems.Count > 0)
+        {
+            throw new SpecException("Postgres", problems);
+        }
+
+        if (this is { FallbackImage: { Length: > 0 } image, Image: null, ExistingServer: null })
+        {
+            return PostgresProduct.ChooseServer(this, image);
+        }
+
+        return Adjust(PostgresTopologyBuilder.Build(this)) with { Source = this };
     }
 
     /// <summary>Returns whether both specs describe the same servers and data, so that fixtures can share them.</summary>
@@ -265,6 +291,8 @@ public sealed record PostgresSpec : ITopologySpec
     static bool ITopologySpec.SharesEqualServers => true;
 
     IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assigned.Names;
+
+    string? ITopologySpec.FindProgram(string name) => PostgresProduct.FindProgram(this, name);
 
     IReadOnlyList<string> ITopologySpec.FindInputFiles() => SqlFiles.FindWithDependencies(Migrations.Select(migration => migration.FilePath).OfType<string>().Where(File.Exists));
 

@@ -105,7 +105,7 @@ internal static partial class PostgresTopologyBuilder
         {
             if (spec.Image is not null)
             {
-                await CheckImageVersionAsync(spec.Image, instance, token).ConfigureAwait(false);
+                await CheckImageVersionAsync(spec.Image, spec.ImageVersion, instance, token).ConfigureAwait(false);
             }
 
             Migration.CreateReport(spec.Migrations).Publish(instance);
@@ -115,13 +115,21 @@ internal static partial class PostgresTopologyBuilder
         }
     }
 
-    /// <exception cref="SpecException">The server is too old.</exception>
-    private static async Task CheckImageVersionAsync(string image, Instance server, CancellationToken cancellationToken)
+    /// <exception cref="SpecException">The server is too old, or does not have the required version.</exception>
+    private static async Task CheckImageVersionAsync(string image, int? required, Instance server, CancellationToken cancellationToken)
     {
         var client = new SuperuserClient(server, PostgresAccess.FromInstance(server));
         await using var closesClient = client.ConfigureAwait(false);
         var versions = await client.QueryAsync(
             "SELECT current_setting('server_version_num')::int / 10000", row => row.GetInt32(0), cancellationToken).ConfigureAwait(false);
+        if (required is not null && versions[0] != required)
+        {
+            var problem = string.Create(
+                CultureInfo.InvariantCulture,
+                $"Version is {required}, which is not installed, and FallbackImage '{image}' has PostgreSQL {versions[0]}.");
+            throw new SpecException("Postgres", [problem]);
+        }
+
         if (versions[0] < PostgresInstallation.MinVersion)
         {
             var (found, needed) = (versions[0], PostgresInstallation.MinVersion);
@@ -267,6 +275,12 @@ internal static partial class PostgresTopologyBuilder
             // First, so that all other settings override it. It has what the image needs, such as its shared_preload_libraries.
             var imageFile = plan.Self.GetServerPath(Path.Combine(plan.Self.Directories.Data, "postgresql.conf"));
             settings = new([new("include_if_exists", imageFile), .. _imageSettings, .. _fastSettings], StringComparer.Ordinal);
+        }
+
+        if (spec.Image is null && !OperatingSystem.IsWindows())
+        {
+            // A killed server cannot remove its segments from /dev/shm. These are files in its data directory.
+            settings["dynamic_shared_memory_type"] = "mmap";
         }
 
         settings["default_text_search_config"] =

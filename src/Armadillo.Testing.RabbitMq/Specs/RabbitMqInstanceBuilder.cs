@@ -14,12 +14,6 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
     private const string Distribution = "distribution";
     private const string PortMapper = "epmd";
     private const string Role = "rabbitmq";
-    private const string ExecutableName = "rabbitmq-server";
-
-    /// <summary>Where Debian keeps the executable. What it puts on PATH starts that as another user, and only for root.</summary>
-    private const string DebianExecutable = "/usr/lib/rabbitmq/bin/rabbitmq-server";
-
-    private static readonly string[] _debianWrappers = ["/usr/sbin/rabbitmq-server", "/sbin/rabbitmq-server"];
 
     private readonly PluginSet _plugins = new(spec.Plugins);
 
@@ -74,7 +68,7 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         Role = Role,
 
         // In an image it replaces the entry point, which would run it as a user without access to the directory.
-        Program = spec.Executable ?? (spec.Image is null ? FindExecutable() : ExecutableName),
+        Program = spec.Executable ?? (spec.Image is null ? RabbitMqProduct.FindExecutable() : RabbitMqProduct.ExecutableName),
         Container = spec.Image is null ? null : new ContainerSpec(spec.Image),
         Ports = [PortSpec.Main, new(Management), new(Distribution), new(PortMapper), .. _plugins.Ports],
         Scheme = "amqp",
@@ -95,12 +89,6 @@ internal sealed class RabbitMqInstanceBuilder(RabbitMqSpec spec, RabbitMqSetting
         IsImportantLogLine = static line => line.Contains(" [error] ", StringComparison.Ordinal),
         Stop = new StopSpec { IsSignalExitClean = true },
     };
-
-    private static string FindExecutable()
-    {
-        var path = InstalledProgram.Find(ExecutableName, "rabbitmq-server");
-        return _debianWrappers.Contains(path) && File.Exists(DebianExecutable) ? DebianExecutable : path;
-    }
 
     private static string GetPath(PlanContext plan, string file) => Path.Combine(plan.Self.Directories.Root, file);
 

@@ -29,9 +29,18 @@ public sealed record RabbitMqSpec : ITopologySpec
     /// user to that file, so <c>User</c> and <c>Password</c> must be those of an administrator in it.
     /// </para>
     /// </remarks>
+    [ServerChoice(nameof(Executable), YieldsTo = [nameof(ExistingServer)])]
     public string? Image { get; init => field = _assigned.Add(value); }
 
+    /// <summary>
+    /// The image to run unless a fitting server is installed. With <c>rabbitmq:4</c>, an installed version 4 fits; with a tag that names
+    /// no version, any does. <see cref="Image"/> takes precedence. Default: none.
+    /// </summary>
+    [ServerChoice(YieldsTo = [nameof(Image), nameof(ExistingServer)])]
+    public string? FallbackImage { get; init => field = _assigned.Add(value); }
+
     /// <summary>The executable: a path, or a name on PATH. Default: the first <c>rabbitmq-server</c> on PATH, else Debian's.</summary>
+    [ServerChoice(nameof(Image), YieldsTo = [nameof(FallbackImage)], NeedsLocalFile = true)]
     public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>
@@ -61,6 +70,7 @@ public sealed record RabbitMqSpec : ITopologySpec
     /// <item><description>Other <c>Settings</c> and <c>amqps</c> are errors.</description></item>
     /// </list>
     /// </remarks>
+    [ServerChoice]
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>The user of connection strings, without a colon. Default: <c>guest</c>; on an existing server a unique name.</summary>
@@ -139,6 +149,11 @@ public sealed record RabbitMqSpec : ITopologySpec
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
+        if (this is { FallbackImage: { Length: > 0 } image, Image: null, ExistingServer: null })
+        {
+            return RabbitMqProduct.ChooseServer(this, image);
+        }
+
         var topology = new TopologySpec { Name = Name, Instances = [RabbitMqInstanceBuilder.Build(this)] };
         return Adjust(topology.WithStartTimeout(StartTimeout)) with { Source = this };
     }
@@ -152,6 +167,8 @@ public sealed record RabbitMqSpec : ITopologySpec
     static bool ITopologySpec.SharesEqualServers => true;
 
     IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assigned.Names;
+
+    string? ITopologySpec.FindProgram(string name) => RabbitMqProduct.FindProgram(this, name);
 
     IReadOnlyList<string> ITopologySpec.FindInputFiles() => DefinitionFiles.Find(new RabbitMqSettings(this).DefinitionsPath);
 

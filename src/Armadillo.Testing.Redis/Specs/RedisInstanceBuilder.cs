@@ -79,6 +79,7 @@ internal static partial class RedisInstanceBuilder
         return instance with
         {
             Scheme = RedisInstances.Scheme,
+            InstallationAdvice = spec is { Image: null, Executable: null } ? RedisProduct.Redis.Advice : null,
             CreateProtocol = static () => new RedisProtocol(),
             Questions = answers => answers.Count > 0 ? []
                 : spec.Image is null ? [new ProgramQuestion(executable, "--version")]

@@ -39,9 +39,18 @@ public sealed record RedisSpec : ITopologySpec
     /// <c>Settings</c>. Search indexes work only in database 0, so their tests need the fixture instead of a <c>TestRedis</c>.
     /// </para>
     /// </remarks>
+    [ServerChoice(nameof(Executable), YieldsTo = [nameof(ExistingServer)])]
     public string? Image { get; init => field = _assigned.Add(value); }
 
+    /// <summary>
+    /// The image to run unless a fitting server is installed. With <c>redis:7</c>, an installed version 7 fits; with a tag that names
+    /// no version, any does. <see cref="Image"/> takes precedence. Default: none.
+    /// </summary>
+    [ServerChoice(YieldsTo = [nameof(Image), nameof(ExistingServer)])]
+    public string? FallbackImage { get; init => field = _assigned.Add(value); }
+
     /// <summary>The executable: a path, or a name on PATH, for example <c>valkey-server</c>. Default: <c>redis-server</c>.</summary>
+    [ServerChoice(nameof(Image), YieldsTo = [nameof(FallbackImage)], NeedsLocalFile = true)]
     public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>
@@ -90,6 +99,7 @@ public sealed record RedisSpec : ITopologySpec
     /// </list>
     /// <para>The rule <c>-@dangerous</c> removes all of these commands. Allow at least <c>+client|list</c> for such a user.</para>
     /// </remarks>
+    [ServerChoice]
     public string? ExistingServer { get; init => field = _assigned.Add(value); }
 
     /// <summary>The password that clients need, which connection strings include. It cannot contain a comma. Default: none.</summary>
@@ -157,6 +167,11 @@ public sealed record RedisSpec : ITopologySpec
     /// <inheritdoc/>
     public TopologySpec ToTopologySpec()
     {
+        if (this is { FallbackImage: { Length: > 0 } image, Image: null, ExistingServer: null })
+        {
+            return RedisProduct.ChooseServer(this, image);
+        }
+
         var topology = new TopologySpec { Name = Name, Instances = [RedisInstanceBuilder.Build(this)] };
         return Adjust(topology.WithStartTimeout(StartTimeout)) with { Source = this };
     }
@@ -171,6 +186,8 @@ public sealed record RedisSpec : ITopologySpec
 
     IReadOnlyCollection<string> ITopologySpec.AssignedProperties => _assigned.Names;
 
+    string? ITopologySpec.FindProgram(string name) => InstalledProgram.TryFindBeside(Executable, name);
+
     void ITopologySpec.AddServices(IServiceCollection services) => services
         .AddKit<RedisSpec, RedisServer>(static (provider, topology, spec) => new RedisServer(
             topology,
@@ -183,6 +200,7 @@ public sealed record RedisSpec : ITopologySpec
             server.Lease is { } lease ? new ClaimedDatabaseBaseline(server, lease.Database) : new RedisBaseline(server))
         .WithActivityProbe(static server => server.Instance, static server => new RedisProbe(server))
         .WithRecordReader(static server => server.Instance, static server => new Records.RedisRecords(server))
+        .WithResourceReader<TestRedis>(static (server, database) => new Records.RedisRecords(server, database.Number))
         .WithBundleSection("Redis keys", static server => server.Instance, static (server, token) => server.DescribeKeysAsync(token));
 
     static void ITopologySpec.AddConfigurationSections(IServiceCollection services) => services.AddArmadilloSection<RedisSpec>("Redis");

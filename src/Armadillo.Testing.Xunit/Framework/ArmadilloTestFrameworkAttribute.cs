@@ -21,7 +21,7 @@ namespace Armadillo.Testing;
 /// </remarks>
 [AttributeUsage(AttributeTargets.Assembly)]
 [TestFrameworkDiscoverer("Armadillo.Testing.FrameworkDiscoverer", "Armadillo.Testing.Xunit")]
-public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkAttribute
+public sealed class ArmadilloTestFrameworkAttribute : BeforeAfterTestAttribute, ITestFrameworkAttribute
 {
     /// <summary>
     /// A custom test framework that discovers and runs the tests. Default: the one that another attribute of the assembly names, or else
@@ -31,6 +31,10 @@ public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkA
 
     /// <summary>A class with a public parameterless constructor that implements <see cref="IAssemblyServices"/>. Default: none.</summary>
     public Type? Services { get; set; }
+
+    /// <summary>Counts the attempts of a test. A runner that retries withholds its messages, but still calls this.</summary>
+    /// <param name="methodUnderTest">The method of the test.</param>
+    public override void Before(MethodInfo methodUnderTest) => TestScope.CountAttempt();
 }
 
 /// <summary>Returns the test framework for the assembly attribute. xUnit creates it by name.</summary>
@@ -69,7 +73,8 @@ internal sealed class ScopingExecutor(
         // RunTests returns at the first await; tests that continue later still belong to this run.
         using (run.Enter())
         {
-            run.Prewarm(scopedTestCases.OfType<ScopedTestCase>().Where(c => c.SkipReason is null).Select(c => c.TestMethod.TestClass.Class.ToRuntimeType()).OfType<Type>());
+            run.Prewarm(scopedTestCases.OfType<ScopedTestCase>().Where(c => c.SkipReason is null && c.FindMissingTool() is null)
+                .Select(c => c.TestMethod.TestClass.Class.ToRuntimeType()).OfType<Type>());
             var sink = SetUpSink.Wrap(new AssemblyFinishedSink(executionMessageSink, run), run, scopedTestCases, executionOptions);
             inner.RunTests(scopedTestCases, sink, executionOptions);
         }

@@ -49,6 +49,14 @@ internal sealed class ScopedTestCase(IXunitTestCase inner, AssemblyRun run) : IX
             remaining.Add(new InvalidOperationException(SetUpProblem));
         }
 
+        // A fixture that starts its servers itself has failed already, without the tool.
+        if (remaining.HasExceptions && SetUpProblem is null && inner.SkipReason is null && FindMissingTool() is { } reason)
+        {
+            var skipping = new XunitTestCaseRunner(
+                this, DisplayName, reason, constructorArguments, TestMethodArguments, messageBus, remaining, cancellationTokenSource);
+            return await skipping.RunAsync().ConfigureAwait(false);
+        }
+
         // Only xUnit's own runners are replaced. Test cases of other libraries run themselves.
         var summary = inner.GetType() switch
         {
@@ -62,6 +70,11 @@ internal sealed class ScopedTestCase(IXunitTestCase inner, AssemblyRun run) : IX
         summary.Skipped += skippingBus.SkippedCount;
         return summary;
     }
+
+    /// <inheritdoc cref="AssemblyRun.FindMissingTool"/>
+    public string? FindMissingTool() => TestMethod.TestClass.Class.ToRuntimeType() is { } testClass
+        ? AssemblyRun.FindMissingTool(testClass, (TestMethod.Method as IReflectionMethodInfo)?.MethodInfo)
+        : null;
 
     public void Deserialize(IXunitSerializationInfo info) => inner.Deserialize(info);
 

@@ -24,7 +24,7 @@ namespace Armadillo.Testing;
 /// </list>
 /// </remarks>
 [AttributeUsage(AttributeTargets.Assembly)]
-public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkAttribute
+public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkAttribute, IBeforeAfterTestAttribute
 {
     /// <summary>
     /// A custom test framework, with a public parameterless constructor, that discovers and runs the tests. Default: the one that another
@@ -34,6 +34,13 @@ public sealed class ArmadilloTestFrameworkAttribute : Attribute, ITestFrameworkA
 
     /// <summary>A class with a public parameterless constructor that implements <see cref="IAssemblyServices"/>. Default: none.</summary>
     public Type? Services { get; set; }
+
+    /// <summary>Counts the attempts of a test. A runner that retries withholds its messages, but still calls this.</summary>
+    void IBeforeAfterTestAttribute.Before(MethodInfo methodUnderTest, IXunitTest test) => TestScope.CountAttempt();
+
+    void IBeforeAfterTestAttribute.After(MethodInfo methodUnderTest, IXunitTest test)
+    {
+    }
 
     Type ITestFrameworkAttribute.FrameworkType
     {
@@ -108,7 +115,9 @@ internal sealed class ScopingExecutor(ITestFrameworkExecutor inner, Assembly ass
             try
             {
                 var explicitOption = executionOptions.ExplicitOptionOrDefault();
-                run.Prewarm(scopedTestCases.OfType<IXunitTestCase>().Where(c => explicitOption.Selects(c)).Select(c => c.TestClass.Class).Distinct());
+                run.Prewarm(testCases.OfType<IXunitTestCase>()
+                    .Where(c => explicitOption.Selects(c) && AssemblyRun.FindMissingTool(c.TestClass.Class, c.TestMethod.Method) is null)
+                    .Select(c => c.TestClass.Class).Distinct());
                 using var sink = new SetUpSink(assemblyFinishedSink, run, [.. testCases.OfType<IXunitTestCase>()], executionOptions);
                 await inner.RunTestCases(scopedTestCases, sink, executionOptions, cancellationToken).ConfigureAwait(false);
             }

@@ -31,6 +31,14 @@ internal class ScopedTestCase : DispatchProxy
 
     private async Task<RunSummary> RunAsync(TestCaseRunArguments arguments)
     {
+        // A fixture that starts its servers itself has failed already, without the tool.
+        if (arguments.Aggregator.HasExceptions && arguments.ExplicitOption.Selects(_inner)
+            && AssemblyRun.FindMissingTool(_inner.TestClass.Class, _inner.TestMethod.Method) is { } reason)
+        {
+            XunitRunnerHelper.SkipTestCases(arguments.MessageBus, arguments.CancellationTokenSource, [_inner], reason);
+            return new RunSummary { Total = 1, Skipped = 1 };
+        }
+
         // Only xUnit's own way of running a test case is replaced. Test cases of other libraries run themselves.
         if (_inner is ISelfExecutingXunitTestCase selfRunning)
         {

@@ -1,7 +1,8 @@
 using System.Globalization;
 using Armadillo.Testing.Protocols;
-using Armadillo.Testing.Sweeps.Tests.Verdicts;
+using Armadillo.Testing.Records;
 using Armadillo.Testing.Sweeps.Suites;
+using Armadillo.Testing.Sweeps.Tests.Verdicts;
 using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Tests.Suites;

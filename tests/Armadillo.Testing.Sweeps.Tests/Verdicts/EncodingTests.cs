@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using Armadillo.Testing.Records;
 using Armadillo.Testing.Sweeps.Verdicts;
 using static Armadillo.Testing.Sweeps.Tests.Verdicts.Sample;
 

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Records;
 using Armadillo.Testing.Sweeps.Verdicts;
 using static Armadillo.Testing.Sweeps.Tests.Verdicts.Sample;
 

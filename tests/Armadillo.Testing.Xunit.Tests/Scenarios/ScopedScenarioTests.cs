@@ -28,6 +28,7 @@ public sealed class ScopedScenarioTests(ScopedRun run) : SharedScenarioTests(run
         var rows = _run.Results.Where(row => row.Key.StartsWith("ForeignTheories.Buffered", StringComparison.Ordinal)).ToList();
 
         Assert.Equal(2, rows.Count);
+        Assert.Contains(rows, row => row.Value.Output.Contains("the test has run 2 times without a reset", StringComparison.Ordinal));
         var failed = Assert.Single(rows, row => row.Value.Outcome == "Failed");
         Assert.Contains("ran without a reset between them", failed.Value.Message, StringComparison.Ordinal);
     }

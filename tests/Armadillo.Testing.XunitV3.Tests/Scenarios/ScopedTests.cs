@@ -105,6 +105,15 @@ public abstract class ScopedTests(SuiteRun run) : SharedScenarioTests(run)
     }
 
     [Fact]
+    public void The_output_of_a_retried_test_says_that_it_has_not_started_from_the_baseline()
+    {
+        const string Warning = "the test has run 2 times without a reset";
+
+        Assert.Contains(Warning, _run["Retrying.A_passes_at_the_second_attempt"].Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("without a reset", _run["Retrying.C_sees_no_failure_point"].Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_self_executing_test_case_has_one_scope_and_fails_if_it_has_leftovers()
     {
         Assert.Equal(["Passed", "Failed", "Passed", "NotExecuted", "NotExecuted"], _run.GetOutcomes("Retrying."));

@@ -48,6 +48,19 @@ public sealed partial class OnReleaseBuild(ReleaseBuild fixture)
     }
 }
 
+/// <summary>Cannot start.</summary>
+public sealed class MissingServer() : ServerFixture("a-server-that-nobody-has");
+
+#if TOPOLOGY_TESTS
+[TopologyTests]
+#endif
+[RequiresTool("a-server-that-nobody-has")]
+public sealed partial class WithoutServer(MissingServer fixture)
+{
+    [Test]
+    public void Is_skipped() => Check.True(fixture is null);
+}
+
 /// <summary>Tests with requirements.</summary>
 #if TOPOLOGY_TESTS
 [TopologyTests]

@@ -172,6 +172,15 @@ public abstract class SharedScenarioTests(SuiteRun run)
     }
 
     [Fact]
+    public void A_missing_tool_skips_the_test_before_its_fixture_can_fail_to_start()
+    {
+        var skipped = run["WithoutServer.Is_skipped"];
+
+        Assert.Equal("NotExecuted", skipped.Outcome);
+        Assert.Contains("'a-server-that-nobody-has' is not on PATH", skipped.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_failure_point_on_a_release_build_skips_the_test_unless_it_catches_the_exception()
     {
         var skipped = run["OnReleaseBuild.Sets_a_failure_point"];

@@ -12,6 +12,9 @@ internal sealed class ConfigurationValues(ConfigurationKeys keys)
     private readonly Dictionary<ConfigurationKey, SortedDictionary<string, List<string>>> _valuesByName = [];
     private readonly Dictionary<ConfigurationKey, List<string>> _lists = [];
 
+    /// <summary>The keys of <see cref="_values"/> that the current source has set.</summary>
+    private readonly HashSet<ConfigurationKey> _ofCurrentSource = [];
+
     public List<string> Problems { get; } = [];
 
     /// <summary>Adds a file or a configuration built in code. Sections of packages that are not in use are left alone.</summary>
@@ -20,6 +23,7 @@ internal sealed class ConfigurationValues(ConfigurationKeys keys)
     /// <param name="directory">Where relative paths start.</param>
     public void Add(IConfiguration configuration, string sourceName, string directory)
     {
+        _ofCurrentSource.Clear();
         var replacedNames = new HashSet<(ConfigurationKey, string)>();
         foreach (var (path, value) in configuration.AsEnumerable(makePathsRelative: true).OrderBy(pair => pair.Key, ConfigurationKeyComparer.Instance))
         {
@@ -45,6 +49,7 @@ internal sealed class ConfigurationValues(ConfigurationKeys keys)
     /// <summary>Adds the variables with the library's prefix. One that is not a setting may belong to somebody else, unless it is below a section or looks like a typo.</summary>
     public void AddVariables(IConfiguration variables)
     {
+        _ofCurrentSource.Clear();
         var replacedNames = new HashSet<(ConfigurationKey, string)>();
         foreach (var (variableKey, value) in variables.AsEnumerable().Where(v => !string.IsNullOrEmpty(v.Value)).OrderBy(v => v.Key, ConfigurationKeyComparer.Instance))
         {
@@ -103,7 +108,11 @@ internal sealed class ConfigurationValues(ConfigurationKeys keys)
     {
         if (!key.AllowsChildKeys)
         {
+            var replaced = _values.Keys.Except(_ofCurrentSource)
+                .Where(earlier => ServerChoices.Replaces(key, value, earlier, _values[earlier].Value)).ToList();
+            replaced.ForEach(earlier => _values.Remove(earlier));
             _values[key] = (value, settingDescription);
+            _ofCurrentSource.Add(key);
             return;
         }
 

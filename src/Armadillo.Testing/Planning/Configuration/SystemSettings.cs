@@ -49,7 +49,8 @@ internal static class SystemSettings
 
         var configured = constructor.Invoke(null);
         configuration.Bind(configured);
-        return (ITopologySpec)Merge(server, constructor.Invoke(null), configured);
+        var merged = (ITopologySpec)Merge(server, constructor.Invoke(null), configured);
+        return ServerChoices.PreferCode(merged, isConfigured: property => property.GetValue(server) is null);
     }
 
     private static void AddSectionsOf<TSpec>(IServiceCollection services)

@@ -42,6 +42,7 @@ internal sealed class TopologyPlanner(
         spec = ReferenceGraph.AddDependencies(options.Value.Lifecycle.ApplyTo(spec));
         TopologySpecValidator.Validate(spec);
         var programs = LocatePrograms(spec);
+        await CheckEngineForFallbackAsync(spec, cancellationToken).ConfigureAwait(false);
         await PullImagesWithQuestionsAsync(spec, cancellationToken).ConfigureAwait(false);
         var workspace = earlier?.Workspace ?? workspaces.Create(spec.Name);
         var leases = new List<PortLease>();
@@ -140,6 +141,24 @@ internal sealed class TopologyPlanner(
             Scheme = spec.Scheme,
             Index = earlier.Where(other => other.Role == spec.Role).Select(other => other.Index).DefaultIfEmpty().Max() + 1,
         };
+
+    /// <summary>Nobody has asked for a fallback image outright, so a missing engine is reported with the reason for needing one.</summary>
+    private async Task CheckEngineForFallbackAsync(TopologySpec spec, CancellationToken cancellationToken)
+    {
+        foreach (var instance in spec.Instances.Where(instance => instance is { Container: not null, InstallationAdvice: not null }))
+        {
+            try
+            {
+                // Without images, this only connects. The start pulls them, and shows its progress.
+                await services.GetRequiredService<IContainerEngine>().EnsureImagesAsync([], static _ => { }, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            catch (ProcessLaunchException e)
+            {
+                throw new SpecException($"Topology '{spec.Name}'", [$"{instance.InstallationAdvice} {e.Message}"], e);
+            }
+        }
+    }
 
     /// <summary>Images are usually pulled by the start, but a program can only be asked when its image is there.</summary>
     private async Task PullImagesWithQuestionsAsync(TopologySpec spec, CancellationToken cancellationToken)
@@ -279,7 +298,9 @@ internal sealed class TopologyPlanner(
             var instanceNames = string.Join(", ", processes.Where(i => i.Program == program).Select(i => i.Name));
             if (ProgramLocator.Find(program) is not { } path)
             {
-                problems.Add($"The program '{program}' of {instanceNames} was not found. Give the path of an existing file, or a name that is on PATH.");
+                var advice = processes.Find(instance => instance.Program == program)!.InstallationAdvice
+                    ?? "Give the path of an existing file, or a name that is on PATH.";
+                problems.Add($"The program '{program}' of {instanceNames} was not found. {advice}");
             }
             else if (!SearchPath.IsExecutable(path))
             {

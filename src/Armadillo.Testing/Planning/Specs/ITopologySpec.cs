@@ -46,6 +46,15 @@ public interface ITopologySpec
     [EditorBrowsable(EditorBrowsableState.Never)]
     IReadOnlyList<string> FindInputFiles() => [];
 
+    /// <summary>
+    /// Finds an executable of the kit's server on this machine, as the kit does with this spec. <c>[RequiresTool]</c> asks the specs that
+    /// kits declare with <c>[assembly: UpCommand]</c>. Default: none.
+    /// </summary>
+    /// <param name="name">The name of any executable.</param>
+    /// <returns>Its path; <see langword="null"/> when it is not installed, or does not belong to the kit.</returns>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    string? FindProgram(string name) => null;
+
     /// <summary>Adds the services of the kit, which build on <see cref="ITopologyAccessor"/>. Called once for each spec of a fixture. Default: none.</summary>
     void AddServices(IServiceCollection services)
     {

@@ -83,6 +83,10 @@ public sealed record InstanceSpec
     /// </summary>
     public IReadOnlyList<string> WithheldVariables { get; init; } = [];
 
+    /// <summary>What the message adds when the executable, or the container engine for its image, is missing. Default: nothing.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string? InstallationAdvice { get; init; }
+
     /// <summary>The ports. Default: one, named <c>main</c>.</summary>
     public IReadOnlyList<PortSpec> Ports { get; init; } = [PortSpec.Main];
 

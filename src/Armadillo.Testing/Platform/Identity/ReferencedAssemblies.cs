@@ -26,6 +26,19 @@ internal static class ReferencedAssemblies
         return files;
     }
 
+    /// <summary>Returns whether a file is an assembly that references another one directly.</summary>
+    public static bool References(string path, string other)
+    {
+        try
+        {
+            return _references.GetOrAdd(path, Read).Contains(other);
+        }
+        catch (BadImageFormatException)
+        {
+            return false;
+        }
+    }
+
     private static List<string> Read(string path)
     {
         using var reader = new PEReader(File.OpenRead(path));

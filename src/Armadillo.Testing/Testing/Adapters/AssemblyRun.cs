@@ -171,6 +171,12 @@ public sealed class AssemblyRun : IAsyncDisposable
                 + "and call SweepRacesAsync or SweepLostResponsesAsync in a test.");
         }
 
+        List<RequirementAttribute> allRequirements = [.. requirements, .. TestClasses.GetRequirements(testClass)];
+        if (FindMissingTool(allRequirements) is { } reason)
+        {
+            throw new TestSkippedException(reason);
+        }
+
         var setUp = SetUps.Find(testClass);
         SetUpScope.Leave();
         TestFixtures fixtures;
@@ -186,8 +192,17 @@ public sealed class AssemblyRun : IAsyncDisposable
         }
 
         Interlocked.Increment(ref _testCount);
-        return await TestScope.BeginAsync(this, run, fixtures, [.. requirements, .. TestClasses.GetRequirements(testClass)])
-            .ConfigureAwait(false);
+        return await TestScope.BeginAsync(this, run, fixtures, allRequirements).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns why a <see cref="RequiresToolAttribute"/> skips a test, or null. No fixture has to start for that.</summary>
+    /// <param name="testClass">The class of the test.</param>
+    /// <param name="method">Its method; <see langword="null"/> when it has none.</param>
+    public static string? FindMissingTool(Type testClass, MethodInfo? method)
+    {
+        ArgumentNullException.ThrowIfNull(testClass);
+        ICustomAttributeProvider?[] places = [method, testClass, testClass.Assembly];
+        return FindMissingTool(places.SelectMany(place => place?.GetCustomAttributes(typeof(RequiresToolAttribute), inherit: true) ?? []));
     }
 
     /// <summary>Stops everything that is still running.</summary>
@@ -223,6 +238,9 @@ public sealed class AssemblyRun : IAsyncDisposable
     internal void Remove(ITopologyFixture fixture) => ImmutableInterlocked.Update(ref _fixtures, all => all.Remove(fixture));
 
     /// <summary>The code that builds an application can give it the address of any servers that it knows, without a trace.</summary>
+    private static string? FindMissingTool(IEnumerable<object> requirements) =>
+        requirements.OfType<RequiresToolAttribute>().Select(tool => tool.FindSkipReason()).FirstOrDefault(reason => reason is not null);
+
     private void NotePossibleClient(ApplicationHost host)
     {
         var test = TestScope.Find(this);

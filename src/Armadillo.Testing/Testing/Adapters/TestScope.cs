@@ -27,6 +27,7 @@ public sealed class TestScope
     private readonly LocalFailurePoints _failurePoints;
     private TestBody? _body;
     private volatile TestScope? _successor;
+    private int _attemptCount;
 
     private TestScope(AssemblyRun assemblyRun, ITestRun run, TestFixtures fixtures)
     {
@@ -84,6 +85,15 @@ public sealed class TestScope
         previous._failurePoints.Successor = _failurePoints;
     }
 
+    /// <summary>Notes that the method of the calling test is about to run. A runner that retries runs it again in one scope.</summary>
+    public static void CountAttempt()
+    {
+        if (Find(_current.Value?._assemblyRun) is { } scope)
+        {
+            Interlocked.Increment(ref scope._attemptCount);
+        }
+    }
+
     /// <summary>Ends the set-up of the class, for a framework that runs it after the first test has begun.</summary>
     public async Task EndClassSetUpAsync()
     {
@@ -134,7 +144,7 @@ public sealed class TestScope
     {
         ArgumentNullException.ThrowIfNull(body);
         ArgumentNullException.ThrowIfNull(cancel);
-        _body = new TestBody(body, _run, Leases, _assemblyRun.Services.GetRequiredService<TimeProvider>());
+        _body = new TestBody(body, _run, Leases, Deadline.GetClock(_assemblyRun.Services.GetRequiredService<TimeProvider>()));
         return _body.WaitAsync(cancel);
     }
 
@@ -152,6 +162,7 @@ public sealed class TestScope
             await _body.WaitBrieflyAsync().ConfigureAwait(false);
         }
 
+        ReportAttempts();
         var end = new TestEnd(outcome, failure);
         var points = _failurePoints.Set.Points;
         await _failurePoints.Set.RemoveAsync(points, CancellationToken.None).ConfigureAwait(false);
@@ -293,6 +304,18 @@ public sealed class TestScope
             {
                 throw new TestSkippedException(skipReason);
             }
+        }
+    }
+
+    private void ReportAttempts()
+    {
+        foreach (var lease in Leases.All.Where(lease => _attemptCount > 1 && !lease.WasResetOnRequest))
+        {
+            var remedy = lease.Resources.Count > 0
+                ? "To start each one from the baseline, ask for the fixture instead of an isolated resource, and call its ResetAsync first."
+                : "To start each one from the baseline, call the fixture's ResetAsync at the beginning of the test.";
+            var cause = FormattableString.Invariant($"the test has run {_attemptCount} times without a reset");
+            lease.Report($"warning: {cause}, so a retry has found the data of earlier attempts. {remedy}");
         }
     }
 

@@ -360,14 +360,23 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     private ITopologySpec CreateConfiguredSpec(IServiceProvider services)
     {
-        var spec = Configure(CreateSpec(services));
+        var created = CreateSpec(services);
+        var spec = Configure(created);
         if (_isInitialSpecUnused)
         {
             throw new InvalidOperationException(
                 $"{nameof(InitialSpec)} has no effect on {GetType().Name}, which creates its own. Override {nameof(Configure)}.");
         }
 
-        return spec;
+        // A null or a spec of another type is reported later.
+        if (spec?.GetType() != created.GetType())
+        {
+            return spec!;
+        }
+
+        var configuration = services.GetRequiredService<ArmadilloConfiguration>();
+        return ServerChoices.PreferCode(spec, isConfigured: property =>
+            configuration.HasValueFor(spec, property.Name) && Equals(property.GetValue(spec), property.GetValue(created)));
     }
 
     private Task StopAsync()

@@ -26,6 +26,9 @@ public abstract class UpCommandAttribute : Attribute
     /// <summary>Adds the kit's sections of configuration and its services.</summary>
     internal abstract void AddServices(IServiceCollection services);
 
+    /// <summary>Returns the spec as the settings alone describe it, or the default one if they cannot be used.</summary>
+    internal abstract ITopologySpec CreateConfiguredSpec();
+
     /// <summary>Creates the spec with all configured values, then those of the options.</summary>
     /// <param name="services">Has the kit's services.</param>
     /// <param name="options">Values of the options by name.</param>
@@ -75,6 +78,22 @@ public class UpCommandAttribute<TSpec>(string word) : UpCommandAttribute(word)
         TSpec.AddConfigurationSections(services);
         new TSpec().AddServices(services);
         ConfigureServices(services);
+    }
+
+    internal sealed override ITopologySpec CreateConfiguredSpec()
+    {
+        var services = new ServiceCollection().AddArmadilloSection<ArmadilloOptions>("");
+        TSpec.AddConfigurationSections(services);
+        using var provider = services.BuildServiceProvider();
+        try
+        {
+            return provider.GetConfiguredSpec<TSpec>();
+        }
+        catch (ConfigurationException)
+        {
+            // A fixture reports that when it starts.
+            return new TSpec();
+        }
     }
 
     internal sealed override TopologySpec CreateSpec(IServiceProvider services, IReadOnlyDictionary<string, string> options)

@@ -1,0 +1,33 @@
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.MariaDb.Clients;
+
+namespace Armadillo.Testing.MariaDb;
+
+/// <summary>Chooses between the installed MariaDB or MySQL and the fallback image.</summary>
+internal static class MariaDbProduct
+{
+    private static readonly ServerProduct _mySql = new("MySQL", "MariaDb", "mysql:8.4")
+    {
+        HomebrewFormula = "mysql@8.4",
+        OldestVersion = new Version(8, 4),
+    };
+
+    public static TopologySpec ChooseServer(MariaDbSpec spec, string image)
+    {
+        var isMySql = image.Split('/')[^1].Contains("mysql", StringComparison.Ordinal);
+        var installed = InstalledProgram.TryFind(spec.Executable ?? (isMySql ? "mysqld" : "mariadbd"));
+
+        // MariaDB's packages have a link or a copy with the name of MySQL's server.
+        var isOtherProduct = isMySql && installed is not null && InstalledProgram.TryFindBeside(installed, "mariadbd") is not null;
+        var choice = (isMySql ? _mySql : ProgramSearch.MariaDb).Choose(image, isOtherProduct ? null : installed);
+        var chosen = spec with { FallbackImage = null, Image = choice.Image, Executable = choice.GetExecutable(spec.Executable) };
+        return choice.Explain(chosen.ToTopologySpec());
+    }
+
+    /// <inheritdoc cref="ITopologySpec.FindProgram"/>
+    public static string? FindProgram(MariaDbSpec spec, string name)
+    {
+        var isOwn = name.StartsWith("mariadb", StringComparison.Ordinal) || name.StartsWith("mysql", StringComparison.Ordinal);
+        return isOwn ? ProgramSearch.FindBeside(spec.Executable, name) : null;
+    }
+}

@@ -1,0 +1,21 @@
+using Armadillo.Testing.Kits;
+
+namespace Armadillo.Testing.MongoDb.Specs;
+
+/// <summary>Chooses between the installed MongoDB and the fallback image.</summary>
+internal static class MongoDbProduct
+{
+    public static ServerProduct Product { get; } = new("MongoDB", "MongoDb", "mongo:8")
+    {
+        HomebrewFormula = "mongodb/brew/mongodb-community",
+        HasExistingServer = false,
+        OldestVersion = new Version(5, 0),
+    };
+
+    public static TopologySpec ChooseServer(MongoDbSpec spec, string image)
+    {
+        var choice = Product.Choose(image, InstalledProgram.TryFind(spec.Executable ?? "mongod"));
+        var chosen = spec with { FallbackImage = null, Image = choice.Image, Executable = choice.GetExecutable(spec.Executable) };
+        return choice.Explain(chosen.ToTopologySpec());
+    }
+}

@@ -1,0 +1,54 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Armadillo.Testing.Kits;
+using Armadillo.Testing.Postgres.Programs;
+
+namespace Armadillo.Testing.Postgres.Specs;
+
+/// <summary>Chooses between the installed PostgreSQL and the fallback image.</summary>
+internal static partial class PostgresProduct
+{
+    private static ServerProduct Product => PostgresInstallation.Product;
+
+    public static TopologySpec ChooseServer(PostgresSpec spec, string image)
+    {
+        var tagged = VersionOfExtensionImage().Match(image) is { Success: true } match ? match.Value : Product.GetSeries(image);
+        var version = spec.Version ?? (int.TryParse(tagged, CultureInfo.InvariantCulture, out var number) ? number : null);
+        var installation = TryFind(spec with { Version = version }) ?? TryFind(spec with { Version = null });
+        var choice = Product.Choose(image, installation?.ServerPath, _ => Format(installation?.Version), Format(version));
+        spec = spec with { FallbackImage = null };
+        var chosen = choice.Image is not null
+            ? spec with { Image = image, ImageVersion = spec.Version, Version = null, ProgramDirectory = null, Executable = null }
+            : spec with { Version = installation!.Version };
+        return choice.Explain(chosen.ToTopologySpec());
+    }
+
+    /// <inheritdoc cref="ITopologySpec.FindProgram"/>
+    public static string? FindProgram(PostgresSpec spec, string name)
+    {
+        if (name == "pgbouncer")
+        {
+            return InstalledProgram.TryFind(name);
+        }
+
+        return TryFind(spec with { Image = null, ExistingServer = null })?.GetPath(name) is { } path && File.Exists(path) ? path : null;
+    }
+
+    private static string? Format(int? version) => version?.ToString(CultureInfo.InvariantCulture);
+
+    private static PostgresInstallation? TryFind(PostgresSpec spec)
+    {
+        try
+        {
+            return spec.FindInstallation();
+        }
+        catch (SpecException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Matches the version of the server in a tag that begins with that of an extension, such as <c>0.8.0-pg17</c>.</summary>
+    [GeneratedRegex("(?<=:([^/:]*[-_.])?pg)[0-9]+(?=[^/:]*($|@))", RegexOptions.ExplicitCapture)]
+    private static partial Regex VersionOfExtensionImage();
+}

@@ -1,0 +1,104 @@
+using System.Diagnostics;
+using System.IO.Compression;
+using Armadillo.Testing.FailureData;
+using Armadillo.Testing.Postgres.Records;
+using Armadillo.Testing.Tests.Baselines;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Npgsql;
+
+namespace Armadillo.Testing.Postgres.Tests;
+
+public sealed class FailedTestDataTests : IAsyncLifetime
+{
+    private const string Change =
+        "UPDATE products SET stock = 9 WHERE id = 1; DELETE FROM products WHERE id = 2; INSERT INTO orders VALUES ('tea')";
+
+    private static readonly string[] _rows =
+        ["changed products  id=1, stock: 10 -> 9", "removed products  id=2, stock=10", "added   orders  product=tea"];
+
+    private readonly TestSeries<Shop> _series = new(() => new Shop());
+
+    private TestOptions Options => _series.Fixture.Services.GetRequiredService<IOptions<TestOptions>>().Value;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await _series.DisposeAsync();
+        Directory.Delete(_series.Fixture.Bundles, recursive: true);
+    }
+
+    [Fact]
+    public async Task The_output_and_the_bundle_have_the_rows_of_a_failed_test_and_of_no_other()
+    {
+        var passed = await _series.RunAsync(() => ExecuteAsync("INSERT INTO orders VALUES ('earlier')"));
+        var exclusive = await FailAsync(Change);
+        using var bundle = ZipFile.OpenRead(Assert.Single(Directory.GetFiles(_series.Fixture.Bundles)));
+        using var file = new StreamReader(bundle.GetEntry("changed-rows-of-postgres.txt")!.Open());
+        var isolated = await _series.RunFailingAsync<TestDatabase>(database => database.ExecuteAsync(Change));
+        var rolledBack = await FailAsync($"BEGIN; {Change}; ROLLBACK");
+        Options.ShowChangedRows = false;
+        var turnedOff = await FailAsync(Change);
+
+        Assert.All([exclusive, isolated, await file.ReadToEndAsync()], text =>
+        {
+            Assert.Contains("the test has changed 3 rows of ", text, StringComparison.Ordinal);
+            Assert.All(_rows, row => Assert.Contains(row, text, StringComparison.Ordinal));
+        });
+        Assert.Contains("the test has changed no row of postgres", rolledBack, StringComparison.Ordinal);
+        Assert.All([passed, turnedOff], text => Assert.DoesNotContain("the test has changed", text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_command_of_a_paused_test_reaches_its_own_database_without_showing_the_password()
+    {
+        await _series.Fixture.StartAsync();
+        var server = _series.Fixture.GetServer<PostgresServer>();
+        await using var database = await server.CreateDatabaseAsync();
+        using var commands = new ConnectCommandLines(_series.Fixture.Bundles);
+
+        var line = await commands.WriteAsync(new PostgresRecords(server, database).GetConnectCommand());
+
+        var start = new ProcessStartInfo("sh", ["-c", $"{line} -XAtwc 'SELECT current_database()' 2>&1"]) { RedirectStandardOutput = true };
+        using var shell = Process.Start(start)!;
+        Assert.Equal(database.Name, (await shell.StandardOutput.ReadToEndAsync()).Trim());
+        Assert.DoesNotContain(database.Password, line, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_server_maps_no_file_of_the_shared_memory_directory_which_a_kill_would_leave()
+    {
+        await _series.Fixture.StartAsync();
+
+        var maps = await File.ReadAllTextAsync($"/proc/{_series.Fixture.GetServer<PostgresServer>().Instance.ProcessId}/maps");
+
+        Assert.Contains("/pg_dynshmem/", maps, StringComparison.Ordinal);
+        Assert.DoesNotContain("/dev/shm/", maps, StringComparison.Ordinal);
+    }
+
+    private Task<string> FailAsync(string sql) => _series.RunFailingAsync(async () =>
+    {
+        await ExecuteAsync(sql);
+        Assert.Fail("on purpose");
+    });
+
+    private async Task ExecuteAsync(string sql)
+    {
+        await using var source = NpgsqlDataSource.Create(_series.Fixture.ConnectionString);
+        await using var command = source.CreateCommand(sql);
+        await command.ExecuteNonQueryAsync();
+    }
+
+    private sealed class Shop() : PostgresFixture(SqlMigration.FromSql("""
+        CREATE TABLE orders (product text);
+        CREATE TABLE products (id int PRIMARY KEY, stock int);
+        INSERT INTO products SELECT n, 10 FROM generate_series(1, 3) n
+        """))
+    {
+        public string Bundles { get; } = Directory.CreateTempSubdirectory("armadillo-bundles-").FullName;
+
+        protected override void ConfigureServices(IServiceCollection services) =>
+            services.Configure<TestOptions>(options => options.BundleDirectory = Bundles);
+    }
+}

@@ -24,6 +24,15 @@ public sealed class ApplicationBreakTests
     }
 
     [Fact]
+    public void The_heartbeat_of_an_idle_web_application_is_evidence_but_the_last_wake_ups_of_two_threads_are_not()
+    {
+        RuntimeWakeUps[] samples = [new(5, 0, 0), new(5, 1, 0), new(5, 2, 0), new(5, 2, 1), new(5, 2, 2), new(5, 2, 3)];
+        var evidence = new RunningEvidence();
+
+        Assert.Equal([false, false, false, false, false, true], samples.Select(evidence.IsRunning));
+    }
+
+    [Fact]
     public void A_process_whose_debugger_thread_is_unknown_never_counts_as_running()
     {
         var evidence = new RunningEvidence();

@@ -24,7 +24,7 @@ internal static class ManagedDebugging
     public static RuntimeWakeUps CountWakeUps(int pid)
     {
         const string Counter = "voluntary_ctxt_switches:";
-        long debugger = 0, timer = 0;
+        long debugger = 0, timer = 0, heartbeat = 0;
         foreach (var thread in HostPlatform.IsWindows ? [] : List(pid, "task"))
         {
             var lines = Read(() => File.ReadAllText($"{thread}/status")).Split('\n');
@@ -33,10 +33,11 @@ internal static class ManagedDebugging
                 var count = long.Parse(line.AsSpan(Counter.Length), CultureInfo.InvariantCulture);
                 debugger += lines[0] == "Name:\t.NET Debugger" ? count : 0;
                 timer += lines[0] == "Name:\t.NET Timer" ? count : 0;
+                heartbeat += lines[0] == "Name:\tKestrel Timer" ? count : 0;
             }
         }
 
-        return new RuntimeWakeUps(debugger, timer);
+        return new RuntimeWakeUps(debugger, timer, heartbeat);
     }
 
     private static string[] List(int pid, string directory)
@@ -56,7 +57,8 @@ internal static class ManagedDebugging
     }
 }
 
-/// <summary>How often two threads of the runtime have woken up.</summary>
+/// <summary>How often some threads of a .NET process have woken up.</summary>
 /// <param name="Debugger">The thread that suspends the others for a debugger, and answers its questions.</param>
 /// <param name="Timer">The thread that fires timers. It runs managed code, so a break stops it.</param>
-internal readonly record struct RuntimeWakeUps(long Debugger, long Timer);
+/// <param name="Heartbeat">The thread with which Kestrel checks its connections each second. A break stops it too.</param>
+internal readonly record struct RuntimeWakeUps(long Debugger, long Timer, long Heartbeat = 0);

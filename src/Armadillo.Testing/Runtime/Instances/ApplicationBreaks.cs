@@ -65,25 +65,27 @@ internal static class ApplicationBreaks
 /// <summary>Decides whether a debugged process provably runs. Each action of the debugger may have begun a break.</summary>
 internal sealed class RunningEvidence
 {
-    /// <summary>During a break, the timer thread can wake up once more before it is stopped, and two samples may see that.</summary>
+    /// <summary>During a break, a managed thread can wake up once more before it is stopped, and two samples may see that.</summary>
     private const int RequiredSamples = 3;
 
     private RuntimeWakeUps? _last;
-    private int _sampleCount;
+    private int _timerSamples;
+    private int _heartbeatSamples;
 
     public bool IsRunning(RuntimeWakeUps sample)
     {
         // Without a count for the debugger's thread, a break would go unnoticed.
         if (_last is not { } last || sample.Debugger != last.Debugger || sample.Debugger == 0)
         {
-            _sampleCount = 0;
+            (_timerSamples, _heartbeatSamples) = (0, 0);
         }
-        else if (sample.Timer != last.Timer)
+        else
         {
-            _sampleCount++;
+            _timerSamples += sample.Timer == last.Timer ? 0 : 1;
+            _heartbeatSamples += sample.Heartbeat == last.Heartbeat ? 0 : 1;
         }
 
         _last = sample;
-        return _sampleCount >= RequiredSamples;
+        return Math.Max(_timerSamples, _heartbeatSamples) >= RequiredSamples;
     }
 }

@@ -36,6 +36,9 @@ internal sealed class FileBaseline(FileServer server) : ServerBaseline(server.To
 {
     private IReadOnlyList<string> _names = [];
 
+    /// <summary>What it claims to have spent on the file <c>row-large</c>.</summary>
+    public static TimeSpan LargeRowTime { get; } = TimeSpan.FromHours(1);
+
     public override bool IsOutdated => server.Names.Except(_names).Contains("uncapturable");
 
     public override Task CaptureAsync(CancellationToken cancellationToken)
@@ -55,6 +58,7 @@ internal sealed class FileBaseline(FileServer server) : ServerBaseline(server.To
         foreach (var name in added["row"])
         {
             File.Delete(server.GetPath(name));
+            NoteCost($"{name} was deleted", name == "row-large" ? LargeRowTime : TimeSpan.Zero);
         }
 
         return added["failing"].Any()

@@ -29,19 +29,53 @@ public sealed class TimeSummaryTests
         Assert.Contains("Tests:ClassSetUps=Shared", line, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(40, 0, "[Shop] resets took 30% of the run (12.0 s), 9.0 s of that because table orders was reloaded. Seed less.")]
+    [InlineData(10, 24, "[Shop] resets took 50% of the run (12.0 s), 9.0 s of that because table orders was reloaded. Seed less.")]
+    [InlineData(48, 0, null)]
+    [InlineData(10, 100, null)]
+    public void Resets_that_take_over_a_quarter_of_a_run_get_their_largest_cost(int runSeconds, int parallelTestSeconds, string? expected)
+    {
+        var summary = new TimeSummary();
+        summary.CountTest(TimeSpan.FromSeconds(parallelTestSeconds));
+        summary.CountReset("Shop", TimeSpan.FromSeconds(3));
+        summary.AddSlowReset("Shop", new TimeLoss("the schema changed", "Add the line."), TimeSpan.FromSeconds(3));
+        for (var reset = 0; reset < 9; reset++)
+        {
+            summary.CountReset("Shop", TimeSpan.FromSeconds(1));
+            summary.AddCost("Shop", new TimeLoss("table orders was reloaded", "Seed less."), TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal(expected, summary.Describe(TimeSpan.FromSeconds(runSeconds)).SingleOrDefault());
+    }
+
+    [Fact]
+    public async Task The_summary_names_the_cost_that_a_kit_has_reported()
+    {
+        await using var tests = new TestSeries<FileSystem>(() => new FileSystem());
+
+        await tests.RunAsync(() => tests.Fixture.Files.Write("row-large"));
+        tests.Run.TimeSummary.CountReset("FileSystem", FileBaseline.LargeRowTime);
+
+        Assert.Contains("because row-large was deleted on files.", Assert.Single(tests.Run.DescribeTime()), StringComparison.Ordinal);
+
+        // Otherwise the end of the run would print the line.
+        tests.Run.TimeSummary.CountTest(10 * FileBaseline.LargeRowTime);
+    }
+
     private static List<string> Describe(int resetCount, int slowCount, double secondsEach, TimeLoss? loss = null)
     {
         loss ??= new TimeLoss("the schema changed", "Add the line.");
         var summary = new TimeSummary();
         for (var reset = 0; reset < resetCount; reset++)
         {
-            summary.CountReset("Shop");
+            summary.CountReset("Shop", TimeSpan.FromSeconds(reset < slowCount ? secondsEach : 0));
             if (reset < slowCount)
             {
                 summary.AddSlowReset("Shop", loss, TimeSpan.FromSeconds(secondsEach));
             }
         }
 
-        return summary.Describe();
+        return summary.Describe(runTime: TimeSpan.FromSeconds(60));
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Diagnostics;
 using System.Reflection;
 using Armadillo.Testing.Callbacks;
 using Armadillo.Testing.ContinuousIntegration;
@@ -25,6 +26,7 @@ public sealed class AssemblyRun : IAsyncDisposable
     // Test frameworks create fixtures without passing them anything, so the run flows with the execution context.
     private static readonly AsyncLocal<AssemblyRun?> _current = new();
 
+    private readonly long _startTimestamp = Stopwatch.GetTimestamp();
     private readonly ServiceProvider _services;
     private readonly ApplicationFactories _applications;
     private readonly ConcurrentDictionary<Assembly, IReadOnlyCollection<Type>> _assemblyFixtureTypes = [];
@@ -224,9 +226,12 @@ public sealed class AssemblyRun : IAsyncDisposable
         await problems.TryAsync(SharedTestBeds.StopAsync).ConfigureAwait(false);
         await problems.TryAsync(() => _services.DisposeAsync().AsTask()).ConfigureAwait(false);
         CiReport.WriteSummary();
-        TimeSummary.Describe().ForEach(ConsoleLine.Write);
+        DescribeTime().ForEach(ConsoleLine.Write);
         problems.ThrowIfAny();
     }
+
+    /// <summary>Returns the lines that say where the run has lost time so far.</summary>
+    internal List<string> DescribeTime() => TimeSummary.Describe(Stopwatch.GetElapsedTime(_startTimestamp));
 
     /// <summary>Returns when a wait ends that belongs to no topology.</summary>
     internal Deadline GetDeadline(TimeSpan timeout) => IsDebugging || timeout == Timeout.InfiniteTimeSpan ? Deadline.Never : Deadline.After(

@@ -1,3 +1,5 @@
+using Armadillo.Testing.Kits;
+
 namespace Armadillo.Testing.Baselines;
 
 /// <summary>What a reset did besides the fast path.</summary>
@@ -5,6 +7,12 @@ internal sealed class ResetReport
 {
     /// <summary>Sentences for the output of the test; none after a plain fast reset.</summary>
     public List<string> Lines { get; } = [];
+
+    /// <summary>What the fast path was spent on. The servers take it at the same time, so their costs overlap.</summary>
+    public List<ResetCost> Costs { get; } = [];
+
+    /// <summary>How long the fast path took on all servers together.</summary>
+    public TimeSpan FastPathTime { get; set; }
 
     /// <summary>Whether a server took the slow path.</summary>
     public bool WasSlow => SlowReason is not null;
@@ -22,6 +30,21 @@ internal sealed class ResetReport
     public InstanceCrashedException? Crash { get; set; }
 
     public bool NeedsFreshTopology => FreshTopologyReason is not null;
+
+    /// <summary>Adds the costs that the kit of a server has named, and the rest of the time of its fast path.</summary>
+    public void AddCosts(ServerBaseline server, TimeSpan time)
+    {
+        foreach (var cost in server.TakeCosts())
+        {
+            Costs.Add(cost with { Cause = $"{cost.Cause} on {server.Instance.Name}" });
+            time -= cost.Time;
+        }
+
+        if (time > TimeSpan.Zero)
+        {
+            Costs.Add(new ResetCost($"each reset checks and restores {server.Instance.Name}", time));
+        }
+    }
 
     public void RequestFreshTopology(string reason)
     {

@@ -220,10 +220,15 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
         IEnumerable<ServerBaseline> candidates, ResetReport report, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var limit = Deadline.After(timeout, Topology.Parts.Services.Time).CreateTokenSource(cancellationToken);
+        var begin = Stopwatch.GetTimestamp();
 
         // A server that is stopped because it depends on another one has its turn after the restart.
         var results = await Task.WhenAll(candidates.Where(server => server is DataDirectoryBaseline || server.Instance.Parts.HasProcess)
-            .Select(async server => (Server: server, Reason: await TryAsync(server).ConfigureAwait(false)))).ConfigureAwait(false);
+            .Select(async server =>
+                (Server: server, Reason: await TryAsync(server).ConfigureAwait(false), Time: Stopwatch.GetElapsedTime(begin))))
+            .ConfigureAwait(false);
+        report.FastPathTime += Stopwatch.GetElapsedTime(begin);
+        Array.ForEach(results, result => report.AddCosts(result.Server, result.Time));
         report.Lines.AddRange([.. results.SelectMany(result => result.Server.TakeNotes()).Except(report.Lines)]);
         return results.Where(result => result.Reason is not null).ToDictionary(result => result.Server, result => result.Reason!);
 

@@ -21,6 +21,7 @@ public abstract class ServerBaseline
 {
     private readonly List<string> _notes = [];
     private readonly List<string> _warnings = [];
+    private readonly List<ResetCost> _costs = [];
     private readonly HashSet<string> _keptObjects = [];
 
     /// <summary>
@@ -192,6 +193,17 @@ public abstract class ServerBaseline
         }
     }
 
+    /// <summary>Returns the costs that were noted since the last call.</summary>
+    internal IReadOnlyList<ResetCost> TakeCosts()
+    {
+        lock (_notes)
+        {
+            List<ResetCost> costs = [.. _costs];
+            _costs.Clear();
+            return costs;
+        }
+    }
+
     /// <summary>
     /// Copies the data directory for the default <see cref="RestoreAsync"/>. The server is suspended meanwhile and keeps its
     /// connections, so the copy is what a kill would leave. Where no such copy can be made, the slow path is a fresh topology.
@@ -220,6 +232,22 @@ public abstract class ServerBaseline
         lock (_notes)
         {
             _notes.Add(text);
+        }
+    }
+
+    /// <summary>
+    /// Reports what a part of the fast path was spent on. When resets take over a quarter of a run, its summary names the largest cost.
+    /// </summary>
+    /// <param name="cause">
+    /// A clause that follows "because", for example <c>table orders was reloaded</c>. The times of equal texts are added up.
+    /// </param>
+    /// <param name="time">How long that part took.</param>
+    protected void NoteCost(string cause, TimeSpan time)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(cause);
+        lock (_notes)
+        {
+            _costs.Add(new ResetCost(cause, time));
         }
     }
 
@@ -278,3 +306,8 @@ public abstract class ServerBaseline
     private bool IsApplication(Instance instance) =>
         Dependents.IsApplication(Topology, instance) && !Topology.Activity.IsKitServer(instance);
 }
+
+/// <summary>A part of the time of a reset.</summary>
+/// <param name="Cause">A clause that follows "because".</param>
+/// <param name="Time">How long the part took.</param>
+internal sealed record ResetCost(string Cause, TimeSpan Time);

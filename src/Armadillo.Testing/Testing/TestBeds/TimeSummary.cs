@@ -14,11 +14,36 @@ internal sealed class TimeSummary
     private readonly List<(string Fixture, TimeLoss Loss, TimeSpan Time)> _slowResets = [];
     private readonly List<(string Fixture, TimeLoss Loss, TimeSpan Time)> _slowStarts = [];
 
-    public void CountReset(string fixture)
+    /// <summary>What the time of all resets was spent on.</summary>
+    private readonly Dictionary<(string Fixture, TimeLoss Loss), TimeSpan> _costs = [];
+    private TimeSpan _resetTime;
+    private TimeSpan _testTime;
+
+    /// <summary>Counts a test that was followed by a reset.</summary>
+    /// <param name="time">How long it had the servers, including the reset.</param>
+    public void CountTest(TimeSpan time)
+    {
+        lock (_lock)
+        {
+            _testTime += time;
+        }
+    }
+
+    public void CountReset(string fixture, TimeSpan time)
     {
         lock (_lock)
         {
             _resetCounts[fixture] = _resetCounts.GetValueOrDefault(fixture) + 1;
+            _resetTime += time;
+        }
+    }
+
+    /// <summary>Adds what a part of a reset was spent on.</summary>
+    public void AddCost(string fixture, TimeLoss loss, TimeSpan time)
+    {
+        lock (_lock)
+        {
+            _costs[(fixture, loss)] = _costs.GetValueOrDefault((fixture, loss)) + time;
         }
     }
 
@@ -27,6 +52,7 @@ internal sealed class TimeSummary
         lock (_lock)
         {
             _slowResets.Add((fixture, loss, time));
+            AddCost(fixture, loss, time);
         }
     }
 
@@ -39,9 +65,11 @@ internal sealed class TimeSummary
     }
 
     /// <summary>Returns a line for each cause; none for a healthy run.</summary>
-    public List<string> Describe()
+    /// <param name="runTime">How long the run took.</param>
+    public List<string> Describe(TimeSpan runTime)
     {
         var lines = new List<string>();
+        var named = new List<(string Fixture, TimeLoss Loss)>();
         lock (_lock)
         {
             foreach (var (fixture, loss, count, time) in Add(_slowResets))
@@ -51,7 +79,13 @@ internal sealed class TimeSummary
                 if (loss.IsAlwaysAvoidable || (count >= MinSlowResets && count * 3 >= total))
                 {
                     lines.Add(Format(fixture, $"{count} of {total} resets were slow", time, loss));
+                    named.Add((fixture, loss));
                 }
+            }
+
+            if (DescribeLargestCost(runTime, named) is { } largestCost)
+            {
+                lines.Add(largestCost);
             }
 
             foreach (var (fixture, loss, _, time) in Add(_slowStarts))
@@ -61,6 +95,30 @@ internal sealed class TimeSummary
         }
 
         return lines;
+    }
+
+    /// <summary>Returns a line if resets took over a quarter of the run, unless their largest cost has been named already.</summary>
+    private string? DescribeLargestCost(TimeSpan runTime, List<(string Fixture, TimeLoss Loss)> named)
+    {
+        // The resets of several topologies overlap, and so do their tests.
+        var whole = runTime > _testTime ? runTime : _testTime;
+        if (_costs.Count == 0 || _resetTime < _noticeableTime || _resetTime <= whole / 4)
+        {
+            return null;
+        }
+
+        var ((fixture, loss), time) = _costs.MaxBy(cost => cost.Value);
+        if (named.Contains((fixture, loss)))
+        {
+            return null;
+        }
+
+        var share = Math.Min(100, 100 * _resetTime / whole);
+        var part = Math.Min(time.TotalSeconds, _resetTime.TotalSeconds);
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"[{fixture}] resets took {share:0}% of the run ({_resetTime.TotalSeconds:0.0} s), "
+            + $"{part:0.0} s of that because {loss.Cause}. {loss.Remedy}");
     }
 
     private static IEnumerable<(string Fixture, TimeLoss Loss, int Count, TimeSpan Time)> Add(

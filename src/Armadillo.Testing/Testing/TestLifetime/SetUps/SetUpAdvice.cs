@@ -19,6 +19,9 @@ internal static class SetUpAdvice
         IsAlwaysAvoidable = true,
     };
 
+    public static TimeLoss FastSwitch { get; } = new(
+        "the data of one class's set-up was replaced by that of another", $"Let the classes share their data with {Shared}.");
+
     public static string OnlyForItsTests(SetUp writer) =>
         $"the set-up of {writer.Name} wrote to the servers, and only its own tests see that. {ForAllClasses}";
 

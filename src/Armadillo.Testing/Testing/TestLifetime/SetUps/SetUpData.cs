@@ -147,10 +147,14 @@ internal sealed class SetUpData(BaselineStore store)
 
     private static void CountTime(TestBed testBed, ResetReport report, TimeSpan time)
     {
-        testBed.Summary?.CountReset(testBed.FixtureName);
+        testBed.Summary?.CountReset(testBed.FixtureName, time);
         if (report.WasSlow)
         {
             testBed.Summary?.AddSlowReset(testBed.FixtureName, SetUpAdvice.SlowSwitch, time);
+        }
+        else
+        {
+            testBed.Summary?.AddCost(testBed.FixtureName, SetUpAdvice.FastSwitch, time);
         }
     }
 

@@ -9,6 +9,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
 {
     private TopologyBaseline? _baseline;
     private IReadOnlyList<Instance> _runningInstances = [];
+    private long _beginTimestamp;
 
     private TimeSummary? Summary => lease.TestBed.Summary;
 
@@ -25,6 +26,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         await CaptureAsync(baseline, cancellationToken).ConfigureAwait(false);
         _runningInstances = [.. lease.Topology.Instances.Where(instance => instance.State == InstanceState.Running)];
         _baseline = baseline;
+        _beginTimestamp = Stopwatch.GetTimestamp();
         await baseline.Startup.SetOwnerAsync(CreateStartupOwner()).ConfigureAwait(false);
     }
 
@@ -82,6 +84,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         }
         finally
         {
+            Summary?.CountTest(Stopwatch.GetElapsedTime(_beginTimestamp));
             await baseline.Startup.SetOwnerAsync(null).ConfigureAwait(false);
         }
     }
@@ -116,20 +119,33 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         CancellationToken = lease.HasTest ? lease.Run.CancellationToken : CancellationToken.None,
     };
 
+    private void CountTime(ResetReport report, TopologyBaseline baseline, TimeSpan time)
+    {
+        var fixture = lease.TestBed.FixtureName;
+        Summary?.CountReset(fixture, time);
+        if (report.WasSlow)
+        {
+            Summary?.AddSlowReset(fixture, HideSecrets(TimeLosses.Explain(report, baseline)), time);
+            return;
+        }
+
+        foreach (var cost in report.Costs)
+        {
+            Summary?.AddCost(fixture, HideSecrets(TimeLosses.OfFastPath(cost.Cause)), cost.Time);
+        }
+
+        Summary?.AddCost(fixture, TimeLosses.Restarts, time - report.FastPathTime);
+
+        TimeLoss HideSecrets(TimeLoss loss) => loss with { Cause = lease.Topology.HideSecrets(loss.Cause) };
+    }
+
     private async Task ResetAsync(TopologyBaseline baseline, TestEnd end, CancellationToken cancellationToken)
     {
         var begin = Stopwatch.GetTimestamp();
         var report = await lease.Topology
             .CancelOnCrashAsync(token => baseline.Reset.RunAsync(_runningInstances, lease.CleanupTimeout / 2, token), cancellationToken)
             .ConfigureAwait(false);
-        Summary?.CountReset(lease.TestBed.FixtureName);
-        if (report.WasSlow)
-        {
-            var time = Stopwatch.GetElapsedTime(begin);
-            var loss = TimeLosses.Explain(report, baseline);
-            Summary?.AddSlowReset(lease.TestBed.FixtureName, loss with { Cause = lease.Topology.HideSecrets(loss.Cause) }, time);
-        }
-
+        CountTime(report, baseline, Stopwatch.GetElapsedTime(begin));
         if (report.FreshTopologyReason is { } reason)
         {
             lease.TestBed.RequestReplacement(reason);

@@ -9,6 +9,12 @@ internal static class TimeLosses
     public static TimeLoss NeverIdle { get; } = new(
         "the system never became idle", "The output of its first test names the ExcludeFromReset line to add.");
 
+    public static TimeLoss Restarts { get; } = new(
+        "applications or hosted services were restarted", "Restart only those that keep state in memory, and shorten their startup.");
+
+    public static TimeLoss OfFastPath(string cause) =>
+        new(cause, "Seed less data, or set TestsShareData on a fixture whose tests need no reset.");
+
     /// <summary>Explains a slow reset.</summary>
     public static TimeLoss Explain(ResetReport report, TopologyBaseline baseline)
     {

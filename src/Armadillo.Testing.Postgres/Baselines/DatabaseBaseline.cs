@@ -49,7 +49,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
     /// <summary>Those of the baseline: a sequence that a test has created or altered is undone with the schema.</summary>
     private IEnumerable<Relation> BlockSequences => _capturedRelations.Where(relation => relation.Kind == RelationKind.BlockSequence);
 
-    public async Task CaptureAsync(CancellationToken cancellationToken)
+    public async Task CaptureAsync(WalReader wal, CancellationToken cancellationToken)
     {
         var lent = await server.KeptConnections.BorrowAsync(name, cancellationToken).ConfigureAwait(false);
         await using var returnsConnection = lent.ConfigureAwait(false);
@@ -63,8 +63,8 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
         var checksums = await HashCatalogsAsync(connection, cancellationToken).ConfigureAwait(false);
         _schema = _capturedSchema = await DatabaseSchema
             .ReadAsync(connection, catalogs, checksums, server.Spec.KeepNewObjects, cancellationToken).ConfigureAwait(false);
-        await _rows.SaveAsync(connection, _relations.Where(relation => relation.Kind == RelationKind.Table), cancellationToken)
-            .ConfigureAwait(false);
+        var tables = _relations.Where(relation => relation.Kind == RelationKind.Table);
+        await _rows.SaveAsync(connection, tables, wal.IsAvailable, cancellationToken).ConfigureAwait(false);
         await _growth.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
         await _unwritable.CaptureAsync(connection, _relations, cancellationToken).ConfigureAwait(false);
         var sequences = _relations.Where(IsSequence).Concat(BlockSequences);
@@ -77,10 +77,15 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
     {
         (_relations, _schema) = (_capturedRelations, _capturedSchema);
         _keptObjects.Clear();
+        _rows.LargeTables.ForEach(table => table.OnRestored());
     }
 
     /// <summary>Notes that the server has started again. After a crash, sequences are ahead of the values that were handed out.</summary>
-    public void OnRestarted(WalReader wal) => wal.Add(id, _relations.Where(IsSequence).Select(sequence => sequence.File));
+    public void OnRestarted(WalReader wal)
+    {
+        wal.Add(id, _relations.Where(IsSequence).Select(sequence => sequence.File));
+        _rows.LargeTables.ForEach(table => table.OnRestarted());
+    }
 
     /// <summary>Remembers how far the block sequences have advanced, before the slow path discards the database.</summary>
     public async Task RememberBlockSequencesAsync(CancellationToken cancellationToken)
@@ -113,11 +118,12 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
     /// <summary>Undoes the changes that the reader has found in this database.</summary>
     /// <param name="wal">The reader; it has read the log after the test.</param>
     /// <param name="resetConnection">The connection to this database.</param>
+    /// <param name="slowPath">Says when the slow path is faster; null when it must not be chosen for that reason.</param>
     /// <param name="note">Gets what the output of the test should say.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
     public async Task<string?> TryResetAsync(
-        WalReader wal, ResetConnection resetConnection, Action<string> note, CancellationToken cancellationToken)
+        WalReader wal, ResetConnection resetConnection, SlowPathCost? slowPath, Action<string> note, CancellationToken cancellationToken)
     {
         if (_foreignStorage is not null)
         {
@@ -159,7 +165,18 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
 
         if (locked.Count > 0)
         {
-            await RewriteAsync(connection, transaction, locked, cancellationToken).ConfigureAwait(false);
+            var blocks = wal.TakeBlocks(id);
+            _rows.LargeTables.ForEach(table => table.NoteWrites(blocks));
+            var tables = locked.FindAll(relation => !IsSequence(relation));
+            var plan = await _rows.PlanAsync(connection, tables, transaction.IsBusy, cancellationToken).ConfigureAwait(false);
+            if (slowPath is not null && await slowPath.IsLowerAsync(plan, cancellationToken).ConfigureAwait(false))
+            {
+                var most = plan.Undone.MaxBy(changes => changes.Cost)!;
+                return $"the test changed {Math.Max(most.Missing.Count, most.Surplus.Count)} rows of table {most.Table.Table.Name} "
+                    + $"in database {name}, and undoing them would take longer";
+            }
+
+            await RewriteAsync(connection, transaction, locked, plan, cancellationToken).ConfigureAwait(false);
         }
 
         foreach (var sequence in locked.Where(relation => IsSequence(relation) && transaction.IsBusy(relation)))
@@ -241,12 +258,13 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
     }
 
     private async Task RewriteAsync(
-        NpgsqlConnection connection, ResetTransaction transaction, List<Relation> relations, CancellationToken cancellationToken)
+        NpgsqlConnection connection, ResetTransaction transaction, List<Relation> relations, RowPlan plan,
+        CancellationToken cancellationToken)
     {
         var sequences = relations.FindAll(relation => IsSequence(relation) && !transaction.IsBusy(relation));
         var tables = relations.FindAll(relation => !IsSequence(relation));
         var first = _sequences.BuildRestoreStatements(sequences).Prepend(ResetTransaction.PrepareWriting);
-        await _rows.RestoreAsync(connection, first, tables, cancellationToken).ConfigureAwait(false);
+        await _rows.RestoreAsync(connection, first, plan, cancellationToken).ConfigureAwait(false);
         var storage = await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
 
         // RESTART has given the sequences new files.

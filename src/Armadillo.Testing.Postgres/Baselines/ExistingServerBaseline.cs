@@ -5,13 +5,15 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Baselines;
 
 /// <summary>
-/// The baseline of the topology's own databases on a server that others run. The fast path rewrites all their tables. The slow path
+/// The baseline of the topology's own databases on a server that others run. The fast path compares all their tables. The slow path
 /// replaces them by copies, which can be made only while no application is connected; without them, it is a fresh topology.
 /// </summary>
 internal sealed class ExistingServerBaseline(PostgresServer server) : PostgresBaseline(server)
 {
     private readonly HashSet<uint> _reportedDatabases = [];
     private string? _snapshotObstacle;
+
+    protected override bool MayRestoreForSpeed => base.MayRestoreForSpeed && _snapshotObstacle is null;
 
     private RunDatabases RunDatabases => ((PostgresLease)Instance.Plan.Lease!).Databases;
 

@@ -63,6 +63,9 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
     protected string TestDatabaseIds => SelectTestDatabases(server, _keptDatabases, "oid");
 
+    /// <summary>Whether the slow path may be chosen because it is faster. It would also reset what the spec excludes.</summary>
+    protected virtual bool MayRestoreForSpeed => MayChooseSlowPath && server.Exclusions.IsEmpty;
+
     /// <summary>Identifies the launch of the server. An existing server has only one.</summary>
     private object CurrentRun => Instance.GetLastRun() ?? Instance;
 
@@ -130,7 +133,9 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             return $"the test restarted it, so {stopped.Instance.Name} may have diverged";
         }
 
-        return await TryResetDataAsync(cancellationToken).ConfigureAwait(false)
+        var databases = _databases.Select(database => database.Id).Concat(_closedDatabases.Keys);
+        var slowPath = MayRestoreForSpeed ? new SlowPathCost(Client, databases, _transactions) : null;
+        return await TryResetDataAsync(slowPath, cancellationToken).ConfigureAwait(false)
             ?? await FindLaggingReplicaAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -154,7 +159,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         _databases.ForEach(database => database.OnRestored());
 
         // The snapshot is what a crash leaves: unlogged tables are empty, and applications must not start like that.
-        if (await TryResetDataAsync(cancellationToken).ConfigureAwait(false) is { } reason)
+        if (await TryResetDataAsync(slowPath: null, cancellationToken).ConfigureAwait(false) is { } reason)
         {
             throw new InvalidOperationException($"the data of {Instance.Name} was restored, but {reason}");
         }
@@ -278,7 +283,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         }
     }
 
-    private async Task<string?> TryResetDataAsync(CancellationToken cancellationToken)
+    private async Task<string?> TryResetDataAsync(SlowPathCost? slowPath, CancellationToken cancellationToken)
     {
         var connections = _databases.ToDictionary(
             database => database, database => new ResetConnection(server.KeptConnections, database.Name, cancellationToken));
@@ -294,7 +299,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             var reason = await PrepareResetAsync(cancellationToken).ConfigureAwait(false);
             foreach (var database in _databases)
             {
-                reason ??= await database.TryResetAsync(_wal, connections[database], Note, cancellationToken).ConfigureAwait(false);
+                reason ??= await database.TryResetAsync(_wal, connections[database], slowPath, Note, cancellationToken)
+                    .ConfigureAwait(false);
                 if (reason is null)
                 {
                     connections[database].Complete();
@@ -409,7 +415,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             }
         }
 
-        await Parallel.ForEachAsync(_databases, cancellationToken, static (database, token) => new ValueTask(database.CaptureAsync(token)))
+        await Parallel.ForEachAsync(_databases, cancellationToken, (database, token) => new ValueTask(database.CaptureAsync(_wal, token)))
             .ConfigureAwait(false);
     }
 
@@ -476,7 +482,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         }
 
         // The others belong to single tests, or are gone. One that waits for its test must be untouched.
-        others.ForEach(id => _wal.Take(id));
+        others.ForEach(_wal.Forget);
         var names = await Client.QueryAsync(
             $"SELECT datname::text FROM pg_database WHERE oid IN ({string.Join(", ", others)})", row => row.GetString(0), cancellationToken)
             .ConfigureAwait(false);

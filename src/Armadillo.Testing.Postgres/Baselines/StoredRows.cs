@@ -7,39 +7,99 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// <summary>The rows of the tables of one database, in files in the text format of COPY, which every type has.</summary>
 internal sealed class StoredRows(string directory)
 {
-    private readonly HashSet<uint> _tablesWithRows = [];
+    /// <summary>Lists the tables with pages, their columns as COPY has them, and whether they can be large. A row takes 28 bytes.</summary>
+    private static readonly string _tableQuery = $"""
+        SELECT oid, array_to_string(ARRAY(SELECT format('r.%I', attname) FROM pg_attribute
+                WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum), ', '),
+            pg_relation_size(oid) > {LargeTable.MaxSmallRows * 28} OR pg_table_size(oid) > {LargeTable.MaxSmallBytes / 8}
+        FROM pg_class c WHERE relkind = 'r' AND relpersistence <> 't' AND pg_relation_size(oid) > 0
+        """;
 
-    public async Task SaveAsync(NpgsqlConnection connection, IEnumerable<Relation> tables, CancellationToken cancellationToken)
+    private readonly HashSet<uint> _tablesWithRows = [];
+    private readonly Dictionary<uint, LargeTable> _largeTables = [];
+
+    /// <summary>The small tables with rows whose changes the log does not show: the query for a checksum, and its result.</summary>
+    private readonly Dictionary<uint, (string Query, string Checksum)> _checksums = [];
+
+    public List<LargeTable> LargeTables => [.. _largeTables.Values];
+
+    /// <param name="connection">Is in a transaction with one snapshot.</param>
+    /// <param name="tables">The tables.</param>
+    /// <param name="hasLog">Whether the write-ahead log can be read.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public async Task SaveAsync(NpgsqlConnection connection, IEnumerable<Relation> tables, bool hasLog, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(directory);
         var tablesWithPages = (await connection.QueryAsync(
-            "SELECT oid FROM pg_class WHERE relkind = 'r' AND relpersistence <> 't' AND pg_relation_size(oid) > 0",
-            row => row.GetFieldValue<uint>(0),
-            cancellationToken).ConfigureAwait(false)).ToHashSet();
-        foreach (var table in tables.Where(table => tablesWithPages.Contains(table.Id)))
+            _tableQuery,
+            row => (row.GetFieldValue<uint>(0), (Columns: row.GetString(1), MayBeLarge: row.GetBoolean(2))),
+            cancellationToken).ConfigureAwait(false)).ToDictionary();
+        var unfollowed = new Dictionary<uint, string>();
+        foreach (var table in tables.Where(table => tablesWithPages.ContainsKey(table.Id)))
         {
-            // The streams below Npgsql's reader and writer, because a decoder would drop a leading U+FEFF.
-            using var rows = await connection.BeginExportAsync($"COPY {table.Name} TO STDOUT", cancellationToken).ConfigureAwait(false);
-            using var file = File.Create(GetPath(table));
-            await rows.BaseStream.CopyToAsync(file, cancellationToken).ConfigureAwait(false);
-            if (file.Length > 0)
+            var (columns, mayBeLarge) = tablesWithPages[table.Id];
+            var isFollowed = hasLog && table.IsLogged;
+            if (!mayBeLarge || columns.Length == 0)
             {
-                _tablesWithRows.Add(table.Id);
+                await ExportAsync(connection, table, cancellationToken).ConfigureAwait(false);
             }
+            else if (await LargeTable.SaveAsync(connection, table, columns, GetPath(table), isFollowed, cancellationToken)
+                .ConfigureAwait(false) is { } large)
+            {
+                _largeTables[table.Id] = large;
+                continue;
+            }
+
+            if (new FileInfo(GetPath(table)).Length > 0 && _tablesWithRows.Add(table.Id) && !isFollowed)
+            {
+                unfollowed[table.Id] = SelectChecksum(table, columns);
+            }
+        }
+
+        foreach (var (id, checksum) in await ReadChecksumsAsync(connection, unfollowed.Values, cancellationToken).ConfigureAwait(false))
+        {
+            _checksums[id] = (unfollowed[id], checksum);
         }
     }
 
-    /// <summary>Replaces the rows of tables, in the caller's transaction. TRUNCATE would make readers wait, or show them no rows.</summary>
+    /// <summary>Finds out how tables get back to the baseline, in the caller's transaction.</summary>
+    /// <param name="connection">The database.</param>
+    /// <param name="tables">The tables that may have changed.</param>
+    /// <param name="isBusy">Whether a table is not locked.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public async Task<RowPlan> PlanAsync(
+        NpgsqlConnection connection, List<Relation> tables, Func<Relation, bool> isBusy, CancellationToken cancellationToken)
+    {
+        var queries = tables.Where(table => _checksums.ContainsKey(table.Id)).Select(table => _checksums[table.Id].Query);
+        var untouched = (await ReadChecksumsAsync(connection, queries, cancellationToken).ConfigureAwait(false))
+            .Where(table => _checksums[table.Id].Checksum == table.Checksum).Select(table => table.Id).ToHashSet();
+        var plan = new RowPlan([], []);
+        foreach (var table in tables.Where(table => !untouched.Contains(table.Id)))
+        {
+            if (_largeTables.TryGetValue(table.Id, out var large))
+            {
+                plan.Undone.Add(await large.CompareAsync(connection, !isBusy(table), cancellationToken).ConfigureAwait(false));
+            }
+            else
+            {
+                plan.Reloaded.Add(table);
+            }
+        }
+
+        return plan;
+    }
+
+    /// <summary>Puts the rows back, in the caller's transaction. TRUNCATE would make readers wait, or show them no rows.</summary>
     /// <param name="connection">The database.</param>
     /// <param name="first">Statements that run before that, without a round trip of their own.</param>
-    /// <param name="tables">The tables.</param>
+    /// <param name="plan">What is to be done.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     public async Task RestoreAsync(
-        NpgsqlConnection connection, IEnumerable<string> first, IReadOnlyList<Relation> tables, CancellationToken cancellationToken)
+        NpgsqlConnection connection, IEnumerable<string> first, RowPlan plan, CancellationToken cancellationToken)
     {
-        await connection.ExecuteAsync([.. first, .. tables.Select(table => $"DELETE FROM ONLY {table.Name}")], cancellationToken)
+        await connection.ExecuteAsync([.. first, .. plan.Reloaded.Select(table => $"DELETE FROM ONLY {table.Name}")], cancellationToken)
             .ConfigureAwait(false);
-        foreach (var table in tables.Where(table => _tablesWithRows.Contains(table.Id)))
+        foreach (var table in plan.Reloaded.Where(table => _tablesWithRows.Contains(table.Id)))
         {
             using var file = File.OpenRead(GetPath(table));
             var rows = await connection.BeginImportAsync($"COPY {table.Name} FROM STDIN", cancellationToken).ConfigureAwait(false);
@@ -48,7 +108,45 @@ internal sealed class StoredRows(string directory)
                 await file.CopyToAsync(rows.BaseStream, cancellationToken).ConfigureAwait(false);
             }
         }
+
+        foreach (var changes in plan.Undone)
+        {
+            await changes.Table.UndoAsync(connection, changes, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The checksum includes the order of the rows, which a reload restores too.</summary>
+    private static string SelectChecksum(Relation table, string columns) => $"""
+        SELECT {table.Id}::oid, concat(count(*), ' ', sum(hashtextextended(content COLLATE "C", number)))
+        FROM (SELECT ROW({columns})::text, row_number() OVER () FROM ONLY {table.Name} r) numbered (content, number)
+        """;
+
+    private static async Task<List<(uint Id, string Checksum)>> ReadChecksumsAsync(
+        NpgsqlConnection connection, IEnumerable<string> queries, CancellationToken cancellationToken)
+    {
+        var checksums = new List<(uint Id, string Checksum)>();
+        foreach (var some in queries.Chunk(100))
+        {
+            checksums.AddRange(await connection.QueryAsync(
+                string.Join(" UNION ALL ", some), row => (row.GetFieldValue<uint>(0), row.GetString(1)), cancellationToken)
+                .ConfigureAwait(false));
+        }
+
+        return checksums;
+    }
+
+    private async Task ExportAsync(NpgsqlConnection connection, Relation table, CancellationToken cancellationToken)
+    {
+        // The streams below Npgsql's reader and writer, because a decoder would drop a leading U+FEFF.
+        using var rows = await connection.BeginExportAsync($"COPY {table.Name} TO STDOUT", cancellationToken).ConfigureAwait(false);
+        using var file = File.Create(GetPath(table));
+        await rows.BaseStream.CopyToAsync(file, cancellationToken).ConfigureAwait(false);
     }
 
     private string GetPath(Relation table) => Path.Combine(directory, table.Id.ToString(CultureInfo.InvariantCulture));
 }
+
+/// <summary>How the tables of a database get back to the baseline.</summary>
+/// <param name="Reloaded">The small tables, whose rows are all replaced.</param>
+/// <param name="Undone">The changes of the large tables.</param>
+internal sealed record RowPlan(List<Relation> Reloaded, List<RowChanges> Undone);

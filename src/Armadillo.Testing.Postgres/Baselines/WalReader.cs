@@ -5,8 +5,8 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Baselines;
 
 /// <summary>
-/// Learns from the write-ahead log which tables, catalogs and sequences have changed. It names them exactly, whereas statistics are late
-/// and triggers would be a part of the schema.
+/// Learns from the write-ahead log which tables, catalogs and sequences have changed, and in which blocks. It names them exactly, whereas
+/// statistics are late and triggers would be a part of the schema.
 /// </summary>
 internal sealed class WalReader
 {
@@ -19,6 +19,9 @@ internal sealed class WalReader
     private readonly SuperuserClient _client;
     private readonly HashSet<long> _ownTransactions = [];
     private Dictionary<uint, HashSet<uint>> _changedFiles = [];
+
+    /// <summary>By database and file. They include the blocks that the reset itself has written.</summary>
+    private Dictionary<uint, Dictionary<uint, HashSet<uint>>> _writtenBlocks = [];
 
     /// <summary>A change counts when its transaction has ended, which may be several tests later.</summary>
     private List<Change> _uncommitted = [];
@@ -59,7 +62,7 @@ internal sealed class WalReader
         // What these transactions have written so far lies before the position.
         var open = await client.QueryAsync(
             "SELECT datid, backend_xid::text::bigint FROM pg_stat_activity WHERE datid IS NOT NULL AND backend_xid IS NOT NULL",
-            row => new Change(row.GetFieldValue<uint>(0), AnyFile, row.GetInt64(1)),
+            row => new Change(row.GetFieldValue<uint>(0), AnyFile, row.GetInt64(1), Blocks: []),
             cancellationToken).ConfigureAwait(false);
         reader._uncommitted = [.. open, .. open.Select(change => change with { Database = SharedCatalogs })];
         return reader;
@@ -71,6 +74,8 @@ internal sealed class WalReader
         _position = _position,
         _uncommitted = [.. _uncommitted],
         _changedFiles = _changedFiles.ToDictionary(entry => entry.Key, entry => entry.Value.ToHashSet()),
+        _writtenBlocks = _writtenBlocks.ToDictionary(
+            database => database.Key, database => database.Value.ToDictionary(file => file.Key, file => file.Value.ToHashSet())),
     };
 
     /// <summary>Leaves out what a transaction of the reset writes.</summary>
@@ -89,6 +94,16 @@ internal sealed class WalReader
     /// <summary>Returns the changed files of a database, and forgets them.</summary>
     public HashSet<uint> Take(uint database) => _changedFiles.Remove(database, out var files) ? files : [];
 
+    /// <summary>Returns by their files the blocks of a database in which ended transactions have written rows, and forgets them.</summary>
+    public Dictionary<uint, HashSet<uint>> TakeBlocks(uint database) => _writtenBlocks.Remove(database, out var blocks) ? blocks : [];
+
+    /// <summary>Drops what has been read about a database that is not reset.</summary>
+    public void Forget(uint database)
+    {
+        _changedFiles.Remove(database);
+        _writtenBlocks.Remove(database);
+    }
+
     /// <summary>Reads up to the current end of the log.</summary>
     /// <exception cref="PostgresException">So much was written that the server has deleted the beginning.</exception>
     public async Task ReadAsync(CancellationToken cancellationToken)
@@ -99,26 +114,56 @@ internal sealed class WalReader
         }
 
         var end = await FlushAsync(cancellationToken).ConfigureAwait(false);
-        var earlier = string.Concat(_uncommitted.Select(change =>
-            string.Create(CultureInfo.InvariantCulture, $" UNION SELECT {change.Database}, {change.File}, {change.Transaction}")));
+        var earlier = string.Concat(_uncommitted.Select(change => string.Create(
+            CultureInfo.InvariantCulture,
+            $" UNION ALL SELECT {change.Database}, {change.File}, {change.Transaction}, "
+                + $"unnest('{{{string.Join(',', change.Blocks.DefaultIfEmpty())}}}'::bigint[])")));
+
+        // An update names the old and the new block. Most records of a large write name the same blocks as the one before.
         var changes = await _client.QueryAsync(
             $"""
-            SELECT database::oid, file::oid, xid, coalesce(pg_xact_status(xid::text::xid8) = 'in progress', false) FROM (
-                SELECT DISTINCT ids[1]::bigint, ids[2]::bigint, xid::text::bigint
-                FROM pg_get_wal_records_info($1::pg_lsn, $2::pg_lsn), regexp_match(block_ref, 'rel [0-9]+/([0-9]+)/([0-9]+)') ids
-                WHERE resource_manager = 'Sequence' OR (resource_manager IN ('Heap', 'Heap2') AND record_type ~ 'INSERT|UPDATE|DELETE')
-                {earlier}) changes (database, file, xid)
+            SELECT database::oid, file::oid, xid, array_agg(DISTINCT block::oid),
+                coalesce(pg_xact_status(xid::text::xid8) = 'in progress', false)
+            FROM (
+                SELECT ids[1]::bigint, ids[2]::bigint, xid::bigint, ids[3]::bigint
+                FROM (
+                    SELECT DISTINCT block_ref COLLATE "C", xid::text COLLATE "C" FROM pg_get_wal_records_info($1::pg_lsn, $2::pg_lsn)
+                    WHERE resource_manager = 'Sequence' OR (resource_manager IN ('Heap', 'Heap2') AND record_type ~ 'INSERT|UPDATE|DELETE')
+                ) records (block_ref, xid), regexp_matches(block_ref, 'rel [0-9]+/([0-9]+)/([0-9]+) fork [a-z]+ blk ([0-9]+)', 'g') ids
+                {earlier}) changes (database, file, xid, block)
+            GROUP BY database, file, xid
             """,
             [_position, end],
-            row => (Change: new Change(row.GetFieldValue<uint>(0), row.GetFieldValue<uint>(1), row.GetInt64(2)), IsOpen: row.GetBoolean(3)),
+            row => (
+                Change: new Change(row.GetFieldValue<uint>(0), row.GetFieldValue<uint>(1), row.GetInt64(2), row.GetFieldValue<uint[]>(3)),
+                IsOpen: row.GetBoolean(4)),
             cancellationToken).ConfigureAwait(false);
         _position = end;
-        changes.RemoveAll(entry => _ownTransactions.Contains(entry.Change.Transaction));
-        _uncommitted = [.. changes.Where(entry => entry.IsOpen).Select(entry => entry.Change)];
-        foreach (var (change, _) in changes.Where(entry => !entry.IsOpen))
+        _uncommitted = [];
+        foreach (var (change, isOpen) in changes)
         {
-            Add(change.Database, [change.File]);
+            if (_ownTransactions.Contains(change.Transaction))
+            {
+                AddBlocks(change);
+            }
+            else if (isOpen)
+            {
+                _uncommitted.Add(change);
+            }
+            else
+            {
+                Add(change.Database, [change.File]);
+                AddBlocks(change);
+            }
         }
+    }
+
+    private void AddBlocks(Change change)
+    {
+        _writtenBlocks.TryAdd(change.Database, []);
+        var files = _writtenBlocks[change.Database];
+        files.TryAdd(change.File, []);
+        files[change.File].UnionWith(change.Blocks);
     }
 
     /// <summary>
@@ -129,5 +174,5 @@ internal sealed class WalReader
         "SELECT pg_logical_emit_message(true, 'armadillo', '')::text", row => row.GetString(0), cancellationToken)
         .ConfigureAwait(false))[0];
 
-    private sealed record Change(uint Database, uint File, long Transaction);
+    private sealed record Change(uint Database, uint File, long Transaction, uint[] Blocks);
 }

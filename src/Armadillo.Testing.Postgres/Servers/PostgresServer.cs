@@ -15,7 +15,7 @@ namespace Armadillo.Testing.Postgres;
 /// stay open. The first reset after its commit removes its rows and resets the sequences that it used.
 /// </para>
 /// <para>
-/// The fast reset reads the write-ahead log with <c>pg_walinspect</c>. Without that contrib module it rewrites all tables after each test.
+/// The fast reset reads the write-ahead log with <c>pg_walinspect</c>. Without that contrib module it scans all tables after each test.
 /// If a test writes more than <c>wal_keep_size</c> (64 MB), the slow path may be taken. If a table has an access method other than
 /// <c>heap</c>, each test gets a fresh topology. Tables that have become bloated through resets are compacted with <c>VACUUM FULL</c>,
 /// which briefly blocks readers.

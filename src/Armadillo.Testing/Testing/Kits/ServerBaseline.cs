@@ -67,6 +67,13 @@ public abstract class ServerBaseline
     /// <summary>Whether an application in the test process has been using the server since the baseline was captured.</summary>
     protected bool HasApplicationInTestProcess => FindApplicationInTestProcess() is not null;
 
+    /// <summary>
+    /// Whether the kit may ask for the slow path merely because it is faster. That is so if no application or other instance would notice
+    /// it, and <see cref="SaveDataDirectoryAsync"/> has made its copy, unless others run the server.
+    /// </summary>
+    protected bool MayChooseSlowPath => !HasOnlyFastPath && !HasKeptObjects && (Snapshot.IsSaved || !Instance.Plan.Spec.IsLaunched)
+        && !HasApplicationInTestProcess && Dependents.Find(Topology, [Instance]).Count == 0;
+
     /// <summary>A private directory for the files of the baseline, outside of those that the server uses.</summary>
     protected string StorageDirectory
     {

@@ -41,13 +41,14 @@ internal sealed class DatabaseBaseline(SqlBaselines all) : SqlBaseline(all)
             }
 
             HashSet<TableName> restored = [];
-            reason = await Databases.RestoreRowsAsync(session, Retry, restored, cancellationToken).ConfigureAwait(false);
+            reason = await Databases.RestoreRowsAsync(session, Retry, restored, slowPath: null, cancellationToken).ConfigureAwait(false);
             if (restored.Count == 0)
             {
                 break;
             }
         }
 
+        NoteScans();
         return reason;
     }
 

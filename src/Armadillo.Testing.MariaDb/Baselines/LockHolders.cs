@@ -24,12 +24,27 @@ internal sealed class LockHolders(Func<int, bool?> isTestConnection, TimeProvide
 
     private HashSet<string> _baseline = [];
 
+    /// <summary>
+    /// Returns whether another connection may have an open transaction. An existing server does not say, but there the reset has waited
+    /// until each table was free of them.
+    /// </summary>
+    public static async Task<bool> MayExistAsync(SqlSession session, CancellationToken cancellationToken) =>
+        session.OnlyDatabase is null && await session.QueryAsync(
+            $"SELECT 1 FROM {GetLocks(session)} l WHERE thread_id <> connection_id() LIMIT 1", cancellationToken).ConfigureAwait(false)
+            is [_];
+
     /// <summary>Accepts the connections that are open now and not idle in a pool. They stand for applications.</summary>
     public async Task CaptureAsync(SqlSession session, CancellationToken cancellationToken)
     {
         await MySqlConnection.ClearAllPoolsAsync(cancellationToken).ConfigureAwait(false);
         _baseline = await ListConnectionsAsync(session, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Returns whether one of the accepted connections is still open.</summary>
+    public async Task<bool> HasConnectionOfBaselineAsync(SqlSession session, CancellationToken cancellationToken) =>
+        (await session.QueryAsync(
+            "SELECT id FROM information_schema.processlist WHERE id <> connection_id() AND host LIKE '%:%'", cancellationToken)
+            .ConfigureAwait(false)).Exists(row => _baseline.Contains(row[0]));
 
     /// <summary>Ends the connections of tests that keep a lock.</summary>
     /// <returns>How many were ended, and whether a connection of unknown origin keeps one.</returns>

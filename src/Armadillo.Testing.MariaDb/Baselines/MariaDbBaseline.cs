@@ -66,7 +66,8 @@ internal sealed class MariaDbBaseline(SqlBaselines all) : WholeServerBaseline(al
                 .ConfigureAwait(false);
         var names = candidates.ConvertAll(saved => saved.Table.Name);
         var reason = await Retry.RunAsync(
-            () => Databases.Rows.RestoreAsync(session, candidates, restored, cancellationToken), cancellationToken).ConfigureAwait(false);
+            () => Databases.Rows.RestoreAsync(session, candidates, restored, SlowPath, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
         if (reason is null)
         {
             await Databases.Counters.RestoreAsync(session, names, Retry, cancellationToken).ConfigureAwait(false);

@@ -27,11 +27,11 @@ internal sealed record SavedDatabases(SavedRows Rows, AutoIncrements Counters, D
     /// <summary>Compares all tables, puts back rows and counters, and adds the changed tables to <paramref name="restored"/>.</summary>
     /// <returns>Why that is impossible; <see langword="null"/> when it is done.</returns>
     public async Task<string?> RestoreRowsAsync(
-        SqlSession session, LockRetry retry, HashSet<TableName> restored, CancellationToken cancellationToken)
+        SqlSession session, LockRetry retry, HashSet<TableName> restored, SlowPathCost? slowPath, CancellationToken cancellationToken)
     {
         List<SavedTable> candidates = [.. Rows.Tables];
-        var reason = await retry.RunAsync(() => Rows.RestoreAsync(session, candidates, restored, cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
+        var reason = await retry.RunAsync(
+            () => Rows.RestoreAsync(session, candidates, restored, slowPath, cancellationToken), cancellationToken).ConfigureAwait(false);
         if (reason is null)
         {
             await Counters.RestoreAsync(session, Rows.Tables.Select(saved => saved.Table.Name), retry, cancellationToken)

@@ -91,15 +91,23 @@ internal sealed class SavedRows(
     /// <param name="session">The connection of the reset.</param>
     /// <param name="candidates">The tables to compare.</param>
     /// <param name="changed">Gets those that differ.</param>
+    /// <param name="slowPath">Says when the slow path is faster; null when it must not be chosen for that reason.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why that is impossible; <see langword="null"/> when it is done.</returns>
     public async Task<string?> RestoreAsync(
-        SqlSession session, List<SavedTable> candidates, HashSet<TableName> changed, CancellationToken cancellationToken)
+        SqlSession session, List<SavedTable> candidates, HashSet<TableName> changed, SlowPathCost? slowPath,
+        CancellationToken cancellationToken)
     {
         var changes = await CompareAsync(session, candidates, cancellationToken).ConfigureAwait(false);
         if (FindObstacle(changes) is { } obstacle)
         {
             return obstacle;
+        }
+
+        if (slowPath is not null && await slowPath.IsLowerAsync(session, changes, this, cancellationToken).ConfigureAwait(false))
+        {
+            var name = changes.MaxBy(change => change.Cost)!.Saved.Table.Name;
+            return $"the test changed so many rows of table {name} that undoing them would take longer";
         }
 
         changed.UnionWith(changes.Select(change => change.Saved.Table.Name));
@@ -189,8 +197,14 @@ internal sealed class SavedRows(
             // Proves that each value has survived the way to the client and back, whatever its type is.
             foreach (var change in changes.Where(change => change.Inserted.Count > 0))
             {
-                var rows = await TableRows.ReadAsync(session, change.Saved.Table, withValues: false, cancellationToken)
-                    .ConfigureAwait(false);
+                var rows = new List<Row>();
+                foreach (var condition in change.Conditions)
+                {
+                    var clause = $"WHERE {condition}";
+                    rows.AddRange(await TableRows.ReadAsync(session, change.Saved.Table, withValues: false, clause, cancellationToken)
+                        .ConfigureAwait(false));
+                }
+
                 if (change.Inserted.ExceptBy(rows.Select(row => row.Hash), row => row.Hash).Any())
                 {
                     return $"the rows of table {change.Saved.Table.Name} could not be written back exactly";

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using Armadillo.Testing.MariaDb.Sql;
@@ -11,12 +12,20 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
     /// <summary>Of a larger table only the hashes are kept in memory, which suffice to remove added rows.</summary>
     private const long MaxSize = 64 << 20;
 
+    /// <summary>Applies to the next statement only.</summary>
+    private const string ReadCommitted = "SET TRANSACTION ISOLATION LEVEL READ COMMITTED;";
+
+    private TimeSpan _comparisonTime;
+
     public Table Table => table;
 
     public IReadOnlyList<Row> Rows => rows;
 
     /// <summary>Whether it is a sequence from which applications may hold ids in advance, so that its position is not compared.</summary>
     public bool KeepsPosition { get; private init; }
+
+    /// <summary>Null for a small table.</summary>
+    private SavedRanges? Ranges { get; init; }
 
     /// <summary>Describes a table that was created after the baseline, so that the reset empties it.</summary>
     public static SavedTable CreateEmpty(Table table) =>
@@ -26,7 +35,15 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
     {
         var whyNotWritable = FindWhyNotWritable(table);
         var hasValues = whyNotWritable is null && table.Size <= MaxSize;
-        var rows = await TableRows.ReadAsync(session, table, hasValues, cancellationToken).ConfigureAwait(false);
+        var mayHaveRanges = whyNotWritable is null && table is { IsTransactional: true, Columns.Count: > 0 };
+        var limit = mayHaveRanges ? $"LIMIT {SavedRanges.MaxSmallRows + 1}" : "";
+        var rows = await TableRows.ReadAsync(session, table, hasValues, limit, cancellationToken).ConfigureAwait(false);
+        if (mayHaveRanges && rows.Count > SavedRanges.MaxSmallRows)
+        {
+            var ranges = await SavedRanges.CaptureAsync(session, table, hasValues, cancellationToken).ConfigureAwait(false);
+            return new SavedTable(table, [.. ranges.Rows], hasValues, whyNotWritable) { Ranges = ranges };
+        }
+
         if (!table.IsSequence || !hasValues || Math.Abs(GetIncrement(table, rows[0])) == 1)
         {
             return new SavedTable(table, rows, hasValues, whyNotWritable);
@@ -41,15 +58,57 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
     /// <returns><see langword="null"/> when it is at the baseline.</returns>
     public async Task<TableChange?> CompareAsync(SqlSession session, CancellationToken cancellationToken)
     {
+        var start = Stopwatch.GetTimestamp();
+        var change = Ranges is null
+            ? await CompareRowsAsync(session, cancellationToken).ConfigureAwait(false)
+            : await CompareRangesAsync(session, Ranges, cancellationToken).ConfigureAwait(false);
+        _comparisonTime += Stopwatch.GetElapsedTime(start);
+        return change;
+    }
+
+    /// <summary>Returns the time that comparisons have taken since the last call.</summary>
+    public TimeSpan TakeComparisonTime()
+    {
+        var time = _comparisonTime;
+        _comparisonTime = TimeSpan.Zero;
+        return time;
+    }
+
+    private async Task<TableChange?> CompareRowsAsync(SqlSession session, CancellationToken cancellationToken)
+    {
         var change = await FindChangeAsync(session, cancellationToken).ConfigureAwait(false);
         if (change is not null || !table.IsTransactional)
         {
             return change;
         }
 
-        // Applies to the next statement only.
-        await session.ExecuteAsync("SET TRANSACTION ISOLATION LEVEL READ COMMITTED", cancellationToken).ConfigureAwait(false);
+        await session.ExecuteAsync(ReadCommitted, cancellationToken).ConfigureAwait(false);
         return await FindChangeAsync(session, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Saves one of the two scans if all transactions have ended whose writes the reset must find.</summary>
+    private async Task<TableChange?> CompareRangesAsync(SqlSession session, SavedRanges ranges, CancellationToken cancellationToken)
+    {
+        var changes = await LockHolders.MayExistAsync(session, cancellationToken).ConfigureAwait(false)
+            ? await ranges.CompareAsync(session, table, isolation: "", cancellationToken).ConfigureAwait(false)
+            : [];
+        if (changes.Count == 0)
+        {
+            changes = await ranges.CompareAsync(session, table, ReadCommitted, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (changes.Count == 0)
+        {
+            return null;
+        }
+
+        // All deletions come first, so that no unique value is in the way.
+        List<Row> missing = [.. changes.SelectMany(change => change.Missing)];
+        return CreateChange(changes.SelectMany(change => GetDeletes(change.Surplus, change.Condition)), missing) with
+        {
+            Conditions = [.. changes.Where(change => change.Missing.Count > 0).Select(change => change.Condition)],
+            Cost = missing.Count + changes.Sum(change => change.Surplus.Count),
+        };
     }
 
     private async Task<TableChange?> FindChangeAsync(SqlSession session, CancellationToken cancellationToken)
@@ -67,8 +126,15 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
         var missing = isRewritten ? rows : rows.FindAll(row => !counts.ContainsKey(row.Hash));
         IEnumerable<string> deletes = table.IsSequence ? []
             : isRewritten ? [$"DELETE FROM {table.Name.Quoted}"]
-            : counts.Keys.Except(expected.Keys).Chunk(10_000)
-                .Select(hashes => $"DELETE FROM {table.Name.Quoted} WHERE {table.RowHash} IN ('{string.Join("','", hashes)}')");
+            : GetDeletes(counts.Keys.Except(expected.Keys), "TRUE");
+        return CreateChange(deletes, missing);
+    }
+
+    private IEnumerable<string> GetDeletes(IEnumerable<string> hashes, string condition) => hashes.Chunk(10_000)
+        .Select(some => $"DELETE FROM {table.Name.Quoted} WHERE {condition} AND {table.RowHash} IN ('{string.Join("','", some)}')");
+
+    private TableChange CreateChange(IEnumerable<string> deletes, List<Row> missing)
+    {
         var obstacle = whyNotWritable ?? (missing.Count > 0 && !hasValues ? "it is too large to keep in memory" : null);
         return new TableChange(this, missing, deletes.Concat(TableRows.GetInserts(table, table.Name.Quoted, missing)), obstacle);
     }
@@ -91,4 +157,11 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
 /// <param name="Inserted">The rows that the statements insert.</param>
 /// <param name="Statements">The statements.</param>
 /// <param name="Obstacle">Why they cannot be used; <see langword="null"/> when they can.</param>
-internal sealed record TableChange(SavedTable Saved, IReadOnlyList<Row> Inserted, IEnumerable<string> Statements, string? Obstacle);
+internal sealed record TableChange(SavedTable Saved, IReadOnlyList<Row> Inserted, IEnumerable<string> Statements, string? Obstacle)
+{
+    /// <summary>Select the parts of the table that get the inserted rows.</summary>
+    public IReadOnlyList<string> Conditions { get; init; } = ["TRUE"];
+
+    /// <summary>The number of rows that are deleted or inserted in a large table; 0 for any other.</summary>
+    public int Cost { get; init; }
+}

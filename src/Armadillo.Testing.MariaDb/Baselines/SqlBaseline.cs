@@ -66,6 +66,18 @@ internal abstract class SqlBaseline(SqlBaselines all) : ServerBaseline(all.Topol
         }
     }
 
+    /// <summary>Reports the tables that this reset has read, for the summary of the run.</summary>
+    protected void NoteScans()
+    {
+        foreach (var saved in Databases.Rows.Tables)
+        {
+            if (saved.TakeComparisonTime() is { Ticks: > 0 } time)
+            {
+                NoteCost($"table {saved.Table.Name} was scanned", time);
+            }
+        }
+    }
+
     /// <summary>The slow path removes the tables that were kept.</summary>
     protected void ForgetKeptTables() => Databases = _captured;
 

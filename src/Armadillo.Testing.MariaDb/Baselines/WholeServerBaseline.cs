@@ -21,6 +21,9 @@ internal abstract class WholeServerBaseline : SqlBaseline
 
     protected LockHolders Locks { get; }
 
+    /// <summary>Null when the slow path must not be chosen for its speed. It would also reset what the spec excludes.</summary>
+    protected SlowPathCost? SlowPath => MayChooseSlowPath && Server.Exclusions.IsEmpty ? new SlowPathCost(Locks) : null;
+
     /// <summary>The counters when the server was last known to be at the baseline.</summary>
     protected Activity Mark { get; set; } = null!;
 
@@ -38,9 +41,11 @@ internal abstract class WholeServerBaseline : SqlBaseline
             await Locks.CaptureAsync(session, cancellationToken).ConfigureAwait(false);
         }
 
-        return await EndTransactionsAsync(session, Locks, _preparedTransactions, cancellationToken).ConfigureAwait(false)
+        var reason = await EndTransactionsAsync(session, Locks, _preparedTransactions, cancellationToken).ConfigureAwait(false)
             ?? await _variables.DescribeChangeAsync(session, cancellationToken).ConfigureAwait(false)
             ?? await ResetAfterTestAsync(session, cancellationToken).ConfigureAwait(false);
+        NoteScans();
+        return reason;
     }
 
     public sealed override async Task RestoreAsync(CancellationToken cancellationToken)

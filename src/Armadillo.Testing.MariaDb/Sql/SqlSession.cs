@@ -11,7 +11,7 @@ internal sealed class SqlSession : IAsyncDisposable
     private const string Settings = """
         SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', autocommit = 1, completion_type = 0,
             sql_safe_updates = 0, sql_select_limit = 18446744073709551615, sql_big_selects = 1, sql_quote_show_create = 1,
-            wait_timeout = 2147483, foreign_key_checks = 0;
+            wait_timeout = 2147483, foreign_key_checks = 0, group_concat_max_len = 16777216;
         SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED, READ WRITE
         """;
 

@@ -34,7 +34,7 @@ internal sealed record Table(TableName Name, string Type, string Engine, IReadOn
     public string AllRows => IsVersioned ? $"{Name.Quoted} FOR SYSTEM_TIME ALL" : Name.Quoted;
 
     /// <summary>From version 9.6 on, MySQL has no MD5 without a component.</summary>
-    private string Hash(string value) => IsMySql ? $"sha2({value}, 256)" : $"md5({value})";
+    public string Hash(string value) => IsMySql ? $"sha2({value}, 256)" : $"md5({value})";
 }
 
 /// <summary>The name of a table with that of its database.</summary>

@@ -10,11 +10,16 @@ internal static class TableRows
     private const int StatementLength = 500_000;
 
     /// <summary>Returns all rows; with <paramref name="withValues"/> off, only their hashes.</summary>
-    public static Task<List<Row>> ReadAsync(SqlSession session, Table table, bool withValues, CancellationToken cancellationToken)
+    public static Task<List<Row>> ReadAsync(SqlSession session, Table table, bool withValues, CancellationToken cancellationToken) =>
+        ReadAsync(session, table, withValues, clause: "", cancellationToken);
+
+    /// <summary>Returns the rows that a <c>WHERE</c> or <c>LIMIT</c> clause selects.</summary>
+    public static Task<List<Row>> ReadAsync(
+        SqlSession session, Table table, bool withValues, string clause, CancellationToken cancellationToken)
     {
         var values = withValues ? table.Columns.Select(column => $", CAST({column.ExactValue} AS BINARY)") : [];
         return session.QueryAsync(
-            $"SELECT {table.RowHash}{string.Concat(values)} FROM {table.AllRows}",
+            $"SELECT {table.RowHash}{string.Concat(values)} FROM {table.AllRows} {clause}",
             static row => new Row(
                 row.GetString(0), [.. Enumerable.Range(1, row.FieldCount - 1).Select(column => row.GetValue(column) as byte[])]),
             cancellationToken);

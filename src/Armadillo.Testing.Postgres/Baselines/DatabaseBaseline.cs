@@ -6,7 +6,8 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Baselines;
 
 /// <summary>The baseline of one database, and its fast path: rows and sequences are put back if no catalog has changed.</summary>
-internal sealed class DatabaseBaseline(uint id, string name, PostgresServer server, SystemCatalogs catalogs, string directory)
+internal sealed class DatabaseBaseline(
+    uint id, string name, PostgresServer server, SystemCatalogs catalogs, string directory, Action<string, TimeSpan> noteCost)
 {
     /// <summary>How often the log is read again for what applications have committed while the locks were taken.</summary>
     private const int MaxLockRounds = 3;
@@ -15,7 +16,7 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
         SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'm') AND relam <> (SELECT oid FROM pg_am WHERE amname = 'heap')
         """;
 
-    private readonly StoredRows _rows = new(Path.Combine(directory, id.ToString(CultureInfo.InvariantCulture)));
+    private readonly StoredRows _rows = new(Path.Combine(directory, id.ToString(CultureInfo.InvariantCulture)), noteCost);
     private readonly StoredSequences _sequences = new();
     private readonly TableGrowth _growth = new();
     private readonly UnwritableRelations _unwritable = new();
@@ -171,9 +172,8 @@ internal sealed class DatabaseBaseline(uint id, string name, PostgresServer serv
             var plan = await _rows.PlanAsync(connection, tables, transaction.IsBusy, cancellationToken).ConfigureAwait(false);
             if (slowPath is not null && await slowPath.IsLowerAsync(plan, cancellationToken).ConfigureAwait(false))
             {
-                var most = plan.Undone.MaxBy(changes => changes.Cost)!;
-                return $"the test changed {Math.Max(most.Missing.Count, most.Surplus.Count)} rows of table {most.Table.Table.Name} "
-                    + $"in database {name}, and undoing them would take longer";
+                var table = plan.Undone.MaxBy(changes => changes.Cost)!.Table.Table.PlainName;
+                return $"the test changed so many rows of table {table} in database {name} that undoing them would take longer";
             }
 
             await RewriteAsync(connection, transaction, locked, plan, cancellationToken).ConfigureAwait(false);

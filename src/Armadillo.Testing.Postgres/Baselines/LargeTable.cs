@@ -98,7 +98,8 @@ internal sealed class LargeTable
         await FindSuspectsAsync(connection, isLocked, cancellationToken).ConfigureAwait(false);
         var expected = _map.ReleaseSuspectRows();
         var surplus = new List<RowPosition>();
-        if (_map.SuspectRanges is var ranges and not [])
+        var ranges = _map.SuspectRanges;
+        if (ranges is not [])
         {
             using var file = _rows.Open();
             var search = _rows.Expect(file, expected);
@@ -118,7 +119,10 @@ internal sealed class LargeTable
         }
 
         _map.Clear(surplus.Select(position => position.Block));
-        return new RowChanges(this, surplus, expected.FindAll(row => !_map.IsPlaced(row)));
+        return new RowChanges(this, surplus, expected.FindAll(row => !_map.IsPlaced(row)))
+        {
+            IsScanned = ranges is null || _capturedVersions is not null,
+        };
     }
 
     /// <summary>Deletes first, so that no unique value is in the way. The next comparison finds out where the inserted rows are.</summary>
@@ -198,6 +202,9 @@ internal sealed class LargeTable
 /// <param name="Missing">The numbers of the saved rows that the table lacks.</param>
 internal sealed record RowChanges(LargeTable Table, List<RowPosition> Surplus, List<int> Missing)
 {
+    /// <summary>Whether all blocks had to be read to find them.</summary>
+    public bool IsScanned { get; init; }
+
     /// <summary>The cost of undoing them, in inserted rows. A deletion is cheaper, because it leaves the indexes alone.</summary>
     public long Cost => Missing.Count + (Surplus.Count / 4);
 }

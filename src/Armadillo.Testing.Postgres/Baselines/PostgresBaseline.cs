@@ -407,7 +407,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             // Without the log, only a comparison shows that a template is unchanged.
             if (isOpen && (!isTemplate || !_wal.IsAvailable))
             {
-                _databases.Add(new DatabaseBaseline(id, name, server, _catalogs, StorageDirectory));
+                _databases.Add(new DatabaseBaseline(id, name, server, _catalogs, StorageDirectory, NoteCost));
             }
             else
             {

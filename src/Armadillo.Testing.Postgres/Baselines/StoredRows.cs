@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing.Postgres.Databases;
 using Npgsql;
@@ -5,7 +6,9 @@ using Npgsql;
 namespace Armadillo.Testing.Postgres.Baselines;
 
 /// <summary>The rows of the tables of one database, in files in the text format of COPY, which every type has.</summary>
-internal sealed class StoredRows(string directory)
+/// <param name="directory">Where the files are.</param>
+/// <param name="noteCost">Gets what a part of a reset was spent on, and its time.</param>
+internal sealed class StoredRows(string directory, Action<string, TimeSpan> noteCost)
 {
     /// <summary>Lists the tables with pages, their columns as COPY has them, and whether they can be large. A row takes 28 bytes.</summary>
     private static readonly string _tableQuery = $"""
@@ -78,7 +81,10 @@ internal sealed class StoredRows(string directory)
         {
             if (_largeTables.TryGetValue(table.Id, out var large))
             {
-                plan.Undone.Add(await large.CompareAsync(connection, !isBusy(table), cancellationToken).ConfigureAwait(false));
+                var start = Stopwatch.GetTimestamp();
+                var changes = await large.CompareAsync(connection, !isBusy(table), cancellationToken).ConfigureAwait(false);
+                plan.Undone.Add(changes);
+                noteCost($"table {table.PlainName} was {(changes.IsScanned ? "scanned" : "compared")}", Stopwatch.GetElapsedTime(start));
             }
             else
             {
@@ -101,17 +107,22 @@ internal sealed class StoredRows(string directory)
             .ConfigureAwait(false);
         foreach (var table in plan.Reloaded.Where(table => _tablesWithRows.Contains(table.Id)))
         {
+            var start = Stopwatch.GetTimestamp();
             using var file = File.OpenRead(GetPath(table));
             var rows = await connection.BeginImportAsync($"COPY {table.Name} FROM STDIN", cancellationToken).ConfigureAwait(false);
             await using (rows.ConfigureAwait(false))
             {
                 await file.CopyToAsync(rows.BaseStream, cancellationToken).ConfigureAwait(false);
             }
+
+            noteCost($"table {table.PlainName} was reloaded", Stopwatch.GetElapsedTime(start));
         }
 
         foreach (var changes in plan.Undone)
         {
+            var start = Stopwatch.GetTimestamp();
             await changes.Table.UndoAsync(connection, changes, cancellationToken).ConfigureAwait(false);
+            noteCost($"the changed rows of table {changes.Table.Table.PlainName} were undone", Stopwatch.GetElapsedTime(start));
         }
     }
 

@@ -43,7 +43,7 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
 
         var output = await tests.RunAsync(() => tables.RunAsync(MassInsert));
 
-        Assert.Contains("slow reset of db: the test changed 159901 rows of table public.keyless", output, StringComparison.Ordinal);
+        Assert.Contains("slow reset of db: the test changed so many rows of table public.keyless", output, StringComparison.Ordinal);
         Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(Change)));
         Assert.DoesNotContain("slow", await tests.RunAsync(ChangeAndKillAsync), StringComparison.Ordinal);
         Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(Change)));

@@ -1,0 +1,115 @@
+using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MariaDb.Tables;
+using MySqlConnector;
+
+namespace Armadillo.Testing.MariaDb.Baselines;
+
+/// <summary>
+/// The rows of a large InnoDB table at the baseline, in ranges of its key. The server computes a checksum for each range, so that the
+/// reset reads and writes only those that differ. A table without a usable key is one range.
+/// </summary>
+internal sealed class SavedRanges(List<SavedRange> ranges)
+{
+    /// <summary>A table with no more rows is compared row by row.</summary>
+    public const int MaxSmallRows = 1000;
+
+    private const int QueriesPerRoundTrip = 100;
+
+    public IEnumerable<Row> Rows => ranges.SelectMany(range => range.Rows);
+
+    /// <summary>Saves a table. The session must be in a transaction with one snapshot.</summary>
+    public static async Task<SavedRanges> CaptureAsync(
+        SqlSession session, Table table, bool withValues, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var ranges = new List<SavedRange>();
+            foreach (var condition in await KeyRanges.ReadAsync(session, table, cancellationToken).ConfigureAwait(false))
+            {
+                var query = await RangeChecksum.ChooseAsync(session, table, condition, cancellationToken).ConfigureAwait(false);
+                ranges.Add(await CaptureRangeAsync(condition, query).ConfigureAwait(false));
+            }
+
+            // Ranges overlap if a bound has changed on its way through another character set.
+            var count = await session.QueryAsync($"SELECT count(*) FROM {table.Name.Quoted}", row => row.GetInt64(0), cancellationToken)
+                .ConfigureAwait(false);
+            if (ranges.Count > 0 && ranges.Sum(range => (long)range.Rows.Count) == count[0])
+            {
+                return new SavedRanges(ranges);
+            }
+        }
+        catch (MySqlException e) when (!e.IsTransient)
+        {
+            // The server cannot compare such a bound with its column. Any other error is repeated below.
+        }
+
+        return new SavedRanges([await CaptureRangeAsync("TRUE", RangeChecksum.SelectSum(table, "TRUE")).ConfigureAwait(false)]);
+
+        async Task<SavedRange> CaptureRangeAsync(string condition, string query) => new(
+            condition,
+            await TableRows.ReadAsync(session, table, withValues, $"WHERE {condition}", cancellationToken).ConfigureAwait(false),
+            query,
+            (await session.QueryAsync(query, cancellationToken).ConfigureAwait(false))[0][0]);
+    }
+
+    /// <summary>Returns how the ranges differ from the baseline, without those that do not.</summary>
+    /// <param name="session">The connection of the reset.</param>
+    /// <param name="table">The table.</param>
+    /// <param name="isolation">A statement that precedes each query, or nothing.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    public async Task<List<RangeChange>> CompareAsync(
+        SqlSession session, Table table, string isolation, CancellationToken cancellationToken)
+    {
+        var changes = new List<RangeChange>();
+        foreach (var some in ranges.Chunk(QueriesPerRoundTrip))
+        {
+            var checksums = await session.QueryAsync(string.Concat(some.Select(range => isolation + range.Query)), cancellationToken)
+                .ConfigureAwait(false);
+            foreach (var range in some.Where((range, index) => range.Checksum != checksums[index][0]))
+            {
+                var query = $"{isolation}SELECT {table.RowHash} FROM {table.Name.Quoted} WHERE {range.Condition}";
+                var hashes = await session.QueryAsync(query, static row => row.GetString(0), cancellationToken).ConfigureAwait(false);
+                changes.Add(range.Compare(hashes));
+            }
+        }
+
+        return changes.FindAll(change => change.Surplus.Count > 0 || change.Missing.Count > 0);
+    }
+}
+
+/// <summary>A range of a table at the baseline.</summary>
+/// <param name="Condition">Selects its rows.</param>
+/// <param name="Rows">The rows.</param>
+/// <param name="Query">The query for its checksum.</param>
+/// <param name="Checksum">The result of that query.</param>
+internal sealed record SavedRange(string Condition, List<Row> Rows, string Query, string Checksum)
+{
+    /// <summary>Nothing tells equal rows apart, so if there are too many of them, all are deleted and written again.</summary>
+    public RangeChange Compare(List<string> hashes)
+    {
+        var expected = Rows.CountBy(row => row.Hash).ToDictionary();
+        var remaining = hashes.CountBy(hash => hash).ToDictionary();
+        var surplus = remaining.Where(count => count.Value > expected.GetValueOrDefault(count.Key)).Select(count => count.Key).ToList();
+        surplus.ForEach(hash => remaining.Remove(hash));
+        var missing = new List<Row>();
+        foreach (var row in Rows)
+        {
+            if (remaining.GetValueOrDefault(row.Hash) > 0)
+            {
+                remaining[row.Hash]--;
+            }
+            else
+            {
+                missing.Add(row);
+            }
+        }
+
+        return new RangeChange(Condition, surplus, missing);
+    }
+}
+
+/// <summary>How a range gets back to the baseline.</summary>
+/// <param name="Condition">Selects its rows.</param>
+/// <param name="Surplus">The hashes of the rows to delete.</param>
+/// <param name="Missing">The rows to insert.</param>
+internal sealed record RangeChange(string Condition, List<string> Surplus, List<Row> Missing);

@@ -6,8 +6,8 @@ namespace Armadillo.Testing.MariaDb.Baselines;
 /// <param name="locks">Knows the connections that stand for applications.</param>
 internal sealed class SlowPathCost(LockHolders locks)
 {
-    private const long RowsPerMariaDbRestart = 50_000;
-    private const long RowsPerMySqlRestart = 250_000;
+    private const long RowsPerMariaDbRestart = 30_000;
+    private const long RowsPerMySqlRestart = 150_000;
 
     /// <summary>The slow path copies all rows and compares them afterwards.</summary>
     private const long CopiedRowsPerRow = 10;

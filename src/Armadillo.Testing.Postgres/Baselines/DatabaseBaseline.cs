@@ -41,6 +41,9 @@ internal sealed class DatabaseBaseline(
     /// <summary>The relations of the baseline.</summary>
     public IReadOnlyList<Relation> Relations => _capturedRelations;
 
+    /// <summary>The tables of which the reset undoes only the changed rows.</summary>
+    public IReadOnlyList<LargeTable> LargeTables => _rows.LargeTables;
+
     /// <summary>The new objects that resets have kept.</summary>
     public IReadOnlyList<string> KeptObjects => _keptObjects;
 
@@ -170,10 +173,10 @@ internal sealed class DatabaseBaseline(
             _rows.LargeTables.ForEach(table => table.NoteWrites(blocks));
             var tables = locked.FindAll(relation => !IsSequence(relation));
             var plan = await _rows.PlanAsync(connection, tables, transaction.IsBusy, cancellationToken).ConfigureAwait(false);
-            if (slowPath is not null && await slowPath.IsLowerAsync(plan, cancellationToken).ConfigureAwait(false))
+            var costs = plan.Undone.ConvertAll(changes => (changes.Table, changes.Cost));
+            if (slowPath is not null && await slowPath.CompareAsync(costs, cancellationToken).ConfigureAwait(false) is { } reason)
             {
-                var table = plan.Undone.MaxBy(changes => changes.Cost)!.Table.Table.PlainName;
-                return $"the test changed so many rows of table {table} in database {name} that undoing them would take longer";
+                return reason;
             }
 
             await RewriteAsync(connection, transaction, locked, plan, cancellationToken).ConfigureAwait(false);

@@ -34,6 +34,9 @@ internal sealed class LargeTable
 
     public Relation Table => _table;
 
+    /// <summary>The number of its file at the last comparison.</summary>
+    public uint File => _map.File;
+
     /// <summary>Saves the rows of a table in a file.</summary>
     /// <param name="connection">Is in a transaction with one snapshot.</param>
     /// <param name="table">The table.</param>

@@ -296,7 +296,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
         try
         {
-            var reason = await PrepareResetAsync(cancellationToken).ConfigureAwait(false);
+            var reason = await PrepareResetAsync(slowPath, cancellationToken).ConfigureAwait(false);
             foreach (var database in _databases)
             {
                 reason ??= await database.TryResetAsync(_wal, connections[database], slowPath, Note, cancellationToken)
@@ -321,7 +321,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
     /// <summary>Ends what the test has left running, and reads the log.</summary>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
-    private async Task<string?> PrepareResetAsync(CancellationToken cancellationToken)
+    private async Task<string?> PrepareResetAsync(SlowPathCost? slowPath, CancellationToken cancellationToken)
     {
         var mustRecount = _run != CurrentRun;
         if (mustRecount)
@@ -346,6 +346,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         var reason = await _transactions.SettleAsync(ids, HasApplicationInTestProcess, OnTerminated, cancellationToken)
             .ConfigureAwait(false)
             ?? _serverChange
+            ?? await FindMassChangeAsync(slowPath, cancellationToken).ConfigureAwait(false)
             ?? await ReadLogAsync(cancellationToken).ConfigureAwait(false)
             ?? await FindServerChangeAsync(cancellationToken).ConfigureAwait(false);
         if (mustRecount)
@@ -442,6 +443,20 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         $"SELECT 0::bigint{string.Concat(_databases.Select(database => $" + pg_stat_get_db_sessions_killed({database.Id})"))}",
         row => row.GetInt64(0),
         cancellationToken).ConfigureAwait(false))[0];
+
+    /// <summary>Only reading the log of a mass update can take many times as long as the slow path.</summary>
+    private async Task<string?> FindMassChangeAsync(SlowPathCost? slowPath, CancellationToken cancellationToken)
+    {
+        var tables = _databases.SelectMany(database => database.LargeTables, (database, table) => (database.Id, Table: table)).ToList();
+        if (slowPath is null || tables.Count == 0)
+        {
+            return null;
+        }
+
+        var writes = await _wal.EstimateWritesAsync(cancellationToken).ConfigureAwait(false);
+        var costs = tables.ConvertAll(large => (large.Table, writes.GetValueOrDefault((large.Id, large.Table.File))));
+        return await slowPath.CompareAsync(costs, cancellationToken).ConfigureAwait(false);
+    }
 
     private async Task<string?> ReadLogAsync(CancellationToken cancellationToken)
     {

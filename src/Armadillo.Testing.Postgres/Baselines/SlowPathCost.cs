@@ -8,22 +8,28 @@ namespace Armadillo.Testing.Postgres.Baselines;
 /// <param name="transactions">Knows the connections that stand for applications.</param>
 internal sealed class SlowPathCost(SuperuserClient client, IEnumerable<uint> databases, OpenTransactions transactions)
 {
-    private const long RowsPerRestart = 25_000;
+    private const long RowsPerRestart = 20_000;
     private const long CopiedBytesPerRow = 10_000;
 
-    /// <summary>Returns whether the slow path is faster than a plan, and would end no connection of the baseline.</summary>
-    public async Task<bool> IsLowerAsync(RowPlan plan, CancellationToken cancellationToken)
+    /// <summary>Compares the slow path with the undoing of rows, unless it would end a connection of the baseline.</summary>
+    /// <param name="costs">The cost of each large table, in inserted rows.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
+    /// <returns>Why the slow path is faster; null when it is not.</returns>
+    public async Task<string?> CompareAsync(List<(LargeTable Table, long Cost)> costs, CancellationToken cancellationToken)
     {
-        var cost = plan.Undone.Sum(changes => changes.Cost);
+        var cost = costs.Sum(table => table.Cost);
         if (cost <= RowsPerRestart || await transactions.HasConnectionOfBaselineAsync(databases, cancellationToken).ConfigureAwait(false))
         {
-            return false;
+            return null;
         }
 
         var bytes = await client.QueryAsync(
             $"SELECT sum(pg_database_size(oid))::bigint FROM pg_database WHERE oid IN ({string.Join(", ", databases)})",
             row => row.GetInt64(0),
             cancellationToken).ConfigureAwait(false);
-        return cost > RowsPerRestart + (bytes[0] / CopiedBytesPerRow);
+        var name = costs.MaxBy(table => table.Cost).Table.Table.PlainName;
+        return cost > RowsPerRestart + (bytes[0] / CopiedBytesPerRow)
+            ? $"the test changed so many rows of table {name} that undoing them would take longer"
+            : null;
     }
 }

@@ -16,6 +16,8 @@ internal sealed class WalReader
     /// <summary>Stands for all files of a database.</summary>
     public const uint AnyFile = 0;
 
+    private const string IsRowRecord = "resource_manager IN ('Heap', 'Heap2') AND record_type ~ 'INSERT|UPDATE|DELETE'";
+
     private readonly SuperuserClient _client;
     private readonly HashSet<long> _ownTransactions = [];
     private Dictionary<uint, HashSet<uint>> _changedFiles = [];
@@ -104,6 +106,47 @@ internal sealed class WalReader
         _writtenBlocks.Remove(database);
     }
 
+    /// <summary>Estimates from a few samples how many rows of each file have been written in a long log that has not been read.</summary>
+    /// <returns>Nothing if the log is short, or cannot be read.</returns>
+    public async Task<Dictionary<(uint Database, uint File), long>> EstimateWritesAsync(CancellationToken cancellationToken)
+    {
+        const int Samples = 8;
+        const int SampleBytes = 1 << 16;
+        if (_position is null)
+        {
+            return [];
+        }
+
+        var length = (await _client.QueryAsync(
+            "SELECT (pg_current_wal_flush_lsn() - $1::pg_lsn)::bigint", [_position], row => row.GetInt64(0), cancellationToken)
+            .ConfigureAwait(false))[0];
+        if (length < 4 * Samples * SampleBytes)
+        {
+            return [];
+        }
+
+        try
+        {
+            var records = await _client.QueryAsync(
+                $"""
+                SELECT ids[1]::oid, ids[2]::oid, xid::text::bigint
+                FROM generate_series(0, {Samples - 1}) sample, CAST($1::pg_lsn + sample * $2 AS pg_lsn) start,
+                    pg_get_wal_records_info(start, start + {SampleBytes}), regexp_match(block_ref, 'rel [0-9]+/([0-9]+)/([0-9]+)') ids
+                WHERE {IsRowRecord}
+                """,
+                [_position, length / Samples],
+                row => (Key: (row.GetFieldValue<uint>(0), row.GetFieldValue<uint>(1)), Transaction: row.GetInt64(2)),
+                cancellationToken).ConfigureAwait(false);
+            return records.Where(record => !_ownTransactions.Contains(record.Transaction)).CountBy(record => record.Key)
+                .ToDictionary(count => count.Key, count => count.Value * length / (Samples * SampleBytes));
+        }
+        catch (PostgresException)
+        {
+            // The read that follows says why.
+            return [];
+        }
+    }
+
     /// <summary>Reads up to the current end of the log.</summary>
     /// <exception cref="PostgresException">So much was written that the server has deleted the beginning.</exception>
     public async Task ReadAsync(CancellationToken cancellationToken)
@@ -128,7 +171,7 @@ internal sealed class WalReader
                 SELECT ids[1]::bigint, ids[2]::bigint, xid::bigint, ids[3]::bigint
                 FROM (
                     SELECT DISTINCT block_ref COLLATE "C", xid::text COLLATE "C" FROM pg_get_wal_records_info($1::pg_lsn, $2::pg_lsn)
-                    WHERE resource_manager = 'Sequence' OR (resource_manager IN ('Heap', 'Heap2') AND record_type ~ 'INSERT|UPDATE|DELETE')
+                    WHERE resource_manager = 'Sequence' OR ({IsRowRecord})
                 ) records (block_ref, xid), regexp_matches(block_ref, 'rel [0-9]+/([0-9]+)/([0-9]+) fork [a-z]+ blk ([0-9]+)', 'g') ids
                 {earlier}) changes (database, file, xid, block)
             GROUP BY database, file, xid

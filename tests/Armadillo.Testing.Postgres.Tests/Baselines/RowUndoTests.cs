@@ -8,7 +8,7 @@ namespace Armadillo.Testing.Postgres.Tests.Baselines;
 [Slow]
 public sealed class RowUndoTests : IClassFixture<ForeignServer>
 {
-    private const string MassInsert = "INSERT INTO keyless SELECT generate_series(100, 160000)";
+    private const string MassInsert = "INSERT INTO keyless SELECT generate_series(100, 45000)";
 
     private readonly ForeignServer _foreign;
     private readonly ITestOutputHelper _output;
@@ -41,10 +41,15 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
         const string Change = "DELETE FROM items WHERE id % 500 = 7; UPDATE unlogged SET n = 1 WHERE id = 7";
         await tests.RunAsync(() => tables.RunAsync($"VACUUM FULL items\n\n{Change}"));
 
-        var output = await tests.RunAsync(() => tables.RunAsync(MassInsert));
+        // COPY has few records in the log, so only the comparison shows how much it has written.
+        foreach (var mass in new[] { MassInsert, "COPY keyless (n) FROM PROGRAM 'seq 120000'" })
+        {
+            var output = await tests.RunAsync(() => tables.RunAsync(mass));
 
-        Assert.Contains("slow reset of db: the test changed so many rows of table public.keyless", output, StringComparison.Ordinal);
-        Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(Change)));
+            Assert.Contains("slow reset of db: the test changed so many rows of table public.keyless", output, StringComparison.Ordinal);
+            Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(Change)));
+        }
+
         Assert.DoesNotContain("slow", await tests.RunAsync(ChangeAndKillAsync), StringComparison.Ordinal);
         Assert.Equal("", await tests.RunAsync(() => tables.RunAsync(Change)));
 
@@ -68,6 +73,35 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
         await tests.RunAsync(() => tables.RunAsync("INSERT INTO parts (item) VALUES (7)"));
 
         Assert.Equal(before, await tables.RunAsync(Versions));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [MatrixData(true)]
+    public async Task No_row_survives_that_an_application_writes_during_resets(bool isExisting)
+    {
+        const string Rows = "SELECT md5(string_agg(i::text, '' ORDER BY id)) FROM items i";
+        var spec = isExisting ? Existing : new PostgresSpec();
+        await using var tests = new TestSeries<SeededTables>(() => new SeededTables(spec) { HasApplication = true, VerifiesReset = false });
+        var tables = tests.Fixture;
+        string? baseline = null;
+        await tests.RunAsync(async () => baseline = await tables.RunAsync(Rows));
+        await using var application = tables.Application!;
+        var random = new Random(4);
+
+        for (var round = 0; round < ResetRounds.Or(3); round++)
+        {
+            var reset = tests.RunAsync(() => tables.RunAsync("UPDATE items SET stock = -1 WHERE id = 3000"));
+            while (!reset.IsCompleted)
+            {
+                var id = random.Next(1, 2000);
+                await SeededTables.RunAsync(
+                    application, $"UPDATE items SET stock = stock + 1 WHERE id = {id}; DELETE FROM items WHERE id = {id + 900}");
+            }
+
+            Assert.Equal(("", ""), (await reset, await tests.RunAsync(static () => { })));
+            Assert.Equal(baseline, await tables.RunAsync(Rows));
+        }
     }
 
     private static async Task AssertUndoesLateTransactionsAsync(TestSeries<SeededTables> tests)

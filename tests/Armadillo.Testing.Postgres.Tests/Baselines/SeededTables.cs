@@ -77,6 +77,8 @@ internal sealed class SeededTables(PostgresSpec server)
 
     public bool HasApplication { get; init; }
 
+    public bool VerifiesReset { get; init; } = true;
+
     public async Task<string?> RunAsync(string sql)
     {
         await using var connection = await OpenAsync();
@@ -96,7 +98,7 @@ internal sealed class SeededTables(PostgresSpec server)
     }
 
     protected override void ConfigureServices(IServiceCollection services) =>
-        services.Configure<TestOptions>(options => options.VerifyReset = true);
+        services.Configure<TestOptions>(options => options.VerifyReset = VerifiesReset);
 
     protected override async Task OnStartedAsync(CancellationToken cancellationToken) =>
         Application = HasApplication ? await OpenAsync() : null;

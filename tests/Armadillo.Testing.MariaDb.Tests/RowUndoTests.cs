@@ -1,4 +1,6 @@
 using System.Globalization;
+using Armadillo.Testing.MariaDb.Sql;
+using Armadillo.Testing.MariaDb.Tables;
 using Armadillo.Testing.Tests.Baselines;
 using Microsoft.Extensions.DependencyInjection;
 using MySqlConnector;
@@ -28,6 +30,7 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         CREATE TABLE keyless (n int, note text); INSERT INTO keyless SELECT n % 50, NULL FROM numbers WHERE n < 1500;
         CREATE TABLE sorted (kind enum('b', 'a'), id int, PRIMARY KEY (kind, id));
         INSERT INTO sorted SELECT 1 + n % 2, n FROM numbers WHERE n < 1200;
+        CREATE TABLE in_memory (id int) ENGINE MEMORY;
         """;
 
     private const string MassInsert = "INSERT INTO keyless SELECT 100 + n + 10000 * d, NULL FROM numbers, digits WHERE d < 6";
@@ -54,6 +57,7 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         "DELETE FROM keyless WHERE n = # % 50 LIMIT 2",
         "UPDATE keyless SET note = '' WHERE n = # % 50 LIMIT 1",
         "UPDATE IGNORE sorted SET kind = 3 - kind WHERE id = #",
+        "INSERT INTO in_memory VALUES (#); DELETE FROM events WHERE id = #",
         "TRUNCATE tokens",
         "ALTER TABLE words FORCE",
         "BEGIN; DELETE FROM items WHERE id = #; INSERT INTO keyless VALUES (#, ''); ROLLBACK",
@@ -94,7 +98,7 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         await AssertUndoesRowsAsync(tests, seed: 3);
     }
 
-    /// <summary>Only the committed rows differ from the baseline until the transaction ends, which it does when the reset has met it.</summary>
+    /// <summary>Either the committed or the uncommitted row differs. The transaction ends when the reset has met its lock.</summary>
     private static async Task AssertUndoesLateTransactionsAsync(TestSeries<Seeded> tests)
     {
         const string Rollbacks = "(SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'COM_ROLLBACK')";
@@ -126,8 +130,11 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         {
             var sql = string.Join("; ", changes.Select(change => change.Replace("#", $"{random.Next(1, 1001)}")));
             log.WriteLine(sql);
-            Assert.Equal("", await tests.RunAsync(() => seeded.RunAsync(sql)));
+            var output = await tests.RunAsync(() => seeded.RunAsync(sql));
+            Assert.True(output.Length == 0, output);
         }
+
+        await AssertHasRangesAsync(seeded);
 
         // A reload would delete all 1,500 rows of the table without a key.
         const string Deletions = "SHOW GLOBAL STATUS LIKE 'Handler_delete'";
@@ -140,6 +147,21 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         Assert.InRange(await ReadCounterAsync(seeded.Application, Deletions) - before, 2, 100);
     }
 
+    /// <summary>If the ranges of a key did not work, the table would still be reset, but as one range.</summary>
+    private static async Task AssertHasRangesAsync(Seeded seeded)
+    {
+        await using var session = await SqlSession.OpenAsync(seeded.Address, default);
+        var tables = await TableCatalog.ReadAsync(session, default);
+        foreach (var (name, expected) in new[] { ("words", "999 1000 1000 101"), ("tokens", "999 1000 101"), ("sorted", "") })
+        {
+            var table = tables.Single(table => table.Name.Name == name);
+            var conditions = await KeyRanges.ReadAsync(session, table, default);
+            var queries = conditions.Select(condition => $"SELECT count(*) FROM {table.Name.Quoted} WHERE {condition};");
+            var counts = await session.QueryAsync($"{string.Concat(queries)}DO 0", default);
+            Assert.Equal(expected, string.Join(' ', counts.Select(row => row[0])));
+        }
+    }
+
     private static async Task<long> ReadCounterAsync(MySqlConnection connection, string query)
     {
         await using var command = new MySqlCommand(query, connection);
@@ -148,12 +170,13 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         return long.Parse(reader.GetString(1), CultureInfo.InvariantCulture);
     }
 
-    private sealed class Seeded(MariaDbSpec server) : SystemFixture(server with { Name = "db", Migrations = [SqlMigration.FromSql(Schema)] })
+    private sealed class Seeded(MariaDbSpec server)
+        : SystemFixture(server with { Name = "db", Migrations = [SqlMigration.FromSql(Schema)] })
     {
         /// <summary>Stands for the connection of an application. It ends with the server.</summary>
         public MySqlConnection Application { get; private set; } = null!;
 
-        private string Address => this["db"].Access["connectionString"];
+        public string Address => this["db"].Access["connectionString"];
 
         public Task<string?> RunAsync(string sql) => MariaDbQuery.RunAsync(Address, sql);
 

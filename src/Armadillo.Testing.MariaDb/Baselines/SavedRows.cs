@@ -98,7 +98,7 @@ internal sealed class SavedRows(
         SqlSession session, List<SavedTable> candidates, HashSet<TableName> changed, SlowPathCost? slowPath,
         CancellationToken cancellationToken)
     {
-        var changes = await CompareAsync(session, candidates, cancellationToken).ConfigureAwait(false);
+        var changes = await CompareAsync(session, candidates, areLocked: false, cancellationToken).ConfigureAwait(false);
         if (FindObstacle(changes) is { } obstacle)
         {
             return obstacle;
@@ -168,12 +168,12 @@ internal sealed class SavedRows(
     }
 
     private static async Task<List<TableChange>> CompareAsync(
-        SqlSession session, List<SavedTable> candidates, CancellationToken cancellationToken)
+        SqlSession session, List<SavedTable> candidates, bool areLocked, CancellationToken cancellationToken)
     {
         var changes = new List<TableChange>();
         foreach (var saved in candidates)
         {
-            if (await saved.CompareAsync(session, cancellationToken).ConfigureAwait(false) is { } change)
+            if (await saved.CompareAsync(session, areLocked, cancellationToken).ConfigureAwait(false) is { } change)
             {
                 changes.Add(change);
             }
@@ -237,7 +237,7 @@ internal sealed class SavedRows(
         var dropped = new List<SavedTrigger>();
         try
         {
-            var changes = await CompareAsync(session, changed, cancellationToken).ConfigureAwait(false);
+            var changes = await CompareAsync(session, changed, areLocked: true, cancellationToken).ConfigureAwait(false);
             if (FindObstacle(changes) is { } obstacle)
             {
                 return obstacle;

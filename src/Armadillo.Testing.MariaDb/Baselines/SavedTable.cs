@@ -55,13 +55,16 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
     }
 
     /// <summary>Compares the table with the baseline, with and without uncommitted changes: either may be what remains.</summary>
+    /// <param name="session">The connection of the reset.</param>
+    /// <param name="isLocked">Whether the session has locked the table, so that it has no uncommitted changes.</param>
+    /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns><see langword="null"/> when it is at the baseline.</returns>
-    public async Task<TableChange?> CompareAsync(SqlSession session, CancellationToken cancellationToken)
+    public async Task<TableChange?> CompareAsync(SqlSession session, bool isLocked, CancellationToken cancellationToken)
     {
         var start = Stopwatch.GetTimestamp();
         var change = Ranges is null
             ? await CompareRowsAsync(session, cancellationToken).ConfigureAwait(false)
-            : await CompareRangesAsync(session, Ranges, cancellationToken).ConfigureAwait(false);
+            : await CompareRangesAsync(session, Ranges, isLocked, cancellationToken).ConfigureAwait(false);
         _comparisonTime += Stopwatch.GetElapsedTime(start);
         return change;
     }
@@ -87,9 +90,10 @@ internal sealed class SavedTable(Table table, List<Row> rows, bool hasValues, st
     }
 
     /// <summary>Saves one of the two scans if all transactions have ended whose writes the reset must find.</summary>
-    private async Task<TableChange?> CompareRangesAsync(SqlSession session, SavedRanges ranges, CancellationToken cancellationToken)
+    private async Task<TableChange?> CompareRangesAsync(
+        SqlSession session, SavedRanges ranges, bool isLocked, CancellationToken cancellationToken)
     {
-        var changes = await LockHolders.MayExistAsync(session, cancellationToken).ConfigureAwait(false)
+        var changes = !isLocked && await LockHolders.MayExistAsync(session, cancellationToken).ConfigureAwait(false)
             ? await ranges.CompareAsync(session, table, isolation: "", cancellationToken).ConfigureAwait(false)
             : [];
         if (changes.Count == 0)

@@ -98,7 +98,18 @@ public class PostgresDatabase
     /// The failure points at the requests to this database alone, also through PgBouncer. Tests that set them still run in parallel. The
     /// fixture needs <c>[ObserveConnections]</c>.
     /// </summary>
-    public FailurePointSet FailurePoints => field ??= KitServerExtensions.GetFailurePoints(Server is null ? [] : [Server], Name);
+    /// <exception cref="InvalidOperationException">This is the application's database, and tests use it in parallel.</exception>
+    public FailurePointSet FailurePoints
+    {
+        get
+        {
+            ApplicationTopology?.ThrowIfShared($"A failure point of database {Name}");
+            return field ??= KitServerExtensions.GetFailurePoints(Server is null ? [] : [Server], Name);
+        }
+    }
+
+    /// <summary>The topology whose applications use it; null for the database of a single test.</summary>
+    internal Topology? ApplicationTopology { get; set; }
 
     /// <summary>The server that has it; null for a database that only the library uses.</summary>
     internal Instance? Server { get; init; }

@@ -43,6 +43,7 @@ public sealed class PostgresServer : IAsyncDisposable
         Queue = new DatabaseQueue(SuperuserClient, Port, PooledPort, Replication, Spec.Settings, Spec.CreateDataSource);
 
         // Some applications replace the database whenever they start.
+        Queue.MainDatabase.ApplicationTopology = topology;
         Queue.MainDatabase.GetServerRun = () => string.Join(' ', topology.Instances.Select(instance => instance.LastProcess));
         ServesApplication = topology.Plan.Spec.Source is SystemSpec
             || topology.GetUsersOf(Instance).Count > 0 || (PgBouncer is not null && topology.GetUsersOf(PgBouncer).Count > 0)

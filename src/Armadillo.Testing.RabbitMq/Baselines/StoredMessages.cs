@@ -19,6 +19,8 @@ internal sealed class StoredMessages(Instance server, ManagementApi api, ResetEx
     /// </summary>
     public async Task CaptureAsync(IEnumerable<QueueStatus> queues, StoredDefinitions definitions, CancellationToken cancellationToken)
     {
+        _messages.Clear();
+
         // What waits in front of a consumer is work in progress.
         foreach (var queue in queues.Where(queue => queue is { Ready: > 0, Consumers: 0, IsExclusive: false, IsStream: false }))
         {

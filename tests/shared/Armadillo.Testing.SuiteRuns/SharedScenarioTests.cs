@@ -137,6 +137,9 @@ public abstract class SharedScenarioTests(SuiteRun run)
     }
 
     [Fact]
+    public void Tests_that_share_their_data_are_not_reset() => Assert.Equal(["Passed", "Passed"], run.GetOutcomes("SharingData."));
+
+    [Fact]
     public void Registered_services_are_injected_into_test_classes()
     {
         Assert.Equal(["Passed", "Passed"], run.GetOutcomes("Injecting."));

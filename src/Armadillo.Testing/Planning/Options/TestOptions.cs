@@ -116,6 +116,9 @@ public sealed class TestOptions
     /// <summary>Whether the tests run on a CI machine, which has no next run and may wait for all processes to end.</summary>
     internal bool IsCi { get; set; } = Environment.GetEnvironmentVariable("CI") is { Length: > 0 };
 
+    /// <summary>The fixture's <c>TestsShareData</c>. As an option, it keeps the fixture off the servers of those that are reset.</summary>
+    internal bool SharesData { get; set; }
+
     /// <summary>The behavior of the tests that follow a crash. By default, they fail immediately with the cause.</summary>
     public CrashBehavior AfterCrash { get; set; } = CrashBehavior.FailFast;
 

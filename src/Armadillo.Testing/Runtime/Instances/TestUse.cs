@@ -6,6 +6,12 @@ internal sealed class TestUse(string topology)
     /// <summary>Whether tests use it in parallel, so that none of them may disturb an instance.</summary>
     public bool IsShared { get; set; }
 
+    /// <summary>Whether its fixture says that the tests share their data.</summary>
+    public bool SharesData { get; set; }
+
+    /// <summary>Whether the calling code creates the resources of a test that runs in parallel only because it shares its data.</summary>
+    public AsyncLocal<bool> IsCallerOnSharedData { get; } = new();
+
     /// <summary>Whether the last test timed out, so that a server that does not react probably hangs.</summary>
     public bool HasTestTimedOut { get; set; }
 
@@ -15,8 +21,9 @@ internal sealed class TestUse(string topology)
     {
         if (IsShared)
         {
+            var tests = SharesData ? "run in parallel (TestsShareData)" : "each use only something of their own, such as a database";
             throw new InvalidOperationException(
-                $"{operation} would disturb other tests: topology '{topology}' is shared by tests that each use only something of their own, such as a database. "
+                $"{operation} would disturb other tests: topology '{topology}' is shared by tests that {tests}. "
                 + "Ask for Topology or IFaults in the constructor of the test class, or put [ExclusiveAccess] on it; then each of its tests has the topology to itself.");
         }
     }

@@ -316,7 +316,7 @@ public sealed class AssemblyRun : IAsyncDisposable
         var usedBefore = FirstUses.Find(testClass, holders).Except(found).Except(declared).ToList();
         return new TestFixtures(testClass, holders, declared, [.. found.Except(declared), .. usedBefore])
         {
-            ExpectsFirstUse = usedBefore.Count > 0,
+            ExpectsFirstUse = usedBefore.Exists(fixture => fixture.TestBed is not { SharesData: true }),
             SetUp = setUp,
             HostSearch = new HostSearch(testClass, [.. arguments, .. declared]),
         };

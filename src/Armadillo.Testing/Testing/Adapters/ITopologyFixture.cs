@@ -46,7 +46,7 @@ public interface ITopologyFixture
     /// <summary>Stops the fixture if it is still starting.</summary>
     internal Task CancelStartAsync();
 
-    /// <summary>Returns the servers to their baseline.</summary>
+    /// <summary>Returns the servers to their baseline for a sweep, or shared data to what the sweep has found.</summary>
     internal Task ResetAsync(CancellationToken cancellationToken);
 
     /// <summary>Warns when tests may have used the servers although none had a lease on them.</summary>

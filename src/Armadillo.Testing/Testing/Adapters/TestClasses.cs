@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Armadillo.Testing.FailurePoints;
 using Armadillo.Testing.TestBeds;
 
 namespace Armadillo.Testing.Adapters;
@@ -51,13 +52,7 @@ internal static class TestClasses
     public static bool CanShare(Type testClass, TestBed testBed, IEnumerable<ITopologyFixture> fixtures)
     {
         var types = GetConstructorParameters(testClass).Select(parameter => parameter.ParameterType).ToList();
-        if (testBed.Options.Sharing == TopologySharing.Test || !testBed.ResourceFactories.Any(factory => types.Contains(factory.Type)))
-        {
-            return false;
-        }
-
-        // The failure points of a set-up are turned off and on between the tests.
-        if (!testBed.Topology.Parts.HeldFailurePoints.IsEmpty)
+        if (!AdmitsParallelTests(testBed) || !testBed.ResourceFactories.Any(factory => types.Contains(factory.Type)))
         {
             return false;
         }
@@ -73,9 +68,37 @@ internal static class TestClasses
             return false;
         }
 
-        return !types.Exists(type => !IsFixture(type)
-            && fixtures.Any(fixture => fixture.TestBed == testBed && fixture.FindConstructorArgument(type) is not null));
+        return !AsksForServer(types, testBed, fixtures);
     }
+
+    /// <summary>
+    /// Returns whether the tests of a class can use a topology beside others because they share their data, and ask for nothing with which
+    /// they can disturb the servers.
+    /// </summary>
+    public static bool CanShareData(Type testClass, TestBed testBed, IEnumerable<ITopologyFixture> fixtures)
+    {
+        if (!testBed.SharesData || !AdmitsParallelTests(testBed))
+        {
+            return false;
+        }
+
+        var types = GetConstructorParameters(testClass).Select(parameter => parameter.ParameterType).ToList();
+        return !types.Contains(typeof(Topology)) && !types.Contains(typeof(FailurePointSet))
+            && !types.Append(testClass).Any(IsExclusiveOnSharedData) && !AsksForServer(types, testBed, fixtures);
+    }
+
+    /// <summary>The failure points of a set-up are turned off and on between the tests.</summary>
+    private static bool AdmitsParallelTests(TestBed testBed) =>
+        testBed.Options.Sharing != TopologySharing.Test && testBed.Topology.Parts.HeldFailurePoints.IsEmpty;
+
+    private static bool AsksForServer(List<Type> types, TestBed testBed, IEnumerable<ITopologyFixture> fixtures) =>
+        types.Exists(type => !IsFixture(type)
+            && fixtures.Any(fixture => fixture.TestBed == testBed && fixture.FindConstructorArgument(type) is not null));
+
+    /// <summary>The library's own fixtures have the attribute only for the sake of the reset.</summary>
+    private static bool IsExclusiveOnSharedData(Type type) => GetSelfAndBaseTypes(type)
+        .Where(level => level.Assembly != typeof(TestClasses).Assembly || !level.IsAssignableTo(typeof(ITopologyFixture)))
+        .Any(level => level.IsDefined(typeof(ExclusiveAccessAttribute), inherit: false));
 
     // The attributes of xUnit v2 and v3 are different types of the same form: [Collection("name")] or
     // [Collection(typeof(Definition))], and [CollectionDefinition("name")] on the definition.

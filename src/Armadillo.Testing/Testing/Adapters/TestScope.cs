@@ -258,7 +258,8 @@ public sealed class TestScope
         _current.Value = null;
         try
         {
-            acquired = Leases.AcquireByFirstUseAsync(testBed, isPrivate);
+            var isShared = TestClasses.CanShareData(_fixtures.TestClass, testBed, fixtures: []);
+            acquired = Leases.AcquireByFirstUseAsync(new LeaseRequest(testBed, isShared), isPrivate);
         }
         finally
         {
@@ -279,8 +280,9 @@ public sealed class TestScope
                 continue;
             }
 
-            var isShared = _assemblyRun.SuiteSweep is null && TestClasses.CanShare(_fixtures.TestClass, testBed, _fixtures.Declared);
-            requests.Add(new LeaseRequest(testBed, isShared));
+            var isIsolated = _assemblyRun.SuiteSweep is null && TestClasses.CanShare(_fixtures.TestClass, testBed, _fixtures.Declared);
+            var isShared = isIsolated || TestClasses.CanShareData(_fixtures.TestClass, testBed, _fixtures.Declared);
+            requests.Add(new LeaseRequest(testBed, isShared) { IsIsolated = isIsolated });
             foreach (var fixture in group)
             {
                 fixture.OnLeased(isShared);

@@ -35,6 +35,7 @@ internal sealed class TopologyBaseline
     {
         _factory = factory;
         Servers = servers;
+        KeepsData = factory.Options.SharesData;
         Reset = new TopologyReset(this, factory);
     }
 
@@ -48,6 +49,9 @@ internal sealed class TopologyBaseline
     public IEnumerable<ServerBaseline> Captured => Servers.Where(_captured.Contains);
 
     public BaselineState State { get; private set; }
+
+    /// <summary>Whether the data stays as the tests leave it. Nothing is stored then, and a reset only restarts applications.</summary>
+    public bool KeepsData { get; set; }
 
     public TopologyReset Reset { get; }
 
@@ -63,13 +67,13 @@ internal sealed class TopologyBaseline
     /// <summary>A server that others run keeps its baseline in itself, and has room for only one.</summary>
     public bool HasOnlyOwnKitServers => KitServers.Any() && KitServers.All(server => server.Instance.Plan.Spec.IsLaunched);
 
-    private bool DetectsChanges => HasOnlyOwnKitServers && Startup.ComparesData;
+    private bool DetectsChanges => !KeepsData && HasOnlyOwnKitServers && Startup.ComparesData;
 
     /// <summary>Creates the baseline of a fixture. Nothing is captured yet.</summary>
     public static TopologyBaseline Create(BaselineFactory factory)
     {
         var baseline = new TopologyBaseline(factory, factory.CreateForAllServers());
-        if (factory.Options.BaselineAfterStartup && baseline.HasOnlyOwnKitServers)
+        if (factory.Options.BaselineAfterStartup && baseline is { HasOnlyOwnKitServers: true, KeepsData: false })
         {
             baseline.Startup = new StartupBaseline(baseline);
         }
@@ -158,9 +162,16 @@ internal sealed class TopologyBaseline
     /// <returns>What the output of the test should say.</returns>
     public async Task<List<string>> CaptureAsync(CancellationToken cancellationToken)
     {
-        var missing = Servers
-            .Where(server => server.Instance.State == InstanceState.Running && (!_captured.Contains(server) || server.IsOutdated))
-            .ToList();
+        var running = Servers.Where(server => server.Instance.State == InstanceState.Running);
+        if (KeepsData)
+        {
+            _captured.UnionWith(running);
+            Reset.OnCaptured(_captured);
+            MakeFinal();
+            return [];
+        }
+
+        var missing = running.Where(server => !_captured.Contains(server) || server.IsOutdated).ToList();
 
         // A capture that is cancelled or fails leaves half a baseline, so the next test must repeat it.
         _captured.ExceptWith(missing);

@@ -109,6 +109,12 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
         // The pools of their applications hold dead connections, on which the first requests of the next test would fail.
         var restartedServers = Captured.Where(WasRestarted).Select(server => server.Instance).ToList();
         var disconnected = FindRunningDependents(restartedServers);
+        if (baseline.KeepsData)
+        {
+            // Otherwise the kits do this in their fast path.
+            Captured.Where(WasRestarted).ToList().ForEach(server => server.ClosePooledConnections());
+        }
+
         await restarts.StopAsync([.. left, .. requested, .. FindRunningDependents(requested), .. disconnected], cancellationToken)
             .ConfigureAwait(false);
 
@@ -219,6 +225,11 @@ internal sealed class TopologyReset(TopologyBaseline baseline, BaselineFactory f
     private async Task<Dictionary<ServerBaseline, string>> TryResetAsync(
         IEnumerable<ServerBaseline> candidates, ResetReport report, TimeSpan timeout, CancellationToken cancellationToken)
     {
+        if (baseline.KeepsData)
+        {
+            return [];
+        }
+
         using var limit = Deadline.After(timeout, Topology.Parts.Services.Time).CreateTokenSource(cancellationToken);
         var begin = Stopwatch.GetTimestamp();
 

@@ -3,6 +3,7 @@ using Armadillo.Testing.Kits;
 using Armadillo.Testing.Logs;
 using Armadillo.Testing.TestBeds;
 using Armadillo.Testing.TestLifetime;
+using Armadillo.Testing.TestLifetime.Steps;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Armadillo.Testing.Fixtures;
@@ -35,6 +36,13 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
         var scope = access.FindCallingScope();
         var (testBed, resets) = await StartOwnServersAsync(cancellationToken).ConfigureAwait(false);
         access.NoteServersUsed();
+        if (testBed.SharesData)
+        {
+            // No reset follows, so whatever the caller has written stays.
+            resets.ForbidReplacement();
+            return;
+        }
+
         if (scope is not null && await TryCaptureInSetUpAsync(scope, testBed).ConfigureAwait(false))
         {
             resets.ForbidReplacement();
@@ -55,6 +63,12 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
     {
         var scope = access.FindCallingScope();
         var (testBed, resets) = await StartOwnServersAsync(cancellationToken).ConfigureAwait(false);
+        if (testBed.SharesData)
+        {
+            throw new InvalidOperationException(
+                $"{Name} cannot be reset, because its tests share their data. Remove TestsShareData or the call of ResetAsync.");
+        }
+
         if (FindLease(testBed) is null && !resets.HasBaseline)
         {
             throw new InvalidOperationException($"{Name} has no baseline, because it was started by its first use. "
@@ -80,10 +94,30 @@ internal sealed class FixtureResets(FixtureAccess access, ITopologyFixture fixtu
             return;
         }
 
-        await lease.ResetAsync().ConfigureAwait(false);
-        if (testBed.NeedsReplacement)
+        await ResetDuringTestAsync(lease).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns shared data to the state in which the first sweep of the calling test has found it.</summary>
+    public async Task ResetSharedDataAsync(TestBed testBed, CancellationToken cancellationToken)
+    {
+        if (access.AcquireLease(testBed) is not { } lease)
         {
-            throw testBed.CreateReplacementException("Fresh servers cannot be started during a test.");
+            throw new InvalidOperationException(
+                $"The tests of {Name} share their data, so a sweep must run in a test, with the adapter of the test framework.");
+        }
+
+        lease.Topology.Parts.Use.ThrowIfShared("A sweep");
+        WarnIfDataStays(testBed);
+        await lease.Steps.OfType<BaselineReset>().Single().CaptureSharedDataAsync(cancellationToken).ConfigureAwait(false);
+        await ResetDuringTestAsync(lease).ConfigureAwait(false);
+    }
+
+    private static async Task ResetDuringTestAsync(TopologyLease lease)
+    {
+        await lease.ResetAsync().ConfigureAwait(false);
+        if (lease.TestBed.NeedsReplacement)
+        {
+            throw lease.TestBed.CreateReplacementException("Fresh servers cannot be started during a test.");
         }
     }
 

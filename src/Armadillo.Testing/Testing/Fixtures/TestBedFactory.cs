@@ -17,6 +17,8 @@ internal sealed record FixtureDefinition
     /// <summary>Returns the fixture's <c>BaselineApplication</c>, which is set after its constructor has run.</summary>
     public required Func<ApplicationSource?> GetBaselineApplication { get; init; }
 
+    public required Func<bool> GetTestsShareData { get; init; }
+
     /// <summary>Whether fixtures with equal specs share their servers by default.</summary>
     public required bool SharesEqualServers { get; init; }
 
@@ -56,6 +58,11 @@ internal static class TestBedFactory
 
         var defaultServices = collection.ToList();
         ApplyAttributes(definition.Fixture.GetType(), collection, sweepsSuite: assemblyRun?.SuiteSweep is not null);
+        if (definition.GetTestsShareData() && assemblyRun?.SuiteSweep is null)
+        {
+            collection.Configure<TestOptions>(static options => options.SharesData = true);
+        }
+
         definition.ConfigureServices(collection);
         var registrations = new ServiceRegistrations(defaultServices, [.. collection]);
         if (assemblyRun is not null && !HasOwnLogging(collection))
@@ -89,7 +96,7 @@ internal static class TestBedFactory
             };
             var application = definition.GetBaselineApplication()?.Code;
             var isSelfContained = application is not null && ServerHandover.CapturesNothing(application);
-            var isHandedOver = needsOwnServers && isSelfContained && options.Sharing == TopologySharing.Fixture
+            var isHandedOver = needsOwnServers && isSelfContained && options is { Sharing: TopologySharing.Fixture, SharesData: false }
                 && definition is { SharesEqualServers: true, CreatesData: false };
             if (assemblyRun is null || (options.Sharing != TopologySharing.EqualSpecs && !isHandedOver))
             {

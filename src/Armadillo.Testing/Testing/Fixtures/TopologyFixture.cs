@@ -120,6 +120,22 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     public Func<BaselineServers, CancellationToken, Task<IAsyncDisposable?>>? BaselineApplicationAsync { get; init; }
 
     /// <summary>
+    /// Whether the tests share their data, for example because each of them uses unique keys. They then run in parallel, and the servers
+    /// are not reset. Set the property, or override it in a derived fixture. Default: false.
+    /// </summary>
+    /// <remarks>
+    /// A test class that asks for <c>IFaults</c>, <c>FailurePointSet</c>, <c>Topology</c> or a kit's server, or that has
+    /// <see cref="ExclusiveAccessAttribute"/>, still has the servers to itself. Its faults and failure points end with each test, and its
+    /// data stays. The property has no effect while the whole suite is swept.
+    /// </remarks>
+    /// <example>
+    /// <code>
+    /// private readonly PostgresFixture _postgres = new() { TestsShareData = true };
+    /// </code>
+    /// </example>
+    public virtual bool TestsShareData { get; init; }
+
+    /// <summary>
     /// Whether the baseline includes the startup of an application that one test starts and later tests share. Prefer
     /// <see cref="BaselineApplication"/>, which is also fast with an application for each test. Default: false, unless
     /// <see cref="TestOptions.BaselineAfterStartup"/> is configured.
@@ -175,11 +191,13 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
     /// </para>
     /// <para>
     /// When slow resets have cost a run more than 3 s, and a fixture had at least four of them that made up a third of its resets, the
-    /// console shows the cause and the remedy at the end of the run.
+    /// console shows the cause and the remedy at the end of the run. It also does when resets have taken over a quarter of the run.
     /// </para>
     /// </remarks>
     /// <param name="cancellationToken">Cancels the wait for tests that are using the servers.</param>
-    /// <exception cref="InvalidOperationException">The fixture was started by its first use, so it has no baseline.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The fixture has no baseline, because it was started by its first use, or because its tests share their data.
+    /// </exception>
     /// <exception cref="TestCleanupException">The reset failed.</exception>
     /// <exception cref="TopologyUnusableException">
     /// A server has crashed, or the reset requires fresh servers and the topology cannot be replaced.
@@ -266,7 +284,9 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
 
     Task ITopologyFixture.StartForAssemblyAsync() => _resets.StartForAssemblyAsync();
 
-    Task ITopologyFixture.ResetAsync(CancellationToken cancellationToken) => ResetAsync(cancellationToken);
+    Task ITopologyFixture.ResetAsync(CancellationToken cancellationToken) => _access.Host.TestBed is { SharesData: true } testBed
+        ? _resets.ResetSharedDataAsync(testBed, cancellationToken)
+        : ResetAsync(cancellationToken);
 
     Task ITopologyFixture.StopAsync() => StopAsync();
 
@@ -332,6 +352,7 @@ public abstract class TopologyFixture<TSpec> : ITopologyFixture, IAsyncDisposabl
         {
             Fixture = this,
             GetBaselineApplication = () => ApplicationSource.Choose(BaselineApplication, BaselineApplicationAsync),
+            GetTestsShareData = () => TestsShareData,
             SharesEqualServers = TSpec.SharesEqualServers,
             CreatesData = onStartedAsync.Method.DeclaringType != typeof(TopologyFixture<TSpec>),
             AddDefaultServices = static services =>

@@ -68,10 +68,11 @@ public static class KitServerExtensions
     }
 
     /// <summary>Whether tests use the topology in parallel, each only with something of its own.</summary>
+    /// <remarks>False while the resources of a test on shared data are created, because it gets those that it would get alone.</remarks>
     public static bool IsShared(this Topology topology)
     {
         ArgumentNullException.ThrowIfNull(topology);
-        return topology.Parts.Use.IsShared;
+        return topology.Parts.Use is { IsShared: true, IsCallerOnSharedData.Value: false };
     }
 
     /// <summary>Refuses what would disturb the other tests of a shared topology.</summary>

@@ -51,6 +51,9 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 
     public TestOptions Options { get; } = services.GetRequiredService<IOptions<TestOptions>>().Value;
 
+    /// <summary>Whether its tests share their data, so that no reset follows them.</summary>
+    public bool SharesData => Options.SharesData;
+
     public ITopologySpec Spec => spec;
 
     public Topology Topology { get; private set; } = null!;
@@ -170,6 +173,7 @@ internal sealed class TestBed(Type fixture, ServiceProvider services, ITopologyS
 
         reports.OnStarted(Topology, startTimestamp);
         services.GetRequiredService<TopologyAccessor>().Set(Topology);
+        Topology.Parts.Use.SharesData = SharesData;
         Topology.Activity.Kits = services.GetServices<KitProbes>();
         _unusableReason = null;
         _replacementReason = null;

@@ -80,11 +80,12 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
         }
     }
 
-    /// <summary>Returns a task that completes when the test has a topology to itself and its steps have begun.</summary>
-    /// <param name="testBed">The topology.</param>
+    /// <summary>Returns a task that completes when the test has a topology and its steps have begun.</summary>
+    /// <param name="request">The topology.</param>
     /// <param name="isPrivate">Whether no other test can reach the fixture.</param>
-    public Task AcquireByFirstUseAsync(TestBed testBed, bool isPrivate)
+    public Task AcquireByFirstUseAsync(LeaseRequest request, bool isPrivate)
     {
+        var testBed = request.TestBed;
         lock (_lock)
         {
             if (_firstUses.TryGetValue(testBed, out var begun))
@@ -97,7 +98,7 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
                 return Task.CompletedTask;
             }
 
-            return _firstUses[testBed] = Task.Run(() => BeginByFirstUseAsync(testBed, isPrivate));
+            return _firstUses[testBed] = Task.Run(() => BeginByFirstUseAsync(request, isPrivate));
         }
     }
 
@@ -163,19 +164,19 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
         }
     }
 
-    private async Task BeginByFirstUseAsync(TestBed testBed, bool isPrivate)
+    private async Task BeginByFirstUseAsync(LeaseRequest request, bool isPrivate)
     {
         LibraryWork.Enter();
-        if (!isPrivate)
+        if (!isPrivate && !request.IsShared)
         {
             await EnterFirstUseLockAsync().ConfigureAwait(false);
         }
 
-        var lease = await TryAcquireAsync(new LeaseRequest(testBed, IsShared: false), arguments: null).ConfigureAwait(false);
+        var lease = await TryAcquireAsync(request, arguments: null).ConfigureAwait(false);
         if (lease is null)
         {
             throw new TimeoutException(
-                $"Another test has topology '{testBed.Topology.Name}' and waits for a topology of this test. "
+                $"Another test has topology '{request.TestBed.Topology.Name}' and waits for a topology of this test. "
                 + "Ask for all fixtures in the constructor of the test class; then tests get them in the same order.");
         }
 
@@ -203,7 +204,13 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
             return null;
         }
 
-        var lease = new TopologyLease(testBed, run, isShared) { Arguments = arguments, HostSearch = hostSearch, SetUp = SetUp };
+        var lease = new TopologyLease(testBed, run, isShared)
+        {
+            Arguments = arguments,
+            HostSearch = hostSearch,
+            SetUp = SetUp,
+            IsIsolated = request.IsIsolated,
+        };
         testBed.Reports.AddTest(run);
         lock (_lock)
         {
@@ -255,4 +262,8 @@ internal sealed class TestLeases(LeaseQueue queue, ITestRun run, HostSearch host
 /// <summary>A topology that a test needs.</summary>
 /// <param name="TestBed">The topology.</param>
 /// <param name="IsShared">Whether other tests may use it at the same time.</param>
-internal sealed record LeaseRequest(TestBed TestBed, bool IsShared);
+internal sealed record LeaseRequest(TestBed TestBed, bool IsShared)
+{
+    /// <inheritdoc cref="TopologyLease.IsIsolated"/>
+    public bool IsIsolated { get; init; }
+}

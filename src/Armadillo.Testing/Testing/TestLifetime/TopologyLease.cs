@@ -35,6 +35,12 @@ internal sealed class TopologyLease
     /// <summary>Whether other tests may use the topology at the same time.</summary>
     public bool IsShared { get; }
 
+    /// <summary>Whether the test asks only for isolated resources, and so is shared with others even on servers that are reset.</summary>
+    public bool IsIsolated { get; init; }
+
+    /// <inheritdoc cref="TestBed.SharesData"/>
+    public bool SharesData => TestBed.SharesData;
+
     /// <summary>False for the lease of code that asks for resets without an adapter. Nothing is judged then.</summary>
     public bool HasTest { get; init; } = true;
 

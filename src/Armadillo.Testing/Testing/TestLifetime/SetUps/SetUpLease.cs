@@ -75,6 +75,12 @@ internal sealed class SetUpLease(SetUp owner, TestBed testBed, SetUpData data)
     /// <summary>Completes the baseline that the servers are at, and watches them from now on.</summary>
     public async Task WatchAsync()
     {
+        if (testBed.SharesData)
+        {
+            // The set-up has the servers to itself only to be safe from the faults of tests.
+            return;
+        }
+
         var keepsChanges = owner.Phase == SetUpPhase.SettingUp || KeepsTearDown;
         var baseline = data.Store.GetActive(testBed.Topology);
         await baseline.ConfirmAsync(CancellationToken.None).ConfigureAwait(false);

@@ -30,6 +30,28 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         await baseline.Startup.SetOwnerAsync(CreateStartupOwner()).ConfigureAwait(false);
     }
 
+    /// <summary>Captures shared data as it is now, once for each test. Every reset returns to that until the test has ended.</summary>
+    public async Task CaptureSharedDataAsync(CancellationToken cancellationToken)
+    {
+        if (_baseline is not { KeepsData: true } baseline)
+        {
+            return;
+        }
+
+        baseline.KeepsData = false;
+        baseline.Discard();
+        try
+        {
+            await CaptureAsync(baseline, cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            baseline.KeepsData = true;
+            await baseline.CaptureAsync(CancellationToken.None).ConfigureAwait(false);
+            throw;
+        }
+    }
+
     public override Task ExamineAsync(TestEnd end)
     {
         if (end.Outcome != TestOutcome.Failed || _baseline is null)
@@ -84,6 +106,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
         }
         finally
         {
+            baseline.KeepsData = lease.SharesData;
             Summary?.CountTest(Stopwatch.GetElapsedTime(_beginTimestamp));
             await baseline.Startup.SetOwnerAsync(null).ConfigureAwait(false);
         }
@@ -165,7 +188,7 @@ internal sealed class BaselineReset(TopologyLease lease) : RestoringStep
             lease.Run.WriteOutput($"[{lease.Topology.Name}] cleaned up after the test: {line}");
         }
 
-        if (lease.TestBed.Options.VerifyReset && !lease.TestBed.NeedsReplacement
+        if (lease.TestBed.Options.VerifyReset && !baseline.KeepsData && !lease.TestBed.NeedsReplacement
             && await baseline.FindDifferencesAsync(cancellationToken).ConfigureAwait(false) is [_, ..] differences)
         {
             // Otherwise all later tests would fail with the same difference.

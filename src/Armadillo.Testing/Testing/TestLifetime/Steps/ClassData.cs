@@ -15,6 +15,11 @@ internal sealed class ClassData(TopologyLease lease) : TestStep
 
     public override Task BeginAsync()
     {
+        if (lease.SharesData)
+        {
+            return Task.CompletedTask;
+        }
+
         if (Data.CreatingClass is { } creator && !SetUps.Contains(creator))
         {
             lease.Report(SetUpAdvice.CreatedBy(creator));
@@ -56,7 +61,7 @@ internal sealed class ClassData(TopologyLease lease) : TestStep
 
     public override Task ExamineAsync(TestEnd end)
     {
-        if (end.Outcome == TestOutcome.Failed)
+        if (end.Outcome == TestOutcome.Failed && !lease.SharesData)
         {
             foreach (var cause in ListPossibleCauses())
             {

@@ -12,6 +12,7 @@ internal sealed class TestResources(TopologyLease lease) : TestStep
             return;
         }
 
+        lease.Topology.Parts.Use.IsCallerOnSharedData.Value = lease.SharesData && !lease.IsIsolated;
         foreach (var factory in lease.TestBed.ResourceFactories.Where(factory => arguments.AsksFor(factory.Type)))
         {
             var resource = await lease.Topology

@@ -197,6 +197,20 @@ public sealed class BaselineApplicationTests
     }
 
     [Fact]
+    public async Task The_connections_that_track_a_large_Redis_baseline_are_no_clients()
+    {
+        await using var tests = new TestSeries<RedisFixture>(() => new());
+        var server = tests.Fixture.Server;
+        await server.ExecuteAsync("DEBUG", "POPULATE", "1000");
+
+        await tests.RunAsync(() => server.ExecuteAsync("DEL", "key:1"));
+
+        Assert.Contains("tracking_clients:1", await server.ExecuteAsync("INFO", "clients"), StringComparison.Ordinal);
+        await tests.Fixture.Topology.WaitForAsync(
+            "no client is left", tests.Fixture.Topology.Activity.MayHaveClientsAsync, mayHaveClients => !mayHaveClients);
+    }
+
+    [Fact]
     public async Task Both_forms_at_once_are_refused()
     {
         await using var fixture = new RedisFixture

@@ -10,9 +10,12 @@ public sealed class RedisResetTests(ITestOutputHelper output)
     private const string Library = "#!lua name=shop\nredis.register_function('answer', function() return 42 end)";
 
     /// <summary>Compares the server with <c>DEBUG DIGEST</c> after a change of each data type and of everything else.</summary>
-    [Fact]
+    /// <remarks>A large baseline gets back only the keys that were written.</remarks>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Slow]
-    public async Task Every_kind_of_change_is_undone()
+    public async Task Every_kind_of_change_is_undone(bool isLarge)
     {
         var suite = new ResetConformance<RedisServer>
         {
@@ -45,7 +48,16 @@ public sealed class RedisResetTests(ITestOutputHelper output)
                 Fast("EVAL redis.call('DEL',KEYS[1]) 1 list"),
                 Fast("CONFIG SET maxmemory-policy allkeys-lru"),
                 Fast("CONFIG SET maxmemory 1"),
-                Fast("CONFIG RESETSTAT; SET text v#"),
+                Fast("COPY text k# DB 7"),
+                Fast("LMOVE list k# LEFT RIGHT"),
+                Fast("SORT list ALPHA STORE k#"),
+                Fast("XGROUP CREATE k# workers $ MKSTREAM"),
+                Fast("SET text v#; DEBUG RELOAD"),
+                Fast("CLIENT KILL TYPE pubsub; SET text v#"),
+                Fast("CLIENT KILL TYPE normal; SET text v#"),
+
+                // After it, the server is tracked no more, so the random rounds of the large baseline must not have it.
+                .. isLarge ? [] : new[] { Fast("CONFIG RESETSTAT; SET text v#") },
                 Fast("ACL SETUSER u# on >secret ~* +@all"),
                 Fast("ACL SETUSER reader +@write"),
                 Fast("ACL DELUSER reader"),
@@ -56,14 +68,33 @@ public sealed class RedisResetTests(ITestOutputHelper output)
                 },
                 new("become a replica", static (server, _, _) => RunAsync(server, $"REPLICAOF 127.0.0.1 {server.Instance.Access["port"]}")),
             ],
-            Rounds = ResetRounds.Or(60),
+            Rounds = ResetRounds.Or(isLarge ? 20 : 60),
             Log = output.WriteLine,
         };
 
-        var result = await suite.RunAsync<Filled>();
+        var result = isLarge ? await suite.RunAsync<Large>() : await suite.RunAsync<Filled>();
 
         output.WriteLine(result.ToString());
         Assert.Equal(0, result.FreshTopologies);
+    }
+
+    [Fact]
+    public async Task A_large_baseline_gets_back_only_the_written_keys_unless_a_write_may_be_hidden()
+    {
+        await using var tests = new TestSeries<Large>(() => new Large());
+        var server = tests.Fixture.GetServer<RedisServer>();
+
+        await tests.RunAsync(() => RunAsync(server, "SET seed:1 other; SET added 1"));
+        await tests.RunAsync(() => RunAsync(server, "DEL seed:2"));
+
+        // Each reset has also restored the stream and the key that expires.
+        Assert.Contains("cmdstat_restore:calls=6,", await RunAsync(server, "INFO commandstats"), StringComparison.Ordinal);
+        Assert.Equal("value:1\nvalue:2\n", await RunAsync(server, "MGET seed:1 seed:2 added"));
+
+        await tests.RunAsync(() => RunAsync(server, "SWAPDB 5 6; CONFIG RESETSTAT"));
+        await tests.RunAsync(() => RunAsync(server, "SWAPDB 5 7; CONFIG RESETSTAT"));
+
+        Assert.Contains("db5:keys=1,", await RunAsync(server, "INFO keyspace"), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -82,10 +113,12 @@ public sealed class RedisResetTests(ITestOutputHelper output)
         Assert.Contains("reader", await server.ExecuteAsync("ACL", "USERS"), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_blocked_consumer_goes_on_waiting_and_binary_keys_stay_as_they_are()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_blocked_consumer_goes_on_waiting_and_binary_keys_stay_as_they_are(bool isLarge)
     {
-        await using var tests = new TestSeries<Filled>(() => new Filled());
+        await using var tests = new TestSeries<Filled>(() => isLarge ? new Large() : new Filled());
         var server = tests.Fixture.GetServer<RedisServer>();
         await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString);
         byte[] bytes = [0xff, 0, 0xfe, (byte)'\r', (byte)'\n'];
@@ -104,10 +137,12 @@ public sealed class RedisResetTests(ITestOutputHelper output)
         Assert.EndsWith("job\nfirst", await consumer, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Reading_a_pending_entry_again_is_undone()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Reading_a_pending_entry_again_is_undone(bool isLarge)
     {
-        await using var tests = new TestSeries<Filled>(() => new Filled());
+        await using var tests = new TestSeries<Filled>(() => isLarge ? new Large() : new Filled());
         var server = tests.Fixture.GetServer<RedisServer>();
         await RunAsync(server, "XREADGROUP GROUP workers one STREAMS stream >");
         await tests.RunAsync(static () => { });
@@ -146,7 +181,16 @@ public sealed class RedisResetTests(ITestOutputHelper output)
     private sealed class Hardened()
         : SystemFixture(new RedisSpec { Arguments = ["--rename-command", "FLUSHALL", "", "--rename-command", "CONFIG", ""] });
 
-    private sealed class Filled() : SystemFixture(new RedisSpec())
+    private sealed class Large : Filled
+    {
+        protected override async Task OnStartedAsync(CancellationToken cancellationToken)
+        {
+            await base.OnStartedAsync(cancellationToken);
+            await RunAsync(GetServer<RedisServer>(), "DEBUG POPULATE 1000 seed");
+        }
+    }
+
+    private class Filled() : SystemFixture(new RedisSpec())
     {
         private const string Commands = """
             SET elsewhere 1; MOVE elsewhere 5; SET text hello; SET session 1 EX 100000; SET counter 1; RPUSH list a b; HSET hash f v;

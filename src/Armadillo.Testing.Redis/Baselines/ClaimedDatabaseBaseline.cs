@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Existing;
 using Armadillo.Testing.Redis.Protocol;
@@ -32,7 +33,9 @@ internal sealed class ClaimedDatabaseBaseline(RedisServer server, ClaimedDatabas
 
     public override async Task<string?> TryResetAsync(CancellationToken cancellationToken)
     {
+        var begin = Stopwatch.GetTimestamp();
         await RestoreAsync(cancellationToken).ConfigureAwait(false);
+        NoteCost("all keys were written again", Stopwatch.GetElapsedTime(begin));
         return null;
     }
 

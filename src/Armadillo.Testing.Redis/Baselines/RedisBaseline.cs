@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Redis.Protocol;
@@ -42,7 +43,7 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
         await _sentinels.CaptureAsync(connection, cancellationToken).ConfigureAwait(false);
         if (!_replication.IsReplica)
         {
-            _keys = await StoredKeys.ReadAsync(connection, _info, server.Exclusions, cancellationToken).ConfigureAwait(false);
+            _keys = await StoredKeys.ReadAsync(connection, _info, server, cancellationToken).ConfigureAwait(false);
             await SaveDataDirectoryAsync([], cancellationToken).ConfigureAwait(false);
             await _replicas.CaptureAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -156,7 +157,12 @@ internal sealed class RedisBaseline(RedisServer server) : ServerBaseline(server.
             _keys.Invalidate();
         }
 
-        await _keys.RestoreAsync(connection, _info, _state.HasIndexes, cancellationToken).ConfigureAwait(false);
+        var begin = Stopwatch.GetTimestamp();
+        if (await _keys.RestoreAsync(connection, _info, _state.HasIndexes, cancellationToken).ConfigureAwait(false) is { } cost)
+        {
+            NoteCost(cost, Stopwatch.GetElapsedTime(begin));
+        }
+
         return await _replicas.FinishResetAsync(_keys.FlushesAll(_state.HasIndexes), cancellationToken).ConfigureAwait(false);
     }
 

@@ -14,7 +14,7 @@ internal sealed class StoredKeys
         for _, database in ipairs(ARGV) do
             redis.call('SELECT', database)
             for _, key in ipairs(redis.call('KEYS', '*')) do
-                keys[#keys + 1] = { database, key, redis.call('PTTL', key), redis.call('DUMP', key) }
+                keys[#keys + 1] = { database, key, redis.call('PTTL', key), redis.call('DUMP', key), redis.call('TYPE', key).ok }
             end
         end
         return keys
@@ -22,8 +22,20 @@ internal sealed class StoredKeys
 
     private const string DeleteScript = "for _, key in ipairs(redis.call('KEYS', '*')) do redis.call('DEL', key) end";
 
+    /// <summary>Fewer keys are all written again, which takes a few milliseconds and no lasting connection.</summary>
+    private const int MinTrackedKeys = 1000;
+
+    /// <summary>What an application keeps writing is left to the next reset, for which the tracker has it.</summary>
+    private const int MaxPasses = 3;
+
     private readonly List<Key> _keys;
+    private readonly ILookup<string, Key> _keysByName;
+
+    /// <summary>The keys that change without a message: their time to live runs out, or consumers read and acknowledge entries.</summary>
+    private readonly List<byte[]> _untrackedNames;
+    private readonly List<string> _keyCounts;
     private readonly ResetExclusions _exclusions;
+    private readonly WriteTracker _writes;
 
     /// <summary>Settings for production often remove it with <c>rename-command</c>.</summary>
     private readonly bool _hasFlushAll;
@@ -31,46 +43,82 @@ internal sealed class StoredKeys
     /// <summary>What the server's counters showed when it last had exactly these keys; null when that is not known.</summary>
     private string? _counters;
 
-    private StoredKeys(IEnumerable<Key> keys, bool hasFlushAll, ResetExclusions exclusions)
+    private StoredKeys(IEnumerable<Key> keys, bool hasFlushAll, RedisServer server)
     {
         _hasFlushAll = hasFlushAll;
-        _exclusions = exclusions;
+        _exclusions = server.Exclusions;
+        _writes = server.Writes;
         _keys = [.. keys.Where(key => IsReset(key.Name))];
+        _keysByName = _keys.ToLookup(key => Convert.ToBase64String(key.Name));
+        _untrackedNames = [.. _keys.Where(key => key.TimeToLive >= 0 || key.Type == "stream").Select(key => key.Name)];
+        _keyCounts = [.. _keys.CountBy(key => key.Database).Select(pair => FormattableString.Invariant($"{pair.Key}:keys={pair.Value}"))];
     }
 
     public static async Task<StoredKeys> ReadAsync(
-        RedisConnection connection, ServerInfo info, ResetExclusions exclusions, CancellationToken cancellationToken)
+        RedisConnection connection, ServerInfo info, RedisServer server, CancellationToken cancellationToken)
     {
         var command = new Command(["EVAL", DumpScript, 0, .. info.Databases.Select(database => (object)database.Number)]);
         var keys = (await connection.ExecuteAsync(command, cancellationToken).ConfigureAwait(false)).Items!.Select(key => key.Items!)
-            .Select(parts => new Key(parts[0].Number, parts[1].Bytes!, parts[2].Number, parts[3].Bytes!));
+            .Select(parts => new Key(parts[0].Number, parts[1].Bytes!, parts[2].Number, parts[3].Bytes!, parts[4].Text!));
         var flushAll = await connection.SendAsync([new Command("COMMAND", "INFO", "flushall")], cancellationToken).ConfigureAwait(false);
-        return new StoredKeys(keys, hasFlushAll: flushAll[0].Items is [{ Items: not null }], exclusions);
+        var stored = new StoredKeys(keys, hasFlushAll: flushAll[0].Items is [{ Items: not null }], server);
+        if (stored._keys.Count >= MinTrackedKeys)
+        {
+            stored._counters = GetCounters(info);
+            await stored.BeginTrackingAsync(connection, cancellationToken).ConfigureAwait(false);
+        }
+
+        return stored;
     }
 
     /// <summary>Whether a restore deletes all keys on replicas too, and not only those that the server has.</summary>
     public bool FlushesAll(bool keepsIndexes) => _hasFlushAll && !keepsIndexes && _exclusions.IsEmpty;
 
     /// <summary>Makes the next restore replace the keys even if the server has not changed any.</summary>
-    public void Invalidate() => _counters = null;
+    public void Invalidate()
+    {
+        _counters = null;
+        _writes.Dispose();
+    }
 
-    /// <summary>Replaces all keys in one transaction, so that no client sees a key missing, and blocked ones go on waiting.</summary>
+    /// <summary>Restores the keys in one transaction, so that no client sees a key missing, and blocked ones go on waiting.</summary>
     /// <param name="connection">The server.</param>
     /// <param name="info">Its current state.</param>
     /// <param name="keepsIndexes">Whether there are search indexes, which FLUSHALL would drop.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
-    public async Task RestoreAsync(RedisConnection connection, ServerInfo info, bool keepsIndexes, CancellationToken cancellationToken)
+    /// <returns>What the time was spent on; null for nothing that grows with the baseline.</returns>
+    public async Task<string?> RestoreAsync(
+        RedisConnection connection, ServerInfo info, bool keepsIndexes, CancellationToken cancellationToken)
     {
-        // Keys that expire get their whole time to live again.
-        if (GetCounters(info) == _counters && !_keys.Exists(key => key.TimeToLive >= 0))
+        try
         {
-            return;
-        }
+            if (await TryRestoreWrittenKeysAsync(cancellationToken).ConfigureAwait(false))
+            {
+                return _untrackedNames.Count < MinTrackedKeys ? null : "the streams and the keys that expire were written again";
+            }
 
-        _counters = null;
-        var deletions = await ListDeletionsAsync(connection, info, keepsIndexes, cancellationToken).ConfigureAwait(false);
+            // Keys that expire get their whole time to live again.
+            if (GetCounters(info) == _counters && !_keys.Exists(key => key.TimeToLive >= 0))
+            {
+                return null;
+            }
+
+            await RestoreAllKeysAsync(connection, info, keepsIndexes, cancellationToken).ConfigureAwait(false);
+            return "all keys were written again";
+        }
+        catch
+        {
+            // The names that were taken from the tracker are lost.
+            Invalidate();
+            throw;
+        }
+    }
+
+    private static async Task<ServerInfo> ReplaceAsync(
+        RedisConnection connection, IEnumerable<Command> deletions, IEnumerable<Key> keys, CancellationToken cancellationToken)
+    {
         List<Command> commands = [new("MULTI"), .. deletions];
-        foreach (var database in _keys.GroupBy(key => key.Database))
+        foreach (var database in keys.GroupBy(key => key.Database))
         {
             commands.Add(new Command("SELECT", database.Key));
             commands.AddRange(database.Select(key =>
@@ -79,7 +127,65 @@ internal sealed class StoredKeys
 
         commands.AddRange([ServerInfo.Request, new Command("EXEC")]);
         var replies = new Reply(Items: await connection.SendAsync(commands, cancellationToken).ConfigureAwait(false)).EnsureSuccess();
-        _counters = GetCounters(new ServerInfo(replies.Items![^1].Items![^1]));
+        return new ServerInfo(replies.Items![^1].Items![^1]);
+    }
+
+    private async Task RestoreAllKeysAsync(
+        RedisConnection connection, ServerInfo info, bool keepsIndexes, CancellationToken cancellationToken)
+    {
+        _counters = null;
+        var deletions = await ListDeletionsAsync(connection, info, keepsIndexes, cancellationToken).ConfigureAwait(false);
+        var restored = await ReplaceAsync(connection, deletions, _keys, cancellationToken).ConfigureAwait(false);
+        _counters = GetCounters(restored);
+        await BeginTrackingAsync(connection, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Tracks the writes to a large baseline from now on, unless there has been one since the counters were read.</summary>
+    private async Task BeginTrackingAsync(RedisConnection connection, CancellationToken cancellationToken)
+    {
+        if (_keys.Count < MinTrackedKeys)
+        {
+            return;
+        }
+
+        await _writes.BeginAsync(this, cancellationToken).ConfigureAwait(false);
+        if (GetCounters(await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false)) != _counters)
+        {
+            Invalidate();
+        }
+    }
+
+    /// <returns>False when all keys must be restored, because the written ones are not known.</returns>
+    private async Task<bool> TryRestoreWrittenKeysAsync(CancellationToken cancellationToken)
+    {
+        if (_writes.FindConnection(this) is not { } connection)
+        {
+            return false;
+        }
+
+        _counters = null;
+        for (var pass = 1; pass <= MaxPasses; pass++)
+        {
+            if (await _writes.TakeAsync(this, cancellationToken).ConfigureAwait(false) is not var (written, info))
+            {
+                return false;
+            }
+
+            var names = written.Where(IsReset).Concat(pass == 1 ? _untrackedNames : []).DistinctBy(Convert.ToBase64String).ToList();
+            if (names.Count == 0)
+            {
+                // Excluded keys are counted too, so with them the counts prove nothing.
+                return !_exclusions.IsEmpty || info.KeyCounts.SequenceEqual(_keyCounts);
+            }
+
+            // The messages do not name the database.
+            var deletions = info.Databases.SelectMany(database =>
+                names.Chunk(1000).Select(chunk => new Command(["DEL", .. chunk])).Prepend(new Command("SELECT", database.Number)));
+            var keys = names.SelectMany(name => _keysByName[Convert.ToBase64String(name)]);
+            await ReplaceAsync(connection, deletions, keys, cancellationToken).ConfigureAwait(false);
+        }
+
+        return true;
     }
 
     private bool IsReset(byte[] key) => _exclusions.IsEmpty || !_exclusions.Contains(Encoding.UTF8.GetString(key));
@@ -130,5 +236,6 @@ internal sealed class StoredKeys
     /// <param name="Name">Its name.</param>
     /// <param name="TimeToLive">Milliseconds until it expires; negative for never.</param>
     /// <param name="Value">What DUMP returns.</param>
-    private sealed record Key(long Database, byte[] Name, long TimeToLive, byte[] Value);
+    /// <param name="Type">What TYPE returns.</param>
+    private sealed record Key(long Database, byte[] Name, long TimeToLive, byte[] Value, string Type);
 }

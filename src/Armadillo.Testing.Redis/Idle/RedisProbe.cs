@@ -131,7 +131,8 @@ internal sealed class RedisProbe(RedisServer server) : ActivityProbe
 
         var info = await ServerInfo.ReadAsync(connection, cancellationToken).ConfigureAwait(false);
         var clientCount = info["connected_clients"] ?? "";
-        sample.HasClients = clientCount != (_changes is null ? "1" : "2");
+        var ofReset = await server.Writes.CountConnectionsAsync(connection, info, cancellationToken).ConfigureAwait(false);
+        sample.HasClients = clientCount != (ofReset + (_changes is null ? 1 : 2)).ToString(CultureInfo.InvariantCulture);
         sample.AddConnections(clientCount);
         return [.. info.Databases.Select(database => database.Number)];
     }

@@ -35,6 +35,7 @@ public sealed class RedisServer
         Topology = topology;
         Instance = instance;
         Exclusions = exclusions;
+        Writes = new WriteTracker(instance);
     }
 
     /// <summary>The server's instance, which a test can kill, suspend and restart, and whose log it can read.</summary>
@@ -46,6 +47,9 @@ public sealed class RedisServer
     internal Topology Topology { get; }
 
     internal ResetExclusions Exclusions { get; }
+
+    /// <summary>Tells the reset of a large baseline which keys have changed.</summary>
+    internal WriteTracker Writes { get; }
 
     /// <summary>All Redis servers of the topology, this one included.</summary>
     internal IReadOnlyList<RedisServer> Servers => _getServers();

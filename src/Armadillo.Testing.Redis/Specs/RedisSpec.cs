@@ -189,11 +189,17 @@ public sealed record RedisSpec : ITopologySpec
     string? ITopologySpec.FindProgram(string name) => InstalledProgram.TryFindBeside(Executable, name);
 
     void ITopologySpec.AddServices(IServiceCollection services) => services
-        .AddKit<RedisSpec, RedisServer>(static (provider, topology, spec) => new RedisServer(
-            topology,
-            topology[spec.Name],
-            new ResetExclusions(spec.ExcludeFromReset),
-            () => provider.GetRequiredService<KitServers<RedisServer>>().All))
+        .AddKit<RedisSpec, RedisServer>(
+            static (provider, topology, spec) => new RedisServer(
+                topology,
+                topology[spec.Name],
+                new ResetExclusions(spec.ExcludeFromReset),
+                () => provider.GetRequiredService<KitServers<RedisServer>>().All),
+            static server =>
+            {
+                server.Writes.Dispose();
+                return ValueTask.CompletedTask;
+            })
         .WithTestResource(
             static (server, token) => server.TakeDatabaseAsync(token), static (server, database) => server.ReturnDatabaseAsync(database))
         .WithBaseline(static server =>

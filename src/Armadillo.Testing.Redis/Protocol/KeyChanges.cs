@@ -1,6 +1,4 @@
-using Armadillo.Testing.Redis.Protocol;
-
-namespace Armadillo.Testing.Redis.Idle;
+namespace Armadillo.Testing.Redis.Protocol;
 
 /// <summary>Learns which keys are written, from the messages with which the server invalidates the caches of clients.</summary>
 internal sealed class KeyChanges(RedisConnection connection) : IDisposable
@@ -30,7 +28,13 @@ internal sealed class KeyChanges(RedisConnection connection) : IDisposable
     /// <summary>Makes the server send the messages, for as long as the connection that sends this command is open.</summary>
     public Command TrackingCommand => new("CLIENT", "TRACKING", "on", "REDIRECT", ClientId, "BCAST");
 
-    private long ClientId { get; init; }
+    /// <summary>Like <see cref="TrackingCommand"/>, but without the writes of the connection that sends it.</summary>
+    public Command TrackingOthersCommand => new("CLIENT", "TRACKING", "on", "REDIRECT", ClientId, "BCAST", "NOLOOP");
+
+    public long ClientId { get; private init; }
+
+    /// <summary>Whether a message has said that a whole database was emptied or loaded, which names no key.</summary>
+    public bool HasSeenFlush { get; private set; }
 
     /// <summary>Returns the keys that have been written since the last call, in any database.</summary>
     public async Task<List<byte[]>> TakeAsync(CancellationToken cancellationToken)
@@ -40,6 +44,7 @@ internal sealed class KeyChanges(RedisConnection connection) : IDisposable
         var reply = await connection.ExecuteAsync(new Command("PING"), cancellationToken).ConfigureAwait(false);
         while (reply.Items is [{ Text: "message" }, _, var names])
         {
+            HasSeenFlush |= names.Items is null;
             keys.AddRange(names.Items?.Select(name => name.Bytes!) ?? []);
             reply = await connection.ReadReplyAsync(cancellationToken).ConfigureAwait(false);
         }

@@ -113,13 +113,18 @@ internal sealed class DataBaseline(ArangoTopology arango, ArangoServer server) :
         _position = null;
         for (var number = 1; ; number++)
         {
-            var pass = new ResetPass(arango.Exclusions, HasApplication);
+            var pass = new ResetPass(arango.Exclusions, HasApplication) { IsFirst = number == 1 };
             await RestoreDatabasesAsync(pass, cancellationToken).ConfigureAwait(false);
             await _users.RestoreAsync(pass, cancellationToken).ConfigureAwait(false);
             NoteKept(pass.KeptObjects);
+            foreach (var (collection, time) in pass.Scans)
+            {
+                NoteCost($"collection {collection} was scanned for changes", time);
+            }
+
             if (pass.ChangedObjects.Concat(pass.ChangedCollections).FirstOrDefault() is not { } difference)
             {
-                _position = position;
+                _position = pass.HasSkippedCheck ? null : position;
                 return pass;
             }
 

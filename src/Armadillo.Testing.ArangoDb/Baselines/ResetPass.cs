@@ -16,6 +16,15 @@ internal sealed class ResetPass(ResetExclusions exclusions, bool keepsNewObjects
 
     public bool KeepsNewObjects => keepsNewObjects;
 
+    /// <summary>Whether no earlier pass of this reset has written anything.</summary>
+    public bool IsFirst { get; init; }
+
+    /// <summary>Whether it has not read a large collection again after an earlier pass, so that the next reset must.</summary>
+    public bool HasSkippedCheck { get; set; }
+
+    /// <summary>The large collections that were read, each with the time that this took.</summary>
+    public ConcurrentQueue<(string Collection, TimeSpan Time)> Scans { get; } = [];
+
     /// <summary>The objects whose definition differed, for example <c>collection shop.orders</c>.</summary>
     public ConcurrentQueue<string> ChangedObjects { get; } = [];
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Armadillo.Testing.ArangoDb.Data;
 
@@ -8,6 +9,9 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
 {
     private const int BatchSize = 1000;
 
+    /// <summary>The server reads all documents for a checksum, so a collection with this many is watched by its stamp.</summary>
+    private const int LargeCount = 1000;
+
     private readonly Dictionary<string, JsonObject> _documents = [];
 
     /// <summary>The revision of each document that is known to have the content of the baseline.</summary>
@@ -16,8 +20,15 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
     /// <summary>The checksum of the collection when it last had only these revisions.</summary>
     private string? _checksum;
 
+    /// <summary>The stamp of a large collection when it last had only these revisions.</summary>
+    private CollectionStamp? _stamp;
+
+    /// <summary>The stamp of a large collection after the current reset has written to it.</summary>
+    private CollectionStamp? _restoredStamp;
+
     public async Task CaptureAsync(CancellationToken cancellationToken)
     {
+        _stamp = await database.GetStampAsync(collection, cancellationToken).ConfigureAwait(false);
         _checksum = await database.GetChecksumAsync(collection, cancellationToken).ConfigureAwait(false);
         foreach (var document in await database.ReadDocumentsAsync(collection, cancellationToken).ConfigureAwait(false))
         {
@@ -28,7 +39,10 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
     }
 
     /// <summary>Writes only the documents that differ, so that readers never miss the others.</summary>
-    public async Task RestoreAsync(ResetPass pass, CancellationToken cancellationToken)
+    public Task RestoreAsync(ResetPass pass, CancellationToken cancellationToken) =>
+        _documents.Count < LargeCount ? RestoreSmallAsync(pass, cancellationToken) : RestoreLargeAsync(pass, cancellationToken);
+
+    private async Task RestoreSmallAsync(ResetPass pass, CancellationToken cancellationToken)
     {
         // Read before the revisions, so that a write in between cannot hide behind the remembered checksum.
         var checksum = await database.GetChecksumAsync(collection, cancellationToken).ConfigureAwait(false);
@@ -37,17 +51,58 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
             return;
         }
 
-        var current = await database.ReadRevisionsAsync(collection, cancellationToken).ConfigureAwait(false);
-        var added = current.Keys.Except(_documents.Keys).ToList();
-        var missing = _documents.Keys.Except(current.Keys).ToList();
-        var changed = _documents.Keys.Where(key => current.TryGetValue(key, out var revision) && revision != _revisions[key]).ToList();
-        if (added.Count + missing.Count + changed.Count == 0)
+        var differences = await FindDifferencesAsync(cancellationToken).ConfigureAwait(false);
+        _checksum = differences.IsEmpty ? checksum : null;
+        if (!differences.IsEmpty)
         {
-            _checksum = checksum;
+            await UndoAsync(differences, pass, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Reads nothing of an untouched collection, and the revisions of a changed one once.</summary>
+    private async Task RestoreLargeAsync(ResetPass pass, CancellationToken cancellationToken)
+    {
+        var stamp = await database.GetStampAsync(collection, cancellationToken).ConfigureAwait(false);
+        if (stamp == _stamp)
+        {
             return;
         }
 
-        _checksum = null;
+        if (!pass.IsFirst && stamp == _restoredStamp)
+        {
+            pass.HasSkippedCheck = true;
+            return;
+        }
+
+        _stamp = _restoredStamp = null;
+        var begin = Stopwatch.GetTimestamp();
+        var differences = await FindDifferencesAsync(cancellationToken).ConfigureAwait(false);
+        pass.Scans.Enqueue((database.Qualify(collection), Stopwatch.GetElapsedTime(begin)));
+        if (differences.IsEmpty)
+        {
+            // A write that began before those of this reset may yet be committed, with a revision that does not change the stamp.
+            _stamp = pass.IsFirst ? stamp : null;
+            return;
+        }
+
+        var wasQuiet = stamp == await database.GetStampAsync(collection, cancellationToken).ConfigureAwait(false);
+        await UndoAsync(differences, pass, cancellationToken).ConfigureAwait(false);
+        var restored = await database.GetStampAsync(collection, cancellationToken).ConfigureAwait(false);
+        _restoredStamp = wasQuiet && restored.Count == _documents.Count ? restored : null;
+    }
+
+    private async Task<Differences> FindDifferencesAsync(CancellationToken cancellationToken)
+    {
+        var current = await database.ReadRevisionsAsync(collection, cancellationToken).ConfigureAwait(false);
+        return new Differences(
+            Added: [.. current.Keys.Where(key => !_documents.ContainsKey(key))],
+            Missing: [.. _documents.Keys.Where(key => !current.ContainsKey(key))],
+            Changed: [.. _documents.Keys.Where(key => current.TryGetValue(key, out var revision) && revision != _revisions[key])]);
+    }
+
+    private async Task UndoAsync(Differences differences, ResetPass pass, CancellationToken cancellationToken)
+    {
+        var (added, missing, changed) = differences;
         pass.ChangedCollections.Enqueue(database.Qualify(collection));
         await RemoveAsync(added, cancellationToken).ConfigureAwait(false);
 
@@ -103,5 +158,11 @@ internal sealed class StoredDocuments(DatabaseClient database, string collection
         }
 
         return errors;
+    }
+
+    /// <summary>The keys of the documents that differ from the baseline.</summary>
+    private sealed record Differences(List<string> Added, List<string> Missing, List<string> Changed)
+    {
+        public bool IsEmpty => Added.Count + Missing.Count + Changed.Count == 0;
     }
 }

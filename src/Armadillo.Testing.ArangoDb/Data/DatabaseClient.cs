@@ -59,6 +59,15 @@ internal sealed class DatabaseClient(ArangoServer server, string name)
         return (await GetAsync(path, cancellationToken).ConfigureAwait(false))["checksum"]!.ToString();
     }
 
+    /// <summary>Returns what shows a change of the collection without reading its documents.</summary>
+    public async Task<CollectionStamp> GetStampAsync(string collection, CancellationToken cancellationToken)
+    {
+        var path = GetPath("collection", collection);
+        var revision = await GetAsync($"{path}/revision", cancellationToken).ConfigureAwait(false);
+        var count = await GetAsync($"{path}/count", cancellationToken).ConfigureAwait(false);
+        return new CollectionStamp(revision["id"]!.ToString(), revision["revision"]!.ToString(), (long)count["count"]!);
+    }
+
     public async Task<List<JsonObject>> ReadDocumentsAsync(string collection, CancellationToken cancellationToken) =>
         [.. (await QueryAsync("FOR d IN @@c RETURN d", collection, cancellationToken).ConfigureAwait(false)).OfType<JsonObject>()];
 
@@ -72,3 +81,9 @@ internal sealed class DatabaseClient(ArangoServer server, string name)
     private Task<JsonArray> QueryAsync(string query, string collection, CancellationToken cancellationToken) =>
         server.GetDirectRequests(name).QueryAsync(query, new JsonObject { ["@c"] = collection }, cancellationToken);
 }
+
+/// <summary>The state of a collection. The API documents its revision as the way to check whether its data has changed.</summary>
+/// <param name="Id">Tells it from another collection that has got its name.</param>
+/// <param name="Revision">The revision of the whole collection.</param>
+/// <param name="Count">The number of its documents.</param>
+internal sealed record CollectionStamp(string Id, string Revision, long Count);

@@ -183,7 +183,7 @@ internal sealed partial class RabbitMqBaseline(Topology topology, Instance insta
         }
 
         NoteKept(_definitions.KeptForApplication.Select(definition => definition.Describe()));
-        return await _messages.RestoreAsync(ClientTimeout, cancellationToken).ConfigureAwait(false);
+        return await _messages.RestoreAsync(ClientTimeout, NoteCost, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<string?> FindRestartDamageAsync(CancellationToken cancellationToken)

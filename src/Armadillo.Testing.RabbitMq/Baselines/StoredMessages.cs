@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Armadillo.Testing.Kits;
@@ -40,9 +41,10 @@ internal sealed class StoredMessages(Instance server, ManagementApi api, ResetEx
 
     /// <summary>Empties all queues except streams, and publishes the stored messages.</summary>
     /// <param name="timeout">How long consumers may hold messages.</param>
+    /// <param name="noteCost">Gets what the time was spent on.</param>
     /// <param name="cancellationToken">A token to cancel the operation.</param>
     /// <returns>Why the slow path is needed; null when it is not.</returns>
-    public async Task<string?> RestoreAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task<string?> RestoreAsync(TimeSpan timeout, Action<string, TimeSpan> noteCost, CancellationToken cancellationToken)
     {
         if (await TryEmptyAllAsync(timeout, cancellationToken).ConfigureAwait(false) is { } reason)
         {
@@ -51,9 +53,12 @@ internal sealed class StoredMessages(Instance server, ManagementApi api, ResetEx
 
         foreach (var group in _messages.GroupBy(queue => queue.Key.VirtualHost))
         {
+            var begin = Stopwatch.GetTimestamp();
             var connection = await OpenAsync(group.Key, cancellationToken).ConfigureAwait(false);
             await using var closesConnection = connection.ConfigureAwait(false);
             await connection.PublishAsync(group.SelectMany(queue => queue.Value), cancellationToken).ConfigureAwait(false);
+            var largest = group.MaxBy(queue => queue.Value.Count).Key;
+            noteCost($"the seeded messages, most of them in queue {largest}, were published again", Stopwatch.GetElapsedTime(begin));
         }
 
         return null;

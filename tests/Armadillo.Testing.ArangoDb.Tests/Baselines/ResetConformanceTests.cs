@@ -28,6 +28,19 @@ public sealed class ResetConformanceTests(ITestOutputHelper output)
         Assert.Equal(0, result.FreshTopologies);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Slow]
+    public async Task Every_kind_of_change_to_a_large_collection_is_undone_in_place(bool isCluster)
+    {
+        var result = isCluster
+            ? await RunAsync<LargeCatalog.OnCluster>(LargeCatalog.Changes, rounds: 2)
+            : await RunAsync<LargeCatalog.OnSingleServer>(LargeCatalog.Changes, rounds: 6);
+
+        Assert.Equal(0, result.FreshTopologies);
+    }
+
     [Fact]
     [Slow]
     public async Task Every_kind_of_change_to_an_agency_is_undone_in_place()

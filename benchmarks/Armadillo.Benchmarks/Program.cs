@@ -6,6 +6,11 @@ if (args is ["once", var way])
     return 0;
 }
 
+if (args is ["suite-shapes", _, ..])
+{
+    return await SuiteShapes.RunAsync(args[1..]);
+}
+
 if (args is ["check-transactions"])
 {
     return TransactionCost.Run();
@@ -23,7 +28,7 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["core-start"] = ("redis, and the report of a wrong option: the core against Process.Start and a poll every 25 ms", CoreStart.RunAsync),
     ["fixture-start"] = ("a fixture with a single server of its own", FixtureStart.RunAsync),
     ["one-test"] = ("dotnet test with one test of a sample against a run without a test", OneTest.RunAsync),
-    ["suite-shapes"] = ("dotnet test of three whole suites against Testcontainers with Respawn, and the limit", SuiteShapes.RunAsync),
+    ["suite-shapes"] = ("dotnet test of five whole suites against Testcontainers with Respawn, and the limit", SuiteShapes.RunAsync),
     ["sweeps"] = ("a race, a crash and a lost response, failing and passing, against a loop", SweepTimes.RunAsync),
     ["sample-sweep"] = ("dotnet test of samples/SuiteSweep with and without its sweep; the runs, resets and waits", SampleSweep.RunAsync),
     ["failover"] = ("a killed dbserver until it is FAILED, and GOOD again", Failover.RunAsync),
@@ -43,6 +48,7 @@ var benchmarks = new Dictionary<string, (string About, Func<Task> Run)>
     ["seeded-reset"] = ("the reset of the SQL kits after three changed rows of 100, 100,000 and 1,000,000", SeededReset.RunAsync),
     ["reset"] = ("the reset of PostgreSQL and MariaDB after a test that wrote two rows, against Respawn", Reset.RunAsync),
     ["mongo-reset"] = ("the reset of MongoDB after one changed document, and a wait for an idle system", MongoReset.RunAsync),
+    ["seeded-kits"] = ("the reset of Redis, MongoDB, ArangoDB and RabbitMQ with a large and a small seed", SeededKits.RunAsync),
     ["agency-notice"] = ("a write in the agency until a watcher sees it, compared with a poll every 0.5 s", AgencyWatchLatency.RunAsync),
     ["container-start"] = ("redis in a container beside Testcontainers, the engine's own calls and a process", ContainerStart.RunAsync),
     ["bundle"] = ("the failure bundle of a cluster of 8 servers", BundleWriting.RunAsync),
@@ -58,6 +64,7 @@ if (args is not [var name] || !benchmarks.TryGetValue(name, out var benchmark))
         Console.Error.WriteLine($"  {known,-15} {about}");
     }
 
+    Console.Error.WriteLine($"  {SuiteShapes.Usage}");
     Console.Error.WriteLine("  check-histories FOLDER [--cold]   the verdict and times of the checker for each of Jepsen's etcd logs");
     Console.Error.WriteLine("  check-transactions                the time of the checker for 100,000 generated transactions");
     return 64;

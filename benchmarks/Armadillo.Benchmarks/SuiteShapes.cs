@@ -1,47 +1,72 @@
 using System.Diagnostics;
+using System.Globalization;
 using Armadillo.Testing.Postgres;
 
 namespace Armadillo.Benchmarks;
 
 /// <summary>
-/// Time of <c>dotnet test</c> for three common shapes of a suite, against the same tests with Testcontainers and Respawn, and against the
+/// Time of <c>dotnet test</c> for five common shapes of a suite, against the same tests with Testcontainers and Respawn, and against the
 /// limit. Needs the engine of scripts/container-engine.sh, and the root of the repository as working directory.
 /// </summary>
 internal sealed class SuiteShapes(string limitServer)
 {
-    private const int Rounds = 3;
+    public const string Usage = "suite-shapes [--no-build] [--rounds=N] [SHAPE...]   a part of suite-shapes";
+
     private const string Project = "benchmarks/Suites/Tests";
+    private const string NoBuild = "--no-build";
+    private const string Rounds = "--rounds=";
 
     private static readonly string[] _sides = ["Armadillo", "Testcontainers", "Limit"];
+    private static readonly string[] _shapes = ["FactoryPerTest", "ServerPerClass", "OneFactory", "SeededTables", "SharedData"];
 
-    public static async Task RunAsync()
+    public static Task RunAsync() => RunAsync([]);
+
+    /// <returns>The exit code.</returns>
+    public static async Task<int> RunAsync(string[] arguments)
     {
+        var rounds = 3;
+        foreach (var argument in arguments.Except([NoBuild, .. _shapes]))
+        {
+            if (!argument.StartsWith(Rounds, StringComparison.Ordinal)
+                || !int.TryParse(argument[Rounds.Length..], CultureInfo.InvariantCulture, out rounds) || rounds < 1)
+            {
+                await Console.Error.WriteLineAsync($"usage: {Usage}; the shapes are {string.Join(", ", _shapes)}");
+                return 64;
+            }
+        }
+
         await using var postgres = new PostgresFixture();
         await postgres.StartAsync();
-        await new SuiteShapes(postgres.Server.SuperuserConnectionString).MeasureAsync();
+        var benchmark = new SuiteShapes(postgres.Server.SuperuserConnectionString);
+        if (!arguments.Contains(NoBuild))
+        {
+            await benchmark.BuildAsync();
+        }
+
+        foreach (var shape in arguments.Intersect(_shapes).Any() ? _shapes.Intersect(arguments) : _shapes)
+        {
+            await benchmark.MeasureAsync(shape, rounds);
+        }
+
+        return 0;
     }
 
-    private async Task MeasureAsync()
+    private async Task MeasureAsync(string shape, int rounds)
     {
-        await BuildAsync();
+        // Creates, migrates and seeds the databases of the limit.
+        await TestAsync("Limit", shape);
+        var series = _sides.ToDictionary(side => side, side => new Series($"{shape}, {side}"));
 
-        // Creates and migrates the databases of the limit.
-        await TestAsync("Limit", "ServerPerClass");
-        foreach (var shape in new[] { "FactoryPerTest", "ServerPerClass", "OneFactory" })
+        // Alternately, so that other work on the machine slows all sides.
+        for (var round = 0; round < rounds; round++)
         {
-            var series = _sides.ToDictionary(side => side, side => new Series($"{shape}, {side}"));
-
-            // Alternately, so that other work on the machine slows all sides.
-            for (var round = 0; round < Rounds; round++)
+            foreach (var side in _sides)
             {
-                foreach (var side in _sides)
-                {
-                    series[side].Add(await TestAsync(side, shape));
-                }
+                series[side].Add(await TestAsync(side, shape));
             }
-
-            Series.Print([.. _sides.Select(side => series[side])]);
         }
+
+        Series.Print([.. _sides.Select(side => series[side])]);
     }
 
     /// <summary>Builds each side. The library gets the precompiled assemblies that its packages carry.</summary>

@@ -9,10 +9,22 @@ namespace Armadillo.Benchmarks.Suites;
 /// <summary>The fixture after the move that docs/migrating.md describes.</summary>
 public sealed class Database : IAsyncLifetime, IDisposable
 {
-    private readonly PostgresFixture _postgres = new()
+    private readonly PostgresFixture _postgres;
+
+    public Database()
+        : this(DataKind.Empty)
     {
-        BaselineApplication = db => new WebApplicationFactory<Program>()
-            .WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:Shop", db.ConnectionString)),
+    }
+
+    internal Database(DataKind kind) => _postgres = kind switch
+    {
+        DataKind.Shared => new() { TestsShareData = true },
+        DataKind.Seeded => new(),
+        _ => new()
+        {
+            BaselineApplication = db => new WebApplicationFactory<Program>()
+                .WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:Shop", db.ConnectionString)),
+        },
     };
 
     public string ConnectionString => _postgres.ConnectionString;

@@ -9,14 +9,24 @@ public sealed class Database : IAsyncLifetime
 {
     private static int _count;
 
-    public string ConnectionString { get; } =
-        $"{Environment.GetEnvironmentVariable("LIMIT_SERVER")};Database=shop{Interlocked.Increment(ref _count)}";
+    private readonly DataKind _kind;
+
+    public Database()
+        : this(DataKind.Empty)
+    {
+    }
+
+    internal Database(DataKind kind) => _kind = kind;
+
+    public string ConnectionString =>
+        field ??= $"{Environment.GetEnvironmentVariable("LIMIT_SERVER")};Database={_kind}{Interlocked.Increment(ref _count)}";
 
     public async Task CleanAsync()
     {
         await using var connection = new NpgsqlConnection(ConnectionString);
         await connection.OpenAsync();
-        await using var command = new NpgsqlCommand("DELETE FROM t1; DELETE FROM t2", connection);
+        var second = _kind == DataKind.Seeded ? Shop.RestoreSeed : "DELETE FROM t2";
+        await using var command = new NpgsqlCommand($"DELETE FROM t1; {second}", connection);
         await command.ExecuteNonQueryAsync();
     }
 

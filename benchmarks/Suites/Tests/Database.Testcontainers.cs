@@ -13,7 +13,15 @@ public sealed class Database : IAsyncLifetime
     private static readonly INetwork _network = new NetworkBuilder().Build();
 
     private readonly PostgreSqlContainer _postgres = new PostgreSqlBuilder("postgres:17").WithNetwork(_network).Build();
+    private readonly DataKind _kind;
     private Respawner? _respawner;
+
+    public Database()
+        : this(DataKind.Empty)
+    {
+    }
+
+    internal Database(DataKind kind) => _kind = kind;
 
     public string ConnectionString => _postgres.GetConnectionString();
 
@@ -21,8 +29,14 @@ public sealed class Database : IAsyncLifetime
     {
         await using var connection = new NpgsqlConnection(ConnectionString);
         await connection.OpenAsync();
-        _respawner ??= await Respawner.CreateAsync(connection, new() { TablesToIgnore = ["__EFMigrationsHistory", "countries"] });
+        _respawner ??= await Respawner.CreateAsync(
+            connection, new() { TablesToIgnore = ["__EFMigrationsHistory", "countries", "products"] });
         await _respawner.ResetAsync(connection);
+        if (_kind == DataKind.Seeded)
+        {
+            await using var command = new NpgsqlCommand(Shop.RestoreSeed, connection);
+            await command.ExecuteNonQueryAsync();
+        }
     }
 
     public Task InitializeAsync() => _postgres.StartAsync();

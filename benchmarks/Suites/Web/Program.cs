@@ -7,7 +7,16 @@ builder.Services.AddDbContext<ShopContext>(options => options.UseNpgsql(builder.
 var app = builder.Build();
 using (var scope = app.Services.CreateScope())
 {
-    scope.ServiceProvider.GetRequiredService<ShopContext>().Database.Migrate();
+    var database = scope.ServiceProvider.GetRequiredService<ShopContext>().Database;
+    database.Migrate();
+    if (app.Configuration.GetValue<int>("Products") is > 0 and var count)
+    {
+        database.ExecuteSqlRaw("CREATE TABLE IF NOT EXISTS products (id serial PRIMARY KEY, name text UNIQUE, stock integer NOT NULL)");
+        database.ExecuteSql($"""
+            INSERT INTO products (name, stock) SELECT 'product ' || number, 10 FROM generate_series(1, {count}) number
+            WHERE NOT EXISTS (SELECT FROM products)
+            """);
+    }
 }
 
 app.MapPost("/orders", async (ShopContext shop) =>
@@ -16,5 +25,15 @@ app.MapPost("/orders", async (ShopContext shop) =>
     var orders = await shop.Database.SqlQueryRaw<int>("""SELECT count(*)::int AS "Value" FROM t1""").SingleAsync();
     var countries = await shop.Database.SqlQueryRaw<int>("""SELECT count(*)::int AS "Value" FROM countries""").SingleAsync();
     return $"{orders} order, {countries} countries";
+});
+app.MapPost("/products/{id}/sales", async (int id, ShopContext shop) =>
+{
+    await shop.Database.ExecuteSqlAsync($"UPDATE products SET stock = stock - 1 WHERE id = {id}; INSERT INTO t1 (name) VALUES ('sale')");
+    return await shop.Database.SqlQuery<int>($"""SELECT stock AS "Value" FROM products WHERE id = {id}""").SingleAsync();
+});
+app.MapPost("/customers/{name}", async (string name, ShopContext shop) =>
+{
+    await shop.Database.ExecuteSqlAsync($"INSERT INTO t3 (name) VALUES ({name}); INSERT INTO t4 (name) VALUES ({name})");
+    return await shop.Database.SqlQuery<int>($"""SELECT count(*)::int AS "Value" FROM t3 WHERE name = {name}""").SingleAsync();
 });
 app.Run();

@@ -114,13 +114,16 @@ public sealed class SharedHost() : ShopHost(new Database(DataKind.Shared))
 {
     private static int _userCount = SharedData.ClassCount;
 
-    public static Lazy<Task<SharedHost>> Instance { get; } = new(async () =>
+    public static Lazy<Task<SharedHost>> Instance { get; } = new(() => Task.Run(async () =>
     {
         var host = new SharedHost();
         await host.InitializeAsync();
-        host.StartServer();
+        host.Client = host.CreateClient();
         return host;
-    });
+    }));
+
+    /// <summary>One for all tests, because <c>CreateClient</c> is not thread-safe.</summary>
+    public HttpClient Client { get; private set; } = null!;
 
     /// <summary>Stops the host after the last class.</summary>
     public sealed class Use : IAsyncLifetime
@@ -142,7 +145,7 @@ public abstract class SharedData(SharedHost.Use use) : IClassFixture<SharedHost.
     [Theory, MemberData(nameof(Shop.Rounds), 25, MemberType = typeof(Shop))]
     public async Task Test(int _)
     {
-        var response = await use.Host.CreateClient().PostAsync($"/customers/{Guid.NewGuid()}", null);
+        var response = await use.Host.Client.PostAsync($"/customers/{Guid.NewGuid()}", null);
 
         Assert.Equal("1", await response.Content.ReadAsStringAsync());
     }

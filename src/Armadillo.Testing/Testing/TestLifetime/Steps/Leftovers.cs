@@ -11,7 +11,8 @@ internal sealed class Leftovers(TopologyLease lease) : RestoringStep
     {
         // On servers that somebody else runs, new items may belong to others.
         var hasExternalInstances = lease.Topology.Instances.Any(instance => instance.Plan.Spec.External is not null);
-        if (lease is { IsShared: false, SharesData: false } && !hasExternalInstances && lease.TestBed.Options.Leftovers != LeftoverMode.Ignore)
+        var mustLeaveNothing = lease is { IsShared: false, SharesData: false };
+        if (mustLeaveNothing && !hasExternalInstances && lease.TestBed.Options.Leftovers != LeftoverMode.Ignore)
         {
             _itemsBefore = await ListAsync(lease.TestBed.Services.GetServices<ILeftoverCheck>(), lease.Run.CancellationToken)
                 .ConfigureAwait(false);

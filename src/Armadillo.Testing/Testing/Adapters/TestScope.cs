@@ -311,7 +311,7 @@ public sealed class TestScope
 
     private void ReportAttempts()
     {
-        foreach (var lease in Leases.All.Where(lease => _attemptCount > 1 && !lease.WasResetOnRequest))
+        foreach (var lease in Leases.All.Where(lease => _attemptCount > 1 && !lease.WasResetOnRequest && !lease.SharesData))
         {
             var remedy = lease.Resources.Count > 0
                 ? "To start each one from the baseline, ask for the fixture instead of an isolated resource, and call its ResetAsync first."

@@ -35,8 +35,8 @@ internal sealed class ChangedRows(TopologyLease lease)
         where reader is not null
         select (entry.Factory, reader);
 
-    /// <summary>Returns the readers of the running servers, if no other test is using them.</summary>
-    public IEnumerable<(string Server, RecordReader Reader)> ListServerReaders() => lease.IsShared
+    /// <summary>Returns the readers of the running servers, unless the test has only isolated resources there.</summary>
+    public IEnumerable<(string Server, RecordReader Reader)> ListServerReaders() => lease is { IsShared: true, SharesData: false }
         ? []
         : KitRecordReaders.CreateAll(Topology).Where(entry => Topology[entry.Server].State == InstanceState.Running);
 
@@ -87,6 +87,12 @@ internal sealed class ChangedRows(TopologyLease lease)
 
     private async Task ReadServersAsync()
     {
+        if (lease.SharesData)
+        {
+            // No reset follows, so nothing tells the rows of this test from those of the others.
+            return;
+        }
+
         var reset = lease.Baseline?.Captured.Select(server => server.Instance.Name).ToList() ?? [];
         var cleanedUp = ListServerReaders().Where(entry => reset.Contains(entry.Server) || entry.Reader.ResetGap is not null);
         foreach (var (server, reader) in cleanedUp)

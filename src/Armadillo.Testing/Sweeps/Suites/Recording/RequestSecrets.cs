@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Armadillo.Testing.Records;
 using Armadillo.Testing.Secrets;
-using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Suites;
 

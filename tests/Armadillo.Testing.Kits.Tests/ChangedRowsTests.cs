@@ -39,6 +39,8 @@ public sealed class ChangedRowsTests
     public async Task Redis_shows_its_keys_and_hides_the_value_of_a_secret_one()
     {
         await using var series = new TestSeries<RedisFixture>(() => new RedisFixture());
+        await series.Fixture.StartAsync();
+        await series.Fixture.GetServer<RedisServer>().ExecuteAsync("SET", "seeded", "with a lifetime", "EX", "5000");
         string[] command = ["MSET", "user:1:name", "ada", "user:1:password", "short"];
 
         var exclusive = await FailAsync(series, () => series.Fixture.GetServer<RedisServer>().ExecuteAsync(command));

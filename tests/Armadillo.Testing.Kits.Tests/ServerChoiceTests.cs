@@ -60,7 +60,7 @@ public sealed class ServerChoiceTests
     [InlineData("Image=postgres:15", "ProgramDirectory=/pg", "ProgramDirectory")]
     [InlineData("Image=postgres:15", "Version=17", "Version")]
     [InlineData("Version=17;ProgramDirectory=/pg", "Image=postgres:15", "Image")]
-    [InlineData("Version=17;FallbackImage=postgres:17", "Executable=/pg/postgres", "Executable")]
+    [InlineData("Version=17;FallbackImage=postgres:17", "Executable=/pg/postgres", "Executable Version")]
     [InlineData("ExistingServer=postgres://db", "Image=postgres:15", "Image")]
     [InlineData("Image=postgres:15", "FallbackImage=postgres:17", "FallbackImage")]
     [InlineData("ExistingServer=postgres://db", "ProgramDirectory=/clients", "ExistingServer ProgramDirectory")]

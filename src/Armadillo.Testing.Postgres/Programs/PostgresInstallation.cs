@@ -28,7 +28,7 @@ internal sealed partial record PostgresInstallation(string ProgramDirectory, int
         AptPackage = "postgresql",
         DnfPackage = "postgresql-server postgresql-contrib",
         HomebrewFormula = "postgresql@17",
-        PathSetting = nameof(PostgresSpec.ProgramDirectory),
+        PathSetting = nameof(ProgramDirectory),
         SeriesLength = 1,
     };
 

@@ -137,7 +137,7 @@ public sealed record PostgresSpec : ITopologySpec
     /// <summary>
     /// The server's executable: a path, or a name on PATH. Its directory is the <see cref="ProgramDirectory"/>. Default: none.
     /// </summary>
-    [ServerChoice(nameof(Image), nameof(ProgramDirectory), YieldsTo = [nameof(Version), nameof(FallbackImage)])]
+    [ServerChoice(nameof(Image), nameof(ProgramDirectory), YieldsTo = [nameof(FallbackImage)])]
     public string? Executable { get; init => field = _assigned.Add(value); }
 
     /// <summary>The major version, 15 or later. Default: the newest that is installed.</summary>
@@ -147,7 +147,7 @@ public sealed record PostgresSpec : ITopologySpec
     /// <summary>
     /// The directory of the executables <c>postgres</c> and <c>initdb</c>. Default: found on PATH and where distributions install them.
     /// </summary>
-    [ServerChoice(nameof(Image), nameof(Executable), YieldsTo = [nameof(Version), nameof(FallbackImage)])]
+    [ServerChoice(nameof(Image), nameof(Executable), YieldsTo = [nameof(FallbackImage)])]
     public string? ProgramDirectory { get; init => field = _assigned.Add(value); }
 
     /// <summary>

@@ -89,9 +89,9 @@ internal sealed class RedisRecords(RedisServer server, int? isolated = null) : R
             {
                 ["key"] = ToText(key),
                 ["value"] = ToJson(types[index].Text!, values[index]),
-                ["expires"] = DescribeExpiry(lives[index], ends[index]),
+                ["expires"] = records.IsComparedAcrossReset ? lives[index].Number >= 0 : DescribeExpiry(lives[index], ends[index]),
             };
-            if (lives[index].Number >= 0 && ends[index].Error is not null)
+            if (lives[index].Number >= 0 && ends[index].Error is not null && !records.IsComparedAcrossReset)
             {
                 records.AddGap($"the lifetimes of the keys of {group}, which need Redis 7,");
             }

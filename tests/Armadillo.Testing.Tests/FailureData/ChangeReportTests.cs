@@ -49,6 +49,22 @@ public sealed class ChangeReportTests
         Assert.All(["1234", "4321", "abc", "sesame", "hunter22"], secret => Assert.DoesNotContain(secret, all, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("""{ "SMTPServerPassword": "hidden" }""", "SMTPServerPassword=***")]
+    [InlineData("""{ "password_digest": "hidden" }""", "password_digest=***")]
+    [InlineData("""{ "tokens": ["hidden"] }""", "tokens[0]=***")]
+    [InlineData("""{ "name": "smtp_password", "value": "hidden" }""", "name=smtp_password, value=***")]
+    [InlineData("""{ "key": "otp:ann", "value": { "code": 123456 } }""", "key=otp:ann, value.code=***")]
+    [InlineData("""{ "name": "colour", "value": "red" }""", "name=colour, value=red")]
+    [InlineData("""{ "CustomerVATRateID": 9, "passenger": "Ann" }""", "CustomerVATRateID=9, passenger=Ann")]
+    [InlineData("""{ "password_changed_at": "2026-01-02T03:04:05" }""", "password_changed_at=2026-01-02T03:04:05")]
+    public async Task Columns_keep_their_names_by_which_secrets_are_recognized(string row, string shown) =>
+        Assert.EndsWith($"items  {shown}", await DescribeAsync([], [JsonElement.Parse(row)]), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Two_rows_without_a_key_or_a_common_value_are_not_one_changed_row() => Assert.Contains(
+        "items (1 added, 1 removed)", await DescribeAsync([new { name = "tea" }], [new { name = "rum" }]), StringComparison.Ordinal);
+
     [Fact]
     public async Task Long_values_are_shown_where_they_differ()
     {

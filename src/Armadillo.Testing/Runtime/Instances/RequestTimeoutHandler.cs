@@ -8,8 +8,8 @@ namespace Armadillo.Testing.Instances;
 /// </summary>
 internal sealed class RequestTimeoutHandler(HttpMessageHandler inner, TimeSpan timeout, TimeProvider time) : DelegatingHandler(inner)
 {
-    /// <summary>The timeout to give the client. It is practically infinite, and no test would choose it.</summary>
-    public static TimeSpan ClientTimeout { get; } = TimeSpan.FromMilliseconds(int.MaxValue - 1);
+    /// <summary>The timeout to give the client. It outlasts any break, and no test would choose it.</summary>
+    public static TimeSpan ClientTimeout { get; } = TimeSpan.FromDays(1) + TimeSpan.FromTicks(1);
 
     /// <summary>The client. Once a test has set its timeout, only that one applies.</summary>
     public HttpClient? Client { get; set; }

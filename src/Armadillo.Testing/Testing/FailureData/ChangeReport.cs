@@ -35,8 +35,11 @@ internal sealed class ChangeReport(DataChanges changes, SecretMask mask)
 
     private static string Name(RowChange change) => change.ToString().ToLowerInvariant();
 
-    private static string Summarize(TableChanges table) =>
-        $"{table.Name} ({string.Join(", ", table.Rows.CountBy(row => row.Change).Select(count => Count(count.Value, Name(count.Key))))})";
+    private static string Summarize(TableChanges table)
+    {
+        var counts = table.Rows.CountBy(row => row.Change).Select(count => Count(count.Value, Name(count.Key)));
+        return $"{table.Name} ({string.Join(", ", counts)}{(table.IsInNewDatabase ? ", all rows of a new table" : "")})";
+    }
 
     private static string Join(IReadOnlyList<string> items, int maxCount)
     {

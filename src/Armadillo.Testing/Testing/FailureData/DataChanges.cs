@@ -22,7 +22,10 @@ internal sealed record DataChanges(string Source, IReadOnlyList<TableChanges> Ta
                 var table = (pair.After ?? pair.Before)!;
                 if (ListRows(pair.Before, pair.After) is { Count: > 0 } rows)
                 {
-                    tables.Add(new TableChanges(isAmbiguous ? table.QualifiedName : table.Name, table, rows));
+                    tables.Add(new TableChanges(isAmbiguous ? table.QualifiedName : table.Name, table, rows)
+                    {
+                        IsInNewDatabase = isAmbiguous && pair.Before is null,
+                    });
                 }
             }
         }
@@ -31,20 +34,36 @@ internal sealed record DataChanges(string Source, IReadOnlyList<TableChanges> Ta
         return new DataChanges(source, tables, [.. after.Gaps.Union(before.Gaps)]);
     }
 
-    private static List<ChangedRow> ListRows(RecordTable? before, RecordTable? after) =>
-    [
-        .. RecordChanges.List(before, after)
-            .Where(record => record.IsAdded || record.Counterpart is null)
-            .Select(record => record.IsAdded ? new ChangedRow(record.Counterpart, record.Fields) : new ChangedRow(record.Fields, null))
-            .OrderBy(row => row.Change),
-    ];
+    private static List<ChangedRow> ListRows(RecordTable? before, RecordTable? after)
+    {
+        var rows = new List<ChangedRow>();
+        foreach (var record in RecordChanges.List(before, after, keepsNames: true))
+        {
+            // Without a key, only a common value suggests that two records are the same row.
+            var counterpart = record.Counterpart?.Intersect(record.Fields).Any() is true ? record.Counterpart : null;
+            if (record.IsAdded)
+            {
+                rows.Add(new ChangedRow(counterpart, record.Fields));
+            }
+            else if (counterpart is null)
+            {
+                rows.Add(new ChangedRow(record.Fields, After: null));
+            }
+        }
+
+        return [.. rows.OrderBy(row => row.Change)];
+    }
 }
 
 /// <summary>The rows of one table that a test has changed.</summary>
 /// <param name="Name">The name in reports.</param>
 /// <param name="Table">Says which fields are the key.</param>
 /// <param name="Rows">Ordered by the kind of change.</param>
-internal sealed record TableChanges(string Name, RecordTable Table, IReadOnlyList<ChangedRow> Rows);
+internal sealed record TableChanges(string Name, RecordTable Table, IReadOnlyList<ChangedRow> Rows)
+{
+    /// <summary>Whether the baseline has the table only in another database or schema, so that a seed looks like added rows.</summary>
+    public bool IsInNewDatabase { get; init; }
+}
 
 /// <summary>What has happened to a row, in the order of the report.</summary>
 internal enum RowChange

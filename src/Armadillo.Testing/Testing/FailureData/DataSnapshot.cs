@@ -62,7 +62,12 @@ internal sealed class DataSnapshot
     /// <returns>The tables that have more rows than the limit.</returns>
     private async Task<List<RecordTable>> ReadTablesAsync(RecordReader reader, HashSet<string>? wanted, int limit, Deadline deadline)
     {
-        var records = new RecordSet(wanted) { MaxRecords = Math.Min(limit, reader.HighestLimit), OnRecord = Count };
+        var records = new RecordSet(wanted)
+        {
+            MaxRecords = Math.Min(limit, reader.HighestLimit),
+            IsComparedAcrossReset = true,
+            OnRecord = Count,
+        };
         await Callback.RunAsync("The read", token => reader.ReadAsync(records, token), deadline, CancellationToken.None)
             .ConfigureAwait(false);
         Gaps.AddRange(records.Gaps.Concat(records.Excluded.Order(StringComparer.Ordinal).Select(name => $"{name} (ExcludeFromReset)")));

@@ -22,10 +22,7 @@ internal sealed class RowCells(SecretMask mask)
     {
         var (before, after) = (ToValues(row.Before), ToValues(row.After));
         var isChangedRow = row.Change == RowChange.Changed;
-        var fields = row.After ?? row.Before!;
-
-        // The key of a cache entry says what its value is.
-        var hasSecretKey = fields.Any(field => field.Name == table.CacheKeyField && SecretNames.IsSecret(field.Value ?? ""));
+        var secrets = new SecretFields(table, [.. row.Before ?? [], .. row.After ?? []]);
         return after.Keys.Union(before.Keys)
             .Select(name => (Name: name, IsKey: table.KeyFields.Contains(name), IsChanged: isChangedRow && Differs(name)))
             .OrderBy(column => !column.IsKey).ThenBy(column => !column.IsChanged)
@@ -37,14 +34,13 @@ internal sealed class RowCells(SecretMask mask)
 
         BundleCell Show(string name, bool isChanged)
         {
-            var isSecret = HasSecretName(name) || (hasSecretKey && name != table.CacheKeyField);
-            var value = Hide(row.After is null ? before : after, name, isSecret);
+            var value = Hide(row.After is null ? before : after, name, secrets);
             if (!isChanged)
             {
                 return new BundleCell(Format(value, skippedLength: 0));
             }
 
-            var old = Hide(before, name, isSecret);
+            var old = Hide(before, name, secrets);
             var commonLength = old.Text.AsSpan().CommonPrefixLength(value.Text);
             var skippedLength = commonLength > MaxValueLength / 2 ? commonLength - ContextLength : 0;
             return new BundleCell(Format(value, skippedLength)) { Before = Format(old, skippedLength) };
@@ -75,9 +71,6 @@ internal sealed class RowCells(SecretMask mask)
     private static Dictionary<string, string?> ToValues(IReadOnlyList<Field>? fields) =>
         (fields ?? []).DistinctBy(field => field.Name).ToDictionary(field => field.Name, field => field.Value);
 
-    /// <summary>Everything inside a secret object or array is secret too.</summary>
-    private static bool HasSecretName(string path) => path.Split('.', '[').Any(SecretNames.IsSecret);
-
     private static string Format(Value value, int skippedLength)
     {
         if (!value.IsData)
@@ -91,7 +84,7 @@ internal sealed class RowCells(SecretMask mask)
         return needsQuotes ? $"\"{Escape(text.Replace(@"\", @"\\").Replace("\"", "\\\""))}\"" : Escape(text);
     }
 
-    private Value Hide(Dictionary<string, string?> values, string name, bool isSecret)
+    private Value Hide(Dictionary<string, string?> values, string name, SecretFields secrets)
     {
         if (!values.TryGetValue(name, out var text))
         {
@@ -103,7 +96,7 @@ internal sealed class RowCells(SecretMask mask)
             return new Value("NULL", IsData: false);
         }
 
-        if (isSecret && text.Length > 0)
+        if (secrets.IsSecret(name, text))
         {
             return new Value(SecretText.Mask, IsData: false);
         }

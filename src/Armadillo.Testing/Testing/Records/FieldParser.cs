@@ -14,7 +14,8 @@ internal static partial class FieldParser
     /// <summary>Returns the fields of a JSON text, or any other text as one field.</summary>
     /// <param name="name">The name of a value that is not an object.</param>
     /// <param name="text">The text.</param>
-    public static List<Field> Parse(string name, string text)
+    /// <param name="keepsNames">Whether each member keeps its name, also one that may be generated.</param>
+    public static List<Field> Parse(string name, string text, bool keepsNames = false)
     {
         var fields = new List<Field>();
         try
@@ -22,7 +23,7 @@ internal static partial class FieldParser
             using var document = JsonDocument.Parse(text, new JsonDocumentOptions { MaxDepth = MaxDepth });
             var root = document.RootElement;
             var hasMembers = root.ValueKind == JsonValueKind.Object && root.GetPropertyCount() > 0;
-            Flatten(hasMembers ? "" : name, root, fields);
+            Flatten(hasMembers ? "" : name, root, fields, keepsNames);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
@@ -32,24 +33,24 @@ internal static partial class FieldParser
         return fields;
     }
 
-    private static void Flatten(string path, JsonElement value, List<Field> fields)
+    private static void Flatten(string path, JsonElement value, List<Field> fields, bool keepsNames)
     {
         switch (value.ValueKind)
         {
             case JsonValueKind.Object when value.GetPropertyCount() > 0:
-                FlattenObject(path, value, fields);
+                FlattenObject(path, value, fields, keepsNames);
                 break;
             case JsonValueKind.Array when value.GetArrayLength() > 0:
                 foreach (var (index, item) in value.EnumerateArray().Index())
                 {
-                    Flatten($"{path}[{index}]", item, fields);
+                    Flatten($"{path}[{index}]", item, fields, keepsNames);
                 }
 
                 break;
 
             // Caches and outboxes store JSON as text.
             case JsonValueKind.String when value.GetString() is ['{', .., '}'] text:
-                fields.AddRange(Parse("", text).Select(field => field with { Name = Join(path, field.Name) }));
+                fields.AddRange(Parse("", text, keepsNames).Select(field => field with { Name = Join(path, field.Name) }));
                 break;
             case JsonValueKind.String or JsonValueKind.Null:
                 fields.Add(new Field(path, value.GetString()));
@@ -61,18 +62,18 @@ internal static partial class FieldParser
     }
 
     /// <summary>A member whose name may be generated becomes an entry with a key and a value, because only values can be masked.</summary>
-    private static void FlattenObject(string path, JsonElement value, List<Field> fields)
+    private static void FlattenObject(string path, JsonElement value, List<Field> fields, bool keepsNames)
     {
         var entries = new List<JsonProperty>();
         foreach (var member in value.EnumerateObject())
         {
-            if (MayBeGenerated(member.Name))
+            if (!keepsNames && MayBeGenerated(member.Name))
             {
                 entries.Add(member);
             }
             else
             {
-                Flatten(Join(path, member.Name), member.Value, fields);
+                Flatten(Join(path, member.Name), member.Value, fields, keepsNames);
             }
         }
 
@@ -81,7 +82,7 @@ internal static partial class FieldParser
         foreach (var (index, entry) in sorted.Index())
         {
             fields.Add(new Field($"{path}[{index}].key", entry.Name));
-            Flatten($"{path}[{index}].value", entry.Value, fields);
+            Flatten($"{path}[{index}].value", entry.Value, fields, keepsNames);
         }
     }
 

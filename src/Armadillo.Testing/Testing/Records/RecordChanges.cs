@@ -3,8 +3,11 @@ namespace Armadillo.Testing.Records;
 /// <summary>Finds the records that differ between two states of a table.</summary>
 internal static class RecordChanges
 {
+    /// <param name="before">The earlier state; null if the table did not exist.</param>
+    /// <param name="after">The later state; null if it no longer exists.</param>
+    /// <param name="keepsNames">As for <see cref="FieldParser.Parse"/>.</param>
     /// <returns>The removed and the added records. A changed record is both.</returns>
-    public static List<DifferentRecord> List(RecordTable? before, RecordTable? after)
+    public static List<DifferentRecord> List(RecordTable? before, RecordTable? after, bool keepsNames = false)
     {
         var counts = new Dictionary<string, int>();
         before?.Records.ForEach(record => counts[record] = counts.GetValueOrDefault(record) - 1);
@@ -14,7 +17,7 @@ internal static class RecordChanges
         {
             for (var copy = 0; copy < Math.Abs(count); copy++)
             {
-                records.Add(new DifferentRecord(IsAdded: count > 0, FieldParser.Parse("value", record)));
+                records.Add(new DifferentRecord(IsAdded: count > 0, FieldParser.Parse("value", record, keepsNames)));
             }
         }
 

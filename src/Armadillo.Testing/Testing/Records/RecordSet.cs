@@ -14,6 +14,12 @@ public sealed class RecordSet
     /// <summary>A table with more records is not compared, so a reader need not read more than one beyond.</summary>
     public int MaxRecords { get; internal init; } = RecordTable.MaxRecords;
 
+    /// <summary>
+    /// Whether the records are compared with those on the other side of a reset. The reader then leaves out what the reset restores only
+    /// approximately, such as the time at which a key expires.
+    /// </summary>
+    public bool IsComparedAcrossReset { get; internal init; }
+
     /// <summary>Is called for each record. Its exception ends the read.</summary>
     internal Action<string>? OnRecord { get; init; }
 

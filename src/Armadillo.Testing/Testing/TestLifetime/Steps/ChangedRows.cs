@@ -162,7 +162,8 @@ internal sealed class ChangedRows(TopologyLease lease)
         }
         catch (Exception e)
         {
-            Write($"the rows of {source} could not be read: {e.GetFirstLine()}");
+            var hint = e is TimeoutException ? " The test may have left a table locked, or there is too much data." : "";
+            Write($"the rows of {source} could not be read: {e.GetFirstLine()}{hint}");
         }
 
         lease.RestartCleanupClock();

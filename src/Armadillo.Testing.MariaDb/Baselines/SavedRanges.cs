@@ -31,9 +31,8 @@ internal sealed class SavedRanges(List<SavedRange> ranges)
             }
 
             // Ranges overlap if a bound has changed on its way through another character set.
-            var count = await session.QueryAsync($"SELECT count(*) FROM {table.Name.Quoted}", row => row.GetInt64(0), cancellationToken)
-                .ConfigureAwait(false);
-            if (ranges.Count > 0 && ranges.Sum(range => (long)range.Rows.Count) == count[0])
+            var count = await CountAsync(session, table, isolation: "", cancellationToken).ConfigureAwait(false);
+            if (ranges.Count > 0 && ranges.Sum(range => (long)range.Rows.Count) == count)
             {
                 return new SavedRanges(ranges);
             }
@@ -60,21 +59,36 @@ internal sealed class SavedRanges(List<SavedRange> ranges)
     public async Task<List<RangeChange>> CompareAsync(
         SqlSession session, Table table, string isolation, CancellationToken cancellationToken)
     {
-        var changes = new List<RangeChange>();
+        var differing = new List<SavedRange>();
+        var found = 0L;
         foreach (var some in ranges.Chunk(QueriesPerRoundTrip))
         {
             var checksums = await session.QueryAsync(string.Concat(some.Select(range => isolation + range.Query)), cancellationToken)
                 .ConfigureAwait(false);
-            foreach (var range in some.Where((range, index) => range.Checksum != checksums[index][0]))
-            {
-                var query = $"{isolation}SELECT {table.RowHash} FROM {table.Name.Quoted} WHERE {range.Condition}";
-                var hashes = await session.QueryAsync(query, static row => row.GetString(0), cancellationToken).ConfigureAwait(false);
-                changes.Add(range.Compare(hashes));
-            }
+            differing.AddRange(some.Where((range, index) => range.Checksum != checksums[index][0]));
+            found += checksums.Sum(checksum => RangeChecksum.GetCount(checksum[0]));
+        }
+
+        if (KeyRanges.MayMissRows(ranges[0].Condition)
+            && found != await CountAsync(session, table, isolation, cancellationToken).ConfigureAwait(false))
+        {
+            differing = [new SavedRange("TRUE", [.. Rows], Query: "", Checksum: "")];
+        }
+
+        var changes = new List<RangeChange>();
+        foreach (var range in differing)
+        {
+            var query = $"{isolation}SELECT {table.RowHash} FROM {table.Name.Quoted} WHERE {range.Condition}";
+            var hashes = await session.QueryAsync(query, static row => row.GetString(0), cancellationToken).ConfigureAwait(false);
+            changes.Add(range.Compare(hashes));
         }
 
         return changes.FindAll(change => change.Surplus.Count > 0 || change.Missing.Count > 0);
     }
+
+    private static async Task<long> CountAsync(SqlSession session, Table table, string isolation, CancellationToken cancellationToken) =>
+        (await session.QueryAsync($"{isolation}SELECT count(*) FROM {table.Name.Quoted}", row => row.GetInt64(0), cancellationToken)
+            .ConfigureAwait(false))[0];
 }
 
 /// <summary>A range of a table at the baseline.</summary>

@@ -6,6 +6,7 @@ namespace Armadillo.Testing.MariaDb.Tables;
 internal static class KeyRanges
 {
     private const int RowsPerRange = 1000;
+    private const string TextPrefix = "_utf8mb4 x";
 
     /// <summary>Returns the condition of each range; none for a table without a key whose values can be written as bounds.</summary>
     public static async Task<List<string>> ReadAsync(SqlSession session, Table table, CancellationToken cancellationToken)
@@ -35,6 +36,12 @@ internal static class KeyRanges
         return [.. lower.Zip(upper, (from, to) => $"{from} AND {to}")];
     }
 
+    /// <summary>
+    /// Returns whether the server may miss a row of a range, because its index and the comparison can disagree about text. For example,
+    /// InnoDB pads a <c>CHAR</c> with spaces even if its collation does not.
+    /// </summary>
+    public static bool MayMissRows(string condition) => condition.Contains(TextPrefix, StringComparison.Ordinal);
+
     /// <summary>Returns an expression for the SQL literal of a column's value; null for a type that does not compare as it sorts.</summary>
     private static string? SelectLiteral(Column column)
     {
@@ -44,7 +51,7 @@ internal static class KeyRanges
             "tinyint" or "smallint" or "mediumint" or "int" or "bigint" or "decimal" => $"CAST({name} AS CHAR)",
             "binary" or "varbinary" => $"concat('_binary x''', hex({name}), '''')",
             "char" or "varchar" or "date" or "datetime" or "timestamp" or "uuid" =>
-                $"concat('_utf8mb4 x''', hex(CAST({name} AS CHAR CHARACTER SET utf8mb4)), '''')",
+                $"concat('{TextPrefix}''', hex(CAST({name} AS CHAR CHARACTER SET utf8mb4)), '''')",
             _ => null,
         };
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Armadillo.Testing.MariaDb.Sql;
 
 namespace Armadillo.Testing.MariaDb.Tables;
@@ -25,6 +26,9 @@ internal static class RangeChecksum
             ? $"SELECT concat_ws(' ', count(*), {table.Hash($"group_concat({values})")}) {rows}"
             : SelectSum(table, condition);
     }
+
+    /// <summary>Returns the number of rows from the result of either query.</summary>
+    public static long GetCount(string checksum) => long.Parse(checksum.Split(' ')[0], CultureInfo.InvariantCulture);
 
     /// <summary>Returns an expression for the bytes of a row. It is never NULL, and shows where each value ends.</summary>
     private static string Encode(Table table) =>

@@ -91,6 +91,9 @@ public sealed class RedisResetTests(ITestOutputHelper output)
         Assert.Contains("cmdstat_restore:calls=6,", await RunAsync(server, "INFO commandstats"), StringComparison.Ordinal);
         Assert.Equal("value:1\nvalue:2\n", await RunAsync(server, "MGET seed:1 seed:2 added"));
 
+        await tests.RunAsync(() => RunAsync(server, "BITFIELD seed:3 OVERFLOW FAIL INCRBY u2 800 9"));
+        Assert.Equal("value:3", await RunAsync(server, "GET seed:3"));
+
         await tests.RunAsync(() => RunAsync(server, "SWAPDB 5 6; CONFIG RESETSTAT"));
         await tests.RunAsync(() => RunAsync(server, "SWAPDB 5 7; CONFIG RESETSTAT"));
 

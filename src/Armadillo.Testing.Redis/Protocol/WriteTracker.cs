@@ -91,7 +91,10 @@ internal sealed class WriteTracker(Instance server) : IDisposable
         session?.Changes.Dispose();
     }
 
-    /// <summary>SWAPDB sends no message, and a module need not. Only statistics that nobody has reset can rule them out.</summary>
+    /// <summary>
+    /// SWAPDB sends no message, and a module need not. Nor does a BITFIELD that lengthens a string and then fails with an overflow. Only
+    /// statistics that nobody has reset can rule them out.
+    /// </summary>
     private static bool MayHaveWrittenSilently(ServerInfo start, ServerInfo now)
     {
         // Versions before 7 do not count subcommands.
@@ -103,7 +106,7 @@ internal sealed class WriteTracker(Instance server) : IDisposable
         return now.CalledCommands.Any(name => IsSilent(name) && start.GetCalls(name) != now.GetCalls(name));
 
         // The reset itself lists the search indexes.
-        static bool IsSilent(string name) => name == "swapdb"
+        static bool IsSilent(string name) => name is "swapdb" or "bitfield"
             || (name.Contains('.', StringComparison.Ordinal) && !name.Equals("ft._list", StringComparison.OrdinalIgnoreCase));
     }
 

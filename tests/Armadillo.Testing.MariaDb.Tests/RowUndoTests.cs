@@ -30,6 +30,8 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         CREATE TABLE keyless (n int, note text); INSERT INTO keyless SELECT n % 50, NULL FROM numbers WHERE n < 1500;
         CREATE TABLE sorted (kind enum('b', 'a'), id int, PRIMARY KEY (kind, id));
         INSERT INTO sorted SELECT 1 + n % 2, n FROM numbers WHERE n < 1200;
+        CREATE TABLE codes (code char(12) /*!80000 COLLATE utf8mb4_0900_bin */ /*M! COLLATE utf8mb4_nopad_bin */ PRIMARY KEY, n int);
+        INSERT INTO codes SELECT lpad(n + 1, 5, '0'), n FROM numbers WHERE n < 3000;
         CREATE TABLE in_memory (id int) ENGINE MEMORY;
         """;
 
@@ -58,6 +60,7 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         "UPDATE keyless SET note = '' WHERE n = # % 50 LIMIT 1",
         "UPDATE IGNORE sorted SET kind = 3 - kind WHERE id = #",
         "INSERT INTO in_memory VALUES (#); DELETE FROM events WHERE id = #",
+        "INSERT IGNORE INTO codes VALUES (concat('01000', char(9)), #), (concat('02000', char(0)), #)",
         "TRUNCATE tokens",
         "ALTER TABLE words FORCE",
         "BEGIN; DELETE FROM items WHERE id = #; INSERT INTO keyless VALUES (#, ''); ROLLBACK",
@@ -71,6 +74,11 @@ public sealed class RowUndoTests(ITestOutputHelper log)
         await AssertUndoesLateTransactionsAsync(tests);
 
         // The slow path would end the application's connection.
+        Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync(MassInsert)));
+        await tests.Fixture.Application.CloseAsync();
+
+        // The same holds for one that a test opens and keeps.
+        await tests.RunAsync(() => tests.Fixture.Application.OpenAsync());
         Assert.Equal("", await tests.RunAsync(() => tests.Fixture.RunAsync(MassInsert)));
         await tests.Fixture.Application.CloseAsync();
         var output = await tests.RunAsync(() => tests.Fixture.RunAsync(MassInsert));

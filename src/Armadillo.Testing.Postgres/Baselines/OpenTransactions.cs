@@ -87,18 +87,6 @@ internal sealed class OpenTransactions(SuperuserClient client, Func<int, bool?> 
             : null;
     }
 
-    /// <summary>Returns whether a connection to one of the databases has been open since the capture.</summary>
-    public async Task<bool> HasConnectionOfBaselineAsync(IEnumerable<uint> databases, CancellationToken cancellationToken) =>
-        (await client.QueryAsync(
-            $"""
-            SELECT count(*) > 0 FROM pg_stat_activity
-            WHERE backend_type = 'client backend' AND application_name <> '{PostgresAccess.ApplicationName}'
-                AND datid IN ({string.Join(", ", databases)}) AND {ToMicroseconds("backend_start")} <= $1
-            """,
-            [_capturedAt],
-            row => row.GetBoolean(0),
-            cancellationToken).ConfigureAwait(false))[0];
-
     private static string ToMicroseconds(string time) => $"(extract(epoch FROM {time}) * 1000000)::bigint";
 
     private Task<List<Session>> ListAsync(string query, object[] times, CancellationToken cancellationToken) => client.QueryAsync(

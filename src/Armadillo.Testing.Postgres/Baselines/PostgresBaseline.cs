@@ -45,6 +45,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     // Set by CaptureAsync, which is called first.
     private SystemCatalogs _catalogs = null!;
     private OpenTransactions _transactions = null!;
+    private HeldConnections _heldConnections = null!;
     private WalReader _wal = null!;
     private WalReader _walOfSnapshot = null!;
 
@@ -68,6 +69,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
 
     /// <summary>Identifies the launch of the server. An existing server has only one.</summary>
     private object CurrentRun => Instance.GetLastRun() ?? Instance;
+
+    private IEnumerable<uint> DatabaseIds => _databases.Select(database => database.Id).Concat(_closedDatabases.Keys);
 
     private IEnumerable<PostgresDatabase> Databases =>
         _instances.Concat<PostgresDatabase>(server.KeptDatabases).Append(server.Queue.MainDatabase);
@@ -114,6 +117,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         _sharedChecksums = await HashSharedCatalogsAsync(cancellationToken).ConfigureAwait(false);
         _unloggedState = await ReadServerStateAsync(cancellationToken).ConfigureAwait(false);
         await CaptureDatabasesAsync(cancellationToken).ConfigureAwait(false);
+        _heldConnections = new HeldConnections(Client, ClosePooledConnections);
+        await _heldConnections.CaptureAsync(DatabaseIds, cancellationToken).ConfigureAwait(false);
         WarnOfRisks();
         _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
 
@@ -133,8 +138,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             return $"the test restarted it, so {stopped.Instance.Name} may have diverged";
         }
 
-        var databases = _databases.Select(database => database.Id).Concat(_closedDatabases.Keys);
-        var slowPath = MayRestoreForSpeed ? new SlowPathCost(Client, databases, _transactions) : null;
+        var slowPath = MayRestoreForSpeed ? new SlowPathCost(Client, DatabaseIds, _heldConnections) : null;
         return await TryResetDataAsync(slowPath, cancellationToken).ConfigureAwait(false)
             ?? await FindLaggingReplicaAsync(cancellationToken).ConfigureAwait(false);
     }

@@ -1,5 +1,6 @@
 using Armadillo.Testing.Kits;
 using Armadillo.Testing.Tests.Baselines;
+using Npgsql;
 using Xunit.Abstractions;
 
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
@@ -58,6 +59,22 @@ public sealed class RowUndoTests : IClassFixture<ForeignServer>
             await tables.RunAsync(Change);
             await tables["db"].KillAsync();
         }
+    }
+
+    [Fact]
+    public async Task A_mass_change_spares_a_connection_that_a_test_keeps_but_not_one_in_a_pool()
+    {
+        await using var tests = new TestSeries<SeededTables>(() => new SeededTables(new PostgresSpec()) { VerifiesReset = false });
+        await tests.RunAsync(static () => { });
+        await using var source = NpgsqlDataSource.Create(tests.Fixture["db"].Access["connectionString"]);
+        await using var pooled = source.CreateCommand(MassInsert);
+        Assert.Contains("slow reset of db", await tests.RunAsync(() => pooled.ExecuteNonQueryAsync()), StringComparison.Ordinal);
+
+        await using var kept = source.CreateConnection();
+        await tests.RunAsync(() => kept.OpenAsync());
+
+        Assert.Equal("", await tests.RunAsync(() => SeededTables.RunAsync(kept, MassInsert)));
+        Assert.Equal("1501", await SeededTables.RunAsync(kept, "SELECT count(*) FROM ONLY keyless"));
     }
 
     [Fact]

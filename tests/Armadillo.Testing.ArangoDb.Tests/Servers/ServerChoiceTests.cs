@@ -75,7 +75,7 @@ public sealed class ServerChoiceTests : IAsyncLifetime
               - in code: the spec's property Arangod, Arangod.FromPath("/path/to/arangod"), Arangod.FromImage("arangodb:3.12") or Arangod.Emulator()
               - the variable ARMADILLO_ARANGOD: the path of an arangod, the address of a running deployment, docker:arangodb:3.12, or the word emulator
               - in the file armadillo.json: the key ArangoDb:Arangod, for a fixture
-              - arangod on PATH
+              - arangod on PATH; with ArangoDb:FallbackImage, such as arangodb:3.12, that image runs wherever it is missing
             """.ReplaceLineEndings("\n"),
             message);
     }

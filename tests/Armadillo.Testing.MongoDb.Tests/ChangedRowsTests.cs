@@ -4,6 +4,7 @@ using MongoDB.Driver;
 
 namespace Armadillo.Testing.MongoDb.Tests;
 
+[Needs("mongod")]
 public sealed class ChangedRowsTests
 {
     [Fact]

@@ -87,15 +87,24 @@ public sealed class ServerChoiceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    [Needs("redis-server")]
-    public async Task The_executable_of_the_code_wins_over_a_configured_image(bool isInitialSpec)
+    public async Task The_executable_of_the_code_is_run_inside_a_configured_image(bool isInitialSpec)
     {
-        var spec = new RedisSpec { Executable = InstalledProgram.Find("redis-server", "redis-server") };
+        var spec = new RedisSpec { Executable = "/bin/sh" };
         await using var fixture = isInitialSpec ? new ConfiguredImage(null) { InitialSpec = spec } : new ConfiguredImage(spec.Executable);
 
-        await fixture.StartAsync();
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => fixture.StartAsync());
 
-        Assert.Null(fixture.Topology.Instances[0].Plan.Spec.Container);
+        Assert.Contains("Containers need the package", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_image_of_the_code_replaces_a_configured_version()
+    {
+        await using var fixture = new ConfiguredVersion { InitialSpec = new PostgresSpec { Image = "postgres:16" } };
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => fixture.StartAsync());
+
+        Assert.Contains("Containers need the package", failure.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -127,6 +136,11 @@ public sealed class ServerChoiceTests
         var values = settings.Split(';').Select(setting => setting.Split('='))
             .ToDictionary(parts => $"{section}:{parts[0]}", string? (parts) => parts[1]);
         services.AddArmadilloConfiguration(new ConfigurationBuilder().AddInMemoryCollection(values).Build(), "a source");
+    }
+
+    private sealed class ConfiguredVersion : TopologyFixture<PostgresSpec>
+    {
+        protected override void ConfigureServices(IServiceCollection services) => AddSource(services, "Postgres", "Version=17");
     }
 
     private sealed class ConfiguredImage(string? executable) : TopologyFixture<RedisSpec>

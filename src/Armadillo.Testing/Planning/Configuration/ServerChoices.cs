@@ -30,7 +30,10 @@ internal static class ServerChoices
             .Where(property => property.IsDefined(typeof(ServerChoiceAttribute)))
             .Where(property => FindChoice(property, property.GetValue(spec)) is not null)
             .ToLookup(isConfigured);
-        var conflicts = choices[false].SelectMany(property => property.GetCustomAttribute<ServerChoiceAttribute>()!.Conflicts).ToList();
+
+        // A path such as /usr/bin/redis-server may exist both here and in the configured image, which has always been run then.
+        var conflicts = choices[false].Select(property => property.GetCustomAttribute<ServerChoiceAttribute>()!)
+            .Where(choice => !choice.NeedsLocalFile).SelectMany(choice => choice.Conflicts).ToList();
         var replaced = choices[true].Where(property => conflicts.Contains(property.Name)).ToList();
         if (replaced.Count == 0)
         {

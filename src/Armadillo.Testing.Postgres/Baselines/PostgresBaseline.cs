@@ -73,7 +73,7 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
     private IEnumerable<uint> DatabaseIds => _databases.Select(database => database.Id).Concat(_closedDatabases.Keys);
 
     private IEnumerable<PostgresDatabase> Databases =>
-        _instances.Concat<PostgresDatabase>(server.KeptDatabases).Append(server.Queue.MainDatabase);
+        _instances.Concat<PostgresDatabase>(server.KeptDatabases.Union(_keptDatabases)).Append(server.Queue.MainDatabase);
 
     /// <summary>Returns a query for the databases that the queue makes for single tests, which are no part of the baseline.</summary>
     public static string SelectTestDatabases(PostgresServer server, IEnumerable<TestDatabase> kept, string column) => string.Create(
@@ -101,6 +101,12 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
         _instances = server.Instances.All;
         server.KeptDatabases = [.. server.KeptDatabases.Union(server.GetCreatedDatabases(test: null))];
         _keptDatabases = [.. server.KeptDatabases.Where(database => !database.IsAbandoned)];
+        if (HasOnlyFastPath)
+        {
+            server.SweptDatabases = [.. server.ListDatabasesOfTest()];
+            _keptDatabases = [.. _keptDatabases.Union(server.SweptDatabases)];
+        }
+
         foreach (var database in _instances.Concat<PostgresDatabase>(server.KeptDatabases))
         {
             database.IsInBaseline = true;
@@ -437,7 +443,8 @@ internal class PostgresBaseline(PostgresServer server) : ServerBaseline(server.T
             Note($"database instance {instance.InstanceName} deleted");
         }
 
-        foreach (var database in server.GetCreatedDatabases(test))
+        // Another checkpoint of the test may have them.
+        foreach (var database in HasOnlyFastPath ? [] : server.GetCreatedDatabases(test))
         {
             await database.DisposeAsync().ConfigureAwait(false);
         }

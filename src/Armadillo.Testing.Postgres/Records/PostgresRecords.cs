@@ -36,8 +36,8 @@ internal sealed class PostgresRecords(PostgresServer server, TestDatabase? isola
     private IEnumerable<string> Databases => isolated is null ? ResetDatabases : [isolated.Name];
 
     private IEnumerable<string> ResetDatabases => server.Instances.All.Concat<PostgresDatabase>(server.KeptDatabases)
-        .Concat(server.GetCreatedDatabases(Kits.ResourceOwner.Current?.Test)).Append(server.Queue.MainDatabase)
-        .Select(database => database.Name).Distinct();
+        .Concat(server.GetCreatedDatabases(Kits.ResourceOwner.Current?.Test)).Concat(server.SweptDatabases)
+        .Append(server.Queue.MainDatabase).Select(database => database.Name).Distinct();
 
     public override ConnectCommand GetConnectCommand()
     {

@@ -26,6 +26,7 @@ public sealed class PostgresServer : IAsyncDisposable
 {
     /// <summary>The databases from <see cref="CreateDatabaseAsync"/> with the test or other code that asked for each.</summary>
     private readonly List<(TestDatabase Database, string? Test, ResourceOwner? Owner)> _createdDatabases = [];
+    private TestDatabase? _exclusiveDatabase;
 
     internal PostgresServer(Topology topology, PostgresSpec spec)
     {
@@ -101,6 +102,9 @@ public sealed class PostgresServer : IAsyncDisposable
 
     /// <summary>The databases from <see cref="CreateDatabaseAsync"/> that are part of the baseline.</summary>
     internal IReadOnlyList<TestDatabase> KeptDatabases { get; set; } = [];
+
+    /// <summary>The databases of the present test that a sweep resets and compares, because a checkpoint has them.</summary>
+    internal IReadOnlyList<TestDatabase> SweptDatabases { get => [.. field.Where(database => !database.IsReturned)]; set; } = [];
 
     /// <summary>The baseline that was captured first, which is that of the fixture; null before that.</summary>
     internal ServerBaseline? FirstBaseline { get; set; }
@@ -193,8 +197,27 @@ public sealed class PostgresServer : IAsyncDisposable
         database.WithPorts(Instance.Plan.PeerEndpoint!.Port, PgBouncer?.Plan.PeerEndpoint?.Port);
 
     /// <summary>Returns a database for a test. One that has the application to itself looks at its database.</summary>
-    internal Task<TestDatabase> TakeDatabaseAsync(CancellationToken cancellationToken) =>
-        ServesApplication && !Topology.IsShared() ? Task.FromResult(Queue.MainDatabase) : TakeFromQueueAsync(cancellationToken);
+    internal async Task<TestDatabase> TakeDatabaseAsync(CancellationToken cancellationToken)
+    {
+        if (Topology.IsShared())
+        {
+            return await TakeFromQueueAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        if (ServesApplication)
+        {
+            return Queue.MainDatabase;
+        }
+
+        return _exclusiveDatabase = await TakeFromQueueAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the databases that the test with exclusive access has got or created.</summary>
+    internal IEnumerable<TestDatabase> ListDatabasesOfTest()
+    {
+        var created = Topology.Events.CurrentTest is { } test ? GetCreatedDatabases(test) : [];
+        return _exclusiveDatabase is { IsReturned: false } database ? created.Append(database) : created;
+    }
 
     internal Task ReturnDatabaseAsync(TestDatabase database) =>
         database == Queue.MainDatabase ? Task.CompletedTask : database.DisposeAsync().AsTask();

@@ -89,7 +89,7 @@ internal static class ApplicationHosts
                 if (requestEvent.Key == BeginRequest)
                 {
                     host.CountRequest();
-                    ApplicationThreads.Enter(host);
+                    ApplicationThreads.EnterRequest(host);
                 }
             }),
             static name => name == BeginRequest);

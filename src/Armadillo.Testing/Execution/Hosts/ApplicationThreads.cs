@@ -12,7 +12,10 @@ internal static class ApplicationThreads
 {
     private static readonly AsyncLocal<ApplicationHost?> _current = new(static change => OnSwitched(change.CurrentValue));
 
+    private static readonly AsyncLocal<long> _request = new();
+
     private static ImmutableList<KnownThread> _threads = [];
+    private static long _lastRequest;
 
     [ThreadStatic]
     private static KnownThread? _thisThread;
@@ -20,8 +23,24 @@ internal static class ApplicationThreads
     /// <summary>The application that the calling code belongs to; null outside of applications.</summary>
     public static ApplicationHost? Current => _current.Value;
 
+    /// <summary>
+    /// The number of the HTTP request that has started the calling code, which is higher for later requests. It is 0 for the other work of
+    /// an application, and null outside of applications.
+    /// </summary>
+    public static long? CurrentRequest => Current is null ? null : _request.Value;
+
+    /// <summary>No request that begins from now on has a lower number.</summary>
+    public static long NextRequest => Interlocked.Read(ref _lastRequest) + 1;
+
     /// <summary>Attributes the caller, and all work that it starts, to an application.</summary>
     public static void Enter(ApplicationHost host) => _current.Value = host;
+
+    /// <summary>Attributes the caller, and all work that it starts, to a new request to an application.</summary>
+    public static void EnterRequest(ApplicationHost host)
+    {
+        Enter(host);
+        _request.Value = Interlocked.Increment(ref _lastRequest);
+    }
 
     /// <summary>Attributes the caller to no application. A test inherits the context of a host that it has built itself.</summary>
     public static void Leave() => _current.Value = null;

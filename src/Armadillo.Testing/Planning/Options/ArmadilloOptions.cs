@@ -90,6 +90,18 @@ public sealed class ArmadilloOptions
     /// </summary>
     public bool SweepWriteEntries { get; set; }
 
+    /// <summary>
+    /// The tables and columns that <see cref="Sweep"/> does not compare, such as <c>logs</c> and <c>users.last_seen</c>. Default: none.
+    /// </summary>
+    [ListSetting]
+    public IReadOnlyList<string> SweepIgnore { get; set; } = [];
+
+    /// <summary>
+    /// Whether the callers of the application repeat a request that has failed, so that the verdict <c>needs retry</c> of
+    /// <see cref="Sweep"/> is only a warning. Default: false.
+    /// </summary>
+    public bool SweepCallerRepeats { get; set; }
+
     internal bool SweepsSuite => SweepKinds.Parse(Sweep).Count > 0;
 
     /// <summary>What timeouts are multiplied by.</summary>

@@ -5,13 +5,18 @@ using Armadillo.Testing.Protocols;
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>Ties the requests on the links to the lines in the test process that have sent them, until it is disposed.</summary>
-internal sealed class CallSiteTracker : IDisposable
+/// <param name="findsLines">False when it only matters for which HTTP request they were sent.</param>
+internal sealed class CallSiteTracker(bool findsLines = true) : IDisposable
 {
-    private readonly SiteSource _sites = new();
-    private readonly ConditionalWeakTable<WireExchange, CallSite?> _noted = [];
+    private readonly SiteSource _sites = new(findsLines);
+    private readonly ConditionalWeakTable<WireExchange, StrongBox<Sender>> _noted = [];
     private DriverCommands? _commands;
     private MapperTransactions? _transactions;
     private HttpClientCalls? _calls;
+
+    /// <summary>Starts to listen to the clients that these links may have.</summary>
+    public void Listen(LinkGroup links) =>
+        Listen([.. links.Members.SelectMany(member => member.Callers.Endpoints).SelectMany(own => own.Targets)]);
 
     /// <summary>Starts to listen to the clients that these ports may have.</summary>
     public void Listen(IReadOnlyList<LinkTarget> targets)
@@ -39,12 +44,15 @@ internal sealed class CallSiteTracker : IDisposable
     {
         if (exchange.Request.HasResponse && !_noted.TryGetValue(exchange, out _))
         {
-            SiteSource.Shield(() => _noted.Add(exchange, ListCandidates(exchange).Distinct().ToList() is [var site] ? site : null));
+            SiteSource.Shield(() => _noted.Add(exchange, new StrongBox<Sender>(FindCommon(ListCandidates(exchange)))));
         }
     }
 
     /// <returns>Null when the lines are not known.</returns>
-    public CallSite? Find(WireExchange exchange) => _noted.TryGetValue(exchange, out var site) ? site : null;
+    public CallSite? Find(WireExchange exchange) => _noted.TryGetValue(exchange, out var sender) ? sender.Value.Site : null;
+
+    /// <inheritdoc cref="WireRequest.HttpRequest"/>
+    public long? FindHttpRequest(WireExchange exchange) => _noted.TryGetValue(exchange, out var sender) ? sender.Value.HttpRequest : null;
 
     public void Dispose()
     {
@@ -57,7 +65,11 @@ internal sealed class CallSiteTracker : IDisposable
     /// <summary>Other processes get other ports, so a call of theirs is never taken for one of the test process.</summary>
     private static bool MayGetHttpCalls(LinkTarget target) => target is { IsForTests: true, Protocol: null or HttpWireProtocol };
 
-    private List<CallSite?> ListCandidates(WireExchange exchange)
+    private static Sender FindCommon(List<Sender> candidates) => new(
+        candidates.DistinctBy(sender => sender.Site).ToList() is [var fromOneLine] ? fromOneLine.Site : null,
+        candidates.DistinctBy(sender => sender.HttpRequest).ToList() is [var forOneRequest] ? forOneRequest.HttpRequest : null);
+
+    private List<Sender> ListCandidates(WireExchange exchange)
     {
         var target = exchange.Connection.Target;
         if (exchange.Request.SessionId is not { } session)

@@ -21,7 +21,7 @@ internal sealed class DriverCommands : IDisposable
     private readonly ConcurrentDictionary<DriverConnection, AnnouncedCommand> _announced = [];
 
     private readonly AsyncLocal<AnnouncedCommand?> _lastAnnounced = new();
-    private readonly ConcurrentDictionary<Activity, CallSite?> _running = [];
+    private readonly ConcurrentDictionary<Activity, Sender> _running = [];
 
     /// <param name="sites">Takes the stacks.</param>
     /// <param name="drivers">The drivers, each with a source of its own.</param>
@@ -43,20 +43,20 @@ internal sealed class DriverCommands : IDisposable
     /// <summary>Returns the lines of the commands that may have sent the request that has just arrived on a connection.</summary>
     /// <param name="connection">The connection.</param>
     /// <param name="isCommand">Whether the request is a command, and no preparation of the connection for one.</param>
-    public List<CallSite?> Claim(DriverConnection connection, bool isCommand)
+    public List<Sender> Claim(DriverConnection connection, bool isCommand)
     {
         if (_announced.TryRemove(connection, out var command))
         {
-            return [command.Site];
+            return [command.Sender];
         }
 
         var candidates = _running
             .Where(running => FindConnection(_drivers[running.Key.Source.Name], running.Key.TagObjects) == connection).ToList();
 
         // On a shared connection, the next command may arrive before its own activity names that connection.
-        foreach (var (activity, site) in isCommand ? candidates : [])
+        foreach (var (activity, sender) in isCommand ? candidates : [])
         {
-            _running.TryUpdate(activity, newValue: null, site);
+            _running.TryUpdate(activity, newValue: default, sender);
         }
 
         return candidates.ConvertAll(running => running.Value);
@@ -125,10 +125,10 @@ internal sealed class DriverCommands : IDisposable
         }
     }
 
-    private sealed class AnnouncedCommand(DriverConnection connection, CallSite? site)
+    private sealed class AnnouncedCommand(DriverConnection connection, Sender sender)
     {
         public DriverConnection Connection => connection;
 
-        public CallSite? Site => site;
+        public Sender Sender => sender;
     }
 }

@@ -12,7 +12,7 @@ namespace Armadillo.Testing.Sweeps;
 /// <param name="ports">The ports of the swept servers.</param>
 internal sealed class HttpClientCalls(SiteSource sites, IReadOnlySet<int> ports) : EventListener
 {
-    private readonly ConcurrentDictionary<RunningCall, CallSite?> _running = [];
+    private readonly ConcurrentDictionary<RunningCall, Sender> _running = [];
 
     /// <summary>One method of the client writes both events of a call.</summary>
     private readonly AsyncLocal<RunningCall?> _current = new();
@@ -23,11 +23,11 @@ internal sealed class HttpClientCalls(SiteSource sites, IReadOnlySet<int> ports)
     /// </summary>
     /// <param name="port">The port of its server.</param>
     /// <param name="exchange">The request.</param>
-    public List<CallSite?> Claim(int port, WireExchange exchange)
+    public List<Sender> Claim(int port, WireExchange exchange)
     {
         var path = exchange.Request.HttpTarget?.Path;
         var candidates = _running.Where(call => call.Key.Port == port && call.Key.Path == path && !call.Key.IsWaiting).ToList();
-        if (candidates.DistinctBy(call => call.Value).Count() == 1)
+        if (candidates.DistinctBy(call => call.Value.Site).Count() == 1)
         {
             candidates[0].Key.Exchange = exchange;
         }

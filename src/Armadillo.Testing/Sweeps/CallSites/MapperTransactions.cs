@@ -24,8 +24,8 @@ internal sealed class MapperTransactions : IObserver<DiagnosticListener>, IObser
     }
 
     /// <summary>Returns the lines that are committing or rolling back on a connection.</summary>
-    public List<CallSite?> List(DriverConnection connection) =>
-        [.. _ending.Values.Where(ending => ending.Connection == connection).Select(ending => ending.Site)];
+    public List<Sender> List(DriverConnection connection) =>
+        [.. _ending.Values.Where(ending => ending.Connection == connection).Select(ending => ending.Sender)];
 
     public void OnNext(DiagnosticListener value)
     {
@@ -82,5 +82,5 @@ internal sealed class MapperTransactions : IObserver<DiagnosticListener>, IObser
         }
     }
 
-    private sealed record EndingTransaction(DriverConnection Connection, CallSite? Site);
+    private sealed record EndingTransaction(DriverConnection Connection, Sender Sender);
 }

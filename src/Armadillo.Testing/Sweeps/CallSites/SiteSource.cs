@@ -1,7 +1,15 @@
+using Armadillo.Testing.Hosts;
+
 namespace Armadillo.Testing.Sweeps;
 
+/// <summary>The code that sends a request to a server.</summary>
+/// <param name="Site">Its lines; null when they are not known.</param>
+/// <param name="HttpRequest">What <see cref="ApplicationThreads.CurrentRequest"/> is for it.</param>
+internal readonly record struct Sender(CallSite? Site, long? HttpRequest);
+
 /// <summary>Tells listeners where the application is. They run on its threads, so nothing here may throw.</summary>
-internal sealed class SiteSource : IDisposable
+/// <param name="findsLines">False to save the time for reading stacks.</param>
+internal sealed class SiteSource(bool findsLines) : IDisposable
 {
     private readonly CallerChains _chains = new();
     private readonly SourceLines _lines = new();
@@ -19,23 +27,31 @@ internal sealed class SiteSource : IDisposable
         }
     }
 
-    /// <summary>Returns the lines that have led to the running listener; null when they are not known.</summary>
-    public CallSite? Take()
+    /// <summary>Returns the code that has led to the running listener.</summary>
+    public Sender Take()
     {
         CallSite? site = null;
-        Shield(() => site = new CallSiteFinder(_lines).Find(_chains.Take()));
-        return site;
+        ReadStack(() => site = new CallSiteFinder(_lines).Find(_chains.Take()));
+        return new Sender(site, ApplicationThreads.CurrentRequest);
     }
 
     /// <summary>Keeps the callers for a later command, because the running code is about to await.</summary>
-    public void Remember() => Shield(() => _chains.Take());
+    public void Remember() => ReadStack(() => _chains.Take());
 
     /// <summary>Reads the dependency file, and loads the code for stacks and symbols, so that no run waits for that.</summary>
-    public void WarmUp() => Shield(() => _lines.Get(_chains.ReadStack()[0]));
+    public void WarmUp() => ReadStack(() => _lines.Get(_chains.ReadStack()[0]));
 
     public void Dispose()
     {
         _chains.Dispose();
         _lines.Dispose();
+    }
+
+    private void ReadStack(Action read)
+    {
+        if (findsLines)
+        {
+            Shield(read);
+        }
     }
 }

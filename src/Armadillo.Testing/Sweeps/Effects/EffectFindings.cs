@@ -20,6 +20,9 @@ internal sealed record PointOutcome(Exception? Failure, List<SequenceRow> Rows)
     /// <summary>Whether the application got less time to recover than the test allows.</summary>
     public bool HadShortTimeout { get; init; }
 
+    /// <summary>The result after the action was sent again; null when it was not.</summary>
+    public RunResult? AfterRepetition { get; init; }
+
     public string Events { get; init; } = "";
 
     /// <summary>The requests that <see cref="Events"/> shows.</summary>
@@ -30,6 +33,9 @@ internal sealed record PointOutcome(Exception? Failure, List<SequenceRow> Rows)
 internal sealed record BrokenPoint(string Name, PointOutcome Outcome)
 {
     public Exception Failure => Outcome.Failure!;
+
+    /// <summary>Null for a broken invariant and for an exit.</summary>
+    public FindingException? Finding => Failure as FindingException;
 }
 
 /// <summary>Writes the message of a sweep of effects that has failed, with one section for each bug that its points show.</summary>
@@ -63,8 +69,8 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
         }
 
         SequenceDiagram.AddToBundle(host, [.. broken.Select(ToRun)]);
-        var bugs = broken.Select(point => (Point: point, Lead: FindLead(point.Outcome))).GroupBy(entry => entry.Lead.Diagnosis?.Title);
-        var parts = bugs.Select(bug => CreatePart([.. bug.Select(entry => entry.Point)], bug.First().Lead)).ToList();
+        var parts = broken.GroupBy(point => (FindLead(point.Outcome).Diagnosis?.Title, point.Finding is { NeedsRetry: true }))
+            .Select(CreatePartWithWrites).ToList();
         var message = string.Join("\n\n", parts.Select(part => part.Message)) + Hide(remarks);
         return new SweepException(message, [.. broken.Select(point => point.Name)], broken[0].Failure)
         {
@@ -114,8 +120,20 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
         });
     }
 
-    private SweepException CreatePart(List<BrokenPoint> points, Lead lead)
+    private SweepException CreatePartWithWrites(IEnumerable<BrokenPoint> points)
     {
+        var part = CreatePart([.. points]);
+        if (points.GroupBy(point => point.Finding?.Write?.Key).ToList() is [_, _, ..] byWrite)
+        {
+            part.PartsByWrite = byWrite.ConvertAll(same => CreatePart([.. same]));
+        }
+
+        return part;
+    }
+
+    private SweepException CreatePart(List<BrokenPoint> points)
+    {
+        var lead = FindLead(points[0].Outcome);
         var text = new StringBuilder(FindingException.Introduce(points[0].Failure));
         var count = points.DistinctBy(point => point.Name).Count();
         text.Append(CultureInfo.InvariantCulture, $" {FailureName} at {count} of {SweepText.Count(PointCount, "point")}.");

@@ -112,6 +112,9 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
 
     private static bool IsMinor(PointOutcome outcome) => FindingException.IsMinor(outcome.Failure!);
 
+    private bool IsCompared(RecordedEffect effect) =>
+        effect.Request is null || session.Verdict?.Ignored.CoversWrites(effect.Request) != true;
+
     private void AppendIgnoredOnly(StringBuilder text)
     {
         if (HasIgnoredOnly)
@@ -137,7 +140,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             remarks.AppendList("\nThese points were recorded, but not reached again:", _unreached);
         }
 
-        var findings = new EffectFindings(Host, _broken, Effects)
+        var findings = new EffectFindings(Host, _broken, [.. Effects.Where(IsCompared)])
         {
             FailureName = Failure,
             CallerName = session.Clients.ActionCaller,

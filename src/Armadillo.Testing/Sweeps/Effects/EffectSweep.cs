@@ -20,6 +20,7 @@ internal sealed class EffectSweep
     private readonly EffectSetting _setting;
     private readonly EffectReport _report;
     private readonly CollectedFindings? _collected;
+    private readonly bool _repeatsAfterFindings;
 
     /// <summary>The unreadable requests that a complete run has shown with another size than the recording.</summary>
     private readonly HashSet<EffectId> _variableSizes = [];
@@ -29,9 +30,9 @@ internal sealed class EffectSweep
     /// <summary>Whether the last run has missed its point, but has filled a connection pool or has shown which sizes vary.</summary>
     private bool _wasRehearsal;
 
-    private EffectSweep(SweepSession session, SweepOptions options, bool isCrash, CollectedFindings? collected)
+    private EffectSweep(SweepSession session, SweepOptions options, bool isCrash, SweepSubject subject)
     {
-        (_session, _options, _collected) = (session, options, collected);
+        (_session, _options, _collected, _repeatsAfterFindings) = (session, options, subject.Collected, subject.RepeatsAfterFindings);
         _setting = new EffectSetting(Host.Timing, session.Housekeeping, session.Application?.Name, isCrash);
         _report = new EffectReport(session, options, isCrash);
     }
@@ -43,7 +44,7 @@ internal sealed class EffectSweep
     {
         var session = await SweepSession.BeginAsync(host, subject).ConfigureAwait(false);
         await using var endsSession = session.ConfigureAwait(false);
-        return await new EffectSweep(session, options, isCrash, subject.Collected).RunAsync().ConfigureAwait(false);
+        return await new EffectSweep(session, options, isCrash, subject).RunAsync().ConfigureAwait(false);
     }
 
     private async Task<IReadOnlyList<string>> RunAsync()
@@ -90,7 +91,7 @@ internal sealed class EffectSweep
                 continue;
             }
 
-            _report.Add(point, outcome);
+            AddToReport(point, outcome);
             await LookBehindAsync(point, step, outcome).ConfigureAwait(false);
             if (_report.HasFailed && _options.StopAtFirstFailure)
             {
@@ -100,6 +101,14 @@ internal sealed class EffectSweep
 
         _collected?.AddGaps(_session.Coverage);
         return _report.Finish(points.Count);
+    }
+
+    /// <summary>An entry that accepts unfinished work can match only after the repetition has shown that it is no worse.</summary>
+    private void AddToReport(SweepPoint point, PointOutcome? outcome)
+    {
+        var isAccepted = outcome?.Failure is FindingException { NeedsRetry: true } finding
+            && _session.Verdict!.IsAccepted?.Invoke(finding) == true;
+        _report.Add(point, isAccepted ? outcome! with { Failure = null } : outcome);
     }
 
     /// <summary>
@@ -122,7 +131,7 @@ internal sealed class EffectSweep
             outcome = await TryAndExplainAsync(point, step).ConfigureAwait(false);
             if (outcome?.Failure is FindingException hidden && !_collected.IsKnown(hidden))
             {
-                _report.Add(point, outcome);
+                AddToReport(point, outcome);
             }
         }
 
@@ -145,6 +154,11 @@ internal sealed class EffectSweep
 
             if (await _session.Controls!.ExplainAsync(finding).ConfigureAwait(false) is { NeedsRepetition: false } explanation)
             {
+                if (explanation.Failure is FindingException remaining && outcome.AfterRepetition is { } repeated)
+                {
+                    remaining.NeedsRetry = _session.Verdict!.IsCompleted(remaining, repeated);
+                }
+
                 return outcome with { Failure = explanation.Failure };
             }
         }
@@ -259,7 +273,7 @@ internal sealed class EffectSweep
             return new PointOutcome(Failure: null, Rows: []);
         }
 
-        return new PointOutcome(failure, SequenceRow.Of(_session.ListLog()))
+        var outcome = new PointOutcome(failure, SequenceRow.Of(_session.ListLog()))
         {
             Log = _session.ListLog(),
             Told = _session.Actions.Outcomes[0],
@@ -267,6 +281,21 @@ internal sealed class EffectSweep
             Events = _session.Wire.Invoke(_session.Wire.Log.FormatEvents),
             RequestsOfEvents = _session.Wire.Invoke(_session.Wire.Log.ListRequestsOfEvents),
         };
+        return outcome with { AfterRepetition = await RepeatAfterFindingAsync(failure).ConfigureAwait(false) };
+    }
+
+    /// <returns>The result after the repetition; null when no caller would repeat the action.</returns>
+    private async Task<RunResult?> RepeatAfterFindingAsync(Exception failure)
+    {
+        if (!_repeatsAfterFindings || failure is not FindingException finding
+            || !new Repetition(finding, _session.Verdict!.Allowed!).IsExpected)
+        {
+            return null;
+        }
+
+        await _session.Actions.RunAsync(0).ConfigureAwait(false);
+        await _session.WaitUntilSettledAsync().ConfigureAwait(false);
+        return await _session.Verdict.ReadAsync(_session.Observe()).ConfigureAwait(false);
     }
 
     /// <returns>Whether the next run has a better chance to reach the point.</returns>

@@ -106,6 +106,13 @@ internal sealed record WireRequest(int Id, int Connection, RequestPattern Patter
     [JsonIgnore]
     public CallSite? Site { get; init; }
 
+    /// <summary>
+    /// The number of the HTTP request for which an application in the test process has sent it; 0 for its other work, and null when that is
+    /// not known. No scheduler may depend on it.
+    /// </summary>
+    [JsonIgnore]
+    public long? HttpRequest { get; init; }
+
     /// <inheritdoc cref="ProtocolRequest.EffectsWithoutRows"/>
     public IReadOnlyList<string> EffectsWithoutRows { get; init; } = [];
 

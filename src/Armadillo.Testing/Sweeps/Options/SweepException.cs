@@ -33,6 +33,9 @@ public sealed class SweepException : Exception, IExplainedFailure
     /// <summary>The same findings with one exception for each cause, the worst first. Each has its own message and diagrams.</summary>
     internal IReadOnlyList<SweepException> Parts { get => field ?? [this]; init; }
 
+    /// <summary>The same findings with one exception for each write that causes some of them; none if they have the same.</summary>
+    internal IReadOnlyList<SweepException> PartsByWrite { get; set; } = [];
+
     /// <summary>Draws the failed runs as sequence diagrams in HTML, without secrets.</summary>
     internal Func<string>? DrawRuns { get; init; }
 

@@ -126,7 +126,7 @@ internal sealed class SweepSession : IAsyncDisposable
             throw new InvalidOperationException("Another sweep is running on these servers. Await one sweep before you start the next.");
         }
 
-        session._callSites.Listen([.. links.Members.SelectMany(member => member.Callers.Endpoints).SelectMany(own => own.Targets)]);
+        session._callSites.Listen(links);
         return session;
     }
 

@@ -17,6 +17,9 @@ internal sealed record SweepSubject(IReadOnlyList<Func<CancellationToken, Task>>
     /// <summary>Gets the findings of a sweep that goes on after each; null for one that reports only the worst.</summary>
     public CollectedFindings? Collected { get; init; }
 
+    /// <summary>Whether an action that a failure has left with wrong data is repeated, to see if that completes it.</summary>
+    public bool RepeatsAfterFindings { get; init; }
+
     /// <summary>Watches the first undisturbed runs of a system that is known to be quiet; null for no such check.</summary>
     public SilenceCheck? Silence { get; init; }
 

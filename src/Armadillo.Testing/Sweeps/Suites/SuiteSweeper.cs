@@ -62,7 +62,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     public void BeginTest(TestScope scope, TestIdentity test)
     {
         // A file of accepted findings that cannot be used fails the tests before any time is spent.
-        var runner = new RequestRunner(_publisher, () => _publisher.Clock.Elapsed >= _timeLimit);
+        var runner = new RequestRunner(_publisher, Ledger, () => _publisher.Clock.Elapsed >= _timeLimit);
         var requests = new TestRequests(scope, test, Ledger, ListFixtures);
         _tests[scope] = new TestSweep(test.Id, requests, new TestSelection(_selection, test, runner), runner);
     }

@@ -10,7 +10,6 @@ internal sealed class DerivedVerdict
     private readonly SweepHost _host;
     private readonly SweepCoverage _coverage;
     private readonly VerdictRules _rules;
-    private readonly IgnoreList _ignored;
     private readonly CallRules _calls;
     private readonly List<Control> _controls = [];
     private readonly List<ResultRow> _idleRows = [];
@@ -26,10 +25,10 @@ internal sealed class DerivedVerdict
     public DerivedVerdict(SweepHost host, ResultReader reader, SweepCoverage coverage, VerdictRules rules)
     {
         (_host, Reader, _coverage, _rules) = (host, reader, coverage, rules);
-        _ignored = new IgnoreList(rules.Ignore);
+        Ignored = rules.SharedIgnore ?? new IgnoreList(rules.Ignore);
         _calls = new CallRules(rules);
         reader.KeepsExistingRecords = host.Arrange is not null;
-        Summary = new VerdictSummary(_ignored, _calls);
+        Summary = new VerdictSummary(Ignored, _calls);
     }
 
     public ResultReader Reader { get; }
@@ -38,6 +37,8 @@ internal sealed class DerivedVerdict
     public Func<FindingException, bool>? IsAccepted { get; init; }
 
     public VerdictSummary Summary { get; }
+
+    public IgnoreList Ignored { get; }
 
     /// <summary>Null until the controls have been evaluated.</summary>
     public AllowedResults? Allowed { get; private set; }
@@ -100,7 +101,7 @@ internal sealed class DerivedVerdict
     {
         if (await Reader.ReadAsync(run.Requests, run.Outcomes).ConfigureAwait(false) is { } result)
         {
-            _idleRows.AddRange(_ignored.Apply(result).Rows);
+            _idleRows.AddRange(Ignored.Apply(result).Rows);
         }
     }
 
@@ -188,6 +189,7 @@ internal sealed class DerivedVerdict
             var finding = new FindingMessage(judgement, seen).ToException(Allowed!, _host.GetMask(), _host.NamesOptions);
             if (!_rules.Allow.HasFlag(judgement.Level) && IsAccepted?.Invoke(finding) != true)
             {
+                finding.Write = _host.NamesOptions ? null : CausingWrite.Find(judgement, seen, Allowed!, _host.Mask);
                 return finding;
             }
 
@@ -197,6 +199,12 @@ internal sealed class DerivedVerdict
         Summary.Add(judgement.Accepted);
         return null;
     }
+
+    /// <summary>Returns whether a repetition of the action has done what a failure had left undone.</summary>
+    /// <param name="finding">What was wrong after the failure.</param>
+    /// <param name="repeated">The result after the repetition.</param>
+    public bool IsCompleted(FindingException finding, RunResult repeated) =>
+        new Repetition(finding, Allowed!).Completes(new Judge(Allowed!, _rules with { CallerRepeats = true }).Decide(repeated), repeated);
 
     /// <summary>Returns what a sweep that has passed has compared, and what it has not.</summary>
     public SweepSummary Summarize()
@@ -211,7 +219,8 @@ internal sealed class DerivedVerdict
         Summary.WrittenAgain.UnionWith(changes.Select(row => row.Subject));
     }
 
-    private async Task<RunResult?> ReadAsync(ObservedRun run)
+    /// <returns>Null when the data before the run is unknown.</returns>
+    public async Task<RunResult?> ReadAsync(ObservedRun run)
     {
         if (await Reader.ReadAsync(run.Requests, run.Outcomes).ConfigureAwait(false) is not { } result)
         {
@@ -220,7 +229,7 @@ internal sealed class DerivedVerdict
 
         Summary.BlindSpots.AddRequests(result);
         var rows = result.Rows.Select(_calls.WithIdempotencyKey).Concat(SentRows.ListSafeCalls(run.Requests));
-        return _ignored.Apply(result with { Rows = [.. rows], IsRepeated = run.IsRepeated });
+        return Ignored.Apply(result with { Rows = [.. rows], IsRepeated = run.IsRepeated });
     }
 }
 

@@ -44,6 +44,9 @@ internal sealed record LoggedRequest(WireRequest Request, ProtocolResponse? Resp
     /// <summary>Whether the sweep had killed the application before.</summary>
     public bool FollowsRestart { get; init; }
 
+    /// <summary>In a suite: whether a worker or an earlier request is known to have sent it, and not the request that is watched.</summary>
+    public bool IsBackground { get; init; }
+
     /// <summary>For example <c>INSERT orders to db</c>.</summary>
     public string Name => $"{Request.Pattern.Name} to {Request.Pattern.Server}";
 

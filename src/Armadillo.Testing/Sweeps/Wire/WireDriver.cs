@@ -235,6 +235,7 @@ internal sealed class WireDriver(LinkGroup links, WireClients clients, IReadOnly
             Footprint = request.Footprint,
             Content = CallContent.Of(request),
             Site = clients.GetRoute(connection) == RequestRoute.Entry ? null : CallSites?.Find(exchange),
+            HttpRequest = CallSites?.FindHttpRequest(exchange),
             EffectsWithoutRows =
                 [.. request.EffectsWithoutRows.Select(name => Names.Apply(new RequestPattern(pattern.Server, name, name)).Name)],
             ConfirmingResponses = request.ConfirmingResponses,

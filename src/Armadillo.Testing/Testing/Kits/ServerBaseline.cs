@@ -91,9 +91,10 @@ public abstract class ServerBaseline
     internal int Generation { get; set; }
 
     /// <summary>
-    /// Whether <see cref="RestoreAsync"/> is never called, so that the data directory need not be saved. Set before the capture.
+    /// Whether this is a checkpoint in the middle of a test, to which a sweep returns. It must include the isolated resources of that test.
+    /// <see cref="RestoreAsync"/> is never called, so the data directory need not be saved. Set before the capture.
     /// </summary>
-    internal bool HasOnlyFastPath { get; set; }
+    protected internal bool HasOnlyFastPath { get; internal set; }
 
     internal string StorageRoot => Path.Combine(GetStorageRoot(Topology), $"{SafeName.From(Instance.Name)}.{Generation}");
 

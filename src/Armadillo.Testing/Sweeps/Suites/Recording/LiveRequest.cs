@@ -77,7 +77,7 @@ internal sealed class LiveRequest : RecordedRequest
             return Task.Run(
                 () =>
                 {
-                    ApplicationThreads.Enter(Host);
+                    ApplicationThreads.EnterRequest(Host);
                     return callAsync();
                 },
                 CancellationToken.None);

@@ -53,6 +53,7 @@ internal sealed class RequestRecorder(ApplicationHost host, RequestState state)
                 return false;
             }
 
+            _connections.FirstRequest = ApplicationThreads.CurrentRequest ?? 0;
             state.Housekeeping = await getHousekeepingAsync(() => LearnHousekeepingAsync(_connections)).ConfigureAwait(false);
             var commands = _connections.Wire.Begin(new WriteHolder(Timing, state.Housekeeping));
             _saving = Task.Run(() => SaveAtFirstWriteAsync(_connections.Wire, commands), CancellationToken.None);

@@ -179,9 +179,10 @@ internal sealed class TestRequests(
     private void Add(RequestRecorder recorder, CapturedRequest captured, ObservedTraffic traffic, bool wasCutOff)
     {
         var state = recorder.State;
-        var original = new RequestRun(captured.Status.ToString(CultureInfo.InvariantCulture), captured.User, traffic.Statements)
+        var statements = IgnoredWrites.Remove(traffic.Statements, statement => ledger.Ignored.CoversWrites(statement.Request));
+        var original = new RequestRun(captured.Status.ToString(CultureInfo.InvariantCulture), captured.User, statements)
         {
-            HousekeepingEffects = traffic.HousekeepingEffects,
+            HousekeepingEffects = traffic.HousekeepingEffects.FindAll(statement => !ledger.Ignored.CoversWrites(statement.Request)),
             DataBefore = state.ServerWithoutCheckpoint is null ? new Dictionary<DataColumn, string>() : state.Digest,
         };
         var isRefused = captured.Status is >= 400 and < 500;

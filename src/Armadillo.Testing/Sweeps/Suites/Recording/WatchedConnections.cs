@@ -8,17 +8,21 @@ namespace Armadillo.Testing.Sweeps.Suites;
 internal sealed class WatchedConnections : IAsyncDisposable
 {
     private readonly LinkGroup _links;
+    private readonly CallSiteTracker _senders = new(findsLines: false);
 
     private WatchedConnections(SweptServers servers)
     {
         _links = servers.CreateLinkGroup();
         Clients = new WireClients(servers, swept: null);
-        Wire = new WireDriver(_links, Clients, new HashSet<string>());
+        Wire = new WireDriver(_links, Clients, new HashSet<string>()) { CallSites = _senders };
     }
 
     public WireClients Clients { get; }
 
     public WireDriver Wire { get; }
+
+    /// <summary>The number of the watched request. Later ones may be its calls to applications, so they count as its work.</summary>
+    public long FirstRequest { get; set; }
 
     /// <returns>Null when a sweep is using the connections.</returns>
     public static async Task<WatchedConnections?> TryBeginAsync(SweptServers servers)
@@ -26,6 +30,7 @@ internal sealed class WatchedConnections : IAsyncDisposable
         var connections = new WatchedConnections(servers);
         if (await connections._links.TrySetGateAsync(connections.Wire).ConfigureAwait(false))
         {
+            connections._senders.Listen(connections._links);
             return connections;
         }
 
@@ -47,7 +52,7 @@ internal sealed class WatchedConnections : IAsyncDisposable
         var isHousekeeping = entries.OfType<LoggedRequest>().Where(logged => logged.Request.Route != RequestRoute.Entry)
             .ToLookup(logged => IsHousekeeping(logged, housekeeping));
         var effects = isHousekeeping[true].Where(logged => logged is { HasEffect: true, Request.IsUnreadable: false });
-        return new ObservedTraffic([.. isHousekeeping[false]], [.. effects]);
+        return new ObservedTraffic(MarkBackground(isHousekeeping[false]), [.. effects]);
     }
 
     /// <summary>Gives an application a moment for a write that it has not waited for, unless it has written already.</summary>
@@ -81,6 +86,7 @@ internal sealed class WatchedConnections : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _senders.Dispose();
         await _links.RemoveGateAsync().ConfigureAwait(false);
         Wire.Dispose();
     }
@@ -90,6 +96,21 @@ internal sealed class WatchedConnections : IAsyncDisposable
         logged is { Request.HasResponse: true, Response: null }
             ? housekeeping.Resembles(logged.Request)
             : housekeeping.Contains(logged.Request, logged.Response);
+
+    /// <summary>Some drivers do not trace a commit, which belongs to the sender of its transaction.</summary>
+    private List<LoggedRequest> MarkBackground(IEnumerable<LoggedRequest> statements)
+    {
+        var (marked, senders) = (new List<LoggedRequest>(), new Dictionary<int, long?>());
+        foreach (var statement in statements)
+        {
+            var request = statement.Request;
+            var ofTransaction = request.ContinuesTransaction ? senders.GetValueOrDefault(request.Connection) : null;
+            var sender = senders[request.Connection] = request.HttpRequest ?? ofTransaction;
+            marked.Add(statement with { IsBackground = sender < FirstRequest });
+        }
+
+        return marked;
+    }
 }
 
 /// <summary>What has passed the connections during one request.</summary>

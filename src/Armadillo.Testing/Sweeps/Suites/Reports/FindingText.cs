@@ -37,6 +37,7 @@ internal static class FindingText
         }
 
         text.Append(shown.Text).Append("\n\nReached by: ").Append(shown.TestName).Append("\nReplay: ").Append(shown.Replay);
+        AppendWaysOut(text, group);
         var byPresence = findings.ToLookup(finding => writer?.HasSaved(finding) == true || accepted.Contains(finding));
         AppendEntries(text, [.. byPresence[false]], these => $"To accept it, add {these} with a reason to {accepted.FilePath}:");
         AppendEntries(text, [.. byPresence[true]], these => $"To accept it, give {these} a reason in {accepted.FilePath}:");
@@ -51,6 +52,29 @@ internal static class FindingText
         }
 
         return text.ToString();
+    }
+
+    /// <summary>Names the settings that fit the finding.</summary>
+    private static void AppendWaysOut(StringBuilder text, FindingGroup group)
+    {
+        if (group.Sweeps.All(sweep => sweep.IgnoreOffer.Count > 0))
+        {
+            var patterns = group.Sweeps.SelectMany(sweep => sweep.IgnoreOffer).Distinct().ToList();
+            text.Append("\nNothing but ").AppendJoin(" and ", patterns).Append(" differs. If that is only bookkeeping, such as a log or ")
+                .Append("the time of the last visit, add this line to armadillo.json. All other data is still compared:\n  \"")
+                .Append(nameof(ArmadilloOptions.SweepIgnore)).Append("\": [").AppendJoin(", ", patterns.Select(SweepText.Quote)).Append(']');
+        }
+
+        const string Setting = nameof(ArmadilloOptions.SweepCallerRepeats);
+        if (group.Shown.IsWarning)
+        {
+            text.Append($"\nThis is a warning, and does not fail the run, because {Setting} is set.");
+        }
+        else if (group.Shown.Verdict == RouteVerdict.NeedsRetry)
+        {
+            text.Append("\nIf your callers repeat a request that has failed, this line in armadillo.json makes such findings warnings:")
+                .Append($"\n  \"{Setting}\": true");
+        }
     }
 
     private static string DescribePlace(RouteSweep sweep)

@@ -1,5 +1,6 @@
 using Armadillo.Testing.ContinuousIntegration;
 using Armadillo.Testing.FailurePoints;
+using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Suites;
 
@@ -9,6 +10,9 @@ internal enum RouteVerdict
     WrongData,
     WrongResponse,
     ServerError,
+
+    /// <summary>A failure leaves the request unfinished, and its repetition completes it.</summary>
+    NeedsRetry,
     Accepted,
     Passed,
 
@@ -29,6 +33,9 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
 
     public bool IsFinding => Verdict < RouteVerdict.Accepted;
 
+    /// <summary>Whether it is a finding that does not fail the run.</summary>
+    public bool IsWarning { get; init; }
+
     /// <summary>Whether it has run to its end without a new finding.</summary>
     public bool HasPassed => Verdict is RouteVerdict.Passed or RouteVerdict.Accepted;
 
@@ -43,6 +50,15 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
 
     /// <inheritdoc cref="SweepException.Location"/>
     public SourceLocation? Location { get; init; }
+
+    /// <inheritdoc cref="FindingException.Write"/>
+    public CausingWrite? Write { get; init; }
+
+    /// <inheritdoc cref="SweepException.PartsByWrite"/>
+    public IReadOnlyList<RouteSweep> PartsByWrite { get; init; } = [];
+
+    /// <summary>The values of the setting <c>SweepIgnore</c> that the report offers against it.</summary>
+    public IReadOnlyList<string> IgnoreOffer { get; init; } = [];
 
     /// <summary>The entries that would accept its findings.</summary>
     public IReadOnlyList<AcceptedFinding> Findings { get; init; } = [];
@@ -92,6 +108,7 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
         RouteVerdict.WrongData => "wrong data",
         RouteVerdict.WrongResponse => "wrong response",
         RouteVerdict.ServerError => "server error",
+        RouteVerdict.NeedsRetry => "needs retry",
         RouteVerdict.Accepted => "accepted",
         RouteVerdict.Passed => "passed",
         RouteVerdict.PartlySwept => "partly swept",

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Sweeps.Verdicts;
 
 namespace Armadillo.Testing.Sweeps.Suites;
 
@@ -51,6 +52,12 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
 
     /// <summary>The kinds of sweep that each writing request gets.</summary>
     public IReadOnlyList<string> Sweeps { get; } = SweepKinds.Parse(options.Sweep);
+
+    /// <summary>The setting <c>SweepIgnore</c>.</summary>
+    public IgnoreList Ignored { get; } = new(options.SweepIgnore);
+
+    /// <summary>Whether <see cref="RouteVerdict.NeedsRetry"/> is only a warning.</summary>
+    public bool CallerRepeats => options.SweepCallerRepeats;
 
     public RequestCounts Counts { get; private set; } = new();
 
@@ -184,7 +191,7 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     {
         lock (_lock)
         {
-            List<RouteSweep> sweeps = [.. _sweeps, .. _omissions.Values];
+            List<RouteSweep> sweeps = [.. SharedWrites.Join(_sweeps), .. _omissions.Values];
             if (listsUnreached)
             {
                 sweeps.AddRange(ListUnreached([.. sweeps.Where(sweep => sweep.Routes.Count == 1).Select(sweep => sweep.Name)]));

@@ -72,7 +72,7 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
         var text = $"{SuiteText.Compose(report)}\nReport: {path}";
         WriteReport($"\n{text}");
         appendSummary(SuiteText.ComposeMarkdown(report));
-        foreach (var finding in report.Findings)
+        foreach (var finding in report.Failures)
         {
             foreach (var sweep in finding.Sweeps.Where(sweep => sweep.Location is not null).DistinctBy(sweep => sweep.Location))
             {
@@ -86,7 +86,7 @@ internal sealed class SuitePublisher(SuiteLedger ledger, ArmadilloOptions option
             return HostPlatform.IsLinux ? $"{SuiteText.Summarize(report)} Report: {path}" : text;
         }
 
-        return report.Findings.Count == 0 && report.Entries.ListProblems() is [_, ..] problems ? string.Join('\n', problems) : null;
+        return !report.Failures.Any() && report.Entries.ListProblems() is [_, ..] problems ? string.Join('\n', problems) : null;
     }
 
     private SuiteReport CreateReport(AcceptedFindings accepted, bool isPartial) => new(ledger, accepted, isPartial)

@@ -37,6 +37,9 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
     /// <summary>The findings, one for each cause.</summary>
     public List<FindingGroup> Findings => field ??= FindingGroup.Of(Rows.SelectMany(row => row.Sweeps));
 
+    /// <summary>The findings that fail the run.</summary>
+    public IEnumerable<FindingGroup> Failures => Findings.Where(finding => !finding.Shown.IsWarning);
+
     public int SweptCount => CountRoutes(sweep => sweep.Verdict != RouteVerdict.NotSwept);
 
     /// <summary>How many routes have a finding, alone or in a pair.</summary>
@@ -46,7 +49,7 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
 
     public string Describe(FindingGroup finding) => FindingText.Describe(finding, accepted, Writer);
 
-    /// <summary>Returns the paragraphs about the file of accepted findings.</summary>
+    /// <summary>Returns the paragraphs about the file of accepted findings, and about what is ignored.</summary>
     public List<string> ListEntryRemarks()
     {
         var remarks = new List<string>();
@@ -59,6 +62,16 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
         if (Writer?.Failure is { } failure)
         {
             remarks.Add($"Entries could not be added to {accepted.FilePath}: {failure}");
+        }
+
+        if (ledger.Ignored.Matched.ToList() is [_, ..] matched)
+        {
+            remarks.Add($"Because of {nameof(ArmadilloOptions.SweepIgnore)}, this was not compared: {string.Join(", ", matched)}.");
+        }
+
+        if (!isPartial && ledger.Ignored.Unmatched.ToList() is [_, ..] unmatched)
+        {
+            remarks.Add($"{nameof(ArmadilloOptions.SweepIgnore)} has {string.Join(", ", unmatched)}, which nothing in this run has matched.");
         }
 
         return isPartial ? remarks : [.. remarks, .. Entries.ListRemarks()];

@@ -1,3 +1,4 @@
+using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Records;
 using Armadillo.Testing.Sweeps.Verdicts;
 
@@ -11,14 +12,16 @@ internal sealed class CopyProbe
 
     private readonly SweepHost _host;
     private readonly LiveRequest _origin;
+    private readonly IgnoreList _ignored;
     private readonly SweepCoverage _coverage = new();
     private readonly ServerData _data;
 
     /// <param name="host">The fixtures.</param>
     /// <param name="origin">The request whose data they are reset to.</param>
-    public CopyProbe(SweepHost host, LiveRequest origin)
+    /// <param name="ignored">What is not compared.</param>
+    public CopyProbe(SweepHost host, LiveRequest origin, IgnoreList ignored)
     {
-        (_host, _origin) = (host, origin);
+        (_host, _origin, _ignored) = (host, origin, ignored);
         _data = new ServerData(host, _coverage);
     }
 
@@ -72,6 +75,7 @@ internal sealed class CopyProbe
         var housekeeping = request.State.Housekeeping;
         await reader.ReadStartAsync(TimeProvider.System.GetUtcNow()).ConfigureAwait(false);
         connections.Take(housekeeping);
+        connections.FirstRequest = ApplicationThreads.NextRequest;
 
         // A copy that throws has no user, and its status shows that it differs.
         var user = request.Original.User;
@@ -93,13 +97,18 @@ internal sealed class CopyProbe
             return null;
         }
 
-        return new CopyRun(outcome.Status, user, traffic.Statements)
+        var compared = _ignored.Apply(result);
+        var ignoredShapes = IgnoredWrites.FindShapes(result, compared);
+        var statements = IgnoredWrites.Remove(
+            traffic.Statements, statement => ignoredShapes.Contains(statement.Shape) || _ignored.CoversWrites(statement.Request));
+        return new CopyRun(outcome.Status, user, statements)
         {
+            IgnoredShapes = ignoredShapes,
             HousekeepingEffects = traffic.HousekeepingEffects,
-            Changes = result.Rows,
-            Response = result.Responses[0]!.Fields,
-            AreChangesKnown = _coverage.Gaps.Count == 0 && !reader.ListExcluded().Any(),
-            MayReadAnything = traffic.Statements.Exists(MayReadAnything),
+            Changes = compared.Rows,
+            Response = compared.Responses[0]!.Fields,
+            AreChangesKnown = _coverage.Gaps.Concat(reader.ListExcluded()).All(_ignored.Covers),
+            MayReadAnything = statements.Exists(MayReadAnything),
         };
 
         async Task<HttpResponseMessage> SendAsync(CancellationToken cancellationToken)

@@ -13,6 +13,16 @@ internal static class FindingSignature
     /// <param name="areCopies">Whether the callers can be exchanged.</param>
     public static string Of(FindingException finding, bool areCopies) => Compose(finding, areCopies, DescribeBriefly);
 
+    /// <summary>
+    /// Returns the text of the entry that accepts a finding. If a retry completes the request, the entry does not accept the same data once
+    /// that is no longer so. An entry for wrong data accepts both, because it is checked before the request is repeated.
+    /// </summary>
+    public static string ForEntry(FindingException finding, bool areCopies)
+    {
+        var signature = Of(finding, areCopies);
+        return finding.NeedsRetry ? $"{RouteVerdict.NeedsRetry}{signature[$"{finding.Level}".Length..]}" : signature;
+    }
+
     /// <summary>Returns the signature of earlier releases, which lists every differing member of a response.</summary>
     public static string WithAllMembers(FindingException finding, bool areCopies) => Compose(finding, areCopies, Describe);
 

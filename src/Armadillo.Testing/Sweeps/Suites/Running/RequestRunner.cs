@@ -6,8 +6,9 @@ namespace Armadillo.Testing.Sweeps.Suites;
 
 /// <summary>Sends and sweeps the copies of one test's requests, each with all the fixtures that its application uses.</summary>
 /// <param name="publisher">Has the accepted findings, and the count for the lines of progress.</param>
+/// <param name="ledger">Has the settings of the verdicts.</param>
 /// <param name="isOutOfTime">Returns whether the setting <c>SweepTimeLimit</c> has passed.</param>
-internal sealed class RequestRunner(SuitePublisher publisher, Func<bool> isOutOfTime) : ISweepRunner
+internal sealed class RequestRunner(SuitePublisher publisher, SuiteLedger ledger, Func<bool> isOutOfTime) : ISweepRunner
 {
     private readonly List<LiveRequest> _requests = [];
     private readonly AcceptedFindings _accepted = publisher.Accepted;
@@ -25,7 +26,7 @@ internal sealed class RequestRunner(SuitePublisher publisher, Func<bool> isOutOf
     public Task<IReadOnlyList<CopyRun>> SendAsync(RecordedRequest origin, IReadOnlyList<RecordedRequest> order)
     {
         var (first, requests) = ((LiveRequest)origin, order.Cast<LiveRequest>().ToList());
-        return new CopyProbe(CreateHost(first, requests), first).SendAsync(requests);
+        return new CopyProbe(CreateHost(first, requests), first, ledger.Ignored).SendAsync(requests);
     }
 
     public Task WaitForNextSecondAsync() => Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System);
@@ -37,7 +38,7 @@ internal sealed class RequestRunner(SuitePublisher publisher, Func<bool> isOutOf
 
         // A row may hold the secret of any request before. The topology keeps them, so only those of a test that is swept are added.
         host.Topology.Parts.Secrets.Add(ListSecrets());
-        return new RequestSweep(host, first.State.IsQuiet, _accepted).RunAsync(kind, swept);
+        return new RequestSweep(host, first.State.IsQuiet, _accepted, ledger).RunAsync(kind, swept);
     }
 
     public string HideSecrets(string text)

@@ -10,7 +10,8 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="host">The fixtures, which are reset to the data before one of the requests.</param>
 /// <param name="isQuiet">Whether the application sends nothing while it is idle.</param>
 /// <param name="accepted">The findings that do not end a sweep.</param>
-internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFindings accepted)
+/// <param name="ledger">Has the settings of the verdicts.</param>
+internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFindings accepted, SuiteLedger ledger)
 {
     /// <summary>A suite has many routes, and orders with one preemption find most races.</summary>
     private static readonly RaceOptions _raceOptions = new() { MaxPreemptions = 1, FreeRuns = 5 };
@@ -24,12 +25,14 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
     public async Task<IReadOnlyList<RouteSweep>> RunAsync(string kind, List<LiveRequest> requests)
     {
         var sweep = new RouteSweep([.. requests.Select(request => request.Route)], kind, RouteVerdict.Passed, "");
-        var collected = new CollectedFindings(finding => ToEntry(sweep, finding).Finding);
-        var subject = new SweepSubject(requests.ConvertAll(CreateAction), Application: null, new VerdictRules())
+        var collected = new CollectedFindings(finding => FindingSignature.Of(finding, areCopies: requests.Count == 1));
+        var rules = new VerdictRules { SharedIgnore = ledger.Ignored };
+        var subject = new SweepSubject(requests.ConvertAll(CreateAction), Application: null, rules)
         {
             IsKnownToBeQuiet = isQuiet,
             IsAccepted = finding => IsAccepted(sweep, finding) || collected.IsSkipped(finding),
             Collected = collected,
+            RepeatsAfterFindings = true,
             AreInterchangeable = requests.Count == 1,
         };
         try
@@ -60,8 +63,14 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
         return [.. collected.Reports.SelectMany(report => report.Parts).Select(part => ToFinding(sweep with { Gaps = gaps }, part))];
     }
 
-    private static RouteVerdict ToVerdict(SweepFindings findings)
+    private static RouteVerdict ToVerdict(SweepException report)
     {
+        if (report.Failures is [FindingException { NeedsRetry: true }, ..])
+        {
+            return RouteVerdict.NeedsRetry;
+        }
+
+        var findings = report.Findings;
         if (findings.HasFlag(SweepFindings.WrongData))
         {
             return RouteVerdict.WrongData;
@@ -130,29 +139,42 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
         return summary!;
     }
 
-    private RouteSweep ToPass(RouteSweep sweep, SweepSummary summary) => sweep with
+    private RouteSweep ToPass(RouteSweep sweep, SweepSummary summary)
     {
-        Verdict = _used.Count > 0 ? RouteVerdict.Accepted : RouteVerdict.Passed,
-        Text = $"{summary}",
-        Summary = summary,
-        Accepted = [.. _used],
-        WasThrottled = _wasThrottled,
-    };
+        summary.Gaps = [.. summary.Gaps.Where(gap => !ledger.Ignored.Covers(gap))];
+        return sweep with
+        {
+            Verdict = _used.Count > 0 ? RouteVerdict.Accepted : RouteVerdict.Passed,
+            Text = $"{summary}",
+            Summary = summary,
+            Accepted = [.. _used],
+            WasThrottled = _wasThrottled,
+        };
+    }
 
-    private RouteSweep ToFinding(RouteSweep sweep, SweepException report) => sweep with
+    private RouteSweep ToFinding(RouteSweep sweep, SweepException report)
     {
-        Verdict = ToVerdict(report.Findings),
-        Text = report.Message,
-        Cause = report.Cause,
-        Title = report.Title,
-        Location = report.Location,
-        Findings = [.. report.Failures.OfType<FindingException>().Select(finding => ToEntry(sweep, finding)).Distinct()],
-        Accepted = [.. _used],
-        Diagrams = report.DrawRuns?.Invoke() ?? "",
-    };
+        var verdict = ToVerdict(report);
+        var isWarning = verdict == RouteVerdict.NeedsRetry && ledger.CallerRepeats;
+        var findings = report.Failures.OfType<FindingException>().ToList();
+        return sweep with
+        {
+            Verdict = verdict,
+            IsWarning = isWarning,
+            Text = report.Message,
+            Cause = report.Cause,
+            Title = report.Title,
+            Location = report.Location,
+            Findings = isWarning ? [] : [.. findings.Select(finding => ToEntry(sweep, finding)).Distinct()],
+            Accepted = [.. _used],
+            Diagrams = report.DrawRuns?.Invoke() ?? "",
+            Write = findings.DistinctBy(finding => finding.Write?.Key).ToList() is [var only] ? only.Write : null,
+            PartsByWrite = [.. report.PartsByWrite.Select(part => ToFinding(sweep, part))],
+        };
+    }
 
     private AcceptedFinding ToEntry(RouteSweep sweep, FindingException finding) =>
-        new(sweep.Name, sweep.Sweep, host.Mask(FindingSignature.Of(finding, areCopies: sweep.Routes.Count == 1)));
+        new(sweep.Name, sweep.Sweep, host.Mask(FindingSignature.ForEntry(finding, areCopies: sweep.Routes.Count == 1)));
 
     private bool IsAccepted(RouteSweep sweep, FindingException finding)
     {

@@ -58,11 +58,20 @@ internal sealed class ExaminedRequest
             return LeftOut(request, Describe(request, $"it got {original.Status}, and its copy {copies[0].Status}"));
         }
 
+        var own = OwnStatements.OfOriginal(original, copies[0]);
+        if (!own.HasEffect && !MayHaveHandedOver(request))
+        {
+            request.Original = own;
+            return WithoutWrite(request);
+        }
+
+        copies = [.. copies.Select(copy => OwnStatements.OfCopy(copy, original))];
         if (!copies[0].HasEffect)
         {
             return LeftOut(request, Describe(request, "its copy writes nothing"));
         }
 
+        request.Original = own;
         var comparison = await CompareAsync(request, copies[0], runner).ConfigureAwait(false);
         var difference = request.KeepsUser && copies[0].User != original.User ? "its copy runs as another user" : comparison.Describe();
         difference ??= request.HasClockMoved ? "the application's TimeProvider was moved after it" : request.Blindness;
@@ -84,6 +93,10 @@ internal sealed class ExaminedRequest
     /// <summary>Returns the effects that the original and its copy have in common.</summary>
     public IEnumerable<LoggedRequest> ListRepeatedEffects() =>
         Request.Original.Effects.IntersectBy(Copies.Take(1).SelectMany(copy => copy.Effects).Select(effect => effect.Shape), e => e.Shape);
+
+    /// <summary>A worker may have done the only write of a request that has succeeded, and remember that when its copy comes.</summary>
+    private static bool MayHaveHandedOver(RecordedRequest request) => request is { IsSafeMethod: false, Original.Status: ['2' or '3', ..] }
+        && request.Original.Effects.Any(effect => effect.IsBackground);
 
     private static async Task<CopyComparison> CompareAsync(RecordedRequest request, CopyRun copy, ISweepRunner runner)
     {

@@ -33,7 +33,8 @@ internal class RecordedRequest(string route, RequestRun original)
 {
     public string Route => route;
 
-    public RequestRun Original => original;
+    /// <summary>What it has done. Its examination removes the statements that turn out not to be its own.</summary>
+    public RequestRun Original { get; set; } = original;
 
     /// <summary>Is equal for requests of one user with the same address, headers and body.</summary>
     public required string Fingerprint { get; init; }
@@ -42,7 +43,7 @@ internal class RecordedRequest(string route, RequestRun original)
     public bool IsSafeMethod { get; init; }
 
     /// <summary>Whether it might write from other data. A link that confirms something is a <c>GET</c>, and may be refused too.</summary>
-    public bool MayWrite => !IsSafeMethod || original.Status is ['4', _, _];
+    public bool MayWrite => !IsSafeMethod || Original.Status is ['4', _, _];
 
     /// <summary>Why it cannot be sent again from the data before it; null when it can.</summary>
     public string? Obstacle { get; init; }

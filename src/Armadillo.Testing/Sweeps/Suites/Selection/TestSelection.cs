@@ -290,7 +290,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
                 .Select(sweep => sweep with { Test = test, IsOfShard = !Ledger.Shard.IsWhole, Gaps = [.. sweep.Gaps.Select(HideSecrets)] })
                 .ToList();
             results.ForEach(Ledger.Add);
-            Findings.AddRange(results.Where(sweep => sweep.IsFinding));
+            Findings.AddRange(results.Where(sweep => sweep is { IsFinding: true, IsWarning: false }));
             hasVerdict &= results.TrueForAll(sweep => sweep.Verdict != RouteVerdict.NotSwept);
             await (selection.Publisher?.SaveAsync(results) ?? Task.CompletedTask).ConfigureAwait(false);
         }

@@ -68,7 +68,7 @@ internal sealed class BlindSpotList
             };
         }
 
-        foreach (var table in UnmovedReferences.Find(allowed.Controls).GroupBy(reference => reference.Table, reference => reference.Field))
+        foreach (var table in UnmovedReferences.Find(allowed).GroupBy(reference => reference.Table, reference => reference.Field))
         {
             var text = $"references to new rows of {table.Key} that have no foreign key, because its sequence was not moved";
             yield return new SweepGap(GapKind.Data, text) { Subjects = [.. table.Distinct()] };

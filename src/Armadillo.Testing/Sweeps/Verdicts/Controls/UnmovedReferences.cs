@@ -10,17 +10,17 @@ internal sealed record UnmovedReference(string Table, string Source, string Fiel
 
 /// <summary>
 /// Finds the tables whose sequences were not moved, and whose new keys the actions copy to a field without a foreign key. Such a copy
-/// cannot be told from another number.
+/// cannot be told from another number, unless the sequence is excluded from the reset, so that the key differs between the controls.
 /// </summary>
 internal static partial class UnmovedReferences
 {
     /// <summary>Returns the fields. A field counts if it has a new key in all controls of one order.</summary>
-    public static IEnumerable<UnmovedReference> Find(IEnumerable<Control> controls) => controls
-        .GroupBy(control => (control.Order, control.HasRestart), control => List(control.Result))
+    public static IEnumerable<UnmovedReference> Find(AllowedResults allowed) => allowed.Controls
+        .GroupBy(control => (control.Order, control.HasRestart), control => List(control.Result, allowed.Masks))
         .SelectMany(runs => runs.Aggregate((common, run) => common.Intersect(run)))
         .Distinct();
 
-    private static IEnumerable<UnmovedReference> List(RunResult result)
+    private static IEnumerable<UnmovedReference> List(RunResult result, ResultMasks masks)
     {
         var keys = new NewKeys(result);
         var tables = result.Rows.Select(row => row.Table).IntersectBy(keys.UnmovedTables, table => table.QualifiedName).ToList();
@@ -28,7 +28,7 @@ internal static partial class UnmovedReferences
             from row in result.AllRows
             where tables.Count > 0 && row.Kind != RowKind.Removed
             from field in row.Fields.Except(row.Counterpart ?? [])
-            where field.Value is not null && keys.FindDeclared(row, field) is null
+            where field.Value is not null && keys.FindDeclared(row, field) is null && !masks.FollowsKey(row, field)
             from table in tables
             where Number().Matches(field.Value!).Any(number => keys.FindUnmoved(table.QualifiedName, number.Value) is not null)
             select new UnmovedReference(table.Name, row.Source, $"{row.Table.Name}.{field.Column}");

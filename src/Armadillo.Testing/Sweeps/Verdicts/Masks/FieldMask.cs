@@ -111,7 +111,8 @@ internal sealed record FieldMask(FieldVariation Variation, MaskPrecision Precisi
         return cell.Build(use.Field) with { KeepsChange = change.Length > 0 };
     }
 
-    private static bool Agree(List<FieldSeries> samples, Func<FieldUse, MaskedCell?> mask)
+    /// <summary>Returns whether the controls have the same values under a mask.</summary>
+    public static bool Agree(List<FieldSeries> samples, Func<FieldUse, MaskedCell?> mask)
     {
         return samples.TrueForAll(series => !series.FindVarying(ListTexts).Any());
 

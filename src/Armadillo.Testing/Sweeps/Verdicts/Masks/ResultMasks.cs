@@ -10,6 +10,9 @@ internal sealed class ResultMasks
     private readonly Dictionary<ColumnId, FieldMask> _masks = [];
     private readonly Dictionary<ColumnId, KeyAssumption> _assumptions = [];
 
+    /// <summary>The columns that follow the keys of a sequence that the reset leaves alone, and that is higher in each control.</summary>
+    private readonly Dictionary<ColumnId, KeyAssumption> _followedKeys = [];
+
     /// <param name="groups">The results of the controls, grouped by what they have run, and the oldest first.</param>
     public ResultMasks(IEnumerable<IEnumerable<RunResult>> groups)
     {
@@ -17,13 +20,19 @@ internal sealed class ResultMasks
         var columns = FieldSamples.Collect(runs);
         foreach (var (column, samples) in columns)
         {
-            if (FieldMask.Learn(samples) is { } mask)
+            var mask = FieldMask.Learn(samples);
+            var key = KeyAssumption.Find([.. samples.SelectMany(series => series.Uses)]);
+            if (mask is not null && key is not null && FieldMask.Agree(samples, use => key.Apply(use) ?? FieldMask.MaskKeys(use)))
+            {
+                _followedKeys[column] = key;
+            }
+            else if (mask is not null)
             {
                 _masks[column] = mask;
             }
-            else if (!column.IsHeader && KeyAssumption.Find([.. samples.SelectMany(series => series.Uses)]) is { } assumption)
+            else if (key is not null && !column.IsHeader)
             {
-                _assumptions[column] = assumption;
+                _assumptions[column] = key;
             }
         }
 
@@ -72,6 +81,10 @@ internal sealed class ResultMasks
         }
     }
 
+    /// <summary>Returns whether the controls prove that a field refers to the new rows of a table with an unmoved sequence.</summary>
+    public bool FollowsKey(ResultRow row, Field field) =>
+        _followedKeys.ContainsKey(new ColumnId(row.Table.QualifiedName, field.Column, IsHeader: false));
+
     /// <summary>Returns the fields and headers of a row that are left out of the comparison.</summary>
     public IEnumerable<Field> ListOmitted(ResultRow row)
     {
@@ -101,11 +114,7 @@ internal sealed class ResultMasks
             return mask.Apply(use) is { } masked ? Origins.Apply(masked, use) : null;
         }
 
-        if (assumedKeys?.Contains(column) == true && _assumptions[column].Apply(use) is { } cell)
-        {
-            return cell;
-        }
-
-        return FieldMask.MaskKeys(use);
+        var key = assumedKeys?.Contains(column) == true ? _assumptions[column] : _followedKeys.GetValueOrDefault(column);
+        return key?.Apply(use) ?? FieldMask.MaskKeys(use);
     }
 }

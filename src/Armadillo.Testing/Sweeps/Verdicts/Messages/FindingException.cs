@@ -19,6 +19,12 @@ internal sealed class FindingException(string message, Judgement judgement, RunR
     /// <summary>How the same run breaks the option <c>Invariant</c>. That remains if a control explains the finding.</summary>
     public Exception? InvariantFailure { get; set; }
 
+    /// <summary>Whether its data is wrong only until the action is repeated. Only the sweep of a suite tries that.</summary>
+    public bool NeedsRetry { get; set; }
+
+    /// <summary>What has written the wrong data; null when that is not known. Only the sweep of a suite looks for it.</summary>
+    public CausingWrite? Write { get; set; }
+
     public static SweepFindings GetLevel(Exception failure) => failure switch
     {
         FindingException finding => finding.Level,
@@ -33,6 +39,7 @@ internal sealed class FindingException(string message, Judgement judgement, RunR
     /// <summary>Returns the words before the order or the failure that has led to a wrong result.</summary>
     public static string Introduce(Exception failure) => GetLevel(failure) switch
     {
+        SweepFindings.WrongData when failure is FindingException { NeedsRetry: true } => "Unfinished work after",
         SweepFindings.WrongData => "Wrong data after",
         SweepFindings.WrongResponse => "A wrong response after",
         SweepFindings.ServerError when failure is ApplicationExitException => "The application exits after",
@@ -40,5 +47,12 @@ internal sealed class FindingException(string message, Judgement judgement, RunR
         _ => "The invariant is broken by",
     };
 
-    public void AppendDetails(StringBuilder text) => details.ForEach(line => text.Append("\n  ").Append(line));
+    public void AppendDetails(StringBuilder text)
+    {
+        details.ForEach(line => text.Append("\n  ").Append(line));
+        if (NeedsRetry)
+        {
+            text.Append("\n  When the request was sent again, it completed its work.");
+        }
+    }
 }

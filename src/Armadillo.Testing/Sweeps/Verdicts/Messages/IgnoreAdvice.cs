@@ -53,7 +53,7 @@ internal sealed class IgnoreAdvice(AllowedResults allowed, RunResult seen)
         return isWord ? NameFields(rows[0].Row.Table.Name, [field])[0] : null;
     }
 
-    private static List<string> NameFields(string table, IEnumerable<string> fields) =>
+    public static List<string> NameFields(string table, IEnumerable<string> fields) =>
         [.. fields.Select(field => $"{table}.{new Field(field, null).Column.Replace("[]", "[*]", StringComparison.Ordinal)}").Distinct()];
 
     private static List<string>? SuggestForResponse(List<RowDifference> rows)

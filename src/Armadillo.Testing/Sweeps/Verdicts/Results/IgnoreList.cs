@@ -1,20 +1,23 @@
+using System.Collections.Concurrent;
 using Armadillo.Testing.Kits;
+using Armadillo.Testing.Protocols;
 using Armadillo.Testing.Records;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>Removes what the option <c>Ignore</c> names from results, and remembers which of its patterns have matched.</summary>
+/// <remarks>Safe for use from several threads.</remarks>
 /// <param name="patterns">Tables, servers, keys, calls, fields, and rows as in <c>options[name=cron]</c>.</param>
 internal sealed class IgnoreList(IReadOnlyList<string> patterns)
 {
     private readonly List<(string Text, ResetExclusions Pattern)> _patterns =
         [.. patterns.Distinct().Select(pattern => (pattern, new ResetExclusions([pattern])))];
 
-    private readonly HashSet<string> _matched = [];
+    private readonly ConcurrentDictionary<string, bool> _matched = [];
 
-    public IEnumerable<string> Matched => patterns.Where(_matched.Contains);
+    public IEnumerable<string> Matched => patterns.Where(_matched.ContainsKey);
 
-    public IEnumerable<string> Unmatched => patterns.Except(_matched);
+    public IEnumerable<string> Unmatched => patterns.Except(_matched.Keys);
 
     public static string NameRow(string table, Field key) => $"{table}[{key.Name}={key.Value}]";
 
@@ -32,6 +35,27 @@ internal sealed class IgnoreList(IReadOnlyList<string> patterns)
     /// <summary>Returns whether a pattern names the subject of a blind spot, or a table or field in its description.</summary>
     public bool Covers(string subject) =>
         Matches([subject, .. subject.Split(' ').Where(word => word.Contains('.', StringComparison.Ordinal))]);
+
+    /// <summary>Returns whether a gap is only about data that is not compared anyway.</summary>
+    public bool Covers(SweepGap gap) => gap.IsBlindSpot && gap.Subjects.All(Covers);
+
+    /// <summary>Returns whether a request names all that it writes, and writes only ignored tables and columns.</summary>
+    public bool CoversWrites(WireRequest request)
+    {
+        if (_patterns.Count == 0 || request is not { IsOutgoing: false, Footprint: { IsComplete: true, Writes.Count: > 0 } footprint })
+        {
+            return false;
+        }
+
+        var accesses = request.Statements.SelectMany(statement => statement.Tables).Where(access => access.Kind != TableAccessKind.Read)
+            .ToLookup(access => access.Table, StringComparer.OrdinalIgnoreCase);
+        return footprint.Writes.All(table => IsIgnored(table) || (accesses.Contains(table) && accesses[table].All(SetsIgnoredColumns)));
+
+        bool IsIgnored(string name) => Matches([name, $"{request.Pattern.Server}.{name}"]);
+
+        bool SetsIgnoredColumns(TableAccess access) => access is { Kind: TableAccessKind.Update, Columns.Count: > 0 }
+            && access.Columns.All(column => IsIgnored($"{access.Table}.{column}"));
+    }
 
     /// <summary>A record that has changed only in ignored fields has not changed.</summary>
     private static List<ResultRow> WithoutUnchanged(IEnumerable<ResultRow> rows)
@@ -116,7 +140,7 @@ internal sealed class IgnoreList(IReadOnlyList<string> patterns)
         {
             if (isEligible?.Invoke(text) != false && pattern.Contains(names))
             {
-                _matched.Add(text);
+                _matched[text] = true;
                 hasMatched = true;
             }
         }

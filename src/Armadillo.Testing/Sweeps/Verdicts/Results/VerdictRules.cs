@@ -8,6 +8,9 @@ internal sealed record VerdictRules
     /// <summary>The tables, rows and fields that are not compared.</summary>
     public IReadOnlyList<string> Ignore { get; init; } = [];
 
+    /// <summary>Takes the place of <see cref="Ignore"/> where several sweeps note together which patterns have matched.</summary>
+    public IgnoreList? SharedIgnore { get; init; }
+
     /// <summary>The findings that do not fail the sweep.</summary>
     public SweepFindings Allow { get; init; }
 

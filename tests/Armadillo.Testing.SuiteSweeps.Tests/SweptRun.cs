@@ -41,7 +41,8 @@ public abstract partial class SweptRun(string project, string sweep) : SuiteRun(
         }
     }
 
-    [GeneratedRegex("^  (wrong data|wrong response|server error|accepted|passed|partly swept|not swept)  .*", RegexOptions.Multiline)]
+    [GeneratedRegex(
+        "^  (wrong data|wrong response|server error|needs retry|accepted|passed|partly swept|not swept)  .*", RegexOptions.Multiline)]
     private static partial Regex Row();
 
     [GeneratedRegex(" {2,}")]

@@ -1,6 +1,9 @@
 namespace Armadillo.Testing.SuiteSweeps.Tests;
 
-public sealed class XunitV3Run() : SweptRun("Armadillo.Testing.XunitV3.SuiteScenarios", "races");
+public sealed class XunitV3Run() : SweptRun("Armadillo.Testing.XunitV3.SuiteScenarios", "races")
+{
+    protected override string Filter => "FullyQualifiedName!~Scenarios.Habits";
+}
 
 /// <summary>Sweeps an xUnit v3 suite with parallel classes on three kinds of server.</summary>
 public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>

@@ -11,7 +11,7 @@ public sealed class DriverCommandsTests : IDisposable
     private const int Session = 7;
 
     private readonly ActivitySource _source = new($"driver {Guid.NewGuid()}");
-    private readonly SiteSource _sites = new();
+    private readonly SiteSource _sites = new(findsLines: true);
 
     public void Dispose()
     {
@@ -29,7 +29,7 @@ public sealed class DriverCommandsTests : IDisposable
         var (line, swept) = (SentLines.Label(), _source.StartActivity(ActivityKind.Client, tags: GetTags(SweptPort)));
         using var other = _source.StartActivity(ActivityKind.Client, tags: GetTags(OtherPort));
 
-        Assert.Equal(line, Assert.Single(commands.Claim(new DriverConnection(SweptPort, Session), isCommand: true))?.Label);
+        Assert.Equal(line, Assert.Single(commands.Claim(new DriverConnection(SweptPort, Session), isCommand: true)).Site?.Label);
         swept?.Dispose();
         Assert.Empty(commands.Claim(new DriverConnection(SweptPort, Session), isCommand: true));
     }

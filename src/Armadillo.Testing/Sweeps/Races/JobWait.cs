@@ -10,13 +10,20 @@ internal static class JobWait
         var traffic = run.Traffic;
         traffic.WantedPolls.UnionWith(run.Knowledge.SharedPolls);
         traffic.WantedPolls.UnionWith(run.Plan.Steps.Select(step => run.FindPollOf(step.Actor)).OfType<RequestPattern>());
-        yield return Until(() => traffic.AreWantedPollsHeld, run.Timing.PollTimeout);
+        var areOfOneLoop = run.Knowledge.Loops.AreOfOneLoop(traffic.WantedPolls);
+        yield return Until(() => traffic.AreWantedPollsHeld || (areOfOneLoop && IsOneHeld()), run.Timing.PollTimeout);
+        if (traffic.WantedPolls.Count > 1 && IsOneHeld())
+        {
+            run.Knowledge.Loops.Add(traffic.WantedPolls, traffic.AreWantedPollsHeld);
+        }
 
         // The serial orders find out which polls the actions share, so there the fast ones must not arrive after an action has started.
         if (run.Plan.IsSerial && run.Knowledge.Housekeeping.Requests.Count > 0)
         {
             yield return Do(UntilNoFurtherPoll(run));
         }
+
+        bool IsOneHeld() => traffic.WantedPolls.Any(poll => traffic.FindPoll(poll) is not null);
     }
 
     /// <summary>A job on a timer never stops sending, although its polls are held.</summary>

@@ -24,6 +24,8 @@ internal sealed class RaceKnowledge(SweepTiming timing, Housekeeping housekeepin
     /// <summary>The polls that an action sends too. Their jobs are held before a run starts, so that the two are not confused.</summary>
     public HashSet<RequestPattern> SharedPolls { get; } = [];
 
+    public PollLoops Loops { get; } = new();
+
     /// <summary>The requests that have waited for a lock in any run.</summary>
     public HashSet<RequestPattern> Waiters { get; } = [];
 

@@ -202,6 +202,12 @@ internal sealed class RaceSweep
                 _report.AddTried(run.Scheduler, held);
                 return run.Scheduler.Steps;
             }
+
+            // Such a plan may want the statements of the loop in an order in which it never sends them.
+            if (!run.Scheduler.Traffic.HasLearned && _knowledge.Loops.AreOfOneLoop(run.Scheduler.Traffic.WantedPolls))
+            {
+                break;
+            }
         }
 
         _report.AddUnfollowed(plan.Name);

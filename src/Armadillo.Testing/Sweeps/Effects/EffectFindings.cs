@@ -69,8 +69,7 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
         }
 
         SequenceDiagram.AddToBundle(host, [.. broken.Select(ToRun)]);
-        var parts = broken.GroupBy(point => (FindLead(point.Outcome).Diagnosis?.Title, point.Finding is { NeedsRetry: true }))
-            .Select(CreatePartWithWrites).ToList();
+        var parts = broken.GroupBy(point => FindLead(point.Outcome).Diagnosis?.Title).SelectMany(CreateParts).ToList();
         var message = string.Join("\n\n", parts.Select(part => part.Message)) + Hide(remarks);
         return new SweepException(message, [.. broken.Select(point => point.Name)], broken[0].Failure)
         {
@@ -120,18 +119,26 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
         });
     }
 
-    private SweepException CreatePartWithWrites(IEnumerable<BrokenPoint> points)
+    /// <summary>The points at which a retry helps get a milder verdict than the others of their bug, but have the same cause.</summary>
+    private IEnumerable<SweepException> CreateParts(IEnumerable<BrokenPoint> bug)
     {
-        var part = CreatePart([.. points]);
-        if (points.GroupBy(point => point.Finding?.Write?.Key).ToList() is [_, _, ..] byWrite)
+        string? cause = null;
+        foreach (var points in bug.GroupBy(point => point.Finding is { NeedsRetry: true }).OrderBy(points => points.Key))
         {
-            part.PartsByWrite = byWrite.ConvertAll(same => CreatePart([.. same]));
-        }
+            var part = CreatePart([.. points], cause);
+            if (points.GroupBy(point => point.Finding?.Write?.Key).ToList() is [_, _, ..] byWrite)
+            {
+                part.PartsByWrite = byWrite.ConvertAll(same => CreatePart([.. same], cause: null));
+            }
 
-        return part;
+            cause = part.Cause;
+            yield return part;
+        }
     }
 
-    private SweepException CreatePart(List<BrokenPoint> points)
+    /// <param name="points">The points.</param>
+    /// <param name="cause">Null for that of the first point.</param>
+    private SweepException CreatePart(List<BrokenPoint> points, string? cause)
     {
         var lead = FindLead(points[0].Outcome);
         var text = new StringBuilder(FindingException.Introduce(points[0].Failure));
@@ -164,7 +171,7 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
             Failures = points.ConvertAll(point => point.Failure),
             DrawRuns = () => SequenceDiagram.DrawAll(runs, host.GetMask(), showsReplay: false),
             Title = lead.Diagnosis is null ? null : Hide(lead.Diagnosis.Title),
-            Cause = lead.Diagnosis?.Cause,
+            Cause = cause ?? lead.Diagnosis?.Cause,
             Location = lead.Location,
         };
     }

@@ -49,6 +49,9 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
         }
     }
 
+    /// <summary>Returns whether an effect writes only what is not compared.</summary>
+    public bool IsIgnored(RecordedEffect effect) => effect.Request is { } request && session.Verdict?.Ignored.CoversWrites(request) == true;
+
     /// <summary>Notes a point that was not found again on a new connection. It may be a part of the login, which can vary.</summary>
     public void AddUnrecognized(SweepPoint point)
     {
@@ -112,9 +115,6 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
 
     private static bool IsMinor(PointOutcome outcome) => FindingException.IsMinor(outcome.Failure!);
 
-    private bool IsCompared(RecordedEffect effect) =>
-        effect.Request is null || session.Verdict?.Ignored.CoversWrites(effect.Request) != true;
-
     private void AppendIgnoredOnly(StringBuilder text)
     {
         if (HasIgnoredOnly)
@@ -140,7 +140,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             remarks.AppendList("\nThese points were recorded, but not reached again:", _unreached);
         }
 
-        var findings = new EffectFindings(Host, _broken, [.. Effects.Where(IsCompared)])
+        var findings = new EffectFindings(Host, _broken, [.. Effects.Where(effect => !IsIgnored(effect))])
         {
             FailureName = Failure,
             CallerName = session.Clients.ActionCaller,

@@ -91,6 +91,13 @@ internal sealed class EffectSweep
                 continue;
             }
 
+            // An application may note a visit only now and then.
+            if (outcome is null && _collected is not null
+                && _effects.Exists(effect => effect.Id == point.Effect && _report.IsIgnored(effect)))
+            {
+                continue;
+            }
+
             AddToReport(point, outcome);
             await LookBehindAsync(point, step, outcome).ConfigureAwait(false);
             if (_report.HasFailed && _options.StopAtFirstFailure)

@@ -42,7 +42,7 @@ internal static class SharedWrites
         var isBesideWork = all.Where(other => other.Write!.LeavesOtherWork).DistinctBy(other => other.Name).Count() > 1;
         return part with
         {
-            Cause = write.Key,
+            Cause = part.Cause is not null && all.TrueForAll(other => other.Cause == part.Cause) ? part.Cause : write.Key,
             Title = hasOwnTitle ? $"write to {string.Join(" and ", write.Patterns)} that stays when the request fails" : part.Title,
             IgnoreOffer = isBesideWork || write.IsLog ? write.Patterns : [],
         };

@@ -151,20 +151,21 @@ internal sealed class RequestCopy
     private async Task<HttpResponseMessage> HandleAsync(HttpContext context, CopyResponse response)
     {
         var caller = context.RequestAborted;
+        using var exceptions = new CopyExceptions(response);
         try
         {
             await _pipeline(context).ConfigureAwait(false);
             await response.EndAsync().ConfigureAwait(false);
-            return response.ToMessage();
+            return exceptions.AddTo(response.ToMessage(), context);
         }
         catch (Exception) when (response.HasStarted && !caller.IsCancellationRequested)
         {
             // A server cannot take back the status that it has sent.
-            return response.ToMessage();
+            return exceptions.AddTo(response.ToMessage(), context);
         }
         catch (Exception e) when (e is not ObjectDisposedException && !caller.IsCancellationRequested)
         {
-            return new HttpResponseMessage((HttpStatusCode)CopyResponse.GetStatus(e));
+            return exceptions.AddTo(new HttpResponseMessage((HttpStatusCode)CopyResponse.GetStatus(e)), context, e);
         }
     }
 

@@ -17,6 +17,8 @@ public class SampleRun() : SweptRun(Sample, "races,lost-responses")
 /// <summary>Sweeps the sample, an xUnit v2 suite with two parallel classes.</summary>
 public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
 {
+    private const string KeyOrder = "tolerated: new rows that got their ids or times in another order (KeyOrder)";
+
     [Fact]
     public void The_planted_bugs_are_reported_first_and_nothing_on_the_correct_routes()
     {
@@ -38,10 +40,10 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
                 "passed | POST /orders/{id}/cancel",
                 "passed | POST /orders/{id}/cancel + POST /orders/{id}/ship",
                 "passed | POST /orders/{id}/ship",
-                "partly swept | POST /members + POST /vouchers/{code}/redeem | not covered: references to new rows",
+                "partly swept | POST /members + POST /vouchers/{code}/redeem | not covered: whether the number",
                 "not swept | DELETE /members/{id} | each request to it got an error and wrote nothing",
             ],
-            run.Rows.Select(row => RemoveChance(row).Split(" of credits ")[0]));
+            run.Rows.Select(row => RemoveChance(row).Split(" in ")[0]));
     }
 
     [Fact]
@@ -82,7 +84,12 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
 
         Assert.Matches($@"(?m)^::error file=\S*Club\.Web/{file},line={line},title={headline}", run.Output);
         Assert.Matches($@"(?s)\n{headline}((?!Fix: ).)*{file}:{line} › Database\.cs:\d+\s", run.Output);
+        Assert.Contains($"<mark>{line,5}  {System.Net.WebUtility.HtmlEncode(source[line - 1])}</mark>", run.Page, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void The_page_marks_the_wrong_column_of_a_race_and_has_its_requests_side_by_side() => Assert.Matches(
+        """(?s)<mark>name=Annie</mark>.*<table class="race">\n<tr><th>A</th><th>B</th>\n<tr><td><td class="step"><i>Members""", run.Page);
 
     [Fact]
     public void A_diagram_calls_the_application_by_its_name() =>
@@ -115,8 +122,8 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
         Assert.Matches(@"no longer needed:\n.*POST /members.*\n.*POST /gone.*\n\n.*were not checked.*\n.*POST /orders", run.Output);
 
     /// <summary>In a free run, two members may get their ids and their times in opposite orders.</summary>
-    private static string RemoveChance(string row) => row.Replace(" | tolerated KeyOrder", "", StringComparison.Ordinal)
-        .Replace("; tolerated KeyOrder", "", StringComparison.Ordinal);
+    private static string RemoveChance(string row) => row.Replace($" | {KeyOrder}", "", StringComparison.Ordinal)
+        .Replace($"; {KeyOrder}", "", StringComparison.Ordinal);
 
     private static IEnumerable<string> ListUnneededEntries(SweptRun swept) => swept.Output.Split('\n')
         .SkipWhile(line => !line.EndsWith("no longer needed:", StringComparison.Ordinal)).Skip(1).TakeWhile(line => line.Length > 0);

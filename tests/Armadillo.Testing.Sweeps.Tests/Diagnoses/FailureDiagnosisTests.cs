@@ -31,6 +31,25 @@ public sealed class FailureDiagnosisTests
         Assert.Equal(BugKind.SeparateWrites, Find($"{Locked}\nA: DEL lock:1", Locked, "", 500)?.Kind);
     }
 
+    [Theory]
+    [InlineData(Order + "\n" + Line, Order, "make the writes in one transaction (one SaveChanges")]
+    [InlineData("A: SET seats:1 4\n" + Order, "A: SET seats:1 4", "no transaction spans cache and db. Instead, store")]
+    [InlineData(Order + "\nA: SET seats:1 4", Order, "no transaction spans db and cache. If the key is a cache")]
+    [InlineData(Order + "\n" + Line + "\nA: SET seats:1 4", Order, "on db, make the writes in one transaction")]
+    public void A_fix_advises_a_transaction_only_within_one_server(string usual, string before, string fix) =>
+        Assert.StartsWith(fix, Find(usual, before, "", 500)!.Fix, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("state = 'running' WHERE id = 1", "state = 'done' WHERE id = 1", "unfinished job in jobs")]
+    [InlineData("n = 1 WHERE id = 1", "n = 2 WHERE id = 2", "writes to jobs without one transaction")]
+    [InlineData("a = 1 WHERE id = 1", "b = 2 WHERE id = 1", "writes to jobs without one transaction")]
+    public void A_job_is_unfinished_if_it_sets_one_column_of_one_row_twice(string first, string second, string title)
+    {
+        var claim = $"J: UPDATE jobs SET {first}";
+
+        Assert.Equal(title, Find($"{claim}\nJ: UPDATE jobs SET {second}", claim, "", 202)?.Title);
+    }
+
     [Fact]
     public void A_further_batch_of_a_loop_is_no_repetition()
     {

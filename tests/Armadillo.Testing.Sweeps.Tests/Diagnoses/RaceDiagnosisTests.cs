@@ -95,6 +95,18 @@ public sealed class RaceDiagnosisTests
     }
 
     [Fact]
+    public void Write_skew_over_new_rows_has_no_row_to_lock()
+    {
+        const string Taken = "SELECT path FROM t";
+        var (a, b) = ("A: INSERT INTO t (path) VALUES ('x')", "B: INSERT INTO t (path) VALUES ('x')");
+
+        var diagnosis = Find($"A: {Taken}\nB: {Taken}\n{b}\n{a}", $"A: {Taken}\n{a}\nB: {Taken}\nB: INSERT INTO t (path) VALUES ('x-2')");
+
+        Assert.Equal("write skew on t", diagnosis?.Title);
+        Assert.StartsWith("add a unique index", diagnosis!.Fix, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_token_that_is_rotated_twice_is_a_check_before_an_update_although_its_reuse_revokes_others()
     {
         const string Check = "SELECT 1 FROM t JOIN users ON true WHERE token = 'a'";

@@ -107,7 +107,7 @@ public sealed class CopyComparisonTests
     {
         var withHeartbeat = Run(_write) with { HousekeepingEffects = [Statement("UPDATE", "leases", "")] };
 
-        Assert.Equal("its UPDATE leases to db cannot be told from that of the idle system", Compare(withHeartbeat, withHeartbeat));
+        Assert.Equal("its UPDATE leases to db looks like background work of the application", Compare(withHeartbeat, withHeartbeat));
         Assert.Null(Compare(withHeartbeat, withHeartbeat, Run(_write)));
     }
 

@@ -160,7 +160,7 @@ public sealed class SelectionTests
         await _run.AddTestAsync(_bank, Record(Deposit));
 
         Assert.Equal(
-            [$"partly swept | {Deposit} | not all of its undisturbed runs have UPDATE accounts to db as their own write"], _run.Rows);
+            [$"partly swept | {Deposit} | only some of its copies were seen to send UPDATE accounts to db"], _run.Rows);
     }
 
     [Fact]

@@ -30,6 +30,16 @@ public sealed class FindingMessageTests
     }
 
     [Fact]
+    public void A_wide_row_shows_the_column_that_has_changed()
+    {
+        var columns = string.Concat(Enumerable.Range(1, 12).Select(number => $"'c{number}': 0, "));
+        var guest = Changed("guests", $"'id': 1, {columns}'nights': 5", $"'id': 1, {columns}'nights': 4");
+        var specification = Specification.Of(_ => Run([.. guest, Added("stays", "'guest': 1"), .. _score]));
+
+        Assert.Matches(@"but found +written to guests \(id=1, .*nights=4, …\)", specification.Describe(Run(guest, Told(500))));
+    }
+
+    [Fact]
     public void What_the_action_exists_to_write_is_never_offered_for_Ignore()
     {
         var (credit, call) = (Added("credits", "'cents': 5"), Call("POST", "/charges"));

@@ -231,7 +231,7 @@ public sealed class ToleranceTests
 
         Assert.Empty(Specification.Of(run => Order(run, copy: 1)).Summarize(Order(3, copy: 1)).NotCovered);
         Assert.Equal(
-            ["references to new rows of orders that have no foreign key, because its sequence was not moved"],
+            ["whether the number in audit.note is the id of the right new row of orders, because no foreign key links them"],
             Specification.Of(run => Order(run, copy: run)).Summarize(Order(3, copy: 3)).NotCovered);
     }
 

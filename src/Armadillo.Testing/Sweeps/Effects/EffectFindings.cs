@@ -169,7 +169,8 @@ internal sealed class EffectFindings(SweepHost host, IReadOnlyList<BrokenPoint> 
         {
             Findings = points.Aggregate(SweepFindings.None, (all, point) => all | FindingException.GetLevel(point.Failure)),
             Failures = points.ConvertAll(point => point.Failure),
-            DrawRuns = () => SequenceDiagram.DrawAll(runs, host.GetMask(), showsReplay: false),
+            DrawRuns = () => new FindingCard(runs[0], points[0].Failure, lead, Hide)
+                .Draw(SequenceDiagram.DrawAll(runs, host.GetMask(), showsReplay: false), remarks: []),
             Title = lead.Diagnosis is null ? null : Hide(lead.Diagnosis.Title),
             Cause = cause ?? lead.Diagnosis?.Cause,
             Location = lead.Location,

@@ -171,7 +171,7 @@ internal sealed class EffectRecorder(SweepSession session, EffectSetting setting
         {
             throw new SweepException($"The action fails even without a failure: {Host.Describe(thrown)}{advice}", [], thrown)
             {
-                Observation = $"an undisturbed run has failed with {thrown.GetType().Name}",
+                Observation = $"its copy failed with {thrown.GetType().Name} although nothing was disturbed",
             };
         }
 

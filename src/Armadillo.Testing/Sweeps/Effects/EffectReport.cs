@@ -76,7 +76,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             session.Coverage.AppendTo(text, Invisible);
         }
 
-        return new SweepException(Host.Mask(text.ToString()), []) { Observation = "its recordings have no lasting effect in common" };
+        return new SweepException(Host.Mask(text.ToString()), []) { Observation = "its copies have no write in common" };
     }
 
     /// <summary>Writes the summary of a sweep that has passed.</summary>
@@ -98,7 +98,7 @@ internal sealed class EffectReport(SweepSession session, SweepOptions options, b
             text.AppendList($"{Holds} at:", _tried.DefaultIfEmpty("no other point"));
             throw new SweepException(Host.Mask(text.ToString()), [])
             {
-                Observation = Host.Mask($"points were recorded, but not reached again: {string.Join(", ", _unreached)}"),
+                Observation = Host.Mask($"its copies did not get to these places for a failure again: {string.Join(", ", _unreached)}"),
             };
         }
 

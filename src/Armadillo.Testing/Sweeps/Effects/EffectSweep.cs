@@ -130,7 +130,7 @@ internal sealed class EffectSweep
 
         if (outcome is null)
         {
-            _collected.Gaps.Add(new SweepGap(GapKind.Points, $"the point '{point.Id}', which was recorded, but not reached again"));
+            _collected.Gaps.Add(new SweepGap(GapKind.Points, $"a failure '{point.Id}', because its copy did not get there again"));
         }
 
         while (outcome?.Failure is FindingException finding && _collected.Skip(finding))

@@ -36,7 +36,7 @@ public sealed class SweepException : Exception, IExplainedFailure
     /// <summary>The same findings with one exception for each write that causes some of them; none if they have the same.</summary>
     internal IReadOnlyList<SweepException> PartsByWrite { get; set; } = [];
 
-    /// <summary>Draws the failed runs as sequence diagrams in HTML, without secrets.</summary>
+    /// <summary>Draws the failed runs with their rows, their source and their fix in HTML, without secrets.</summary>
     internal Func<string>? DrawRuns { get; init; }
 
     bool IExplainedFailure.IsExplained => BrokenPoints.Count > 0;

@@ -10,6 +10,10 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
 {
     private const int MaxListedOrders = 5;
     private const int MaxSpelledSteps = 24;
+    private const string NotRecurred =
+        "The result was correct when this order was repeated, so the failure also depends on something else.";
+    private const string NotScheduled =
+        "No scheduled order has shown this, so it may not replay. The race may be within one statement, or in memory.";
 
     private readonly List<string> _tried = [];
     private readonly List<string> _unfollowed = [];
@@ -124,7 +128,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         AppendFinding(text, failure);
         var diagnosis = _traces.Diagnose(steps, run.Outcomes, failure);
         diagnosis?.AddTo(text, Host.ActionName);
-        ListUnreadable().ForEach(gap => text.Append("\n\nNot shown: ").Append(gap));
+        var remarks = ListUnreadable().ConvertAll(gap => $"Not shown: {gap}");
+        remarks.ForEach(remark => text.Append("\n\n").Append(remark));
         if (Host.NamesOptions)
         {
             text.Append("\n\nReplay: ").Append(failed.Replay);
@@ -132,10 +137,13 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
 
         if (!hasRecurred)
         {
-            text.Append("\nThe result was correct when this order was repeated, so the failure also depends on something else.");
+            text.Append('\n').Append(NotRecurred);
+            remarks.Add(NotRecurred);
         }
 
-        return CreateException(text, failed, RaceStep.Format(steps), failure, new Lead(diagnosis, table.FindLastWrite()));
+        var lead = new Lead(diagnosis, table.FindLastWrite());
+        return CreateException(
+            text, failed, RaceStep.Format(steps), failure, lead, card => card.Draw(table.Draw(thrown, Host.GetMask(), _secrets), remarks));
     }
 
     /// <summary>Reports a run in which nothing was scheduled, so that its requests cannot be told apart by their actions.</summary>
@@ -150,13 +158,14 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         _secrets.Learn(failure, rows);
         StepList.Append(text, rows.ConvertAll(row => _secrets.Hide(row with { ShortText = row.Text })), Host.GetMask());
         AppendFinding(text, failure);
-        text.Append("\n\nNo scheduled order has shown this, so it may not replay. The race may be within one statement, or in memory.");
+        text.Append("\n\n").Append(NotScheduled);
         if (replay is not null && Host.NamesOptions)
         {
             text.Append("\nTry again: ").Append(failed.Replay);
         }
 
-        return CreateException(text, failed, replay ?? RaceOptions.FreeRunsName, failure, Lead.None);
+        return CreateException(text, failed, replay ?? RaceOptions.FreeRunsName, failure, Lead.None, card =>
+            card.Draw(SequenceDiagram.DrawAll([_secrets.Hide(failed)], Host.GetMask(), showsReplay: false), [NotScheduled]));
     }
 
     /// <summary>Writes the summary of a sweep that has found no wrong result.</summary>
@@ -248,7 +257,8 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
 
     private List<string> ListUnreadable() => session.Wire.Invoke(session.Wire.ListOrderGaps);
 
-    private SweepException CreateException(StringBuilder text, FailedRun run, string point, Exception failure, Lead lead)
+    private SweepException CreateException(
+        StringBuilder text, FailedRun run, string point, Exception failure, Lead lead, Func<FindingCard, string> draw)
     {
         SequenceDiagram.AddToBundle(Host, [_secrets.Hide(run)]);
         return new SweepException(_secrets.Hide(Host.Mask(text.ToString())), [point], failure)
@@ -258,6 +268,7 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
             Title = lead.Diagnosis is null ? null : _secrets.Hide(Host.Mask(lead.Diagnosis.Title)),
             Cause = lead.Diagnosis?.Cause,
             Location = lead.Location,
+            DrawRuns = () => draw(new FindingCard(run, failure, lead, shown => _secrets.Hide(Host.Mask(shown)))),
         };
     }
 
@@ -283,7 +294,10 @@ internal sealed class RaceReport(SweepSession session, RaceOptions options, Race
         if (_unfollowed.Count > 0)
         {
             var text = $"{SweepText.Count(_unfollowed.Count, "order")} that could not be followed: {ListOrders(_unfollowed)}";
-            coverage.AddGap(new SweepGap(GapKind.Orders, text) { Observation = "orders that could not be followed" });
+            coverage.AddGap(new SweepGap(GapKind.Orders, text)
+            {
+                Observation = "some orders of the race, in which a request sent other statements than before",
+            });
         }
 
         if (_timedOut.Count > 0)

@@ -176,7 +176,7 @@ internal sealed class RaceSweep
             : $"{nameof(RaceOptions.MaxOrders)}, which is {_options.MaxOrders}";
         _session.Coverage.AddGap(new SweepGap(GapKind.Orders, $"the orders beyond {limit}; the next would be \"{next.Name}\"")
         {
-            Observation = "the orders for which the budget of one sweep was too small",
+            Observation = "some orders of the race, because there are too many to try",
         });
         return false;
     }

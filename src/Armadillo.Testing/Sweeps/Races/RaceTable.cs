@@ -36,15 +36,14 @@ internal sealed class RaceTable(IReadOnlyList<RaceStep> order, RaceConflicts con
 
     public void AppendTo(StringBuilder text, IEnumerable<SequenceRow> remarks, SecretMask mask, ReportSecrets secrets)
     {
-        var actors = _steps.Select(step => step.Actor).Concat(remarks.Select(remark => remark.From)).Distinct()
-            .Order(StringComparer.Ordinal).ToList();
+        var actors = ListActors(remarks);
         var width = Math.Max(MinColumnWidth, TotalWidth / Math.Max(2, actors.Count));
         var cells = ListCells(mask, secrets).Concat(remarks.Select(remark => new Cell(remark.From, remark.Text))).ToList();
 
         // Unless each request fits beside its line of code, all are indented below theirs.
         var isStacked = cells.Exists(cell => cell.Site.Length > 0 && cell.SiteAndText.Length > width);
         var columnWidth = isStacked ? cells.SelectMany(ListSiteLines).Max(line => Math.Max(line.Length, width + Indent.Length)) : width;
-        AppendLine(actors.ConvertAll(actor => actor[0] == RaceKnowledge.JobLetter ? $"{actor}, a background job" : Explain(actor)));
+        AppendLine(actors.ConvertAll(Explain));
         foreach (var cell in cells)
         {
             foreach (var line in ListLines(cell))
@@ -62,9 +61,32 @@ internal sealed class RaceTable(IReadOnlyList<RaceStep> order, RaceConflicts con
 
         void AppendLine(List<string> texts) =>
             text.Append("\n  ").Append(string.Join(" │ ", texts.Select(cell => cell.PadRight(columnWidth))).TrimEnd());
-
-        static string Explain(string actor) => actor.Length == 1 ? actor : $"{actor}, started by {actor[0]}";
     }
+
+    /// <summary>Returns the same steps as a table in HTML.</summary>
+    public string Draw(IEnumerable<SequenceRow> remarks, SecretMask mask, ReportSecrets secrets)
+    {
+        var actors = ListActors(remarks);
+        var html = new StringBuilder("<table class=\"race\">\n<tr>");
+        html.AppendJoin("", actors.Select(actor => Html.Element("th", Explain(actor))));
+        foreach (var cell in ListCells(mask, secrets).Concat(remarks.Select(remark => new Cell(remark.From, remark.Text))))
+        {
+            var step = $"<td class=\"step\">{Html.Element("i", cell.Site)} {Html.Encode(secrets.Hide(mask.Apply(cell.Text)))}";
+            html.Append("\n<tr>").AppendJoin("", actors.Select(actor => actor == cell.Actor ? step : "<td>"));
+        }
+
+        return html.Append("\n</table>\n").ToString();
+    }
+
+    private static string Explain(string actor) => actor switch
+    {
+        [RaceKnowledge.JobLetter, ..] => $"{actor}, a background job",
+        [_] => actor,
+        _ => $"{actor}, started by {actor[0]}",
+    };
+
+    private List<string> ListActors(IEnumerable<SequenceRow> remarks) =>
+        [.. _steps.Select(step => step.Actor).Concat(remarks.Select(remark => remark.From)).Distinct().Order(StringComparer.Ordinal)];
 
     private static SequenceRow ToRow(RaceStep step)
     {

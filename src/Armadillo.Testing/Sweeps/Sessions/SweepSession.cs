@@ -365,7 +365,7 @@ internal sealed class SweepSession : IAsyncDisposable
             // A message that is redelivered forever, or a transaction that stays open, may be the very defect that the invariant finds.
             Coverage.AddGap(new SweepGap(GapKind.UnfinishedRun, $"what happened after a wait had ended ({Host.Step}): {e.Message}")
             {
-                Observation = "the end of a run after which the system did not become idle",
+                Observation = "the end of a run, because the application kept working in the background",
             });
             return true;
         }

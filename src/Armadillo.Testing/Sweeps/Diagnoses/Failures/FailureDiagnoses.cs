@@ -21,7 +21,7 @@ internal static class FailureDiagnoses
 
         if (evidence.Missing.Count > 0)
         {
-            return FindStaleCache(evidence) ?? FindSeparateWrites(evidence);
+            return FindStaleCache(evidence) ?? FindUnfinishedJob(evidence) ?? FindSeparateWrites(evidence);
         }
 
         return FindRepeatedWrite(evidence) ?? (evidence.Finding is null ? FindErrorAfterCommit(evidence) : null);
@@ -123,6 +123,35 @@ internal static class FailureDiagnoses
         }
     }
 
+    /// <summary>A job commits its claim on purpose, so that others see it. One transaction around the job would hide the claim.</summary>
+    private static Diagnosis? FindUnfinishedJob(FailureEvidence evidence)
+    {
+        var wrong = new WrongRows(evidence.Finding?.Judgement.ToComplete);
+        var diagnoses =
+            from claim in ListUpdatesOfJobs(evidence.Done)
+            from end in ListUpdatesOfJobs(evidence.Missing)
+            where claim.Request.Pattern.Server == end.Request.Pattern.Server && !claim.Use.HasOtherRowsThan(end.Use)
+            where wrong.MayInclude(claim.Use.Table)
+            from column in claim.Use.Values.Keys.Where(end.Use.Values.ContainsKey)
+            where claim.Use.Values[column] != end.Use.Values[column]
+            select new Diagnosis(BugKind.UnfinishedJob, $"unfinished job in {claim.Use.Table}", claim.Request)
+            {
+                Outcome = wrong.Describe(claim.Use.Table, column) ?? $"{claim.Use.Table}.{column} never gets its final value",
+                Explanation = $"A background job set {column} with {Diagnosis.Mention(claim.Request)}. The failure came before "
+                    + $"{Diagnosis.Mention(end.Request)}, and nothing finished the job afterwards.",
+                IsSql = claim.Request.IsSql,
+                Partner = end.Request,
+            };
+        return diagnoses.FirstOrDefault();
+
+        static IEnumerable<(WireRequest Request, TableAccess Use)> ListUpdatesOfJobs(List<UsualEffect> effects) =>
+            from effect in effects
+            where effect.IsInBackground
+            from use in TableAccesses.List(effect.Request)
+            where use.Kind == TableAccessKind.Update
+            select (effect.Request, use);
+    }
+
     /// <summary>
     /// The work that a request leaves to the background is meant to be separate from it, and so is that of a job from its claim. A
     /// consumer's server is not that of its queue. What is missing there has another cause.
@@ -153,6 +182,7 @@ internal static class FailureDiagnoses
             Explanation = $"The failure came between {Diagnosis.Mention(step.Request)} and {further}{Diagnosis.Mention(missing.Request)}."
                 + (mayBeCache ? $" If that key is a cache, see {BugKind.Page}#{BugKind.StaleCache.Section} instead." : ""),
             IsSql = hasOneServer && done.Request.IsSql,
+            Fix = SeparateWriteFixes.Choose(done.Request, missing.Request, writes, mayBeCache),
             Partner = missing.Request,
         };
     }

@@ -3,10 +3,13 @@ namespace Armadillo.Testing.Sweeps.Diagnoses;
 /// <summary>A kind of bug, and its usual fix.</summary>
 /// <param name="Section">The anchor of its section in the manual.</param>
 /// <param name="SqlFix">The fix where the data is in an SQL database.</param>
-/// <param name="OtherFix">The fix for other servers, and for writes to several servers.</param>
+/// <param name="OtherFix">The fix for other servers.</param>
 internal sealed record BugKind(string Section, string SqlFix, string OtherFix)
 {
     public const string Page = "docs/fixes.md";
+
+    private const string JobFix =
+        "store a failure state when the work throws, and let the claim expire (a lease), so that the job runs again";
 
     public static BugKind LostUpdate { get; } = new(
         "lost-update",
@@ -28,6 +31,13 @@ internal sealed record BugKind(string Section, string SqlFix, string OtherFix)
         "lock a common row before the read (FOR UPDATE), or use a serializable transaction and retry it",
         "take a common lock before the read");
 
+    /// <summary>The read has missed an insert, and <c>FOR UPDATE</c> locks no row that does not exist yet.</summary>
+    public static BugKind WriteSkewOfNewRows { get; } = WriteSkew with
+    {
+        SqlFix = "add a unique index on what must not repeat and retry when it is violated, or use a serializable transaction and retry it",
+        OtherFix = "add a unique key on what must not repeat and retry when it is violated, or take a common lock before the read",
+    };
+
     public static BugKind StaleCache { get; } = new(
         "stale-cache",
         "put the version of the row into the key instead of evicting; an expiry only limits how long the value is stale",
@@ -41,7 +51,9 @@ internal sealed record BugKind(string Section, string SqlFix, string OtherFix)
     public static BugKind SeparateWrites { get; } = new(
         "writes-without-one-transaction",
         "make the writes in one transaction (one SaveChanges, or BeginTransaction)",
-        "make the writes in one transaction, or store the later ones in an outbox that a job delivers");
+        "make the writes in one transaction or script of that server");
+
+    public static BugKind UnfinishedJob { get; } = new("unfinished-job", JobFix, JobFix);
 
     public static BugKind ErrorAfterCommit { get; } = new(
         "error-after-the-commit",

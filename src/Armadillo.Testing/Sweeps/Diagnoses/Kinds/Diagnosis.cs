@@ -18,6 +18,9 @@ internal sealed record Diagnosis(BugKind Kind, string Title, WireRequest Step)
     /// <summary>Whether all requests that take part go to one SQL database.</summary>
     public required bool IsSql { get; init; }
 
+    /// <summary>How to fix it. Default: the usual fix of its kind.</summary>
+    public string Fix { get => field ?? (IsSql ? Kind.SqlFix : Kind.OtherFix); init; }
+
     /// <summary>The other request that makes the bug, such as the read before <see cref="Step"/>; null for none.</summary>
     public WireRequest? Partner { get; init; }
 
@@ -55,7 +58,7 @@ internal sealed record Diagnosis(BugKind Kind, string Title, WireRequest Step)
     {
         var place = actionName is null ? "" : $" in {actionName}";
         message.Insert(0, $"{char.ToUpperInvariant(Title[0])}{Title[1..]}{place}: {Outcome}\n");
-        message.Append("\n\n").Append(Explanation).Append("\nFix: ").Append(IsSql ? Kind.SqlFix : Kind.OtherFix)
+        message.Append("\n\n").Append(Explanation).Append("\nFix: ").Append(Fix)
             .Append(".\nSee ").Append(BugKind.Page).Append('#').Append(Kind.Section).Append('.');
     }
 

@@ -125,6 +125,7 @@ internal static class ConflictRules
             Explanation = $"{write.Action} had committed {Diagnosis.Mention(committed.Request)} "
                 + $"when a conflict made {Diagnosis.Mention(write.Request)} fail.",
             IsSql = write.Request.IsSql && committed.Server == write.Server,
+            Fix = SeparateWriteFixes.Choose(committed.Request, write.Request, writes: []),
         };
     }
 }

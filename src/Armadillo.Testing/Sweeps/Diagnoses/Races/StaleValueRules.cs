@@ -58,7 +58,8 @@ internal static class StaleValueRules
             }
 
             var tables = string.Join(" and ", new[] { read.Use.Table, write.Use.Table }.Distinct().Order(StringComparer.Ordinal));
-            return new Diagnosis(BugKind.WriteSkew, $"write skew on {tables}", write.Request)
+            var kind = missed.Use.Kind == TableAccessKind.Insert ? BugKind.WriteSkewOfNewRows : BugKind.WriteSkew;
+            return new Diagnosis(kind, $"write skew on {tables}", write.Request)
             {
                 Outcome = evidence.Wrong.Describe(write.Use.Table, column) ?? "neither action saw the write of the other",
                 Explanation = $"{write.Action} and {missed.Action} each decided by a read that the other made untrue. "

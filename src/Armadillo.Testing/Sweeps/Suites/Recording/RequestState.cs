@@ -94,7 +94,7 @@ internal sealed class RequestState(IReadOnlyList<TopologyLease> leases) : IDispo
         Used = used;
         if (!_isCaptured && statements.FirstOrDefault(statement => statement.HasEffect) is { } write)
         {
-            Obstacle = $"{write.Name} came during it, and looked like a statement of the idle system";
+            Obstacle = $"{write.Name} came during it, and looked like background work of the application";
         }
     }
 

@@ -29,14 +29,22 @@ internal static class FindingText
     /// <param name="writer">Has added entries to it; null when the run writes none.</param>
     public static string Describe(FindingGroup group, AcceptedFindings accepted, EntryWriter? writer)
     {
-        var (text, shown, findings) = (new StringBuilder(), group.Shown, group.Findings);
-        if (group.Names.Count > 1)
-        {
-            text.Append("Found on:").AppendJoin("", group.Sweeps.Select(DescribePlace).Distinct().Select(place => $"\n  - {place}"));
-            text.Append("\n\nFor example, ").Append(GetTitle(shown)).Append("\n\n");
-        }
+        var places = group.Names.Count > 1 ? $"{DescribePlaces(group)}\n\n" : "";
+        return $"{places}{group.Shown.Text}\n\n{DescribeNextSteps(group, accepted, writer)}";
+    }
 
-        text.Append(shown.Text).Append("\n\nReached by: ").Append(shown.TestName).Append("\nReplay: ").Append(shown.Replay);
+    /// <summary>Lists the routes of a finding that has several, and names the one whose details follow.</summary>
+    public static string DescribePlaces(FindingGroup group)
+    {
+        var places = group.Sweeps.Select(DescribePlace).Distinct().Select(place => $"\n  - {place}");
+        return $"Found on:{string.Concat(places)}\n\nFor example, {GetTitle(group.Shown)}";
+    }
+
+    /// <summary>Says how to replay a finding, and how to accept it.</summary>
+    public static string DescribeNextSteps(FindingGroup group, AcceptedFindings accepted, EntryWriter? writer)
+    {
+        var (text, shown, findings) = (new StringBuilder(), group.Shown, group.Findings);
+        text.Append("Reached by: ").Append(shown.TestName).Append("\nReplay: ").Append(shown.Replay);
         AppendWaysOut(text, group);
         var byPresence = findings.ToLookup(finding => writer?.HasSaved(finding) == true || accepted.Contains(finding));
         AppendEntries(text, [.. byPresence[false]], these => $"To accept it, add {these} with a reason to {accepted.FilePath}:");

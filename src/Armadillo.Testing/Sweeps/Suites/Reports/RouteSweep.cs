@@ -66,7 +66,7 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
     /// <summary>The entries that have accepted a finding.</summary>
     public IReadOnlyList<AcceptedFinding> Accepted { get; init; } = [];
 
-    /// <summary>The sequence diagrams of the failed runs, as HTML.</summary>
+    /// <summary>The failed runs with their rows, their source and their fix, as HTML.</summary>
     public string Diagrams { get; init; } = "";
 
     /// <summary>What a sweep that has passed has covered.</summary>

@@ -207,12 +207,12 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
 
     private static SweepGap Describe(Call call) => new(GapKind.Endpoint, call switch
     {
-        Call.LikeHousekeeping => "before it responded, it wrote only what the idle system writes too",
+        Call.LikeHousekeeping => "before it responded, it wrote only what the application also writes in the background",
         Call.WithoutChange => "its writes changed no data",
         Call.WithoutWrite => "it wrote nothing to an observed server before it responded",
         Call.Refused => "each request to it got an error and wrote nothing",
         Call.WithoutServer => "its application uses no observed server of a fixture",
-        _ => "no test of this run has called it",
+        _ => RouteRow.Uncalled,
     });
 
     /// <param name="reached">The routes that have a row already.</param>

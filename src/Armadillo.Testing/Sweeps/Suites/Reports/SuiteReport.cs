@@ -49,6 +49,8 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
 
     public string Describe(FindingGroup finding) => FindingText.Describe(finding, accepted, Writer);
 
+    public string DescribeNextSteps(FindingGroup finding) => FindingText.DescribeNextSteps(finding, accepted, Writer);
+
     /// <summary>Returns the paragraphs about the file of accepted findings, and about what is ignored.</summary>
     public List<string> ListEntryRemarks()
     {

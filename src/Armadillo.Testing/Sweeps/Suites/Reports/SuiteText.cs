@@ -10,6 +10,10 @@ internal static class SuiteText
     private const string Limits = "The tests' own results do not count in this run, because the copies of their requests reach their "
         + "mocks. Calls to mocks are not compared, and two requests race only if one test sends both.";
 
+    /// <summary>Explains the words of the rows to a reader who does not know the manual.</summary>
+    public const string Legend = "The sweep sends copies of the tests' requests. In a race, two of them run at once, in many orders of "
+        + "their statements. For a lost response, the connection to a server breaks at one of their writes.";
+
     /// <summary>Says what has become of the requests, and what the run does not show.</summary>
     public static string DescribeLimits(SuiteReport report)
     {
@@ -55,16 +59,17 @@ internal static class SuiteText
 
     public static string Compose(SuiteReport report)
     {
-        var text = new StringBuilder(Summarize(report)).Append('\n').Append(DescribeLimits(report)).Append('\n');
+        var text = new StringBuilder(Summarize(report)).Append('\n').Append(DescribeLimits(report));
+        foreach (var (index, finding) in report.Findings.Index())
+        {
+            text.Append(CultureInfo.InvariantCulture, $"\n\n{index + 1}. {FindingText.GetTitle(finding)}\n\n{report.Describe(finding)}");
+        }
+
+        text.Append("\n\n").Append(Legend).Append('\n');
         var width = report.Rows.Select(row => row.Name.Length).DefaultIfEmpty().Max();
         foreach (var row in report.Rows)
         {
             text.Append('\n').Append($"  {RouteSweep.Describe(row.Verdict),-14}  {row.Name.PadRight(width)}  {row.Remarks}".TrimEnd());
-        }
-
-        foreach (var (index, finding) in report.Findings.Index())
-        {
-            text.Append(CultureInfo.InvariantCulture, $"\n\n{index + 1}. {FindingText.GetTitle(finding)}\n\n{report.Describe(finding)}");
         }
 
         report.ListEntryRemarks().ForEach(remark => text.Append("\n\n").Append(remark));
@@ -75,11 +80,10 @@ internal static class SuiteText
     {
         var text = new StringBuilder($"### {GitHubText.EscapeCell(Summarize(report))}\n\n");
         text.Append(GitHubText.EscapeCell(DescribeLimits(report))).Append("\n\n");
-        text.Append("| Verdict | Route | Remarks |\n|---|---|---|\n");
-        foreach (var row in report.Rows)
+        text.Append(GitHubText.EscapeCell(Legend)).Append('\n');
+        if (report.Findings.Count > 0)
         {
-            string[] cells = [RouteSweep.Describe(row.Verdict), row.Name, row.Remarks];
-            text.Append("| ").AppendJoin(" | ", cells.Select(GitHubText.EscapeCell)).Append(" |\n");
+            AppendTable(text, RowTable.OfFindings(report.Rows));
         }
 
         foreach (var finding in report.Findings)
@@ -88,6 +92,7 @@ internal static class SuiteText
                 .Append(Indent(report.Describe(finding)));
         }
 
+        RowTable.ListOthers(report.Rows).ForEach(table => AppendTable(text, table));
         report.ListEntryRemarks().ForEach(remark => text.Append("\n---\n\n").Append(Indent(remark)));
         return text.Append('\n').ToString();
 
@@ -112,6 +117,19 @@ internal static class SuiteText
             ? $"\nAn entry of {accepted.FilePath} describes that, but has no reason."
             : "";
         return $"The sweep of this test's requests has found:{string.Concat(lines)}{unreviewed}\n{details}";
+    }
+
+    private static void AppendTable(StringBuilder text, RowTable table)
+    {
+        text.Append(table.IsFolded ? $"\n<details><summary>{table.Heading}</summary>" : $"\n#### {table.Heading}")
+            .Append("\n\n| Verdict | Route | ").Append(table.Column).Append(" |\n|---|---|---|\n");
+        foreach (var row in table.Rows)
+        {
+            string[] cells = [RouteSweep.Describe(row.Verdict), row.Name, table.Describe(row)];
+            text.Append("| ").AppendJoin(" | ", cells.Select(GitHubText.EscapeCell)).Append(" |\n");
+        }
+
+        text.Append(table.IsFolded ? "\n</details>\n" : "");
     }
 
     private static string Count(SuiteReport report)

@@ -91,7 +91,7 @@ internal sealed class TestSweep(string id, TestRequests requests, TestSelection 
         }
         else if (suite.Ledger.Includes(others))
         {
-            suite.Ledger.Add(RouteSweep.LeftOut([others], new SweepGap(GapKind.Endpoint, "no introspection has listed them")));
+            suite.Ledger.Add(RouteSweep.LeftOut([others], new SweepGap(GapKind.Endpoint, "the endpoint does not list its mutations")));
         }
     }
 }

@@ -79,7 +79,7 @@ internal sealed class CopyComparison
         var differing = _statements.Where(statement => differences.Contains(statement.Shape)).ToList();
         if (differing.Count == 0)
         {
-            return _hiddenEffects is [var hidden, ..] ? $"its {hidden.Name} cannot be told from that of the idle system" : null;
+            return _hiddenEffects is [var hidden, ..] ? $"its {hidden.Name} looks like background work of the application" : null;
         }
 
         if (differing.FindAll(statement => !_copy.HasSent(statement.Shape)) is [_, ..] missing)

@@ -17,7 +17,7 @@ internal static class PassEvidence
         List<SweepGap> gaps = [.. summary.Gaps.Where(gap => Concerns(gap, requests))];
         foreach (var effect in effects.Where(effect => !summary.RegularEffects.Contains(effect.Shape)))
         {
-            gaps.Add(new SweepGap(GapKind.Copy, $"not all of its undisturbed runs have {effect.Name} as their own write"));
+            gaps.Add(new SweepGap(GapKind.Copy, $"only some of its copies were seen to send {effect.Name}"));
         }
 
         // A copy that is turned away changes nothing, so all runs pass once the copies have used something up.

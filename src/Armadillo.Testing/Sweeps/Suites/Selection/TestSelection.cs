@@ -258,7 +258,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
 
         if (!pair.IsLikeOriginals)
         {
-            return [new SweepGap(GapKind.Request, "they cannot both do what they did in their test from the data before either")];
+            return [new SweepGap(GapKind.Request, "they cannot race: from the same data, one no longer does what it did in the test")];
         }
 
         await selection.SweepOnceAsync(pair.Kind, () => SweepAsync([SweepKinds.Races], pair.Origin, pair.Requests, pair.FirstRuns[0]))

@@ -68,10 +68,13 @@ internal sealed class BlindSpotList
             };
         }
 
-        foreach (var table in UnmovedReferences.Find(allowed).GroupBy(reference => reference.Table, reference => reference.Field))
+        if (UnmovedReferences.Find(allowed).ToList() is [_, ..] references)
         {
-            var text = $"references to new rows of {table.Key} that have no foreign key, because its sequence was not moved";
-            yield return new SweepGap(GapKind.Data, text) { Subjects = [.. table.Distinct()] };
+            var fields = references.Select(reference => reference.Field).Distinct().Order(StringComparer.Ordinal).ToList();
+            var tables = references.Select(reference => reference.Table).Distinct().Order(StringComparer.Ordinal);
+            var text = $"whether the number in {string.Join(" and ", fields)} is the id of the right new row of "
+                + $"{string.Join(" or ", tables)}, because no foreign key links them";
+            yield return new SweepGap(GapKind.Data, text) { Subjects = fields };
         }
 
         foreach (var (name, server) in _effects.OrderBy(effect => effect.Name, StringComparer.Ordinal))

@@ -4,6 +4,18 @@ using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
+/// <summary>A value of a row, such as <c>points=5</c>, and whether the row is wrong because of it.</summary>
+internal sealed record DifferenceCell(string Text, bool Differs);
+
+/// <summary>A row that only one of two results has, or a remark about such rows.</summary>
+/// <param name="Label">Names the result; empty for a remark.</param>
+/// <param name="Text">Where the row is, or the remark.</param>
+/// <param name="Cells">Its values; null when it is no row.</param>
+internal sealed record DifferenceLine(string Label, string Text, IReadOnlyList<DifferenceCell>? Cells = null)
+{
+    public string Content => Cells is null ? Text : $"{Text} ({string.Join(", ", Cells.Select(cell => cell.Text))})";
+}
+
 /// <summary>Writes the rows in which two results differ, one on each line.</summary>
 /// <param name="differences">The rows.</param>
 /// <param name="writeOrder">The tables in the order in which the run has written them, in lower case. Parents come before children.</param>
@@ -19,47 +31,56 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
     private const int ContextLength = 20;
 
     private const int MaxPlainNumberLength = 4;
+    private const string Both = "in both";
 
     private readonly Dictionary<bool, Dictionary<string, int>> _numbers = new() { [true] = [], [false] = [] };
 
-    public List<string> ListLines(string expectedLabel, string seenLabel)
+    /// <summary>Returns the lines as text, with their labels in one column.</summary>
+    public static IEnumerable<string> Align(IReadOnlyList<DifferenceLine> lines)
     {
-        const string Both = "in both";
-        var width = Math.Max(Both.Length, Math.Max(expectedLabel.Length, seenLabel.Length));
+        var width = lines.Select(line => line.Label.Length).DefaultIfEmpty().Max();
+        return lines.Select(line => line.Label.Length == 0 ? $"  {line.Content}" : $"  {line.Label.PadRight(width)}  {line.Content}");
+    }
+
+    public List<string> ListLines(string expectedLabel, string seenLabel) => [.. Align(List(expectedLabel, seenLabel))];
+
+    public List<DifferenceLine> List(string expectedLabel, string seenLabel)
+    {
         var tables = SelectRows().GroupBy(row => row.Row.Table.Name).OrderBy(GetPosition).ThenBy(table => table.Key, StringComparer.Ordinal)
             .Select(table => table.ToList()).ToList();
         var rowsPerSide = Math.Max(MinRowsPerSide, MaxRows / tables.Sum(table => table.DistinctBy(row => row.IsExpected).Count()));
-        var lines = new List<string>();
+        var lines = new List<DifferenceLine>();
         var shownCount = 0;
         foreach (var table in tables.Take(MaxRows))
         {
             var expected = Format(table, isExpected: true, rowsPerSide);
             var seen = Format(table, isExpected: false, rowsPerSide);
             shownCount += expected.Count + seen.Count;
-            var common = table[0].IsAboutReferences ? expected.Intersect(seen).ToList() : [];
-            common.ForEach(row => Add(Both, row));
-            expected.FindAll(row => !common.Contains(row)).ForEach(row => Add(expectedLabel, row));
-            seen.FindAll(row => !common.Contains(row)).ForEach(row => Add(seenLabel, row));
+            var comparable = table[0].IsAboutReferences ? seen : [];
+            var common = expected.IntersectBy(comparable.Select(row => row.Content), row => row.Content).ToList();
+            lines.AddRange(common.Select(row => row with { Label = Both }));
+            lines.AddRange(expected.Where(IsOwn).Select(row => row with { Label = expectedLabel }));
+            lines.AddRange(seen.Where(IsOwn).Select(row => row with { Label = seenLabel }));
+
+            bool IsOwn(DifferenceLine row) => !common.Exists(other => other.Content == row.Content);
         }
 
         if (tables.Sum(table => table.Count) - shownCount is > 0 and var rest)
         {
-            lines.Add($"  and {SweepText.Count(rest, "further row")}");
+            lines.Add(new DifferenceLine("", $"and {SweepText.Count(rest, "further row")}"));
         }
 
         if (differences.TrueForAll(row => row.IsExpected == differences[0].IsExpected))
         {
-            Add(differences[0].IsExpected ? seenLabel : expectedLabel, "no such change");
+            lines.Add(new DifferenceLine(differences[0].IsExpected ? seenLabel : expectedLabel, "no such change"));
         }
 
         if (differences[0].IsAboutReferences)
         {
-            lines.Add("  The rows are the same, but their generated values (*1, *2) link them differently.");
+            lines.Add(new DifferenceLine("", "The rows are the same, but their generated values (*1, *2) link them differently."));
         }
 
         return lines;
-
-        void Add(string label, string row) => lines.Add($"  {label.PadRight(width)}  {row}");
     }
 
     /// <summary>Names a table by its schema or server too, if another one among the differences has the same name.</summary>
@@ -101,7 +122,7 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
         return position < 0 ? writeOrder.Count : position;
     }
 
-    private List<string> Format(List<RowDifference> table, bool isExpected, int count)
+    private List<DifferenceLine> Format(List<RowDifference> table, bool isExpected, int count)
     {
         var differing = DifferingFields.Find(table).ToHashSet();
         var opposite = table.FindAll(row => row.IsExpected != isExpected).ConvertAll(row => row.Masked);
@@ -109,19 +130,35 @@ internal sealed partial class DifferenceTable(List<RowDifference> differences, L
         return [.. rows.Select(row => Format(row, differing, opposite))];
     }
 
-    private string Format(RowDifference row, HashSet<string> differing, List<MaskedRow> opposite)
+    private DifferenceLine Format(RowDifference row, HashSet<string> differing, List<MaskedRow> opposite)
     {
+        // Without a row on the other side, all columns differ. Of a changed record, those that were changed tell the most.
         var cells = row.Masked.Cells;
-        var important = cells.OrderBy(cell => !IsImportant(cell)).Take(MaxFields).ToHashSet();
-        var texts = cells.Where(important.Contains).Select(cell =>
+        HashSet<string> changed = row.Row.Counterpart is null ? [] : [.. row.Row.ListChangedFields()];
+        var important = cells.OrderBy(cell => !Differs(cell)).ThenBy(cell => !differing.Contains(cell.Name))
+            .ThenBy(cell => !changed.Contains(cell.Field.Name)).Take(MaxFields).ToHashSet();
+        var shown = cells.Where(important.Contains).Select(cell =>
         {
             var other = opposite.Select(candidate => candidate.Find(cell.Name)).OfType<MaskedCell>()
                 .MaxBy(found => found.Text == cell.Text ? -1 : cell.Text.AsSpan().CommonPrefixLength(found.Text));
-            return Format(cell, other, row.IsExpected);
-        });
-        return $"{Describe(row.Row)} ({string.Join(", ", texts)}{(cells.Count > MaxFields ? ", …" : "")})";
+            return new DifferenceCell(Format(cell, other, row.IsExpected), Differs(cell));
+        }).ToList();
+        if (cells.Count > MaxFields)
+        {
+            shown.Add(new DifferenceCell("…", Differs: false));
+        }
 
-        bool IsImportant(MaskedCell cell) => row.IsAboutReferences ? cell.Symbols.Count > 0 : differing.Contains(cell.Name);
+        return new DifferenceLine("", Describe(row.Row), shown);
+
+        bool Differs(MaskedCell cell)
+        {
+            if (row.IsAboutReferences)
+            {
+                return cell.Symbols.Count > 0;
+            }
+
+            return differing.Contains(cell.Name) && (opposite.Count > 0 || changed.Contains(cell.Field.Name));
+        }
     }
 
     private string Format(MaskedCell cell, MaskedCell? other, bool isExpected)

@@ -7,7 +7,7 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <param name="message">One sentence about the finding.</param>
 /// <param name="judgement">The judgement.</param>
 /// <param name="seen">The result of the run.</param>
-/// <param name="details">The differing rows and the advice, one on each line.</param>
+/// <param name="details">The remarks and the advice, one on each line.</param>
 internal sealed class FindingException(string message, Judgement judgement, RunResult seen, List<string> details) : Exception(message)
 {
     public SweepFindings Level => judgement.Level;
@@ -15,6 +15,15 @@ internal sealed class FindingException(string message, Judgement judgement, RunR
     public Judgement Judgement => judgement;
 
     public RunResult Seen => seen;
+
+    /// <summary>Says which result is the expected one in <see cref="Differences"/>.</summary>
+    public string Comparison { get; init; } = "";
+
+    public IReadOnlyList<DifferenceLine> Differences { get; init; } = [];
+
+    public IReadOnlyList<ServerException> Exceptions { get; init; } = [];
+
+    public IReadOnlyList<string> Remarks => details;
 
     /// <summary>How the same run breaks the option <c>Invariant</c>. That remains if a control explains the finding.</summary>
     public Exception? InvariantFailure { get; set; }
@@ -49,10 +58,10 @@ internal sealed class FindingException(string message, Judgement judgement, RunR
 
     public void AppendDetails(StringBuilder text)
     {
-        details.ForEach(line => text.Append("\n  ").Append(line));
-        if (NeedsRetry)
+        IEnumerable<string> table = Differences.Count == 0 ? [] : DifferenceTable.Align(Differences).Prepend($"{Comparison}:");
+        foreach (var line in table.Concat(Remarks).Concat(Exceptions.SelectMany(exception => exception.Lines)))
         {
-            text.Append("\n  When the request was sent again, it completed its work.");
+            text.Append("\n  ").Append(line);
         }
     }
 }

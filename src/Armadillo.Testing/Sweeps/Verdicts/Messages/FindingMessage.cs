@@ -18,13 +18,6 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
     public FindingException ToException(AllowedResults allowed, SecretMask mask, bool namesOptions = true)
     {
         var details = new List<string>();
-        if (judgement.Differences.Count > 0)
-        {
-            var writeOrder = seen.Requests.SelectMany(logged => logged.Request.Footprint?.Writes ?? []).Distinct().ToList();
-            details.Add($"Compared with {DescribeNearest()}:");
-            details.AddRange(new DifferenceTable(judgement.Differences, writeOrder, mask).ListLines("expected", "but found"));
-        }
-
         var missing = judgement.ToComplete.Where(difference => difference.IsExpected).Select(difference => difference.Row.Subject);
         if (judgement.Level == SweepFindings.WrongData && judgement.Nearest.Order.Length == 0 && missing.Any())
         {
@@ -35,7 +28,17 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
         details.AddRange(calls.ListRemarks());
         details.AddRange(judgement.Disallowed.Select(acceptance => $"The option {nameof(SweepOptions.Disallow)} rejects {acceptance}"));
         details.AddRange(namesOptions ? calls.ListAdvice(Options).Concat(ListAdvice(allowed)) : []);
-        return new FindingException(Summarize(), judgement, seen, details);
+        var exceptions = seen.Outcomes.Select((outcome, index) =>
+            ServerException.Find(outcome, IsRace ? $"{SweepActions.GetLetter(index)}" : "the caller", mask));
+        var writeOrder = seen.Requests.SelectMany(logged => logged.Request.Footprint?.Writes ?? []).Distinct().ToList();
+        return new FindingException(Summarize(), judgement, seen, details)
+        {
+            Comparison = $"Compared with {DescribeNearest()}",
+            Differences = judgement.Differences.Count == 0
+                ? []
+                : new DifferenceTable(judgement.Differences, writeOrder, mask).List("expected", "but found"),
+            Exceptions = [.. exceptions.OfType<ServerException>()],
+        };
     }
 
     private IEnumerable<string> ListAdvice(AllowedResults allowed)

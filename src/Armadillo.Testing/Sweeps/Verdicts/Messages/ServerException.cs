@@ -50,10 +50,10 @@ internal sealed record ServerException(IReadOnlyList<string> Lines, SourceLocati
         return new ServerException(lines, location);
     }
 
-    private static StackFrame[] ListFrames(Exception exception, bool needsLines = false) =>
+    private static System.Diagnostics.StackFrame[] ListFrames(Exception exception, bool needsLines = false) =>
         new StackTrace(exception, needsLines).GetFrames();
 
-    private static bool IsOfApplication(StackFrame frame) =>
+    private static bool IsOfApplication(System.Diagnostics.StackFrame frame) =>
         frame.GetMethod() is { } method && _owners.Get(method.Module.Assembly) == AssemblyOwner.Application;
 
     /// <summary>A trace ends at the frame that has caught its exception.</summary>

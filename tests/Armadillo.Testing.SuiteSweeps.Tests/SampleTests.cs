@@ -40,10 +40,10 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
                 "passed | POST /orders/{id}/cancel",
                 "passed | POST /orders/{id}/cancel + POST /orders/{id}/ship",
                 "passed | POST /orders/{id}/ship",
-                "partly swept | POST /members + POST /vouchers/{code}/redeem | not covered: whether the number",
+                "partly swept | POST /members + POST /vouchers/{code}/redeem | not covered: whether the ids of new rows",
                 "not swept | DELETE /members/{id} | each request to it got an error and wrote nothing",
             ],
-            run.Rows.Select(row => RemoveChance(row).Split(" in ")[0]));
+            run.Rows.Select(row => RemoveChance(row).Split(" in credits ")[0]));
     }
 
     [Fact]

@@ -231,7 +231,7 @@ public sealed class ToleranceTests
 
         Assert.Empty(Specification.Of(run => Order(run, copy: 1)).Summarize(Order(3, copy: 1)).NotCovered);
         Assert.Equal(
-            ["whether the number in audit.note is the id of the right new row of orders, because no foreign key links them"],
+            ["whether the ids of new rows in orders are copied correctly to responses and to columns without a foreign key"],
             Specification.Of(run => Order(run, copy: run)).Summarize(Order(3, copy: 3)).NotCovered);
     }
 

@@ -58,14 +58,16 @@ internal sealed class FindingCard(FailedRun run, Exception failure, Lead lead, F
         return $"<tr>{Element("th", line.Label)}{Element("td", line.Text)}<td><code>{string.Join(", ", cells)}</code></td></tr>\n";
     }
 
-    /// <summary>The lines of the bug come before those of the other writes.</summary>
+    /// <summary>The lines of the bug come before those of the other writes. Without a kind, the last step of each actor may tell.</summary>
     private IEnumerable<SourceLocation> ListLocations()
     {
         WireRequest?[] requests = [lead.Diagnosis?.Step ?? lead.Step, lead.Diagnosis?.Partner];
         var sites = requests.Select(request => request?.Site).OfType<CallSite>().ToList();
         var thrown = (_finding?.Exceptions ?? []).Select(exception => exception.Location);
         var writes = run.Rows.Where(row => row.Style != RowStyle.Plain).Select(row => row.Request?.Site?.Main);
-        return sites.Select(site => site.Main).Concat(sites.Select(site => site.Sender)).Concat(thrown).Concat(writes)
+        var ends = run.Rows.Where(row => lead.Diagnosis is null && row.Request is not null)
+            .GroupBy(row => row.From, (_, rows) => rows.Last().Request!.Site?.Sender);
+        return sites.Select(site => site.Main).Concat(sites.Select(site => site.Sender)).Concat(thrown).Concat(writes).Concat(ends)
             .OfType<SourceLocation>();
     }
 

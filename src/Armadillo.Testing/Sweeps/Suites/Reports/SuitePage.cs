@@ -26,8 +26,8 @@ internal static class SuitePage
           .Passed { color: light-dark(#1a7f37, #57c271); } .Accepted, .PartlySwept { color: var(--accent); }
           .NotSwept { color: var(--soft); } .fix { padding: 6px 10px; border-left: 3px solid var(--accent); background: var(--panel); }
           table { width: 100%; border-collapse: collapse; table-layout: fixed; }
-          th, td { padding: 4px 10px 4px 0; border-bottom: 1px solid var(--line); text-align: left; vertical-align: top; }
-          .routes th:first-child { width: 135px; } .routes th:nth-child(2) { width: 42%; } .rows th { width: 85px; }
+          th, td { padding: 4px 10px 4px 0; border-bottom: 1px solid var(--line); text-align: left; vertical-align: baseline; }
+          .routes th:first-child { width: 135px; } .routes th:nth-child(2) { width: 42%; } .rows th { width: 95px; }
           .rows td:nth-child(2) { width: 24%; } .race th, .race td { padding: 4px 8px; border: 1px solid var(--line); }
           .step { background: var(--panel); } .step i { display: block; color: var(--soft); font-style: normal; }
           pre, .step { font: 12.5px/1.4 ui-monospace, "DejaVu Sans Mono", monospace; }

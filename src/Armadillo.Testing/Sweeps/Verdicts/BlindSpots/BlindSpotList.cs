@@ -70,11 +70,10 @@ internal sealed class BlindSpotList
 
         if (UnmovedReferences.Find(allowed).ToList() is [_, ..] references)
         {
-            var fields = references.Select(reference => reference.Field).Distinct().Order(StringComparer.Ordinal).ToList();
-            var tables = references.Select(reference => reference.Table).Distinct().Order(StringComparer.Ordinal);
-            var text = $"whether the number in {string.Join(" and ", fields)} is the id of the right new row of "
-                + $"{string.Join(" or ", tables)}, because no foreign key links them";
-            yield return new SweepGap(GapKind.Data, text) { Subjects = fields };
+            // The text names no field, because a field may contain such a number by chance.
+            var tables = string.Join(" and ", references.Select(reference => reference.Table).Distinct().Order(StringComparer.Ordinal));
+            var text = $"whether the ids of new rows in {tables} are copied correctly to responses and to columns without a foreign key";
+            yield return new SweepGap(GapKind.Data, text) { Subjects = [.. references.Select(reference => reference.Field).Distinct()] };
         }
 
         foreach (var (name, server) in _effects.OrderBy(effect => effect.Name, StringComparer.Ordinal))

@@ -93,7 +93,7 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
 
     [Fact]
     public void A_diagram_calls_the_application_by_its_name() =>
-        Assert.Matches(@"(?s)Club\.Web loses its connection.*class=""name""[^>]*>Club\.Web<", run.Page);
+        Assert.Matches(@"(?s)class=""name""[^>]*>Club\.Web<.*Club\.Web loses its connection", run.Page);
 
     [Fact]
     public void Only_the_tests_that_have_reached_a_finding_fail() =>

@@ -27,7 +27,7 @@ internal static class SuitePage
           .NotSwept { color: var(--soft); } .fix { padding: 6px 10px; border-left: 3px solid var(--accent); background: var(--panel); }
           table { width: 100%; border-collapse: collapse; table-layout: fixed; }
           th, td { padding: 4px 10px 4px 0; border-bottom: 1px solid var(--line); text-align: left; vertical-align: baseline; }
-          .routes th:first-child { width: 135px; } .routes th:nth-child(2) { width: 42%; } .rows th { width: 95px; }
+          .routes th:first-child { width: 155px; } .routes th:nth-child(2) { width: 42%; } .rows th { width: 95px; }
           .rows td:nth-child(2) { width: 24%; } .race th, .race td { padding: 4px 8px; border: 1px solid var(--line); }
           .step { background: var(--panel); } .step i { display: block; color: var(--soft); font-style: normal; }
           pre, .step { font: 12.5px/1.4 ui-monospace, "DejaVu Sans Mono", monospace; }
@@ -45,10 +45,10 @@ internal static class SuitePage
     {
         var page = new StringBuilder(Head);
         AppendHeader(page, report);
-        var described = new HashSet<string>();
+        var others = RowTable.ListOthers(report.Rows);
         if (report.Findings.Count > 0)
         {
-            page.Append(DrawTable(RowTable.OfFindings(report.Rows), report, described));
+            page.Append(DrawTable(RowTable.OfFindings(report.Rows), report, later: others));
         }
 
         foreach (var (index, finding) in report.Findings.Index())
@@ -57,7 +57,7 @@ internal static class SuitePage
         }
 
         report.ListEntryRemarks().ForEach(remark => page.Append(Html.Element("pre", remark, "next")).Append('\n'));
-        RowTable.ListOthers(report.Rows).ForEach(table => page.Append(DrawTable(table, report, described)));
+        page.AppendJoin("", others.Select((table, index) => DrawTable(table, report, later: others[(index + 1)..])));
         return page.Append("</html>\n").ToString();
     }
 
@@ -104,9 +104,10 @@ internal static class SuitePage
 
     /// <param name="table">The table.</param>
     /// <param name="report">The report.</param>
-    /// <param name="described">The rows whose other sweeps an earlier table shows.</param>
-    private static string DrawTable(RowTable table, SuiteReport report, HashSet<string> described)
+    /// <param name="later">The tables after it. A row's other sweeps go into its last table, so no gap is in a finding's cell.</param>
+    private static string DrawTable(RowTable table, SuiteReport report, List<RowTable> later)
     {
+        var repeated = later.SelectMany(other => other.Rows).Select(row => row.Name).ToHashSet();
         var html = new StringBuilder($"<table class=\"routes\">\n<tr><th>Verdict<th>Route<th>{table.Column}\n");
         foreach (var row in table.Rows)
         {
@@ -114,7 +115,7 @@ internal static class SuitePage
             var index = report.Findings.FindIndex(finding => finding.Sweeps.Any(sweep => ReferenceEquals(sweep, row.Sweeps[0])));
             html.Append("<tr><td>").Append(DrawBadge(row.Verdict)).Append("<td>")
                 .Append(index < 0 ? route : $"<a href=\"#sweep-{index}\">{route}</a>").Append("<td>")
-                .Append(Html.Encode(table.Describe(row))).Append(described.Add(row.Name) ? DrawOtherSweeps(row) : "").Append('\n');
+                .Append(Html.Encode(table.Describe(row))).Append(repeated.Contains(row.Name) ? "" : DrawOtherSweeps(row)).Append('\n');
         }
 
         html.Append("</table>\n");

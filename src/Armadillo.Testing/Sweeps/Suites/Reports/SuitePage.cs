@@ -23,7 +23,7 @@ internal static class SuitePage
           section { margin-top: 18px; padding: 14px 16px; border: 1px solid var(--line); border-radius: 8px; }
           .badge { display: inline-block; margin: 2px 6px 2px 0; padding: 1px 9px; border: 1px solid; border-radius: 12px;
             color: var(--bad); font-size: 13px; font-weight: 600; white-space: nowrap; }
-          .Passed { color: light-dark(#1a7f37, #57c271); } .Accepted, .PartlySwept { color: var(--accent); }
+          .Passed { color: light-dark(#1a7f37, #57c271); } .NeedsRetry, .Accepted, .PartlySwept { color: var(--accent); }
           .NotSwept { color: var(--soft); } .fix { padding: 6px 10px; border-left: 3px solid var(--accent); background: var(--panel); }
           table { width: 100%; border-collapse: collapse; table-layout: fixed; }
           th, td { padding: 4px 10px 4px 0; border-bottom: 1px solid var(--line); text-align: left; vertical-align: baseline; }

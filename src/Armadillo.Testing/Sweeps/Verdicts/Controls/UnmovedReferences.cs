@@ -29,6 +29,7 @@ internal static partial class UnmovedReferences
             where tables.Count > 0 && row.Kind != RowKind.Removed
             from field in row.Fields.Except(row.Counterpart ?? [])
             where field.Value is not null && keys.FindDeclared(row, field) is null && !masks.FollowsKey(row, field)
+            where !Guid.TryParse(field.Value, out _)
             from table in tables
             where Number().Matches(field.Value!).Any(number => keys.FindUnmoved(table.QualifiedName, number.Value) is not null)
             select new UnmovedReference(table.Name, row.Source, $"{row.Table.Name}.{field.Column}");

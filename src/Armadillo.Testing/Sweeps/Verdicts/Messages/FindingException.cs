@@ -23,7 +23,7 @@ internal sealed class FindingException(string message, Judgement judgement, RunR
 
     public IReadOnlyList<ServerException> Exceptions { get; init; } = [];
 
-    public IReadOnlyList<string> Remarks => details;
+    public IReadOnlyList<string> Remarks => NeedsRetry ? [.. details, "When the request was sent again, it completed its work."] : details;
 
     /// <summary>How the same run breaks the option <c>Invariant</c>. That remains if a control explains the finding.</summary>
     public Exception? InvariantFailure { get; set; }

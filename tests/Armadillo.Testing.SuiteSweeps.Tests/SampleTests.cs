@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Armadillo.Testing.Commands;
 
 namespace Armadillo.Testing.SuiteSweeps.Tests;
@@ -15,10 +16,8 @@ public class SampleRun() : SweptRun(Sample, "races,lost-responses")
 }
 
 /// <summary>Sweeps the sample, an xUnit v2 suite with two parallel classes.</summary>
-public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
+public sealed partial class SampleTests(SampleRun run) : IClassFixture<SampleRun>
 {
-    private const string KeyOrder = "tolerated: new rows that got their ids or times in another order (KeyOrder)";
-
     [Fact]
     public void The_planted_bugs_are_reported_first_and_nothing_on_the_correct_routes()
     {
@@ -31,7 +30,7 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
                 "passed | POST /courses/{id}/bookings",
                 "passed | POST /courses/{id}/bookings + POST /courses/{id}/bookings",
                 "passed | POST /courses/{id}/bookings + POST /members",
-                "passed | POST /members",
+                "passed | POST /members | tolerated UnsentCall",
                 "passed | POST /members + POST /members",
                 "passed | PUT /members/{id}/name",
                 "passed | PUT /members/{id}/newsletter",
@@ -121,9 +120,21 @@ public sealed class SampleTests(SampleRun run) : IClassFixture<SampleRun>
     public void Entries_that_are_no_longer_needed_are_reported() =>
         Assert.Matches(@"no longer needed:\n.*POST /members.*\n.*POST /gone.*\n\n.*were not checked.*\n.*POST /orders", run.Output);
 
-    /// <summary>In a free run, two members may get their ids and their times in opposite orders.</summary>
-    private static string RemoveChance(string row) => row.Replace($" | {KeyOrder}", "", StringComparison.Ordinal)
-        .Replace($"; {KeyOrder}", "", StringComparison.Ordinal);
+    /// <summary>
+    /// Shortens the tolerances to their names. In a free run, two members may get their ids, times and mails in opposite orders.
+    /// </summary>
+    private static string RemoveChance(string row)
+    {
+        var names = Tolerance().Matches(row).Select(match => match.Groups[1].Value)
+            .Where(name => !name.EndsWith("Order", StringComparison.Ordinal));
+        return Tolerated().Replace(row, "") + string.Concat(names.Select(name => $" | tolerated {name}"));
+    }
+
+    [GeneratedRegex(@"(?<=tolerated: .*)\((\w+)\)")]
+    private static partial Regex Tolerance();
+
+    [GeneratedRegex(@"( \| (\(also: )?|; )tolerated: .*")]
+    private static partial Regex Tolerated();
 
     private static IEnumerable<string> ListUnneededEntries(SweptRun swept) => swept.Output.Split('\n')
         .SkipWhile(line => !line.EndsWith("no longer needed:", StringComparison.Ordinal)).Skip(1).TakeWhile(line => line.Length > 0);

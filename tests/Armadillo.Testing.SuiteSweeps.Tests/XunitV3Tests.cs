@@ -51,6 +51,17 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
     public void Requests_are_swept_across_fixtures_when_refused_and_when_sent_at_once(string row) => AssertRowBeginsWith(row);
 
     [Fact]
+    public void A_mail_that_a_race_sends_twice_to_a_fake_is_found()
+    {
+        AssertRowBeginsWith("wrong data | POST /guests/invite | race with its copy");
+        Assert.Contains("SendEmailAsync to IEmailSender has a request too many", run.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_response_that_mixes_old_and_new_data_is_found() =>
+        AssertRowBeginsWith("wrong response | GET /guests + POST /guests/invite | race of two requests");
+
+    [Fact]
     public void A_later_test_gets_no_data_of_a_sweep() =>
         Assert.Equal(["Failed", "Passed"], run.GetOutcomes("OnMariaDb.Visits").Order(StringComparer.Ordinal));
 

@@ -80,6 +80,8 @@ public sealed class OwnStatementTests
     {
         public bool IsOutOfTime => false;
 
+        public TimeSpan? TimeLeft => null;
+
         public Task<IReadOnlyList<CopyRun>> SendAsync(RecordedRequest origin, IReadOnlyList<RecordedRequest> order) =>
             Task.FromResult<IReadOnlyList<CopyRun>>([.. order.Select(_ => copy)]);
 

@@ -67,6 +67,38 @@ public sealed class SelectionTests
     }
 
     [Fact]
+    public async Task A_reader_races_once_against_a_write_to_what_it_reads_twice()
+    {
+        await _run.AddTestAsync(_bank, Record(Overview), Record(Deposit), Record(Overview), Record(Balance), Record(Comment));
+
+        Assert.Equal([Deposit, Comment, $"{Overview} + {Deposit}"], _bank.Swept);
+        Assert.Contains($"passed | {Overview} + {Deposit}", _run.Rows);
+        Assert.Equal(new RequestCounts(Covered: 2, WithoutWrite: 3), _run.Ledger.Counts);
+    }
+
+    [Fact]
+    public async Task A_reader_whose_race_proves_nothing_gets_no_row()
+    {
+        _bank.AfterPass = sweep => sweep.Routes.Count == 1 ? sweep : sweep with { WasThrottled = true };
+        await _run.AddTestAsync(_bank, Record(Deposit), Record(Overview), Record(Upload));
+
+        Assert.Equal([$"passed | {Deposit}", $"not swept | {Upload} | it is a stream"], _run.Rows);
+    }
+
+    [Theory]
+    [InlineData(5, $"not swept | {Bonus} + {Deposit} | {TestSelection.TimeWasKept}")]
+    [InlineData(9, $"wrong data | {Bonus} + {Deposit} | race of two requests")]
+    public async Task A_pair_runs_only_if_the_time_limit_leaves_enough_for_the_routes_without_a_sweep(int minutes, string row)
+    {
+        _run.Ledger.AddEndpoints([Deposit, Bonus, Comment, Withdraw, Plan, Redeem]);
+        _bank.TimeLeft = TimeSpan.FromMinutes(minutes);
+        await _run.AddTestAsync(_bank, Record(Deposit), Record(Bonus), Record(Comment));
+
+        Assert.Equal([Deposit, Bonus, Comment], _bank.Swept.Take(3));
+        Assert.Contains(row, _run.Rows);
+    }
+
+    [Fact]
     public async Task A_copy_keeps_its_user_when_the_test_has_gone_on_as_another()
     {
         var request = Record(Comment);

@@ -27,6 +27,8 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
     public const string Upload = "POST /upload";
     public const string Plan = "POST /plan";
     public const string Search = "POST /search";
+    public const string Balance = "GET /balance";
+    public const string Overview = "GET /overview";
     public const string Untested = "DELETE /account";
     public const string UnreadColumn = "the values of plans.period that the driver cannot read";
     public const int Amount = 10;
@@ -38,6 +40,9 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
     public static IReadOnlyList<string> Called { get; } = [Withdraw, Deposit, Bonus, Comment, Redeem, Upload, Plan, Search];
 
     public bool IsOutOfTime { get; set; }
+
+    /// <summary>Each sweep takes a minute of it.</summary>
+    public TimeSpan? TimeLeft { get; set; }
 
     /// <summary>Whom the authentication signs in at the moment. A copy that keeps its user ignores that.</summary>
     public string User { get; set; } = "ann";
@@ -64,6 +69,7 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
         var request = new RecordedRequest(call.Route, Handle(call, User, isCopy: false))
         {
             Fingerprint = $"{call} {User}",
+            IsSafeMethod = call.Route is Balance or Overview,
             Obstacle = call.Route == Upload ? "it is a stream" : null,
         };
         _sent[request] = new Sent(call, before);
@@ -82,6 +88,7 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
     {
         var sweep = new RouteSweep([.. requests.Select(request => request.Route)], kind, RouteVerdict.Passed, "");
         Swept.Add(sweep.Name);
+        TimeLeft -= TimeSpan.FromMinutes(1);
         if (kind == SweepKinds.Races && HasRace(_sent[origin].Before, _sent[requests[0]].Call, _sent[requests[^1]].Call))
         {
             return Task.FromResult<IReadOnlyList<RouteSweep>>(
@@ -152,7 +159,8 @@ internal sealed class SimulatedBank(int balance) : ISweepRunner
             Deposit => Change(Amount, [Statement("UPDATE", "accounts", $"{account} + {Amount}")]),
             Bonus => Change(1, [read, Statement("UPDATE", "accounts", $"{account} to {present + 1}")]),
             Redeem when isCopy => new CopyRun("404", user, []),
-            Search => new CopyRun("200", user, [read]),
+            Search or Balance => new CopyRun("200", user, [read]),
+            Overview => new CopyRun("200", user, [read, read]),
             Plan => Add("plans"),
             Redeem => Add("codes"),
             Upload => Add("files"),

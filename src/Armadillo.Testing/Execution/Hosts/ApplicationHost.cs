@@ -80,6 +80,20 @@ internal sealed partial class ApplicationHost
         }
     }
 
+    /// <summary>Returns a service that this library has added; null when there is none, or the application has been disposed.</summary>
+    public T? FindService<T>()
+        where T : class
+    {
+        try
+        {
+            return _host.TryGetTarget(out var host) ? host.Services.GetService<T>() : null;
+        }
+        catch (ObjectDisposedException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Returns whether these are its services, or a scope of them.</summary>
     public bool Owns(IServiceProvider services)
     {

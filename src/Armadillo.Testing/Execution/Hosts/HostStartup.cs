@@ -56,6 +56,11 @@ internal sealed class HostStartup(List<IStartupWatcher> watchers) : IHostedLifec
             {
                 startup.Join(services);
             }
+
+            if (container.GetType() == typeof(ServiceCollection))
+            {
+                found.ForEach(watcher => watcher.OnConfigured((ServiceCollection)container));
+            }
         });
     }
 

@@ -24,6 +24,11 @@ internal interface IStartupWatcher
     {
     }
 
+    /// <summary>Called within <c>Build</c> when all services are registered, unless the application has another container.</summary>
+    void OnConfigured(IServiceCollection services)
+    {
+    }
+
     /// <summary>Called before the first hosted service is stopped.</summary>
     Task OnStoppingAsync(ApplicationHost host) => Task.CompletedTask;
 }

@@ -63,4 +63,10 @@ public enum SweepTolerances
 
     /// <summary>Calls such as <c>GET</c> differ, or one that <see cref="SweepOptions.SafeToRepeat"/> names was sent again.</summary>
     SafeCall = 1 << 17,
+
+    /// <summary>In the sweep of a suite, the caller got an error after the data was stored, and a fake got none of its calls.</summary>
+    UnsentCall = 1 << 18,
+
+    /// <summary>In the sweep of a suite, the calls to a fake differ, and the difference cannot be judged.</summary>
+    UncomparedCall = 1 << 19,
 }

@@ -47,6 +47,9 @@ internal sealed class SweepHost(
     /// <summary>The name of the application in the test process that sends all requests; null when the test may send some.</summary>
     public string? ApplicationName { get; init; }
 
+    /// <summary>Gets the calls to the fakes of a suite; null for other sweeps.</summary>
+    public FakeCallLog? Fakes { get; init; }
+
     public SweepCost Cost { get; init; } = new();
 
     /// <summary>What the sweep is doing, as its last line of progress says.</summary>

@@ -28,6 +28,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     private readonly SweepSelection _selection;
     private readonly SuitePublisher _publisher;
     private readonly IDisposable _watch;
+    private readonly TestCode _testCode = new();
     private readonly ConcurrentDictionary<TestScope, TestSweep> _tests = [];
 
     /// <summary>What each application sends while it is idle, by its name, its hosted services and its servers.</summary>
@@ -62,7 +63,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     public void BeginTest(TestScope scope, TestIdentity test)
     {
         // A file of accepted findings that cannot be used fails the tests before any time is spent.
-        var runner = new RequestRunner(_publisher, Ledger, () => _publisher.Clock.Elapsed >= _timeLimit);
+        var runner = new RequestRunner(_publisher, Ledger, () => _timeLimit - _publisher.Clock.Elapsed);
         var requests = new TestRequests(scope, test, Ledger, ListFixtures);
         _tests[scope] = new TestSweep(test.Id, requests, new TestSelection(_selection, test, runner), runner);
     }
@@ -120,6 +121,8 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     void IStartupWatcher.OnConfiguring(IServiceCollection services, Func<ApplicationHost?> getHost) =>
         CaptureAssembly.AddMiddleware(
             services, passAsync => getHost() is { } host ? ObserveAsync(host, services, passAsync) : Task.CompletedTask);
+
+    void IStartupWatcher.OnConfigured(IServiceCollection services) => FakeRegistrations.Wrap(services, _testCode);
 
     async Task IStartupWatcher.OnStoppingAsync(ApplicationHost host)
     {

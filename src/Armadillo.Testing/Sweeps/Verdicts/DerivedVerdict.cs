@@ -56,6 +56,7 @@ internal sealed class DerivedVerdict
     public Task ReadStartAsync(DateTimeOffset resetTime)
     {
         _previous = null;
+        _host.Fakes?.BeginRun();
         return Reader.ReadStartAsync(resetTime);
     }
 
@@ -210,6 +211,11 @@ internal sealed class DerivedVerdict
     public SweepSummary Summarize()
     {
         Reader.ListExcluded().ToList().ForEach(_coverage.AddGap);
+        foreach (var gap in _host.Fakes?.Gaps.Where(gap => !Ignored.Covers(gap.Service)) ?? [])
+        {
+            Summary.AddNotCompared(GapKind.Traffic, gap.Text);
+        }
+
         return Summary.Complete(Allowed!, _coverage.Gaps);
     }
 
@@ -229,6 +235,12 @@ internal sealed class DerivedVerdict
 
         Summary.BlindSpots.AddRequests(result);
         var rows = result.Rows.Select(_calls.WithIdempotencyKey).Concat(SentRows.ListSafeCalls(run.Requests));
+        if (_host.Fakes is { } fakes)
+        {
+            rows = rows.Concat(fakes.Read().Select(SentRows.Read));
+            result = result with { FakeGaps = [.. fakes.Gaps] };
+        }
+
         return Ignored.Apply(result with { Rows = [.. rows], IsRepeated = run.IsRepeated });
     }
 }

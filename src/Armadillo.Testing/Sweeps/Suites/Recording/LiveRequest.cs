@@ -67,7 +67,7 @@ internal sealed class LiveRequest : RecordedRequest
     }
 
     public Task<CopyResult> SendAsync(CancellationToken cancellationToken) =>
-        RunAsync(() => Captured.SendAsync(KeepsUser, cancellationToken));
+        RunAsync(() => FakeCallLog.FollowAsync(() => Captured.SendAsync(KeepsUser, cancellationToken)));
 
     /// <summary>Calls the application, which gets nothing of the caller's execution context, as under a server.</summary>
     public Task<T> RunAsync<T>(Func<Task<T>> callAsync)

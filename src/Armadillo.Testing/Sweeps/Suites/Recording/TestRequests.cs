@@ -119,7 +119,7 @@ internal sealed class TestRequests(
         {
             _isDisposed = true;
             _writers.ForEach(request => request.State.Dispose());
-            _waiting.ForEach(request => LeaveOut(request.Captured, "it was sent after its test had ended", onlyIfUnsafe: false));
+            _waiting.ForEach(request => LeaveOut(request.Captured, "it was sent after its test had ended", request.OnlyReads));
         }
     }
 
@@ -182,10 +182,13 @@ internal sealed class TestRequests(
         var statements = IgnoredWrites.Remove(traffic.Statements, statement => ledger.Ignored.CoversWrites(statement.Request));
         var original = new RequestRun(captured.Status.ToString(CultureInfo.InvariantCulture), captured.User, statements)
         {
+            HasIgnoredWrites = statements.Count < traffic.Statements.Count,
             HousekeepingEffects = traffic.HousekeepingEffects.FindAll(statement => !ledger.Ignored.CoversWrites(statement.Request)),
             DataBefore = state.ServerWithoutCheckpoint is null ? new Dictionary<DataColumn, string>() : state.Digest,
         };
         var isRefused = captured.Status is >= 400 and < 500;
+        var mayRace = captured is { Status: < 400, Obstacle: null } && traffic.Statements.Count > 0
+            && ledger.Sweeps.Contains(SweepKinds.Races);
         if (!ledger.Includes(LiveRequest.NameRoute(captured)) && !original.HasEffect)
         {
             ledger.AddUnselected();
@@ -202,7 +205,7 @@ internal sealed class TestRequests(
         {
             LeaveOut(captured, captured.Obstacle ?? "it was still running when its test went on", onlyIfUnsafe: false);
         }
-        else if (!original.HasEffect && (captured.Route is null || (LiveRequest.HasSafeMethod(captured) && !isRefused)))
+        else if (!original.HasEffect && (captured.Route is null || (LiveRequest.HasSafeMethod(captured) && !isRefused && !mayRace)))
         {
             ledger.AddWithoutWrite(captured.Route, original.Status);
         }
@@ -241,7 +244,7 @@ internal sealed class TestRequests(
         {
             if (_isDisposed)
             {
-                LeaveOut(request.Captured, "it was sent after its test had ended", onlyIfUnsafe: false);
+                LeaveOut(request.Captured, "it was sent after its test had ended", request.OnlyReads);
                 return false;
             }
 

@@ -46,6 +46,7 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
         WithoutServer,
         Refused,
         WithoutWrite,
+        WithIgnoredWrites,
         WithoutChange,
         LikeHousekeeping,
     }
@@ -115,6 +116,9 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     /// <summary>Adds a request that has written what was there already.</summary>
     public void AddWithoutChange(string route) => AddCall(route, Call.WithoutChange);
 
+    /// <summary>Adds a request that has written only what the setting <c>SweepIgnore</c> covers.</summary>
+    public void AddWithIgnoredWrites(string route) => AddCall(route, Call.WithIgnoredWrites);
+
     /// <summary>Adds a request whose only effects cannot be told from those of the idle system.</summary>
     public void AddLikeHousekeeping(string route) => AddCall(route, Call.LikeHousekeeping);
 
@@ -159,6 +163,16 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
         {
             var swept = _sweeps.Concat(_omissions.Values).SelectMany(sweep => sweep.Routes);
             return [.. _endpoints.Select(endpoint => endpoint.Route).Union(swept).Union(_routesOfOtherShards)];
+        }
+    }
+
+    /// <summary>Returns how many declared routes of this run have no row of their own yet.</summary>
+    public int CountUnreachedRoutes()
+    {
+        lock (_lock)
+        {
+            var reached = _sweeps.Concat(_omissions.Values).Where(sweep => sweep.Routes.Count == 1).Select(sweep => sweep.Name);
+            return ListUnreached([.. reached]).Count();
         }
     }
 
@@ -209,6 +223,7 @@ internal sealed class SuiteLedger(ArmadilloOptions options)
     {
         Call.LikeHousekeeping => "before it responded, it wrote only what the application also writes in the background",
         Call.WithoutChange => "its writes changed no data",
+        Call.WithIgnoredWrites => "it wrote only what SweepIgnore names",
         Call.WithoutWrite => "it wrote nothing to an observed server before it responded",
         Call.Refused => "each request to it got an error and wrote nothing",
         Call.WithoutServer => "its application uses no observed server of a fixture",

@@ -28,6 +28,8 @@ internal static class ToleranceText
         SweepTolerances.Headers => "other HTTP or message headers",
         SweepTolerances.KeyOrder => "new rows that got their ids or times in another order",
         SweepTolerances.SafeCall => "differences in calls that change nothing, such as GET",
+        SweepTolerances.UnsentCall => "that a fake is not called when the response to the commit is lost, and the caller gets an error",
+        SweepTolerances.UncomparedCall => "calls to a fake that cannot be judged",
         _ => "a difference",
     };
 }

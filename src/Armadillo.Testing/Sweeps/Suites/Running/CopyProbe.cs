@@ -76,6 +76,7 @@ internal sealed class CopyProbe
         await reader.ReadStartAsync(TimeProvider.System.GetUtcNow()).ConfigureAwait(false);
         connections.Take(housekeeping);
         connections.FirstRequest = ApplicationThreads.NextRequest;
+        _host.Fakes?.BeginRun();
 
         // A copy that throws has no user, and its status shows that it differs.
         var user = request.Original.User;
@@ -109,6 +110,7 @@ internal sealed class CopyProbe
             Response = compared.Responses[0]!.Fields,
             AreChangesKnown = _coverage.Gaps.Concat(reader.ListExcluded()).All(_ignored.Covers),
             MayReadAnything = statements.Exists(MayReadAnything),
+            FakeCalls = _host.Fakes?.Read().FindAll(call => !_ignored.Covers(call.Service)) ?? [],
         };
 
         async Task<HttpResponseMessage> SendAsync(CancellationToken cancellationToken)

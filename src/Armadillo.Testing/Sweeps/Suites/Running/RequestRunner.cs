@@ -7,14 +7,16 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <summary>Sends and sweeps the copies of one test's requests, each with all the fixtures that its application uses.</summary>
 /// <param name="publisher">Has the accepted findings, and the count for the lines of progress.</param>
 /// <param name="ledger">Has the settings of the verdicts.</param>
-/// <param name="isOutOfTime">Returns whether the setting <c>SweepTimeLimit</c> has passed.</param>
-internal sealed class RequestRunner(SuitePublisher publisher, SuiteLedger ledger, Func<bool> isOutOfTime) : ISweepRunner
+/// <param name="getTimeLeft">Returns what is left of the setting <c>SweepTimeLimit</c>; null without a limit.</param>
+internal sealed class RequestRunner(SuitePublisher publisher, SuiteLedger ledger, Func<TimeSpan?> getTimeLeft) : ISweepRunner
 {
     private readonly List<LiveRequest> _requests = [];
     private readonly AcceptedFindings _accepted = publisher.Accepted;
     private SecretMask? _mask;
 
-    public bool IsOutOfTime => isOutOfTime();
+    public TimeSpan? TimeLeft => getTimeLeft();
+
+    public bool IsOutOfTime => TimeLeft <= TimeSpan.Zero;
 
     /// <summary>Learns the requests whose secrets must stay out of the report.</summary>
     public void Add(IEnumerable<LiveRequest> requests)
@@ -23,22 +25,24 @@ internal sealed class RequestRunner(SuitePublisher publisher, SuiteLedger ledger
         _mask = null;
     }
 
-    public Task<IReadOnlyList<CopyRun>> SendAsync(RecordedRequest origin, IReadOnlyList<RecordedRequest> order)
+    public async Task<IReadOnlyList<CopyRun>> SendAsync(RecordedRequest origin, IReadOnlyList<RecordedRequest> order)
     {
         var (first, requests) = ((LiveRequest)origin, order.Cast<LiveRequest>().ToList());
-        return new CopyProbe(CreateHost(first, requests), first, ledger.Ignored).SendAsync(requests);
+        using var fakes = WatchFakes(requests);
+        return await new CopyProbe(CreateHost(first, requests, fakes), first, ledger.Ignored).SendAsync(requests).ConfigureAwait(false);
     }
 
     public Task WaitForNextSecondAsync() => Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System);
 
-    public Task<IReadOnlyList<RouteSweep>> SweepAsync(string kind, RecordedRequest origin, IReadOnlyList<RecordedRequest> requests)
+    public async Task<IReadOnlyList<RouteSweep>> SweepAsync(string kind, RecordedRequest origin, IReadOnlyList<RecordedRequest> requests)
     {
         var (first, swept) = ((LiveRequest)origin, requests.Cast<LiveRequest>().ToList());
-        var host = CreateHost(first, swept, publisher.CountSoFar);
+        using var fakes = WatchFakes(swept);
+        var host = CreateHost(first, swept, fakes, publisher.CountSoFar);
 
         // A row may hold the secret of any request before. The topology keeps them, so only those of a test that is swept are added.
-        host.Topology.Parts.Secrets.Add(ListSecrets());
-        return new RequestSweep(host, first.State.IsQuiet, _accepted, ledger).RunAsync(kind, swept);
+        host.Topology.Parts.Secrets.Add(ListSecrets().Concat(swept.SelectMany(request => RequestSecrets.Find(request.Captured))));
+        return await new RequestSweep(host, first.State.IsQuiet, _accepted, ledger).RunAsync(kind, swept).ConfigureAwait(false);
     }
 
     public string HideSecrets(string text)
@@ -84,7 +88,10 @@ internal sealed class RequestRunner(SuitePublisher publisher, SuiteLedger ledger
         }
     }
 
-    private SweepHost CreateHost(LiveRequest origin, List<LiveRequest> requests, string? countSoFar = null)
+    private static FakeCallLog WatchFakes(List<LiveRequest> requests) =>
+        new(requests.Select(request => request.Host.FindService<ApplicationFakes>()).OfType<ApplicationFakes>().Distinct());
+
+    private SweepHost CreateHost(LiveRequest origin, List<LiveRequest> requests, FakeCallLog? fakes = null, string? countSoFar = null)
     {
         var states = requests.Append(origin).Select(request => request.State).ToList();
         var leases = origin.State.Leases.Where(lease => states.Exists(state => state.Used.Contains(lease))).ToList();
@@ -98,6 +105,7 @@ internal sealed class RequestRunner(SuitePublisher publisher, SuiteLedger ledger
             Arrange = null,
             NamesOptions = false,
             CountSoFar = countSoFar,
+            Fakes = fakes,
             Cost = publisher.Cost,
             ActionName = string.Join(" and ", requests.Select(request => request.Route)),
             ApplicationName = requests.Select(request => request.Host.Name).Distinct().ToList() is [var name] ? name : "the application",
@@ -108,6 +116,8 @@ internal sealed class RequestRunner(SuitePublisher publisher, SuiteLedger ledger
     private IEnumerable<string> ListSecrets()
     {
         var earlier = _requests.FindLast(request => request.Previous is not null)?.ListEarlier() ?? [];
-        return _requests.Union(earlier).SelectMany(request => RequestSecrets.Find(request.Captured));
+
+        // A reader has stored nothing, and its query may name a column, which a mask would change in the entries of findings.
+        return _requests.Where(request => !request.OnlyReads).Union(earlier).SelectMany(request => RequestSecrets.Find(request.Captured));
     }
 }

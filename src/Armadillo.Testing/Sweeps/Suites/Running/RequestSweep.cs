@@ -79,6 +79,11 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
         return findings.HasFlag(SweepFindings.WrongResponse) ? RouteVerdict.WrongResponse : RouteVerdict.ServerError;
     }
 
+    private static string? NameWrongCall(List<FindingException> findings) =>
+        findings.SelectMany(finding => finding.Judgement.Differences).FirstOrDefault() is { Row: { IsCallToFake: true } call }
+            ? $"call to {call.Server}.{call.Delivery!.Name} that does not match the data"
+            : null;
+
     private Func<CancellationToken, Task> CreateAction(LiveRequest request) => token => SendAsync(request, token);
 
     private async Task<HttpResponseMessage> SendAsync(LiveRequest request, CancellationToken cancellationToken)
@@ -163,7 +168,7 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
             IsWarning = isWarning,
             Text = report.Message,
             Cause = report.Cause,
-            Title = report.Title,
+            Title = report.Title ?? NameWrongCall(findings),
             Location = report.Location,
             Findings = isWarning ? [] : [.. findings.Select(finding => ToEntry(sweep, finding)).Distinct()],
             Accepted = [.. _used],

@@ -12,6 +12,9 @@ internal sealed partial record CopyRun(string Status, string User, IReadOnlyList
     /// <summary>The records that it has changed, and the messages and calls that it has sent.</summary>
     public IReadOnlyList<ResultRow> Changes { get; init; } = [];
 
+    /// <summary>The commands that it has given to fakes. They do not make it a writer.</summary>
+    public IReadOnlyList<FakeCall> FakeCalls { get; init; } = [];
+
     /// <summary>The fields of its response.</summary>
     public IReadOnlyList<Field> Response { get; init; } = [];
 
@@ -43,7 +46,8 @@ internal sealed partial record CopyRun(string Status, string User, IReadOnlyList
     {
         var statements = Statements.Where(statement => !statement.Request.IsUnreadable)
             .Select(statement => $"{statement.Shape}: {Classify(statement.Response)}");
-        var lines = statements.Concat(Changes.Select(Describe)).CountBy(line => line)
+        var calls = FakeCalls.Select(call => $"{call.Service}.{call.Method}");
+        var lines = statements.Concat(Changes.Select(Describe)).Concat(calls).CountBy(line => line)
             .Select(line => line.Value == 1 ? line.Key : $"{line.Key}, several times").Order(StringComparer.Ordinal);
         return $"{Status} {AreChangesKnown}\n{string.Join('\n', lines)}";
     }

@@ -6,6 +6,9 @@ internal interface ISweepRunner
     /// <summary>Whether the setting <c>SweepTimeLimit</c> has passed.</summary>
     bool IsOutOfTime { get; }
 
+    /// <summary>What is left of that limit; null without one.</summary>
+    TimeSpan? TimeLeft { get; }
+
     /// <summary>Restores the data before a request, and sends undisturbed copies one after the other.</summary>
     /// <param name="origin">The request whose data is restored.</param>
     /// <param name="order">The requests to send.</param>

@@ -9,9 +9,10 @@ internal static class OwnStatements
     public static RequestRun OfOriginal(RequestRun original, CopyRun copy)
     {
         var statements = IgnoredWrites.Remove(original.Statements, statement => copy.IgnoredShapes.Contains(statement.Shape));
+        var hasIgnoredWrites = original.HasIgnoredWrites || statements.Count < original.Statements.Count;
         var repeated = ListShapes(copy);
         statements.RemoveAll(statement => statement.IsBackground && !repeated.Contains(statement.Shape));
-        return original with { Statements = statements };
+        return original with { Statements = statements, HasIgnoredWrites = hasIgnoredWrites };
     }
 
     /// <summary>What follows a message is the work of its consumer, for which only a copy waits.</summary>

@@ -9,6 +9,9 @@ internal record RequestRun(string Status, string User, IReadOnlyList<LoggedReque
     /// <summary>The effects that were left out of the statements, because the idle system has them too.</summary>
     public IReadOnlyList<LoggedRequest> HousekeepingEffects { get; init; } = [];
 
+    /// <summary>Whether writes were left out of the statements, because the setting <c>SweepIgnore</c> covers them.</summary>
+    public bool HasIgnoredWrites { get; init; }
+
     /// <summary>A digest of each column before it. It is empty when checkpoints guarantee the same data.</summary>
     public IReadOnlyDictionary<DataColumn, string> DataBefore { get; init; } = new Dictionary<DataColumn, string>();
 
@@ -44,6 +47,9 @@ internal class RecordedRequest(string route, RequestRun original)
 
     /// <summary>Whether it might write from other data. A link that confirms something is a <c>GET</c>, and may be refused too.</summary>
     public bool MayWrite => !IsSafeMethod || Original.Status is ['4', _, _];
+
+    /// <summary>Whether it is kept only to race against the writers of what it reads.</summary>
+    public bool OnlyReads => !MayWrite && !Original.HasEffect;
 
     /// <summary>Why it cannot be sent again from the data before it; null when it can.</summary>
     public string? Obstacle { get; init; }

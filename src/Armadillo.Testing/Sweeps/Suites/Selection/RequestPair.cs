@@ -34,6 +34,9 @@ internal sealed class RequestPair
     /// <summary>Whether each request does what it did in its test, in at least one order.</summary>
     public bool IsLikeOriginals => _members.TrueForAll(member => member.IsLikeOriginal);
 
+    /// <summary>Whether one request writes in no order, and takes part for the sake of its response.</summary>
+    public bool HasReader { get; private init; }
+
     /// <summary>Whether neither request needs the other to come first.</summary>
     private bool AreRivals => _members.TrueForAll(member => member.First.HasWritten);
 
@@ -80,13 +83,26 @@ internal sealed class RequestPair
             backward = await runner.SendAsync(origin, [later.Request, earlier.Request]).ConfigureAwait(false);
         }
 
-        if (!later.IsWriter && !backward[0].HasWritten && earlier.IsLikeOriginal(backward[1]))
+        // A reader may send more statements after the write, as its test has seen it do, or before it, as when that deletes its record.
+        var hasReader = !later.IsWriter && !backward[0].HasWritten && earlier.IsLikeOriginal(backward[1]);
+        if (hasReader && !MaySeeMixedData(backward[0]) && !MaySeeMixedData(later.Request.Original))
         {
             return null;
         }
 
         var forward = await runner.SendAsync(origin, [earlier.Request, later.Request]).ConfigureAwait(false);
-        return new RequestPair(origin, new Member(earlier, forward[0], backward[1]), new Member(later, backward[0], forward[1]));
+        if (hasReader && (forward[1].HasWritten || !(MaySeeMixedData(backward[0]) || MaySeeMixedData(forward[1]))))
+        {
+            return null;
+        }
+
+        return new RequestPair(origin, new Member(earlier, forward[0], backward[1]), new Member(later, backward[0], forward[1]))
+        {
+            HasReader = hasReader,
+        };
+
+        bool MaySeeMixedData(RequestRun reader) =>
+            reader.Status is ['2' or '3', _, _] && ReaderEvidence.MaySeeMixedData(reader, backward[1], earlier.Access.Writes);
     }
 
     /// <param name="Request">One request of the pair.</param>

@@ -13,6 +13,9 @@ internal sealed class SweepSelection(SuiteLedger ledger)
     /// <summary>Whether the sweeps of each kind have come to a verdict, by the kind's digest. Nothing else of a test is kept.</summary>
     private readonly Dictionary<string, bool> _sweptKinds = [];
 
+    private readonly HashSet<string> _timedRoutes = [];
+    private TimeSpan _timeOfRoutes;
+
     public SuiteLedger Ledger => ledger;
 
     /// <summary>Shows and saves each sweep; null when nothing is published.</summary>
@@ -23,6 +26,18 @@ internal sealed class SweepSelection(SuiteLedger ledger)
 
     /// <summary>The GraphQL endpoints that have been asked for their mutations.</summary>
     public HashSet<string> IntrospectedRoutes { get; } = [];
+
+    /// <summary>What the routes without a sweep would take, if later tests called them all, and each took the mean time so far.</summary>
+    public TimeSpan TimeForOtherRoutes => _timeOfRoutes / Math.Max(_timedRoutes.Count, 1) * ledger.CountUnreachedRoutes();
+
+    /// <summary>Notes how long a writing request has taken without its pairs.</summary>
+    public void AddTime(string route, TimeSpan time)
+    {
+        _timedRoutes.Add(route);
+        _timeOfRoutes += time;
+    }
+
+    public bool HasSwept(string kind) => _sweptKinds.ContainsKey(Digest(kind));
 
     /// <summary>Sweeps a request or a pair, unless one of its kind has been swept.</summary>
     /// <param name="kind">Its kind.</param>

@@ -11,13 +11,18 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     /// <summary>A test that arranges its data with a loop of requests has too many pairs of the same two kinds to examine all.</summary>
     public const int MaxPairsOfTwoKinds = 50;
 
-    /// <summary>The requests so far that may write: those that have, and those that might from other data.</summary>
+    public const string TimeWasKept = "the rest of SweepTimeLimit was kept for the routes that had no sweep yet";
+
+    /// <summary>The requests so far that may race: those that have written, those that might from other data, and readers.</summary>
     private readonly List<ExaminedRequest> _candidates = [];
 
     /// <summary>The requests of other shards that no row of this shard has needed so far, in the order in which they were sent.</summary>
     private readonly List<RecordedRequest> _deferred = [];
 
     private readonly Dictionary<(string Earlier, string Later), int> _pairCounts = [];
+
+    /// <summary>The readers that have met each writer. A test that polls sends the same one many times.</summary>
+    private readonly HashSet<(ExaminedRequest Writer, string Fingerprint, int StatementCount)> _readings = [];
 
     public List<RouteSweep> Findings { get; } = [];
 
@@ -32,6 +37,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     /// <summary>Takes further requests of the test, in the order in which they were sent.</summary>
     public async Task AddAsync(IEnumerable<RecordedRequest> requests)
     {
+        var pairs = new List<(ExaminedRequest Earlier, ExaminedRequest Later)>();
         foreach (var request in requests)
         {
             var isOwn = Ledger.Shard.Owns(request.Route);
@@ -46,17 +52,30 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             }
 
             await ExamineDeferredAsync(request).ConfigureAwait(false);
+            var timeBefore = runner.TimeLeft;
             var examined = await ExamineAsync(request).ConfigureAwait(false);
             if (isOwn)
             {
                 await SweepAloneAsync(examined).ConfigureAwait(false);
             }
 
+            if (isOwn && examined.IsWriter && timeBefore - runner.TimeLeft is { } time)
+            {
+                selection.AddTime(request.Route, time);
+            }
+
             if (IsCandidate(examined))
             {
-                await SweepPairsAsync(examined).ConfigureAwait(false);
+                // The nearest come first, because little else has changed between them.
+                pairs.AddRange(Enumerable.Reverse(_candidates).Where(earlier => MayRace(earlier, examined)).Select(one => (one, examined)));
                 _candidates.Add(examined);
             }
+        }
+
+        // Single requests go first for the sake of the time limit. Readers go last, because their copies may fill a cache in memory.
+        foreach (var (earlier, later) in pairs.OrderBy(pair => pair.Earlier.Request.OnlyReads || pair.Later.Request.OnlyReads))
+        {
+            await SweepAndListAsync(earlier, later).ConfigureAwait(false);
         }
     }
 
@@ -65,7 +84,14 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     {
         foreach (var request in requests)
         {
-            Ledger.AddLeftOut(request.Route, HideSecrets(new SweepGap(GapKind.Request, reason)), test);
+            if (request.OnlyReads)
+            {
+                AddWithoutWrite(request);
+            }
+            else
+            {
+                Ledger.AddLeftOut(request.Route, HideSecrets(new SweepGap(GapKind.Request, reason)), test);
+            }
         }
     }
 
@@ -76,8 +102,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
         _deferred.RemoveAll(isGone);
     }
 
-    private static bool MayBePaired(RecordedRequest request) =>
-        request is { Original.HasEffect: true } or { MayWrite: true, Obstacle: null };
+    private static bool MayBePaired(RecordedRequest request) => request is { Original.HasEffect: true } or { Obstacle: null };
 
     private static List<string> ListRoutes(IEnumerable<ExaminedRequest> requests) =>
         [.. requests.Select(examined => examined.Request.Route).Order(StringComparer.Ordinal)];
@@ -97,7 +122,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     }
 
     private bool IsCandidate(ExaminedRequest examined) =>
-        SweepsRaces && (examined.MayHaveWritten || examined.Request is { MayWrite: true, Obstacle: null });
+        SweepsRaces && (examined.MayHaveWritten || examined.Request.Obstacle is null);
 
     /// <summary>Only their copies show whether two requests conflict, because a trigger or a cascade may write further tables.</summary>
     private bool MayRaceInThisShard(RecordedRequest one, RecordedRequest other) =>
@@ -155,7 +180,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
         try
         {
             var hasVerdict = hasWork && await selection
-                .SweepOnceAsync(examined.Kind, () => SweepAsync(Ledger.Sweeps, request, [examined], examined.Copies[0]))
+                .SweepOnceAsync(examined.Kind, () => SweepAsync(Ledger.Sweeps, request, [examined], examined.Copies[0], isOptional: false))
                 .ConfigureAwait(false);
             if (examined.Gap is { } gap)
             {
@@ -179,7 +204,11 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
     private void AddWithoutWrite(RecordedRequest request)
     {
         var original = request.Original;
-        if (original.Status == "202")
+        if (request.OnlyReads)
+        {
+            Ledger.AddWithoutWrite(request.Route, original.Status);
+        }
+        else if (original.Status == "202")
         {
             // The status promises work that comes later.
             Ledger.AddLeftOut(request.Route, new SweepGap(GapKind.Request, "it got 202, and wrote nothing before it responded"), test);
@@ -187,6 +216,10 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
         else if (original.Effects.Any())
         {
             Ledger.AddWithoutChange(request.Route);
+        }
+        else if (original is { HasIgnoredWrites: true, Status: ['2' or '3', ..] })
+        {
+            Ledger.AddWithIgnoredWrites(request.Route);
         }
         else if (original is { HousekeepingEffects.Count: > 0, Status: ['2' or '3', ..] })
         {
@@ -198,37 +231,39 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
         }
     }
 
-    private async Task SweepPairsAsync(ExaminedRequest later)
+    /// <summary>The race of a request with its copy stands for two equal requests.</summary>
+    private bool MayRace(ExaminedRequest earlier, ExaminedRequest later) =>
+        (earlier.MayHaveWritten || later.MayHaveWritten) && Ledger.Shard.Owns(earlier.Request.Route, later.Request.Route)
+        && earlier.Request.Fingerprint != later.Request.Fingerprint && earlier.Access.ConflictsWith(later.Access);
+
+    private async Task SweepAndListAsync(ExaminedRequest earlier, ExaminedRequest later)
     {
-        // The nearest come first, because little else has changed between them.
-        foreach (var earlier in Enumerable.Reverse(_candidates).Where(earlier => earlier.MayHaveWritten || later.MayHaveWritten))
+        // Only a request that has written has saved the data before it.
+        var (writer, other) = earlier.MayHaveWritten ? (earlier, later) : (later, earlier);
+        if (other.Request.OnlyReads && !NeedsCopies(other.Request, writer))
         {
-            if (!Ledger.Shard.Owns(earlier.Request.Route, later.Request.Route))
-            {
-                continue;
-            }
+            return;
+        }
 
-            // The race of a request with its copy stands for two equal requests.
-            if (earlier.Request.Fingerprint == later.Request.Fingerprint || !earlier.Access.ConflictsWith(later.Access))
-            {
-                continue;
-            }
+        List<SweepGap> gaps;
+        try
+        {
+            gaps = await SweepPairAsync(writer, other).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            gaps = [NoteFailure(e)];
+        }
 
-            List<SweepGap> gaps;
-            try
-            {
-                // Only a request that has written has saved the data before it.
-                var sweeping = earlier.MayHaveWritten ? SweepPairAsync(earlier, later) : SweepPairAsync(later, earlier);
-                gaps = await sweeping.ConfigureAwait(false);
-            }
-            catch (Exception e)
-            {
-                gaps = [NoteFailure(e)];
-            }
-
+        // Most readers race with nothing, so one that was not examined gets no row.
+        if (!other.Request.OnlyReads)
+        {
             gaps.ForEach(gap => Ledger.Add(RouteSweep.LeftOut(ListRoutes([earlier, later]), HideSecrets(gap)) with { Test = test }));
         }
     }
+
+    private bool NeedsCopies(RecordedRequest reader, ExaminedRequest writer) => ReaderEvidence.IsWorthCopies(reader.Original, writer)
+        && _readings.Add((writer, reader.Fingerprint, reader.Original.Statements.Count));
 
     /// <returns>What the race leaves out, or why there is none.</returns>
     private async Task<List<SweepGap>> SweepPairAsync(ExaminedRequest earlier, ExaminedRequest later)
@@ -258,21 +293,31 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
 
         if (!pair.IsLikeOriginals)
         {
-            return [new SweepGap(GapKind.Request, "they cannot race: from the same data, one no longer does what it did in the test")];
+            const string Unlike = "they cannot race: from the same data, one no longer does what it did in the test";
+            return pair.HasReader ? [] : [new SweepGap(GapKind.Request, Unlike)];
         }
 
-        await selection.SweepOnceAsync(pair.Kind, () => SweepAsync([SweepKinds.Races], pair.Origin, pair.Requests, pair.FirstRuns[0]))
+        var isOptional = pair.HasReader || later.Request.OnlyReads;
+        var kind = $"{isOptional} {pair.Kind}";
+        if (runner.TimeLeft is { } left && !selection.HasSwept(kind) && left < selection.TimeForOtherRoutes)
+        {
+            return isOptional ? [] : [new SweepGap(GapKind.Request, TimeWasKept)];
+        }
+
+        await selection
+            .SweepOnceAsync(kind, () => SweepAsync([SweepKinds.Races], pair.Origin, pair.Requests, pair.FirstRuns[0], isOptional))
             .ConfigureAwait(false);
-        return gaps;
+        return isOptional ? [] : gaps;
     }
 
     /// <param name="kinds">The sweeps.</param>
     /// <param name="origin">The request whose data each run begins with.</param>
     /// <param name="requests">One request, or a pair.</param>
     /// <param name="before">What the first of them has done from that data before the sweeps.</param>
+    /// <param name="isOptional">Whether a sweep that has found nothing is listed only if it is complete, so that it lowers no row.</param>
     /// <returns>Whether each sweep has come to a verdict.</returns>
     private async Task<bool> SweepAsync(
-        IEnumerable<string> kinds, RecordedRequest origin, IReadOnlyList<ExaminedRequest> requests, CopyRun before)
+        IEnumerable<string> kinds, RecordedRequest origin, IReadOnlyList<ExaminedRequest> requests, CopyRun before, bool isOptional)
     {
         var recorded = requests.Select(examined => examined.Request).ToList();
         var hasVerdict = true;
@@ -287,6 +332,7 @@ internal sealed class TestSelection(SweepSelection selection, TestIdentity test,
             }
 
             var results = sweeps
+                .Where(sweep => !isOptional || sweep is { Verdict: < RouteVerdict.Passed } or { HasPassed: true, Gaps: [] })
                 .Select(sweep => sweep with { Test = test, IsOfShard = !Ledger.Shard.IsWhole, Gaps = [.. sweep.Gaps.Select(HideSecrets)] })
                 .ToList();
             results.ForEach(Ledger.Add);

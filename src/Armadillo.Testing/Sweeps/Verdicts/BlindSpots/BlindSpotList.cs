@@ -61,7 +61,9 @@ internal sealed class BlindSpotList
 
         foreach (var row in allowed.IrregularRows.Select(row => row.Row).DistinctBy(row => row.Subject))
         {
-            yield return new SweepGap(GapKind.IrregularWork, $"the rows of {row.Subject} that only some undisturbed runs have")
+            // A call to a fake is always the work of the request, because those of the background leave no row.
+            var kind = row.IsCallToFake ? GapKind.Data : GapKind.IrregularWork;
+            yield return new SweepGap(kind, $"the rows of {row.Subject} that only some undisturbed runs have")
             {
                 Table = row.Table.Name,
                 Subjects = [row.Subject],

@@ -25,8 +25,11 @@ internal sealed class Judgement(AllowedResult nearest, SweepTolerances disallowe
     public bool IsExact => Level == SweepFindings.None && Accepted.Count == 0;
 
     /// <summary>The judgement with the lowest rank is reported. A changed record counts once.</summary>
-    public (SweepFindings Level, int Differences, int Accepted) Rank =>
-        (Level, Differences.Count(difference => !difference.IsOldState), Accepted.Count);
+    public (SweepFindings Level, bool IsBeyondFakes, int Differences, int Accepted) Rank => (
+        Level,
+        Differences.Exists(difference => !difference.Row.IsCallToFake),
+        Differences.Count(difference => !difference.IsOldState),
+        Accepted.Count(acceptance => acceptance.Tolerance is not (UnsentCall or UncomparedCall)));
 
     /// <returns>Whether there was anything to accept.</returns>
     public bool Accept(Acceptance? acceptance)

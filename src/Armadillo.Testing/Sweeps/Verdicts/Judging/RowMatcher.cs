@@ -10,6 +10,7 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
     private static readonly CallOrder _callOrder = new();
     private static readonly KeyOrder _keyOrder = new();
     private static readonly SafeCall _safeCall = new();
+    private static readonly UncomparedCall _uncomparedCall = new();
     private static readonly OtherHeaders _headers = new();
     private static readonly WorkAtStartup _workAtStartup = new();
 
@@ -27,7 +28,9 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
 
         if (differences.Count > 0)
         {
-            judgement.Reject(SweepFindings.WrongData, differences);
+            // Calls to fakes follow from wrong data. Leaving them out keeps the signature that such a finding has without fakes.
+            var data = differences.FindAll(difference => !difference.Row.IsCallToFake);
+            judgement.Reject(SweepFindings.WrongData, data.Count > 0 ? data : differences);
             return false;
         }
 
@@ -130,6 +133,11 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
     /// <summary>The data may refer to any attempt of a call that is safe to repeat.</summary>
     private Acceptance? ExplainLink(RowDifference call)
     {
+        if (_uncomparedCall.Explain(call, comparison) is { } uncompared)
+        {
+            return uncompared;
+        }
+
         var attempts = comparison.Seen.Rows.Where(row => row.Text == call.Masked.Text).ToList();
         var isRepeated = attempts.Count > comparison.Expected.Masked.Rows.Count(row => row.Text == call.Masked.Text);
         if (!isRepeated && !call.Row.Delivery!.IsSafe)

@@ -26,6 +26,11 @@ internal sealed class FindingMessage(Judgement judgement, RunResult seen)
 
         var calls = new CallAdvice(judgement, allowed.Masks.Apply(seen));
         details.AddRange(calls.ListRemarks());
+        if (judgement.Differences.Find(difference => difference.Row.IsCallToFake) is { Row.Server: var service })
+        {
+            details.Add($"No transaction covers a call to {service}. Make it after the write that decides, or from an outbox.");
+        }
+
         details.AddRange(judgement.Disallowed.Select(acceptance => $"The option {nameof(SweepOptions.Disallow)} rejects {acceptance}"));
         details.AddRange(namesOptions ? calls.ListAdvice(Options).Concat(ListAdvice(allowed)) : []);
         var exceptions = seen.Outcomes.Select((outcome, index) =>

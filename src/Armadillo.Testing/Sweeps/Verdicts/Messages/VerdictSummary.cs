@@ -50,7 +50,9 @@ internal sealed class VerdictSummary(IgnoreList ignored, CallRules calls)
     /// <param name="otherGaps">What the other parts of the sweep have left out.</param>
     public SweepSummary Complete(AllowedResults allowed, IEnumerable<SweepGap> otherGaps)
     {
-        List<SweepGap> gaps = [.. BlindSpots.List(allowed), .. _notCompared];
+        var uncompared = _accepted.Where(acceptance => acceptance.Tolerance is UncomparedCall)
+            .Select(acceptance => new SweepGap(GapKind.Traffic, acceptance.Reason));
+        List<SweepGap> gaps = [.. BlindSpots.List(allowed), .. _notCompared.UnionBy(uncompared, gap => gap.Text)];
         return new SweepSummary
         {
             Compared = [.. allowed.OwnRows.Select(row => row.Row.Table.Name).Distinct().Order(StringComparer.Ordinal)],

@@ -10,7 +10,7 @@ internal enum RowKind
 
     Added,
 
-    /// <summary>A published message, or a call to a stub.</summary>
+    /// <summary>A published message, or a call to a stub or a fake.</summary>
     Sent,
 
     Response,
@@ -31,6 +31,8 @@ internal sealed record ResultRow(RowKind Kind, string Server, RecordTable Table,
 
     /// <summary>How a message or a call was sent; null for other rows.</summary>
     public Delivery? Delivery { get; init; }
+
+    public bool IsCallToFake => Delivery is { Method: Delivery.MethodOfFakes };
 
     /// <summary>Is equal for rows that can be compared with each other: those of one table, or the calls to one route.</summary>
     public string Source => $"{Server} {Table.QualifiedName} {Delivery?.Name}";
@@ -82,6 +84,9 @@ internal sealed record Delivery(string Name, string? Method)
 {
     /// <summary>The field with the method and path of a call, or the destination of a message.</summary>
     public const string RequestField = "request";
+
+    /// <summary>Takes the place of an HTTP method in a call to a fake.</summary>
+    public const string MethodOfFakes = "(fake)";
 
     /// <summary>Whether it was sent after all actions had returned, so that none has waited for it.</summary>
     public bool IsLate { get; init; }

@@ -14,6 +14,9 @@ internal sealed record RunResult(IReadOnlyList<ResultRow> Rows, IReadOnlyList<Ac
     /// <summary>What the run has done to data stores without leaving a row.</summary>
     public IReadOnlyList<RowlessEffect> EffectsWithoutRows { get; init; } = [];
 
+    /// <summary>The calls to fakes that this run or an earlier one could not compare.</summary>
+    public IReadOnlyList<FakeGap> FakeGaps { get; init; } = [];
+
     /// <summary>The records before the run; none unless <c>Arrange</c> may have generated values in them.</summary>
     public ExistingRecords Existing { get; init; } = ExistingRecords.None;
 

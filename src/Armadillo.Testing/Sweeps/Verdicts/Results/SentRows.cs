@@ -5,7 +5,7 @@ using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
-/// <summary>Turns the published messages and the calls to stubs into rows. The work of an application shows in its data instead.</summary>
+/// <summary>Turns messages and the calls to stubs and fakes into rows. The work of an application shows in its data instead.</summary>
 internal static class SentRows
 {
     public const string RequestField = Delivery.RequestField;
@@ -14,6 +14,9 @@ internal static class SentRows
 
     /// <summary>Consumers recognize a copy by it, so it is compared as a field.</summary>
     private const string MessageIdHeader = "properties.message-id";
+
+    /// <summary>No parameter has a space in its name.</summary>
+    private const string MethodField = "called method";
 
     private const string Boundary = "boundary";
 
@@ -38,6 +41,16 @@ internal static class SentRows
     /// <summary>Returns the calls that should change nothing, such as those with <c>GET</c>.</summary>
     public static IEnumerable<ResultRow> ListSafeCalls(IEnumerable<LoggedRequest> requests) =>
         requests.Where(logged => IsCompared(logged) && IsSafeCall(logged)).Select(ReadCall);
+
+    /// <summary>Returns the row of a call to a fake. Its server and its table have the name of the interface.</summary>
+    public static ResultRow Read(FakeCall call)
+    {
+        List<Field> fields = [new Field(MethodField, call.Method), .. call.Arguments];
+        return new ResultRow(RowKind.Sent, call.Service, new RecordTable(call.Service, call.Service), fields)
+        {
+            Delivery = new Delivery(call.Method, Delivery.MethodOfFakes),
+        };
+    }
 
     private static bool IsSafeCall(LoggedRequest logged) => logged.Request is { Kind: RequestKind.Read, HasResponse: true };
 

@@ -29,7 +29,7 @@ internal abstract class RowTolerance(SweepTolerances name) : Tolerance(name, Swe
     public static IReadOnlyList<RowTolerance> All { get; } =
     [
         new JobRecords(), new HousekeepingRows(), new SafeCall(), new RepeatedMessage(), new IdempotencyKey(), new IdempotentMethod(),
-        new RelayedCall(), new EvictedKey(), new ClockTick(), new OccasionalRows(),
+        new RelayedCall(), new EvictedKey(), new ClockTick(), new UnsentCall(), new UncomparedCall(), new OccasionalRows(),
     ];
 
     /// <returns>Null when the tolerance does not apply.</returns>

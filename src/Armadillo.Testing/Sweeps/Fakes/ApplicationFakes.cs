@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Armadillo.Testing.Hosts;
+
+namespace Armadillo.Testing.Sweeps;
+
+/// <summary>The fakes of one application. Its tests get them as they are, and the application gets proxies that report the calls.</summary>
+/// <param name="code">Tells the tests from the application.</param>
+internal sealed class ApplicationFakes(TestCode code)
+{
+    private readonly ConditionalWeakTable<object, ConcurrentDictionary<Type, object>> _proxies = [];
+    private readonly ConcurrentDictionary<FakeGap, bool> _unwatched = [];
+    private volatile FakeCallLog? _log;
+
+    public TestCode Code => code;
+
+    /// <summary>Gets the calls while copies are sent; null at other times.</summary>
+    public FakeCallLog? Log
+    {
+        get => _log;
+        set => _log = value;
+    }
+
+    /// <summary>The methods with a result that were seen to add to a list of their fake.</summary>
+    public ConcurrentDictionary<MethodInfo, bool> KeptMethods { get; } = [];
+
+    /// <summary>The fakes without a proxy that any request may call.</summary>
+    public IEnumerable<FakeGap> Unwatched => _unwatched.Keys;
+
+    public void AddUnwatched(Type service, string reason) => _unwatched[FakeGap.Of(service, reason)] = true;
+
+    /// <param name="service">The interface that was asked for.</param>
+    /// <param name="target">What its registration has returned.</param>
+    /// <param name="obstacle">Why the interface can have no proxy; null when it can.</param>
+    public object HandOut(Type service, object? target, string? obstacle)
+    {
+        if (target is null or FakeProxy || !code.IsFake(target.GetType()) || code.FindUser() is not (var user and not ServiceUser.Test))
+        {
+            return target!;
+        }
+
+        if (target.GetType().GetInterfaces().Any(other => other != service && other.IsAssignableTo(service)))
+        {
+            obstacle ??= "the application may cast it to a derived interface";
+        }
+
+        if (obstacle is null)
+        {
+            return _proxies.GetOrCreateValue(target).GetOrAdd(service, _ => FakeProxy.Create(service, target, this));
+        }
+
+        if (FakeProxy.HasCommands(service))
+        {
+            // What the application gets before its first request, as its middleware does, it keeps.
+            if (user == ServiceUser.Singleton || ApplicationThreads.Current is { RequestCount: 0 })
+            {
+                AddUnwatched(service, obstacle);
+            }
+
+            Log?.Add(FakeGap.Of(service, obstacle));
+        }
+
+        return target;
+    }
+}

@@ -39,7 +39,8 @@ public sealed class OwnStatementTests
     [InlineData("jars", "seen", false)]
     public void An_update_is_ignored_only_with_all_of_its_columns(string pattern, string columns, bool isIgnored)
     {
-        var access = new TableAccess(TableAccessKind.Update, "people") { Columns = columns.Split(' ', StringSplitOptions.RemoveEmptyEntries) };
+        var names = columns.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var access = new TableAccess(TableAccessKind.Update, "people") { Columns = names };
         var original = new ProtocolRequest(RequestKind.Write, "UPDATE people")
         {
             ReadStatements = () => [new RequestStatement(StatementOperation.Unknown) { Tables = [access] }],

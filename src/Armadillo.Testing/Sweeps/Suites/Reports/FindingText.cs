@@ -70,7 +70,8 @@ internal static class FindingText
             var patterns = group.Sweeps.SelectMany(sweep => sweep.IgnoreOffer).Distinct().ToList();
             text.Append("\nNothing but ").AppendJoin(" and ", patterns).Append(" differs. If that is only bookkeeping, such as a log or ")
                 .Append("the time of the last visit, add this line to armadillo.json. All other data is still compared:\n  \"")
-                .Append(nameof(ArmadilloOptions.SweepIgnore)).Append("\": [").AppendJoin(", ", patterns.Select(SweepText.Quote)).Append(']');
+                .Append(nameof(ArmadilloOptions.SweepIgnore)).Append("\": [")
+                .AppendJoin(", ", patterns.Select(SweepText.Quote)).Append(']');
         }
 
         const string Setting = nameof(ArmadilloOptions.SweepCallerRepeats);

@@ -66,14 +66,15 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
             remarks.Add($"Entries could not be added to {accepted.FilePath}: {failure}");
         }
 
+        const string Ignore = nameof(ArmadilloOptions.SweepIgnore);
         if (ledger.Ignored.Matched.ToList() is [_, ..] matched)
         {
-            remarks.Add($"Because of {nameof(ArmadilloOptions.SweepIgnore)}, this was not compared: {string.Join(", ", matched)}.");
+            remarks.Add($"Because of {Ignore}, this was not compared: {string.Join(", ", matched)}.");
         }
 
         if (!isPartial && ledger.Ignored.Unmatched.ToList() is [_, ..] unmatched)
         {
-            remarks.Add($"{nameof(ArmadilloOptions.SweepIgnore)} has {string.Join(", ", unmatched)}, which nothing in this run has matched.");
+            remarks.Add($"{Ignore} has {string.Join(", ", unmatched)}, which nothing in this run has matched.");
         }
 
         return isPartial ? remarks : [.. remarks, .. Entries.ListRemarks()];

@@ -46,7 +46,7 @@ internal sealed record CausingWrite(string Key, IReadOnlyList<string> Patterns)
         };
     }
 
-    private static IEnumerable<string> ListPatterns(string table, List<RowDifference> rows)
+    private static List<string> ListPatterns(string table, List<RowDifference> rows)
     {
         if (rows.Exists(row => row.Row.Counterpart is null))
         {

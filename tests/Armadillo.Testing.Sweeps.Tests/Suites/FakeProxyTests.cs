@@ -22,6 +22,8 @@ public sealed class FakeProxyTests
         void Attach(object receipt);
     }
 
+    internal interface IBulkSender : IEmailSender;
+
     internal interface IUploads
     {
         void Save(ReadOnlySpan<byte> content);
@@ -76,6 +78,38 @@ public sealed class FakeProxyTests
         Assert.Equal(
             ["the calls to IEmailSender<String>, because it may be a disposable singleton"],
             await RecordAsync(provider, () => Task.CompletedTask));
+    }
+
+    [Fact]
+    public async Task A_fake_that_the_application_may_cast_to_another_interface_gets_no_proxy_and_is_named()
+    {
+        _services.AddSingleton<IEmailSender, BulkMailer>();
+        using var provider = Build();
+
+        Assert.IsType<BulkMailer>(Inject<IEmailSender>(provider));
+        Assert.Contains("may cast it", Assert.Single(await RecordAsync(provider, () => Task.CompletedTask)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_fake_that_a_factory_of_the_tests_passes_on_is_named()
+    {
+        _services.AddSingleton<IEmailSender, Mailer>()
+            .AddSingleton(services => Tuple.Create(services.GetRequiredService<IEmailSender>(), 1));
+        using var provider = Build();
+
+        Assert.IsType<Mailer>(provider.GetRequiredService<Tuple<IEmailSender, int>>().Item1);
+        Assert.Equal(
+            ["the calls to IEmailSender, because a factory of the tests gets it"], await RecordAsync(provider, () => Task.CompletedTask));
+    }
+
+    [Fact]
+    public void An_ignored_fake_keeps_its_registration()
+    {
+        var registration = _services.AddSingleton<IEmailSender, Mailer>()[0];
+
+        FakeRegistrations.Wrap(_services, new TestCode(), name => name == "IEmailSender");
+
+        Assert.Same(registration, _services[0]);
     }
 
     [Fact]
@@ -224,6 +258,11 @@ public sealed class FakeProxyTests
             Recipients.Add(email);
             return Task.CompletedTask;
         }
+    }
+
+    private sealed class BulkMailer : IBulkSender
+    {
+        public Task SendEmailAsync(string email, string subject, string htmlMessage) => Task.CompletedTask;
     }
 
     private sealed class DisposableMailer : IEmailSender<string>, IDisposable

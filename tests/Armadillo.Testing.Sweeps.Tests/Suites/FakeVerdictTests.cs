@@ -18,6 +18,27 @@ public sealed class FakeVerdictTests
     public void A_call_for_a_transaction_that_failed_is_wrong_data() =>
         Assert.Equal("WrongData with 500; Send to IMailer has a request too many", Sign(Run([_mail], Told(500))));
 
+    [Theory]
+    [InlineData(5, "UncomparedCall")]
+    [InlineData(15, "WrongData")]
+    [InlineData(25, "UncomparedCall")]
+    public void Only_a_call_between_the_first_write_and_the_failure_is_known_to_belong_to_the_failed_work(long time, string verdict)
+    {
+        var insert = Request("INSERT orders", "orders") with { Timestamp = 10 };
+        var commit = Request("COMMIT", "orders") with { Timestamp = 20, Fate = RequestFate.NeverArrived };
+        var call = new FakeCall("IMailer", "Send", [new Field("address", "ann")]) { Timestamp = time };
+
+        Assert.Equal(verdict, _mailsOnce.Decide(Run(SentRows.ListFakeCalls([call], [insert, commit]), Told(500))));
+    }
+
+    [Fact]
+    public void The_end_of_a_unit_of_work_may_be_missing_after_an_error()
+    {
+        var (begin, commit) = (CallFake("IUnitOfWork", "Begin", ""), CallFake("IUnitOfWork", "Commit", ""));
+
+        Assert.Equal("UnsentCall", Specification.Of(_ => Run([begin, _order, commit])).Decide(Run([begin, _order], Told(500))));
+    }
+
     [Fact]
     public void A_call_that_a_retry_repeats_is_wrong_data() => Assert.Equal("WrongData", _mailsOnce.Decide(Run([_order, _mail, _mail])));
 

@@ -41,6 +41,22 @@ public sealed class RepetitionTests
     }
 
     [Fact]
+    public void A_mark_that_has_missed_its_row_excuses_no_orphan()
+    {
+        var missed = Run([Job("running")], Told(500)).With(Lost(Update("state", "running")), Update("state", "failed"));
+
+        Assert.False(Completes(_job, missed, Run([Job("running"), Job("done")], Told(202))));
+    }
+
+    [Fact]
+    public void A_mark_before_a_response_of_success_makes_no_caller_repeat()
+    {
+        var swallowed = Run([Job("failed")], Told(200)).With(Lost(Update("state", "running")), Update("state", "failed"));
+
+        Assert.False(Completes(_job, swallowed, Run([Job("done")], Told(202))));
+    }
+
+    [Fact]
     public void A_job_that_stays_running_is_not_marked()
     {
         var stuck = Run([Job("running")], Told(202)).With(Lost(Update("state", "running")));

@@ -50,7 +50,7 @@ internal static partial class PossibleSecrets
     /// <summary>A value of a form, a connection string, XML or JSON, or that of an authorization header.</summary>
     [GeneratedRegex(
         "(?<=" + SecretNames.Ending + @"""\s?:\s?"")[^""]{8,}"
-            + "|(?<=" + SecretNames.Ending + @"[""']?\s?[=:>]\s?[""']?|\bBearer )[^&\s""'<>;,]{8,}",
+            + "|(?<=" + SecretNames.Ending + @"[""']?\s?[=:>]\s?[""']?|\bBearer |Authorization:\s?Basic )[^&\s""'<>;,]{8,}",
         SecretNames.Options)]
     private static partial Regex NamedSecret();
 

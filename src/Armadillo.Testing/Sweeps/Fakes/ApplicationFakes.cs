@@ -35,14 +35,25 @@ internal sealed class ApplicationFakes(TestCode code)
     /// <param name="obstacle">Why the interface can have no proxy; null when it can.</param>
     public object HandOut(Type service, object? target, string? obstacle)
     {
-        if (target is null or FakeProxy || !code.IsFake(target.GetType()) || code.FindUser() is not (var user and not ServiceUser.Test))
+        if (target is null or FakeProxy || !code.IsFake(target.GetType()))
         {
             return target!;
         }
 
-        if (target.GetType().GetInterfaces().Any(other => other != service && other.IsAssignableTo(service)))
+        var (user, isThroughTests) = code.FindUser();
+        if (user == ServiceUser.Test)
         {
-            obstacle ??= "the application may cast it to a derived interface";
+            return target;
+        }
+
+        if (isThroughTests)
+        {
+            obstacle ??= "a factory of the tests gets it";
+        }
+
+        if (target.GetType().GetInterfaces().Any(other => !other.IsAssignableFrom(service) && IsKnownToApplication(other)))
+        {
+            obstacle ??= "the application may cast it to another of its interfaces";
         }
 
         if (obstacle is null)
@@ -62,5 +73,8 @@ internal sealed class ApplicationFakes(TestCode code)
         }
 
         return target;
+
+        bool IsKnownToApplication(Type other) => other.IsAssignableTo(service)
+            || (!code.IsFake(other) && (other.Assembly == service.Assembly || code.IsOfUser(other.Assembly)));
     }
 }

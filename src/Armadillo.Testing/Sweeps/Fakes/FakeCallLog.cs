@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Reflection;
 using Armadillo.Testing.Records;
 
@@ -8,7 +9,11 @@ namespace Armadillo.Testing.Sweeps;
 /// <param name="Service">The name of the interface.</param>
 /// <param name="Method">The name of the method.</param>
 /// <param name="Arguments">Its arguments.</param>
-internal sealed record FakeCall(string Service, string Method, IReadOnlyList<Field> Arguments);
+internal sealed record FakeCall(string Service, string Method, IReadOnlyList<Field> Arguments)
+{
+    /// <summary>When it was given, as a timestamp of the system.</summary>
+    public long Timestamp { get; init; } = Stopwatch.GetTimestamp();
+}
 
 /// <summary>Calls to a fake that cannot be compared, or not completely.</summary>
 /// <param name="Service">The name of the interface.</param>

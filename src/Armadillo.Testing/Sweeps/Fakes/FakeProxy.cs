@@ -43,12 +43,25 @@ internal class FakeProxy : DispatchProxy
         // Only the tests' own calls teach, so that all runs of a sweep compare the same methods.
         int? count = isCommand || log is not null || method.IsSpecialName ? null : CountListedItems();
         var result = method.Invoke(_target, BindingFlags.DoNotWrapExceptions, binder: null, args, culture: null);
-        if (count is not null && CountListedItems() > count)
+        if (count is not null)
         {
-            _fakes.KeptMethods[method] = true;
+            NoteIfListed();
+            if (result is Task { IsCompleted: false } task)
+            {
+                const TaskContinuationOptions AtOnce = TaskContinuationOptions.ExecuteSynchronously;
+                _ = task.ContinueWith(_ => NoteIfListed(), CancellationToken.None, AtOnce, TaskScheduler.Default);
+            }
         }
 
         return result;
+
+        void NoteIfListed()
+        {
+            if (_fakes.Log is null && CountListedItems() > count)
+            {
+                _fakes.KeptMethods[method] = true;
+            }
+        }
     }
 
     private static IEnumerable<MethodInfo> ListMethods(Type service) =>

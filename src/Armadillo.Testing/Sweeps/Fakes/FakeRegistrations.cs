@@ -10,16 +10,23 @@ internal static class FakeRegistrations
 
     /// <param name="services">The services of an application, with those of its tests.</param>
     /// <param name="code">Tells the tests from the application.</param>
-    public static void Wrap(IServiceCollection services, TestCode code)
+    /// <param name="isIgnored">Gets the name of an interface, and returns whether its fake is left alone. Default: none is.</param>
+    public static void Wrap(IServiceCollection services, TestCode code, Predicate<string>? isIgnored = null)
     {
         var fakes = new ApplicationFakes(code);
         var registrations = services.Select(descriptor => new Registration(descriptor)).ToList();
         var parametersOfTests = registrations.Select(other => other.CreatedType).OfType<Type>()
             .Where(code.IsFake).SelectMany(type => type.GetConstructors()).SelectMany(constructor => constructor.GetParameters())
-            .Select(parameter => parameter.ParameterType).Where(type => !code.IsFake(type)).ToHashSet();
+            .Select(parameter => parameter.ParameterType).Concat(code.ListParametersOfMiddleware()).Where(type => !code.IsFake(type))
+            .ToHashSet();
         foreach (var (index, registration) in registrations.Index().Where(entry => MayBeFake(entry.Item, code)))
         {
             var service = registration.Descriptor.ServiceType;
+            if (isIgnored?.Invoke(FakeGap.Name(service)) == true)
+            {
+                continue;
+            }
+
             if (FindObstacle(registration, code) is { } obstacle)
             {
                 if (FakeProxy.HasCommands(service) && ListImplementations(registration, code).Any(code.IsFake))
@@ -49,7 +56,7 @@ internal static class FakeRegistrations
         var isOfTests = registration.Implementation is { } type
             ? code.IsFake(type)
             : code.Contains(registration.Factory!.Method.Module.Assembly);
-        if (!isOfTests || !service.IsInterface || service.ContainsGenericParameters || IsInfrastructure(service))
+        if (!isOfTests || !service.IsInterface || IsInfrastructure(service))
         {
             return false;
         }
@@ -72,6 +79,11 @@ internal static class FakeRegistrations
     private static string? FindObstacle(Registration registration, TestCode code)
     {
         var descriptor = registration.Descriptor;
+        if (descriptor.ServiceType.ContainsGenericParameters)
+        {
+            return "it is registered as an open generic type";
+        }
+
         var attributes = (registration.CreatedType?.GetConstructors() ?? []).SelectMany(constructor => constructor.GetParameters())
             .SelectMany(parameter => parameter.GetCustomAttributes(inherit: false));
         var usesKey = descriptor.IsKeyedService

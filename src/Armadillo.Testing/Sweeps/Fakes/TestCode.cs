@@ -24,6 +24,7 @@ internal sealed class TestCode
 
     private readonly AssemblyOwners _owners = new();
     private readonly ConcurrentDictionary<Assembly, bool> _areOfTests = [];
+    private List<Type>? _parametersOfMiddleware;
 
     public bool IsOfUser(Assembly assembly) => _owners.Get(assembly) == AssemblyOwner.Application;
 
@@ -38,29 +39,44 @@ internal sealed class TestCode
         .Append(service.Assembly).SelectMany(ListTypes).Where(type => type.IsClass && type.IsAssignableTo(service));
 
     /// <summary>Only the stack tells a test that will cast a service from a constructor that gets it during the same call.</summary>
-    public ServiceUser FindUser()
+    /// <returns>Who will keep the service, and whether a factory of the tests is passing it on, which may cast it.</returns>
+    public (ServiceUser User, bool IsThroughTests) FindUser()
     {
+        var (isInTests, isThroughTests) = (false, false);
         foreach (var method in new StackTrace().GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>())
         {
+            var space = method.DeclaringType?.Namespace ?? "";
+            if (isInTests && space.StartsWith("Microsoft.Extensions.DependencyInjection", StringComparison.Ordinal))
+            {
+                (isInTests, isThroughTests) = (false, true);
+            }
+
             // The container creates each singleton in that method, also when it has compiled the rest of a resolution.
             if (method.Name == "VisitRootCache")
             {
-                return ServiceUser.Singleton;
+                return (ServiceUser.Singleton, isThroughTests);
             }
 
-            if (method.DeclaringType is { } type && Contains(type.Assembly))
+            if (space.StartsWith("Microsoft.AspNetCore.", StringComparison.Ordinal))
             {
-                return ServiceUser.Test;
+                return (isInTests ? ServiceUser.Test : ServiceUser.Application, isThroughTests);
             }
 
-            if (method.DeclaringType?.Namespace?.StartsWith("Microsoft.AspNetCore.", StringComparison.Ordinal) == true)
-            {
-                return ServiceUser.Application;
-            }
+            isInTests |= method.DeclaringType is { } type && Contains(type.Assembly);
         }
 
-        return ApplicationThreads.Current is null ? ServiceUser.Test : ServiceUser.Application;
+        return (isInTests || ApplicationThreads.Current is null ? ServiceUser.Test : ServiceUser.Application, isThroughTests);
     }
+
+    /// <summary>Returns the types that the middleware of the tests gets. No registration shows such a class.</summary>
+    public IEnumerable<Type> ListParametersOfMiddleware() => _parametersOfMiddleware ??=
+    [
+        .. from type in AppDomain.CurrentDomain.GetAssemblies().Where(Contains).SelectMany(ListTypes)
+           from method in type.GetMethods().Where(method => method.Name is "Invoke" or "InvokeAsync")
+           where !type.IsAssignableTo(typeof(Delegate)) && method.GetParameters() is [{ ParameterType.Name: "HttpContext" }, ..]
+           from parameter in type.GetConstructors().Append<MethodBase>(method).SelectMany(member => member.GetParameters())
+           select parameter.ParameterType,
+    ];
 
     private static IEnumerable<Type> ListTypes(Assembly assembly)
     {

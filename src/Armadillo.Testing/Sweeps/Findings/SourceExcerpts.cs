@@ -1,12 +1,13 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using Armadillo.Testing.ContinuousIntegration;
 using Armadillo.Testing.Secrets;
 
 namespace Armadillo.Testing.Sweeps;
 
 /// <summary>Shows the lines around some call sites as HTML. A file that is not there, or has become too short, is left out.</summary>
-internal static class SourceExcerpts
+internal static partial class SourceExcerpts
 {
     private const int ContextLines = 2;
     private const int MaxLineLength = 240;
@@ -50,9 +51,13 @@ internal static class SourceExcerpts
 
     private static string Hide(string line, Func<string, string> hide)
     {
-        var text = PossibleSecrets.Hide("", hide(line));
+        var text = PossibleSecrets.Hide("", SecretLiteral().Replace(hide(line), "***"));
         return text.Length > MaxLineLength ? text[..MaxLineLength] + SecretMask.CutMark : text;
     }
+
+    /// <summary>A string that is assigned or passed to something with the name of a secret.</summary>
+    [GeneratedRegex("(?<=" + SecretNames.Ending + @"(\s*[=:]\s*|\((""[^""]*"",\s*)?)[@$]*"")[^""]{8,}(?="")", SecretNames.Options)]
+    private static partial Regex SecretLiteral();
 
     private static string[] ReadLines(SourceLocation location)
     {

@@ -122,7 +122,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
         CaptureAssembly.AddMiddleware(
             services, passAsync => getHost() is { } host ? ObserveAsync(host, services, passAsync) : Task.CompletedTask);
 
-    void IStartupWatcher.OnConfigured(IServiceCollection services) => FakeRegistrations.Wrap(services, _testCode);
+    void IStartupWatcher.OnConfigured(IServiceCollection services) => FakeRegistrations.Wrap(services, _testCode, Ledger.Ignored.Covers);
 
     async Task IStartupWatcher.OnStoppingAsync(ApplicationHost host)
     {

@@ -237,7 +237,7 @@ internal sealed class DerivedVerdict
         var rows = result.Rows.Select(_calls.WithIdempotencyKey).Concat(SentRows.ListSafeCalls(run.Requests));
         if (_host.Fakes is { } fakes)
         {
-            rows = rows.Concat(fakes.Read().Select(SentRows.Read));
+            rows = rows.Concat(SentRows.ListFakeCalls(fakes.Read(), run.Requests.FindAll(logged => !Ignored.CoversWrites(logged.Request))));
             result = result with { FakeGaps = [.. fakes.Gaps] };
         }
 

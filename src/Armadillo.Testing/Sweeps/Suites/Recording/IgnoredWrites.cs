@@ -33,6 +33,7 @@ internal static class IgnoredWrites
 
     /// <summary>
     /// Returns the shapes of the writes that the data shows to be ignored. Some mappers write all columns of a row, whichever has changed.
+    /// A copy may differ from its original in such a write, but it still races, because it can undo the change of another request.
     /// </summary>
     /// <param name="result">What a copy has changed.</param>
     /// <param name="compared">The same without what is ignored.</param>

@@ -68,16 +68,16 @@ internal static class FindingText
         if (group.Sweeps.All(sweep => sweep.IgnoreOffer.Count > 0))
         {
             var patterns = group.Sweeps.SelectMany(sweep => sweep.IgnoreOffer).Distinct().ToList();
-            text.Append("\nNothing but ").AppendJoin(" and ", patterns).Append(" differs. If that is only bookkeeping, such as a log or ")
-                .Append("the time of the last visit, add this line to armadillo.json. All other data is still compared:\n  \"")
-                .Append(nameof(ArmadilloOptions.SweepIgnore)).Append("\": [")
+            text.Append("\nNothing but ").AppendJoin(" and ", patterns).Append(" differs. If nobody relies on that, as with a log, ")
+                .Append("metrics or the time of the last visit, add this line to armadillo.json. It hides every bug there, and no other:")
+                .Append($"\n  \"{nameof(ArmadilloOptions.SweepIgnore)}\": [")
                 .AppendJoin(", ", patterns.Select(SweepText.Quote)).Append(']');
         }
 
         const string Setting = nameof(ArmadilloOptions.SweepCallerRepeats);
-        if (group.Shown.IsWarning)
+        if (group.Sweeps.All(sweep => sweep.IsWarning))
         {
-            text.Append($"\nThis is a warning, and does not fail the run, because {Setting} is set.");
+            text.Append('\n').Append(group.Shown.Warning);
         }
         else if (group.Shown.Verdict == RouteVerdict.NeedsRetry)
         {

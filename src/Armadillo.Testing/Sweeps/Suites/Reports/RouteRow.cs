@@ -32,7 +32,7 @@ internal sealed record RouteRow(string Name, IReadOnlyList<RouteSweep> Sweeps, I
 
     /// <summary>Names each kind of sweep that has found something once, with the kinds of bug.</summary>
     public string Findings =>
-        Join(Sweeps.Where(sweep => sweep.IsFinding).GroupBy(sweep => sweep.Description, sweep => sweep.Title, DescribeFindings));
+        Join(Sweeps.Where(sweep => sweep.IsFinding).GroupBy(Introduce, sweep => sweep.Title, DescribeFindings));
 
     /// <summary>Says why findings are accepted.</summary>
     public string Reasons =>
@@ -76,6 +76,8 @@ internal sealed record RouteRow(string Name, IReadOnlyList<RouteSweep> Sweeps, I
 
         return $"{description}: {string.Join(", and ", known)}{(titles.Contains(null) ? ", and a finding of no known kind" : "")}";
     }
+
+    private static string Introduce(RouteSweep finding) => finding.IsWarning ? $"{finding.Description} (a warning)" : finding.Description;
 
     private static string DescribeRefusal(string reason, IEnumerable<string> kinds) =>
         $"{string.Join(" and ", kinds.Distinct().Order(StringComparer.Ordinal)).Replace('-', ' ')} could not be checked: {reason}";

@@ -33,8 +33,10 @@ internal sealed record RouteSweep(IReadOnlyList<string> Routes, string Sweep, Ro
 
     public bool IsFinding => Verdict < RouteVerdict.Accepted;
 
-    /// <summary>Whether it is a finding that does not fail the run.</summary>
-    public bool IsWarning { get; init; }
+    /// <summary>Says why it is a finding that does not fail the run; null for any other.</summary>
+    public string? Warning { get; init; }
+
+    public bool IsWarning => Warning is not null;
 
     /// <summary>Whether it has run to its end without a new finding.</summary>
     public bool HasPassed => Verdict is RouteVerdict.Passed or RouteVerdict.Accepted;

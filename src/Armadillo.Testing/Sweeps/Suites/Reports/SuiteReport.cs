@@ -38,7 +38,7 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
     public List<FindingGroup> Findings => field ??= FindingGroup.Of(Rows.SelectMany(row => row.Sweeps));
 
     /// <summary>The findings that fail the run.</summary>
-    public IEnumerable<FindingGroup> Failures => Findings.Where(finding => !finding.Shown.IsWarning);
+    public IEnumerable<FindingGroup> Failures => Findings.Where(finding => finding.Sweeps.Any(sweep => !sweep.IsWarning));
 
     public int SweptCount => CountRoutes(sweep => sweep.Verdict != RouteVerdict.NotSwept);
 

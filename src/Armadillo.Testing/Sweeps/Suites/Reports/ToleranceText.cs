@@ -5,7 +5,9 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <summary>Says in plain words which difference a tolerance has accepted. Its name follows, to look it up in the manual.</summary>
 internal static class ToleranceText
 {
+    /// <summary>Calls that could not be compared are among the gaps of the row already.</summary>
     public static IEnumerable<string> List(SweepTolerances used) => Enum.GetValues<SweepTolerances>()
+        .Where(tolerance => tolerance != SweepTolerances.UncomparedCall)
         .Where(tolerance => (used & tolerance) != 0).Select(tolerance => $"{Describe(tolerance)} ({tolerance})");
 
     private static string Describe(SweepTolerances tolerance) => tolerance switch
@@ -28,8 +30,7 @@ internal static class ToleranceText
         SweepTolerances.Headers => "other HTTP or message headers",
         SweepTolerances.KeyOrder => "new rows that got their ids or times in another order",
         SweepTolerances.SafeCall => "differences in calls that change nothing, such as GET",
-        SweepTolerances.UnsentCall => "that a fake is not called when the response to the commit is lost, and the caller gets an error",
-        SweepTolerances.UncomparedCall => "calls to a fake that cannot be judged",
+        SweepTolerances.UnsentCall => "that a fake misses a call when the response to the commit is lost, and the caller gets an error",
         _ => "a difference",
     };
 }

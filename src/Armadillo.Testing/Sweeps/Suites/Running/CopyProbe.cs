@@ -99,12 +99,10 @@ internal sealed class CopyProbe
         }
 
         var compared = _ignored.Apply(result);
-        var ignoredShapes = IgnoredWrites.FindShapes(result, compared);
-        var statements = IgnoredWrites.Remove(
-            traffic.Statements, statement => ignoredShapes.Contains(statement.Shape) || _ignored.CoversWrites(statement.Request));
+        var statements = IgnoredWrites.Remove(traffic.Statements, statement => _ignored.CoversWrites(statement.Request));
         return new CopyRun(outcome.Status, user, statements)
         {
-            IgnoredShapes = ignoredShapes,
+            IgnoredShapes = IgnoredWrites.FindShapes(result, compared),
             HousekeepingEffects = traffic.HousekeepingEffects,
             Changes = compared.Rows,
             Response = compared.Responses[0]!.Fields,

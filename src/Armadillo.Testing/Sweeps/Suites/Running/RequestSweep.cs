@@ -13,6 +13,9 @@ namespace Armadillo.Testing.Sweeps.Suites;
 /// <param name="ledger">Has the settings of the verdicts.</param>
 internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFindings accepted, SuiteLedger ledger)
 {
+    private const string RetryWarning =
+        $"This is a warning, and does not fail the run, because {nameof(ArmadilloOptions.SweepCallerRepeats)} is set.";
+
     /// <summary>A suite has many routes, and orders with one preemption find most races.</summary>
     private static readonly RaceOptions _raceOptions = new() { MaxPreemptions = 1, FreeRuns = 5 };
 
@@ -60,7 +63,8 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
         }
 
         var gaps = collected.Gaps.ConvertAll(gap => new SweepGap(gap.Kind, host.Mask(gap.Observation)));
-        return [.. collected.Reports.SelectMany(report => report.Parts).Select(part => ToFinding(sweep with { Gaps = gaps }, part))];
+        var parts = collected.Reports.SelectMany(report => report.Parts);
+        return [.. parts.Select(part => ToFinding(sweep with { Gaps = gaps }, part, requests))];
     }
 
     private static RouteVerdict ToVerdict(SweepException report)
@@ -79,10 +83,7 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
         return findings.HasFlag(SweepFindings.WrongResponse) ? RouteVerdict.WrongResponse : RouteVerdict.ServerError;
     }
 
-    private static string? NameWrongCall(List<FindingException> findings) =>
-        findings.SelectMany(finding => finding.Judgement.Differences).FirstOrDefault() is { Row: { IsCallToFake: true } call }
-            ? $"call to {call.Server}.{call.Delivery!.Name} that does not match the data"
-            : null;
+    private static string NameWrongCall(ResultRow call) => $"call to {call.Server}.{call.Delivery!.Name} that does not match the data";
 
     private Func<CancellationToken, Task> CreateAction(LiveRequest request) => token => SendAsync(request, token);
 
@@ -157,25 +158,29 @@ internal sealed class RequestSweep(SweepHost host, bool isQuiet, AcceptedFinding
         };
     }
 
-    private RouteSweep ToFinding(RouteSweep sweep, SweepException report)
+    private RouteSweep ToFinding(RouteSweep sweep, SweepException report, List<LiveRequest> requests)
     {
         var verdict = ToVerdict(report);
         var isWarning = verdict == RouteVerdict.NeedsRetry && ledger.CallerRepeats;
         var findings = report.Failures.OfType<FindingException>().ToList();
-        return sweep with
+        var calls = findings.SelectMany(finding => finding.Judgement.Differences).Select(difference => difference.Row).ToList();
+        var isAboutFakes = calls.Count > 0 && calls.TrueForAll(row => row.IsCallToFake);
+        var result = sweep with
         {
             Verdict = verdict,
-            IsWarning = isWarning,
+            Warning = isWarning ? RetryWarning : null,
+            IgnoreOffer = isAboutFakes ? [.. calls.Select(call => call.Server).Distinct()] : [],
             Text = report.Message,
             Cause = report.Cause,
-            Title = report.Title ?? NameWrongCall(findings),
+            Title = report.Title ?? (isAboutFakes ? NameWrongCall(calls[0]) : null),
             Location = report.Location,
             Findings = isWarning ? [] : [.. findings.Select(finding => ToEntry(sweep, finding)).Distinct()],
             Accepted = [.. _used],
             Diagrams = report.DrawRuns?.Invoke() ?? "",
             Write = findings.DistinctBy(finding => finding.Write?.Key).ToList() is [var only] ? only.Write : null,
-            PartsByWrite = [.. report.PartsByWrite.Select(part => ToFinding(sweep, part))],
+            PartsByWrite = [.. report.PartsByWrite.Select(part => ToFinding(sweep, part, requests))],
         };
+        return ReadSkew.Classify(result, findings, requests);
     }
 
     private AcceptedFinding ToEntry(RouteSweep sweep, FindingException finding) =>

@@ -18,7 +18,7 @@ internal sealed partial record CopyRun(string Status, string User, IReadOnlyList
     /// <summary>The fields of its response.</summary>
     public IReadOnlyList<Field> Response { get; init; } = [];
 
-    /// <summary>The shapes of the writes that are missing from its statements, because they have changed only what is ignored.</summary>
+    /// <summary>The shapes of its writes that have changed only what is ignored, although they name more.</summary>
     public IReadOnlySet<string> IgnoredShapes { get; init; } = new HashSet<string>();
 
     /// <summary>Whether all data that it may have changed could be read.</summary>

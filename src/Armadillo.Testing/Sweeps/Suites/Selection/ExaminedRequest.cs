@@ -100,7 +100,8 @@ internal sealed class ExaminedRequest
 
     private static async Task<CopyComparison> CompareAsync(RecordedRequest request, CopyRun copy, ISweepRunner runner)
     {
-        var comparison = new CopyComparison(request.Original, copy);
+        var original = request.Original with { Statements = WithoutIgnored(request.Original) };
+        var comparison = new CopyComparison(original, copy with { Statements = WithoutIgnored(copy) });
         if (comparison.HasDifference)
         {
             comparison.Add((await runner.SendAsync(request, [request]).ConfigureAwait(false))[0]);
@@ -114,6 +115,9 @@ internal sealed class ExaminedRequest
         }
 
         return comparison;
+
+        List<LoggedRequest> WithoutIgnored(RequestRun run) =>
+            IgnoredWrites.Remove(run.Statements, statement => copy.IgnoredShapes.Contains(statement.Shape));
     }
 
     private static SweepGap Describe(RecordedRequest request, string difference) =>

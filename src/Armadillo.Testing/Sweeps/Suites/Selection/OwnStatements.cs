@@ -8,11 +8,8 @@ internal static class OwnStatements
 {
     public static RequestRun OfOriginal(RequestRun original, CopyRun copy)
     {
-        var statements = IgnoredWrites.Remove(original.Statements, statement => copy.IgnoredShapes.Contains(statement.Shape));
-        var hasIgnoredWrites = original.HasIgnoredWrites || statements.Count < original.Statements.Count;
         var repeated = ListShapes(copy);
-        statements.RemoveAll(statement => statement.IsBackground && !repeated.Contains(statement.Shape));
-        return original with { Statements = statements, HasIgnoredWrites = hasIgnoredWrites };
+        return original with { Statements = [.. original.Statements.Where(sent => !sent.IsBackground || repeated.Contains(sent.Shape))] };
     }
 
     /// <summary>What follows a message is the work of its consumer, for which only a copy waits.</summary>

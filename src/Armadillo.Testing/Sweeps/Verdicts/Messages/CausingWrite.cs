@@ -1,3 +1,4 @@
+using System.Globalization;
 using Armadillo.Testing.Protocols;
 
 namespace Armadillo.Testing.Sweeps.Verdicts;
@@ -10,8 +11,11 @@ internal sealed record CausingWrite(string Key, IReadOnlyList<string> Patterns)
     /// <summary>Whether the undisturbed runs change further data, which would still be compared.</summary>
     public bool LeavesOtherWork { get; init; }
 
-    /// <summary>Whether it only adds rows to tables that no undisturbed run writes, as a log of errors does.</summary>
+    /// <summary>Whether a worker adds the rows, to tables that no undisturbed run writes, as with a log of errors.</summary>
     public bool IsLog { get; init; }
+
+    /// <summary>Whether it changes a number in an existing row, which may be an amount.</summary>
+    public bool ChangesNumber { get; init; }
 
     /// <returns>Null when a response, a message or a call differs, or the statements are not known.</returns>
     public static CausingWrite? Find(Judgement judgement, RunResult seen, AllowedResults allowed, Func<string, string> mask)
@@ -42,9 +46,13 @@ internal sealed record CausingWrite(string Key, IReadOnlyList<string> Patterns)
         return new CausingWrite(string.Join('\n', statements.Distinct().Order(StringComparer.Ordinal)), patterns.ConvertAll(mask.Invoke))
         {
             LeavesOtherWork = allowed.Controls.Any(control => ignored.Apply(control.Result).Rows.Any(isOwn)),
-            IsLog = isLog,
+            IsLog = isLog && writes.TrueForAll(logged => logged.Request.HttpRequest == 0),
+            ChangesNumber = differences.Exists(row => row.Row.Counterpart is not null && row.Row.ListChangedFields()
+                .Select(row.Row.GetValue).Any(value => ClockTime.Parse(value) is null && IsNumber(value))),
         };
     }
+
+    private static bool IsNumber(string? value) => decimal.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
 
     private static List<string> ListPatterns(string table, List<RowDifference> rows)
     {

@@ -88,6 +88,9 @@ internal sealed record Delivery(string Name, string? Method)
     /// <summary>Takes the place of an HTTP method in a call to a fake.</summary>
     public const string MethodOfFakes = "(fake)";
 
+    /// <summary>Whether its fake was first called before any write of the run, or only after the failure.</summary>
+    public bool IsOutsideOfWrites { get; init; }
+
     /// <summary>Whether it was sent after all actions had returned, so that none has waited for it.</summary>
     public bool IsLate { get; init; }
 

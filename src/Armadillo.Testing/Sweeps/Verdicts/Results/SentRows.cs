@@ -42,6 +42,19 @@ internal static class SentRows
     public static IEnumerable<ResultRow> ListSafeCalls(IEnumerable<LoggedRequest> requests) =>
         requests.Where(logged => IsCompared(logged) && IsSafeCall(logged)).Select(ReadCall);
 
+    /// <param name="calls">The calls to fakes in a run, in their order.</param>
+    /// <param name="requests">The requests of that run, without the ignored writes.</param>
+    public static IEnumerable<ResultRow> ListFakeCalls(IEnumerable<FakeCall> calls, IReadOnlyList<LoggedRequest> requests)
+    {
+        var firstWrite = requests.FirstOrDefault(logged => logged.Request.Kind == RequestKind.Write)?.Timestamp ?? long.MaxValue;
+        var failure = requests.FirstOrDefault(logged => logged.Fate != RequestFate.Completed)?.Timestamp ?? long.MaxValue;
+        return
+            from service in calls.GroupBy(call => call.Service)
+            let first = service.First().Timestamp
+            from row in service.Select(Read)
+            select row with { Delivery = row.Delivery! with { IsOutsideOfWrites = first < firstWrite || first > failure } };
+    }
+
     /// <summary>Returns the row of a call to a fake. Its server and its table have the name of the interface.</summary>
     public static ResultRow Read(FakeCall call)
     {

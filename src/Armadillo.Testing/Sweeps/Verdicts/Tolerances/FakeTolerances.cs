@@ -4,7 +4,7 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>
 /// Code that commits and then sends a mail cannot send it once the commit seems to have failed, and its caller learns of the failure.
-/// A fake that has got only a part of its calls is left half done, which is a finding.
+/// A method that has got only some of its different calls has left its work half done, which is a finding.
 /// </summary>
 internal sealed class UnsentCall() : RowTolerance(SweepTolerances.UnsentCall)
 {
@@ -12,7 +12,7 @@ internal sealed class UnsentCall() : RowTolerance(SweepTolerances.UnsentCall)
     {
         var (row, seen) = (difference.Row, comparison.Seen);
         if (!difference.IsExpected || !row.IsCallToFake || !comparison.IsAfterFailure || seen.Result.Outcomes[0]!.IsSuccess
-            || seen.Rows.Any(other => other.Row.IsCallToFake && other.Row.Server == row.Server))
+            || seen.Rows.Any(other => other.Row.Source == row.Source && other.Text != difference.Masked.Text))
         {
             return null;
         }
@@ -36,6 +36,13 @@ internal sealed class UncomparedCall() : RowTolerance(SweepTolerances.Uncompared
         if (gaps.FirstOrDefault(gap => gap.Service == row.Server && gap.UnreliableMethod == row.Delivery!.Name) is { } background)
         {
             return Accept(background.Text);
+        }
+
+        // A check of permissions or a lock rightly precedes a write that fails, and a finally block follows it. A charge looks the same.
+        var hasFailure = comparison.IsAfterFailure || comparison.Seen.Result.Outcomes.Any(outcome => outcome is { IsSuccess: false });
+        if (!difference.IsExpected && row.Delivery!.IsOutsideOfWrites && hasFailure)
+        {
+            return Accept($"whether it does harm that {row.Server} is called although the write fails");
         }
 
         // A refund or an alert answers a failure, so no undisturbed run has it.

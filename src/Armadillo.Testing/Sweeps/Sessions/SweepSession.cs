@@ -150,15 +150,19 @@ internal sealed class SweepSession : IAsyncDisposable
     /// <summary>Watches the system while it has no work.</summary>
     public async Task LearnHousekeepingAsync()
     {
+        var (isQuiet, trafficCount) = (_isKnownToBeQuiet, TrafficCount);
         if (!PostponesWaits)
         {
             // Until the housekeeping is known, its effects would keep the connections from being idle.
             await WatchUntilIdleAsync([.. Host.Servers.Topologies.Select(_ => new SilentProbe())]).ConfigureAwait(false);
             _silence?.BeginAfter(TrafficCount);
+
+            // A worker may have begun to poll since. Its polls would count as endless work of an action.
+            isQuiet &= TrafficCount == trafficCount;
         }
 
         Wire.Invoke(() => Wire.Activity.IsLearning = true);
-        await Task.Delay(_isKnownToBeQuiet ? TimeSpan.Zero : Host.Timing.Learning, TimeProvider.System, Host.CancellationToken)
+        await Task.Delay(isQuiet ? TimeSpan.Zero : Host.Timing.Learning, TimeProvider.System, Host.CancellationToken)
             .ConfigureAwait(false);
         _consumerCount = Wire.Invoke(() =>
         {

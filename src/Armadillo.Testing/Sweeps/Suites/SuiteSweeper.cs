@@ -8,8 +8,8 @@ using Armadillo.Testing.Hosts;
 using Armadillo.Testing.Native;
 using Armadillo.Testing.Sweeps.Suites;
 using Armadillo.Testing.TestBeds;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 [assembly: SuiteSweep(typeof(SuiteSweeper))]
@@ -31,7 +31,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     private readonly TestCode _testCode = new();
     private readonly ConcurrentDictionary<TestScope, TestSweep> _tests = [];
 
-    /// <summary>What each application sends while it is idle, by its name, its hosted services and its servers.</summary>
+    /// <summary>What each application sends while it is idle, by its <see cref="ApplicationIdentity"/>.</summary>
     private readonly ConcurrentDictionary<string, Housekeeping> _housekeeping = [];
 
     /// <summary>The findings of each test that has any. A retry of the test sweeps nothing again, and must still fail.</summary>
@@ -134,10 +134,8 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
 
     private static string Identify(ApplicationHost host, IServiceCollection services, SweptServers servers)
     {
-        var hosted = services.Where(service => service.ServiceType == typeof(IHostedService) && !service.IsKeyedService)
-            .Select(service => service.ImplementationType?.FullName ?? service.ImplementationFactory?.Method.ToString());
         var names = servers.Topologies.SelectMany(topology => topology.Instances).Select(servers.GetName).Order(StringComparer.Ordinal);
-        return string.Join('\n', hosted.Concat(names).Prepend(host.Name));
+        return ApplicationIdentity.Of(names.Prepend(host.Name), services, host.FindService<IConfiguration>());
     }
 
     private async Task ObserveAsync(ApplicationHost host, IServiceCollection services, Func<Task<CapturedRequest>> passAsync)

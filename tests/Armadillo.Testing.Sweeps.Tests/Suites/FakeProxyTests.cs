@@ -99,7 +99,7 @@ public sealed class FakeProxyTests
 
         Assert.IsType<Mailer>(provider.GetRequiredService<Tuple<IEmailSender, int>>().Item1);
         Assert.Equal(
-            ["the calls to IEmailSender, because a factory of the tests gets it"], await RecordAsync(provider, () => Task.CompletedTask));
+            ["the calls to IEmailSender, because code of the tests passes it on"], await RecordAsync(provider, () => Task.CompletedTask));
     }
 
     [Fact]

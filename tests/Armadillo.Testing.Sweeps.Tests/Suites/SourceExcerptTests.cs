@@ -24,12 +24,18 @@ public sealed class SourceExcerptTests : IDisposable
         Assert.DoesNotContain("  far", html, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Secrets_are_masked()
+    [Theory]
+    [InlineData("Send(\"known-value\");")]
+    [InlineData("var apiKey = \"written-here\";")]
+    [InlineData("const string AdminPassword = \"it is written here\";")]
+    [InlineData("new NetworkCredential(\"service\", \"written-here\");")]
+    [InlineData("// Authorization: Basic written+here==")]
+    public void Secrets_are_masked(string line)
     {
-        File.WriteAllText(_path, "Send(\"known-value\");\nvar apiKey = \"written-here\";");
+        File.WriteAllText(_path, line);
 
-        Assert.DoesNotMatch("known-value|written-here", Draw(1));
+        Assert.Contains("<mark>", Draw(1), StringComparison.Ordinal);
+        Assert.DoesNotMatch("known-value|written.here", Draw(1));
     }
 
     [Fact]

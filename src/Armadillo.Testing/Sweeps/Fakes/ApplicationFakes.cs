@@ -41,14 +41,15 @@ internal sealed class ApplicationFakes(TestCode code)
         }
 
         var (user, isThroughTests) = code.FindUser();
-        if (user == ServiceUser.Test)
+        if (user == ServiceUser.Test && Log is null)
         {
             return target;
         }
 
-        if (isThroughTests)
+        // While copies are sent, code of the tests runs only on their behalf. The runtime may have inlined the frames that show it.
+        if (isThroughTests || user == ServiceUser.Test)
         {
-            obstacle ??= "a factory of the tests gets it";
+            obstacle ??= "code of the tests passes it on";
         }
 
         if (target.GetType().GetInterfaces().Any(other => !other.IsAssignableFrom(service) && IsKnownToApplication(other)))

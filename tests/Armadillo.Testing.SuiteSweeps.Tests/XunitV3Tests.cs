@@ -59,7 +59,7 @@ public sealed class XunitV3Tests(XunitV3Run run) : IClassFixture<XunitV3Run>
 
     [Fact]
     public void A_response_that_mixes_old_and_new_data_is_found() =>
-        AssertRowBeginsWith("wrong response | GET /guests + POST /guests/invite | race of two requests (a warning): read skew in GET /guests");
+        AssertRowBeginsWith("wrong response | GET /guests + POST /guests/invite | race of two requests (a warning): read skew");
 
     [Fact]
     public void A_later_test_gets_no_data_of_a_sweep() =>

@@ -64,7 +64,7 @@ public enum SweepTolerances
     /// <summary>Calls such as <c>GET</c> differ, or one that <see cref="SweepOptions.SafeToRepeat"/> names was sent again.</summary>
     SafeCall = 1 << 17,
 
-    /// <summary>In the sweep of a suite, the caller got an error after the data was stored, and a method of a fake was not called.</summary>
+    /// <summary>In the sweep of a suite, the caller got an error after the data was stored, and a fake has missed a call.</summary>
     UnsentCall = 1 << 18,
 
     /// <summary>In the sweep of a suite, the calls to a fake differ, and the difference cannot be judged.</summary>

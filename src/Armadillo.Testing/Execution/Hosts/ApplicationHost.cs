@@ -80,7 +80,7 @@ internal sealed partial class ApplicationHost
         }
     }
 
-    /// <summary>Returns a service that this library has added; null when there is none, or the application has been disposed.</summary>
+    /// <summary>Returns a service of the application; null when there is none, or the application has been disposed.</summary>
     public T? FindService<T>()
         where T : class
     {

@@ -78,6 +78,22 @@ public sealed class FakeVerdictTests
         Assert.Equal("WrongData with 200; orders has a row too many", Sign(Run([_order, _order, _mail, _mail])));
 
     [Fact]
+    public void Calls_that_name_other_rows_are_the_difference_and_not_those_rows()
+    {
+        static RunResult Announce(bool isTwiceTheFirst)
+        {
+            var (first, second) = (Guid.NewGuid(), Guid.NewGuid());
+            ResultRow[] runs = [Added("runs", $"'id':'{first}'"), Added("runs", $"'id':'{second}'")];
+            Guid[] started = [first, isTwiceTheFirst ? first : second];
+            return Run([.. runs, .. started.Select(id => CallFake("IHub", "Start", $"{id}"))]);
+        }
+
+        var judgement = Specification.Of(_ => Announce(isTwiceTheFirst: true)).Judge(Announce(isTwiceTheFirst: false));
+
+        Assert.Equal(["Start to IHub"], judgement.Differences.Select(difference => difference.Row.Subject).Distinct());
+    }
+
+    [Fact]
     public void The_name_of_the_interface_ignores_its_calls() =>
         Assert.Equal("orders", Assert.Single(new IgnoreList(["IMailer"]).Apply(Run([_order, _mail])).Rows).Subject);
 

@@ -232,7 +232,11 @@ public sealed class ToleranceTests
         Assert.Empty(Specification.Of(run => Order(run, copy: 1)).Summarize(Order(3, copy: 1)).NotCovered);
         Assert.Equal(
             ["whether the ids of new rows in orders are copied correctly to responses and to columns without a foreign key"],
-            Specification.Of(run => Order(run, copy: run)).Summarize(Order(3, copy: 3)).NotCovered);
+            Specification.Of(_ => Order(1, copy: 1)).Summarize(Order(1, copy: 1)).NotCovered);
+
+        // A copy that follows a key from run to run is compared with it.
+        Assert.Empty(Specification.Of(run => Order(run, copy: run)).Summarize(Order(3, copy: 3)).NotCovered);
+        Assert.Equal(Wrong, Specification.Of(run => Order(run, copy: run)).Decide(Order(3, copy: 2)));
     }
 
     [Theory]

@@ -23,7 +23,7 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
         var differences = Subtract(_expected, _seen);
         if (differences.Count == 0)
         {
-            differences = CompareReferences([], []);
+            differences = SeparateFakes(CompareReferences([], []));
         }
 
         if (differences.Count > 0)
@@ -128,6 +128,28 @@ internal sealed class RowMatcher(Comparison comparison, Judgement judgement)
         _expected.RemoveAll(row => tolerated.Contains(row.Text));
         _seen.RemoveAll(row => tolerated.Contains(row.Text));
         return CompareReferences(expectedResponses, seenResponses);
+    }
+
+    /// <summary>A call with another id also changes the links of the rows that it names, although the data itself is right.</summary>
+    private List<RowDifference> SeparateFakes(List<RowDifference> differences)
+    {
+        if (differences.Count == 0 || !_seen.Exists(row => row.Row.IsCallToFake))
+        {
+            return differences;
+        }
+
+        var (expected, seen) = (_expected.ToLookup(row => row.Row.IsCallToFake), _seen.ToLookup(row => row.Row.IsCallToFake));
+        if (ReferenceMatcher.Compare(expected[false], seen[false]) is [_, ..] ofData)
+        {
+            return ofData;
+        }
+
+        return differences.FindAll(difference => difference.Row.IsCallToFake) is [_, ..] ofCalls
+            ? ofCalls
+            : [.. ListLinked(expected[true], isExpected: true), .. ListLinked(seen[true], isExpected: false)];
+
+        static IEnumerable<RowDifference> ListLinked(IEnumerable<MaskedRow> calls, bool isExpected) =>
+            calls.Where(call => call.Symbols.Any()).Select(call => new RowDifference(isExpected, call) { IsAboutReferences = true });
     }
 
     /// <summary>The data may refer to any attempt of a call that is safe to repeat.</summary>

@@ -234,7 +234,11 @@ public sealed class FakeProxyTests
 
     private ServiceProvider Build()
     {
-        _services.AddSingleton(typeof(Tuple<>));
+        foreach (var service in _services.Where(fake => fake is { IsKeyedService: false, ServiceType.IsInterface: true }).ToList())
+        {
+            _services.AddSingleton(typeof(Tuple<>).MakeGenericType(service.ServiceType));
+        }
+
         FakeRegistrations.Wrap(_services, new TestCode());
         return _services.BuildServiceProvider(new ServiceProviderOptions { ValidateOnBuild = true, ValidateScopes = true });
     }

@@ -13,7 +13,7 @@ internal static class FakeRegistrations
     /// <param name="isIgnored">Gets the name of an interface, and returns whether its fake is left alone. Default: none is.</param>
     public static void Wrap(IServiceCollection services, TestCode code, Predicate<string>? isIgnored = null)
     {
-        var fakes = new ApplicationFakes(code);
+        var (fakes, faked) = (new ApplicationFakes(code), new HashSet<Type>());
         var registrations = services.Select(descriptor => new Registration(descriptor)).ToList();
         var parametersOfTests = registrations.Select(other => other.CreatedType).OfType<Type>()
             .Where(code.IsFake).SelectMany(type => type.GetConstructors()).SelectMany(constructor => constructor.GetParameters())
@@ -39,12 +39,18 @@ internal static class FakeRegistrations
 
             // The constructor of a test's own class may cast its argument.
             var reason = parametersOfTests.Contains(service) ? "a class of the tests gets it too" : FakeProxy.FindObstacle(service);
+            faked.Add(service);
             var resolve = MoveAside(registration, services);
             services[index] = ServiceDescriptor.DescribeKeyed(
                 service,
                 registration.Descriptor.ServiceKey,
                 (provider, _) => fakes.HandOut(service, resolve(provider), reason),
                 ServiceLifetime.Transient);
+        }
+
+        if (faked.Count > 0)
+        {
+            SingletonCreation.Watch(services, faked, code);
         }
 
         services.AddSingleton(fakes);

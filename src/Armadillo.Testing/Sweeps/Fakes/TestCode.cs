@@ -42,6 +42,11 @@ internal sealed class TestCode
     /// <returns>Who will keep the service, and whether a factory of the tests is passing it on, which may cast it.</returns>
     public (ServiceUser User, bool IsThroughTests) FindUser()
     {
+        if (SingletonCreation.Current is { } singleton)
+        {
+            return (ServiceUser.Singleton, singleton.IsByTests);
+        }
+
         var (isInTests, isThroughTests) = (false, false);
         foreach (var method in new StackTrace().GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>())
         {
@@ -51,7 +56,7 @@ internal sealed class TestCode
                 (isInTests, isThroughTests) = (false, true);
             }
 
-            // The container creates each singleton in that method, also when it has compiled the rest of a resolution.
+            // The container creates the other singletons in that method, such as open generic ones.
             if (method.Name == "VisitRootCache")
             {
                 return (ServiceUser.Singleton, isThroughTests);

@@ -295,7 +295,7 @@ internal sealed class EffectSweep
     private async Task<RunResult?> RepeatAfterFindingAsync(Exception failure)
     {
         if (!_repeatsAfterFindings || failure is not FindingException finding
-            || !new Repetition(finding, _session.Verdict!.Allowed!).IsExpected)
+            || !new RetryJudge(finding, _session.Verdict!.Allowed!).IsExpected)
         {
             return null;
         }

@@ -205,7 +205,7 @@ internal sealed class DerivedVerdict
     /// <param name="finding">What was wrong after the failure.</param>
     /// <param name="repeated">The result after the repetition.</param>
     public bool IsCompleted(FindingException finding, RunResult repeated) =>
-        new Repetition(finding, Allowed!).Completes(new Judge(Allowed!, _rules with { CallerRepeats = true }).Decide(repeated), repeated);
+        new RetryJudge(finding, Allowed!).Completes(new Judge(Allowed!, _rules with { CallerRepeats = true }).Decide(repeated), repeated);
 
     /// <summary>Returns what a sweep that has passed has compared, and what it has not.</summary>
     public SweepSummary Summarize()

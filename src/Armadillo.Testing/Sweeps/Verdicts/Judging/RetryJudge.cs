@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Sweeps.Verdicts;
 /// <summary>Decides whether the caller of an action with wrong data would repeat it, and whether that puts the data right.</summary>
 /// <param name="finding">What is wrong after the failure.</param>
 /// <param name="allowed">What the controls show.</param>
-internal sealed class Repetition(FindingException finding, AllowedResults allowed)
+internal sealed class RetryJudge(FindingException finding, AllowedResults allowed)
 {
     /// <summary>The values, with their <c>table.column</c>, by which the application has recorded that it did not finish.</summary>
     private readonly HashSet<(string Column, string Value)> _failureMarks = FindFailureMarks(finding.Seen, allowed);

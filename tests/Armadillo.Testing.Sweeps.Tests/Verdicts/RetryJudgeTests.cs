@@ -4,7 +4,7 @@ using static Armadillo.Testing.Sweeps.Tests.Verdicts.Sample;
 
 namespace Armadillo.Testing.Sweeps.Tests.Verdicts;
 
-public sealed class RepetitionTests
+public sealed class RetryJudgeTests
 {
     private static readonly ResultRow _order = Added("orders", "'id':1");
     private static readonly ResultRow _line = Added("lines", "'id':1");
@@ -92,6 +92,6 @@ public sealed class RepetitionTests
         var finding = new FindingException("", specification.Judge(failed), failed, []);
         var judgement = new Judge(specification.Allowed, new VerdictRules { CallerRepeats = true }).Decide(repeated);
         Assert.Equal(SweepFindings.WrongData, finding.Level);
-        return new Repetition(finding, specification.Allowed).Completes(judgement, repeated);
+        return new RetryJudge(finding, specification.Allowed).Completes(judgement, repeated);
     }
 }

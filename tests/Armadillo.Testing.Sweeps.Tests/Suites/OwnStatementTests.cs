@@ -19,8 +19,14 @@ public sealed class OwnStatementTests
         Assert.Equal("its copy does not send SELECT accounts to db", (await ExamineAsync([_read, _update], [_update])).Gap?.Text);
 
     [Fact]
-    public async Task A_write_that_a_worker_does_for_each_copy_is_the_work_of_the_request() =>
-        Assert.True((await ExamineAsync([InBackground(_update)], [InBackground(_update)])).IsWriter);
+    public async Task A_write_that_a_worker_does_for_each_copy_is_the_work_of_the_request()
+    {
+        var examined = await ExamineAsync([InBackground(_update)], [InBackground(_update)]);
+
+        Assert.True(examined.IsWriter);
+        Assert.Null(examined.Gap);
+        Assert.Equal(_update.Shape, Assert.Single(examined.ListRepeatedEffects()).Shape);
+    }
 
     [Fact]
     public async Task A_request_whose_worker_does_not_write_again_is_left_out() =>

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.AspNetCore.Identity.UI.Services;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -100,6 +101,16 @@ public sealed class FakeProxyTests
         Assert.IsType<Mailer>(provider.GetRequiredService<Tuple<IEmailSender, int>>().Item1);
         Assert.Equal(
             ["the calls to IEmailSender, because code of the tests passes it on"], await RecordAsync(provider, () => Task.CompletedTask));
+    }
+
+    [Fact]
+    public void A_fake_that_a_controller_of_the_tests_may_cast_gets_no_proxy()
+    {
+        _services.AddSingleton<IEmailSender<Uri>>(DispatchProxy.Create<IEmailSender<Uri>, Mock>());
+        using var provider = Build();
+
+        Assert.NotNull(ActivatorUtilities.CreateInstance<CastingController>(provider).Fake);
+        Assert.IsAssignableFrom<Mock>(Inject<IEmailSender<Uri>>(provider));
     }
 
     [Fact]
@@ -262,6 +273,11 @@ public sealed class FakeProxyTests
             Recipients.Add(email);
             return Task.CompletedTask;
         }
+    }
+
+    private sealed class CastingController(IEmailSender<Uri> sender) : ControllerBase
+    {
+        public Mock Fake => (Mock)sender;
     }
 
     private sealed class BulkMailer : IBulkSender

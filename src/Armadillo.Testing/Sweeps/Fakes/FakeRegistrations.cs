@@ -17,7 +17,7 @@ internal static class FakeRegistrations
         var registrations = services.Select(descriptor => new Registration(descriptor)).ToList();
         var parametersOfTests = registrations.Select(other => other.CreatedType).OfType<Type>()
             .Where(code.IsFake).SelectMany(type => type.GetConstructors()).SelectMany(constructor => constructor.GetParameters())
-            .Select(parameter => parameter.ParameterType).Concat(code.ListParametersOfMiddleware()).Where(type => !code.IsFake(type))
+            .Select(parameter => parameter.ParameterType).Concat(code.ListParametersOfPipeline()).Where(type => !code.IsFake(type))
             .ToHashSet();
         foreach (var (index, registration) in registrations.Index().Where(entry => MayBeFake(entry.Item, code)))
         {

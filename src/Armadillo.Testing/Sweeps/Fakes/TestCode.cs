@@ -24,7 +24,7 @@ internal sealed class TestCode
 
     private readonly AssemblyOwners _owners = new();
     private readonly ConcurrentDictionary<Assembly, bool> _areOfTests = [];
-    private List<Type>? _parametersOfMiddleware;
+    private List<Type>? _parametersOfPipeline;
 
     public bool IsOfUser(Assembly assembly) => _owners.Get(assembly) == AssemblyOwner.Application;
 
@@ -73,15 +73,30 @@ internal sealed class TestCode
         return (isInTests || ApplicationThreads.Current is null ? ServiceUser.Test : ServiceUser.Application, isThroughTests);
     }
 
-    /// <summary>Returns the types that the middleware of the tests gets. No registration shows such a class.</summary>
-    public IEnumerable<Type> ListParametersOfMiddleware() => _parametersOfMiddleware ??=
+    /// <summary>Returns the types that the middleware, controllers and filters of the tests get. No registration shows those.</summary>
+    public IEnumerable<Type> ListParametersOfPipeline() => _parametersOfPipeline ??=
     [
         .. from type in AppDomain.CurrentDomain.GetAssemblies().Where(Contains).SelectMany(ListTypes)
-           from method in type.GetMethods().Where(method => method.Name is "Invoke" or "InvokeAsync")
-           where !type.IsAssignableTo(typeof(Delegate)) && method.GetParameters() is [{ ParameterType.Name: "HttpContext" }, ..]
-           from parameter in type.GetConstructors().Append<MethodBase>(method).SelectMany(member => member.GetParameters())
+           where IsInPipeline(type)
+           from parameter in type.GetConstructors().Concat<MethodBase>(type.GetMethods()).SelectMany(member => member.GetParameters())
            select parameter.ParameterType,
     ];
+
+    private static bool IsInPipeline(Type type)
+    {
+        for (var parent = type.BaseType; parent is not null; parent = parent.BaseType)
+        {
+            if (parent.FullName == "Microsoft.AspNetCore.Mvc.ControllerBase")
+            {
+                return true;
+            }
+        }
+
+        var isMiddleware = !type.IsAssignableTo(typeof(Delegate)) && type.GetMethods().Any(method =>
+            method.Name is "Invoke" or "InvokeAsync" && method.GetParameters() is [{ ParameterType.Name: "HttpContext" }, ..]);
+        return isMiddleware || type.GetInterfaces().Any(filter => filter.FullName
+            is "Microsoft.AspNetCore.Mvc.Filters.IFilterMetadata" or "Microsoft.AspNetCore.Http.IEndpointFilter");
+    }
 
     private static IEnumerable<Type> ListTypes(Assembly assembly)
     {

@@ -7,97 +7,97 @@
     - name: README and installation
       href: ../README.md
     - name: Tutorial
-      href: tutorial.md
+      href: sweeps/tutorial.md
     - name: Concepts
-      href: concepts.md
+      href: start/concepts.md
     - name: Test frameworks
-      href: test-frameworks.md
+      href: start/test-frameworks.md
     - name: Migrating
-      href: migrating.md
+      href: start/migrating.md
     - name: Samples
       href: ../samples/README.md
 - name: Guides
   expanded: true
   items:
     - name: Your application
-      href: applications.md
+      href: servers/applications.md
     - name: Systems
-      href: systems.md
+      href: servers/systems.md
     - name: Reset
-      href: reset.md
+      href: data/reset.md
     - name: Sweeps
-      href: sweeps.md
+      href: sweeps/sweeps.md
     - name: Sweeping an existing suite
-      href: suite-sweep.md
+      href: sweeps/suite-sweep.md
     - name: Faults
-      href: faults.md
+      href: faults/faults.md
     - name: Failure points
-      href: failure-points.md
+      href: faults/failure-points.md
     - name: Chaos runs
-      href: chaos.md
+      href: faults/chaos.md
     - name: Failures
-      href: failures.md
+      href: faults/failures.md
 - name: Reference
   expanded: true
   items:
     - name: PostgreSQL
-      href: postgres.md
+      href: servers/postgres.md
     - name: Application instances
-      href: application-instances.md
+      href: servers/application-instances.md
     - name: MariaDB and MySQL
-      href: mariadb.md
+      href: servers/mariadb.md
     - name: Migration folders
-      href: migration-folders.md
+      href: data/migration-folders.md
     - name: MongoDB
-      href: mongodb.md
+      href: servers/mongodb.md
     - name: Redis
-      href: redis.md
+      href: servers/redis.md
     - name: RabbitMQ
-      href: rabbitmq.md
+      href: servers/rabbitmq.md
     - name: ArangoDB
-      href: arangodb.md
+      href: servers/arangodb.md
     - name: ArangoDB clusters
-      href: cluster.md
+      href: servers/cluster.md
     - name: The ArangoDB agency
-      href: agency.md
+      href: servers/agency.md
     - name: Any server
-      href: servers.md
+      href: servers/any-server.md
     - name: Containers
-      href: containers.md
+      href: servers/containers.md
     - name: A cluster of your own
-      href: own-cluster.md
+      href: servers/own-cluster.md
     - name: Recipes
-      href: recipes.md
+      href: servers/recipes.md
     - name: Sharing
-      href: sharing.md
+      href: data/sharing.md
     - name: Set-up of a class
-      href: class-set-up.md
+      href: data/class-set-up.md
     - name: Details of the reset
-      href: reset-details.md
+      href: data/reset-details.md
     - name: Kinds of bugs, and their fixes
       href: fixes.md
     - name: How a sweep judges
-      href: verdicts.md
+      href: sweeps/verdicts.md
     - name: Details of sweeps
-      href: sweep-details.md
+      href: sweeps/sweep-details.md
     - name: Chaos workloads
-      href: workloads.md
+      href: faults/workloads.md
     - name: Crashes
-      href: crashes.md
+      href: faults/crashes.md
     - name: Monitoring
-      href: monitoring.md
+      href: faults/monitoring.md
     - name: The armadillo command
-      href: tool.md
+      href: reference/tool.md
     - name: Configuration
-      href: configuration.md
+      href: reference/configuration.md
     - name: Troubleshooting
-      href: troubleshooting.md
+      href: reference/troubleshooting.md
     - name: Platforms
-      href: platforms.md
+      href: reference/platforms.md
     - name: Versions
-      href: versions.md
+      href: reference/versions.md
     - name: Measurements
-      href: measurements.md
+      href: reference/measurements.md
     - name: Changelog
       href: ../CHANGELOG.md
 - name: Internals
@@ -106,7 +106,7 @@
     - name: Architecture
       href: architecture.md
     - name: Writing a kit
-      href: writing-a-kit.md
+      href: design/writing-a-kit.md
     - name: The emulator
       href: ../emulator/README.md
     - name: Contributing

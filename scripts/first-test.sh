@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Does what a new user does: packs the packages, creates a test project for each framework from the template, and runs its tests.
 # They must pass, and without a server fail and say why. With servers: the template's other servers in one run. With xunit4: the
-# latest xUnit v3, on the Microsoft testing platform. With postgres and efcore8: the first test of docs/postgres.md. With submodule: project references
+# latest xUnit v3, on the Microsoft testing platform. With postgres and efcore8: the first test of docs/servers/postgres.md. With submodule: project references
 # instead of packages, and the first test of the README. Then it makes the mistakes that new users make,
 # those in first-test-mistakes.cs in one run, and checks what they are told.
 # Usage: scripts/first-test.sh [xunit|xunit3|xunit4|nunit|mstest|tunit|servers|postgres|efcore8|submodule ...]     Default: all.
@@ -83,7 +83,7 @@ create_project() {
             dotnet new xunit -o . >/dev/null
             add Armadillo.Testing.Xunit Armadillo.Testing.Postgres
             dotnet add package Npgsql.EntityFrameworkCore.PostgreSQL --version "$([ "$1" = efcore8 ] && echo 8.0.11 || echo 10.0.3)" >/dev/null
-            first_test "using Xunit;" docs/postgres.md > UnitTest1.cs ;;
+            first_test "using Xunit;" docs/servers/postgres.md > UnitTest1.cs ;;
         submodule)
             dotnet new xunit -o . >/dev/null
             git -C .. init -q

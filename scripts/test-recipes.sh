@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs all recipes of docs/servers.md with their usual .NET clients. Installs their servers into artifacts/tools, except for Debian's
+# Runs all recipes of docs/servers/any-server.md with their usual .NET clients. Installs their servers into artifacts/tools, except for Debian's
 # nats-server. Needs micromamba and npm.
 set -euo pipefail
 cd "$(dirname "$0")/.."

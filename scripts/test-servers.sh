@@ -34,7 +34,7 @@ install_debian_packages() {
 
 # Begins to install what Debian lacks, and exports the variables with which the tests find it. Except for the newest mongod, these servers
 # stay off PATH, where they would hide those that most tests use.
-# Usage: begin_downloads PROJECTS WITH_OTHER_VERSIONS     The second is true for both ends of the ranges in docs/versions.md.
+# Usage: begin_downloads PROJECTS WITH_OTHER_VERSIONS     The second is true for both ends of the ranges in docs/reference/versions.md.
 begin_downloads() {
   local projects=$1 with_other_versions=$2 servers=()
   export PATH="$PWD/artifacts/tools:$PATH"

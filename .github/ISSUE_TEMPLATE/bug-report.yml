@@ -4,7 +4,7 @@ labels: [bug]
 body:
   - type: markdown
     attributes:
-      value: For a vulnerability, follow SECURITY.md instead. docs/troubleshooting.md explains the common error messages.
+      value: For a vulnerability, follow SECURITY.md instead. docs/reference/troubleshooting.md explains the common error messages.
   - type: textarea
     id: problem
     attributes:

@@ -205,7 +205,7 @@ jobs:
   publish:
     name: Publish the packages
     if: startsWith(github.ref, 'refs/tags/v')
-    # A release promises what docs/platforms.md calls tested, which is Linux. The other jobs only report.
+    # A release promises what docs/reference/platforms.md calls tested, which is Linux. The other jobs only report.
     needs: [linux]
     permissions:
       contents: read

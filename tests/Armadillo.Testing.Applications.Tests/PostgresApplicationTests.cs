@@ -136,7 +136,7 @@ public sealed class PostgresApplicationTests
         using var host = await postgres.StartApplicationAsync(services =>
         {
             services.AddSingleton(seen).AddHostedService<EventPoller>();
-            #region docs/applications.md
+            #region docs/servers/applications.md
             services.RestartHostedService<EventPoller>(postgres);
             #endregion
         });

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Mvc.Testing;
 
 namespace Armadillo.Testing.Applications.Tests;
 
-#region docs/recipes.md
+#region docs/servers/recipes.md
 public abstract class ShopHost(params ITopologySpec[] servers) : WebApplicationFactory<Program>, IAsyncLifetime
 {
     public SystemFixture Servers { get; } = new ShopServers(servers);
@@ -49,13 +49,13 @@ public sealed class EfCoreHost() : ShopHost(new PostgresSpec { Name = "efcore" }
 public sealed class EfCoreProcess() : ShopProcess(new PostgresSpec { Name = "efcore" });
 #endregion
 
-#region docs/recipes.md
+#region docs/servers/recipes.md
 public sealed class MassTransitHost() : ShopHost(new PostgresSpec { Name = "masstransit" }, new RabbitMqSpec { Name = "bus" });
 
 public sealed class MassTransitProcess() : ShopProcess(new PostgresSpec { Name = "masstransit" }, new RabbitMqSpec { Name = "bus" });
 #endregion
 
-#region docs/recipes.md
+#region docs/servers/recipes.md
 public sealed class WolverineHost() : ShopHost(
     new PostgresSpec { Name = "wolverine", ExcludeFromReset = ["wolverine_node*"] }, new RabbitMqSpec { Name = "bus" });
 
@@ -63,7 +63,7 @@ public sealed class WolverineProcess() : ShopProcess(
     new PostgresSpec { Name = "wolverine", ExcludeFromReset = ["wolverine_node*"] }, new RabbitMqSpec { Name = "bus" });
 #endregion
 
-#region docs/recipes.md
+#region docs/servers/recipes.md
 public sealed class MartenHost() : ShopHost(
     new PostgresSpec { Name = "marten", KeepNewObjects = true, ExcludeFromReset = ["mt_events_sequence", "mt_event_progression"] });
 
@@ -71,7 +71,7 @@ public sealed class MartenProcess() : ShopProcess(
     new PostgresSpec { Name = "marten", KeepNewObjects = true, ExcludeFromReset = ["mt_events_sequence", "mt_event_progression"] });
 #endregion
 
-#region docs/recipes.md
+#region docs/servers/recipes.md
 public sealed class HangfireHost() : ShopHost(
     new PostgresSpec { Name = "hangfire", ExcludeFromReset = ["hangfire.server", "hangfire.lock"] });
 
@@ -79,7 +79,7 @@ public sealed class HangfireProcess() : ShopProcess(
     new PostgresSpec { Name = "hangfire", ExcludeFromReset = ["hangfire.server", "hangfire.lock"] });
 #endregion
 
-#region docs/recipes.md
+#region docs/servers/recipes.md
 public sealed class QuartzHost() : ShopHost(new PostgresSpec { Name = "quartz", ExcludeFromReset = ["qrtz_*"] });
 
 public sealed class QuartzProcess() : ShopProcess(new PostgresSpec { Name = "quartz", ExcludeFromReset = ["qrtz_*"] });

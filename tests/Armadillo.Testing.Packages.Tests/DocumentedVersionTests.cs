@@ -4,8 +4,8 @@ using Armadillo.Testing.Commands;
 namespace Armadillo.Testing.Packages.Tests;
 
 /// <summary>
-/// Compares docs/versions.md with the versions that other files pin or promise. <see cref="NewProjects"/> reads the remaining ones from
-/// that page.
+/// Compares docs/reference/versions.md with the versions that other files pin or promise. <see cref="NewProjects"/> reads the remaining
+/// ones from that page.
 /// </summary>
 public sealed class DocumentedVersionTests
 {
@@ -64,5 +64,5 @@ public sealed class DocumentedVersionTests
 
     private static void AssertContains(string file, string text) => Assert.True(
         File.ReadAllText(Path.Combine(Checkout.Root, file)).Contains(text, StringComparison.Ordinal),
-        $"{file} does not agree with docs/versions.md, which calls for: {text}");
+        $"{file} does not agree with docs/reference/versions.md, which calls for: {text}");
 }

@@ -3,7 +3,7 @@ using Armadillo.Testing.Commands;
 
 namespace Armadillo.Testing.Packages.Tests;
 
-/// <summary>Follows docs/tutorial.md in an empty directory, with nothing but the commands and files of that page.</summary>
+/// <summary>Follows docs/sweeps/tutorial.md in an empty directory, with nothing but the commands and files of that page.</summary>
 [Collection(nameof(Installation))]
 public sealed partial class TutorialTests(Installation installation)
 {

@@ -2,12 +2,12 @@ using Armadillo.Testing.Commands;
 
 namespace Armadillo.Testing.Packages.Tests;
 
-/// <summary>A row of docs/versions.md. Tests take their versions from there, so that the manual promises what is tested.</summary>
+/// <summary>A row of docs/reference/versions.md. Tests take their versions from there, so the manual promises what is tested.</summary>
 internal sealed record VersionRange(string Name, string Oldest, string Newest)
 {
     public static IReadOnlyList<VersionRange> All { get; } =
     [
-        .. from line in File.ReadLines(Path.Combine(Checkout.Root, "docs", "versions.md"))
+        .. from line in File.ReadLines(Path.Combine(Checkout.Root, "docs", "reference", "versions.md"))
            where line.StartsWith('|')
            let cells = line.Split('|').Select(cell => cell.Trim(' ', '`', '*')).ToList()
            where char.IsAsciiDigit(cells[2][0])

@@ -7,7 +7,9 @@ using Testcontainers.PostgreSql;
 
 namespace Armadillo.Testing.Testcontainers.Tests;
 
-/// <summary>Runs the recipe of docs/servers.md and docs/migrating.md against an application that migrates at startup.</summary>
+/// <summary>
+/// Runs the recipe of docs/servers/any-server.md and docs/start/migrating.md against an application that migrates at startup.
+/// </summary>
 [Needs("container-engine", "postgres")]
 public sealed class RecipeTests : IAsyncLifetime
 {

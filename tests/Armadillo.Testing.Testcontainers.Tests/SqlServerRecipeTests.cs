@@ -111,7 +111,7 @@ public sealed class SqlServerRecipeTests
     }
 }
 
-#region docs/recipes.md
+#region docs/servers/recipes.md
 [ObserveConnections]
 public sealed class SqlServer() : SystemFixture(
     new MsSqlBuilder(Environment.GetEnvironmentVariable("MSSQL_IMAGE")!).WithDatabase("shop").Build()

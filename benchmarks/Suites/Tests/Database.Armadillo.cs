@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Mvc.Testing;
 
 namespace Armadillo.Benchmarks.Suites;
 
-/// <summary>The fixture after the move that docs/migrating.md describes.</summary>
+/// <summary>The fixture after the move that docs/start/migrating.md describes.</summary>
 public sealed class Database : IAsyncLifetime, IDisposable
 {
     private readonly PostgresFixture _postgres;

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Mvc.Testing;
 
 namespace Library.Tests;
 
-#region docs/arangodb.md
+#region docs/servers/arangodb.md
 public sealed class LibraryCluster() : ClusterFixture(ArangoMigration.FromDirectory("data"))
 {
     protected override ClusterSpec Configure(ClusterSpec spec) => spec with { DbServers = 3, FastFailover = true };

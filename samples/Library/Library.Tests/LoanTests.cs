@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Mvc.Testing;
 namespace Library.Tests;
 
 // Each test has its own database with the documents of the folder data, so the tests of these classes run in parallel.
-#region docs/arangodb.md
+#region docs/servers/arangodb.md
 public sealed class LibraryServer() : SingleServerFixture(ArangoMigration.FromDirectory("data"));
 
 public sealed class LoanTests(TestDatabase database) : IClassFixture<LibraryServer>, IDisposable

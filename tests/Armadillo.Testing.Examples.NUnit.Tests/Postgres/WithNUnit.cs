@@ -6,7 +6,7 @@ namespace Examples.Postgres.WithNUnit;
 
 public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
 
-#region docs/test-frameworks.md
+#region docs/start/test-frameworks.md
 [TopologyTests, FixtureLifeCycle(LifeCycle.InstancePerTestCase), Parallelizable(ParallelScope.All)]
 public sealed class OrderTests
 {

@@ -4,7 +4,7 @@ using Armadillo.Testing.ArangoDb;
 
 namespace Examples.ArangoDb.Fixtures;
 
-#region docs/arangodb.md
+#region docs/servers/arangodb.md
 public sealed class ShopServer : SingleServerFixture
 {
     protected override SingleServerSpec Configure(SingleServerSpec spec) => spec with { ResetData = true };
@@ -49,7 +49,7 @@ public sealed class HealthTests(ClusterFixture cluster) : IClassFixture<ClusterF
 }
 #endregion
 
-#region docs/arangodb.md
+#region docs/servers/arangodb.md
 public sealed class FailoverCluster : ClusterFixture
 {
     protected override ClusterSpec Configure(ClusterSpec spec) => spec with { DbServers = 3, ResetData = true };
@@ -98,7 +98,7 @@ public sealed class ShardFailoverTests(ArangoCluster cluster)
 }
 #endregion
 
-#region docs/arangodb.md
+#region docs/servers/arangodb.md
 [Collection("server")]
 public sealed class DiskTests(ArangoServer server, IFailurePoints failurePoints, ICrashReports crashes)
 {

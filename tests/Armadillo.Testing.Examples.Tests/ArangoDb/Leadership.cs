@@ -3,7 +3,7 @@ using Armadillo.Testing.ArangoDb;
 
 namespace Examples.ArangoDb.Leadership;
 
-#region docs/cluster.md
+#region docs/servers/cluster.md
 public sealed class LeadershipTests(ArangoCluster cluster, TestDatabase database) : IClassFixture<ClusterFixture>
 {
     [Fact]

@@ -2,7 +2,7 @@ using Armadillo.Testing.ArangoDb;
 
 namespace Examples.ArangoDb.RebootIds;
 
-#region docs/agency.md
+#region docs/servers/agency.md
 public sealed class RebootTests(ClusterFixture cluster, IAgency agency) : IClassFixture<ClusterFixture>
 {
     [Fact]

@@ -13,7 +13,7 @@ public sealed class ClusterWithLogs : ClusterFixture
 
 public sealed class LogTests(ArangoCluster cluster) : IClassFixture<ClusterWithLogs>
 {
-    #region docs/cluster.md
+    #region docs/servers/cluster.md
     [Fact]
     [RequiresReplicatedLogs]
     public async Task A_log_elects_a_new_leader()

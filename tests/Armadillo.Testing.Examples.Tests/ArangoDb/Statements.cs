@@ -14,7 +14,7 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     [Fact]
     public async Task A_query_finds_an_inserted_document()
     {
-        #region docs/cluster.md
+        #region docs/servers/cluster.md
         ArangoServer coordinator = cluster.Coordinators[0];
         await coordinator.CreateCollectionAsync("orders", new JsonObject { ["numberOfShards"] = 3 });
         await coordinator.InsertAsync("orders", new JsonObject { ["_key"] = "tea" });
@@ -30,7 +30,7 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     {
         await cluster.Coordinators[0].CreateCollectionAsync("orders", new JsonObject { ["numberOfShards"] = 3 });
 
-        #region docs/cluster.md
+        #region docs/servers/cluster.md
         ArangoServer server = cluster.DbServers[0];
         Condition joined = server.Instance.NewLogLine("is ready for business");    // from now on
         await server.RestartAsync();
@@ -55,7 +55,7 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
         var user = new JsonObject { ["user"] = "ada", ["passwd"] = "password" };
         await cluster.Coordinators[0].SendAsync(HttpMethod.Post, "/_api/user", user);
 
-        #region docs/cluster.md
+        #region docs/servers/cluster.md
         string old = cluster.Token!;
         await using (await cluster.RotateJwtSecretAsync())      // needs RotatableJwtSecret = true in the spec
         {
@@ -73,7 +73,7 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     [Fact]
     public async Task The_agency_applies_each_kind_of_transaction()
     {
-        #region docs/agency.md
+        #region docs/servers/agency.md
         var counter = AgencyPath.Root / "arango/Testing/counter";
         var members = AgencyPath.Root / "arango/Testing/members";
 
@@ -101,7 +101,7 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
 
         var end = await Assert.ThrowsAsync<EndOfStreamException>(async () =>
         {
-            #region docs/agency.md
+            #region docs/servers/agency.md
             await agency.WaitForAsync(AgencyPath.Plan / "DBServers", servers => servers?.AsObject().Count == 3);
 
             // Yields the value, then each change of it.
@@ -120,7 +120,7 @@ public sealed class StatementTests(ArangoCluster cluster, IAgency agency) : ICla
     {
         using var output = new StringWriter();
 
-        #region docs/agency.md
+        #region docs/servers/agency.md
         AgencyDump before = await agency.DumpAsync();
         await cluster.Coordinators[0].CreateCollectionAsync("orders");
         output.WriteLine(before.CompareWith(await agency.DumpAsync()).ToString());

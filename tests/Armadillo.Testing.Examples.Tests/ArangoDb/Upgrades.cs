@@ -14,7 +14,7 @@ public sealed class UpgradeTests(ArangoCluster cluster) : IClassFixture<OlderClu
     {
         var newer = Arangod.Emulator();
 
-        #region docs/cluster.md
+        #region docs/servers/cluster.md
         await cluster.RestartOneByOneAsync();
 
         await cluster.UpgradeAsync(newer, ArangoRole.Agent);            // a cluster of two versions

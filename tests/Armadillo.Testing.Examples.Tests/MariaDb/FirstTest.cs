@@ -4,7 +4,7 @@ using MySqlConnector;
 
 namespace Examples.MariaDb.FirstTest;
 
-#region docs/mariadb.md
+#region docs/servers/mariadb.md
 public sealed class Shop() : MariaDbFixture(SqlMigration.FromSql("CREATE TABLE orders (product text)"));
 
 public sealed class OrderTests(TestMariaDb database) : IClassFixture<Shop>

@@ -4,7 +4,7 @@ using MySqlConnector;
 
 namespace Examples.MariaDb.Names;
 
-#region docs/mariadb.md
+#region docs/servers/mariadb.md
 public sealed class Blog() : MariaDbFixture(SqlMigration.FromDirectory("migrations"))
 {
     protected override MariaDbSpec Configure(MariaDbSpec spec) => spec with

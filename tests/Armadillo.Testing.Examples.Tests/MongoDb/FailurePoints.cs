@@ -4,7 +4,7 @@ using MongoDB.Driver;
 
 namespace Examples.MongoDb.FailurePoints;
 
-#region docs/mongodb.md
+#region docs/servers/mongodb.md
 public sealed class RetryTests(MongoDbServer mongo) : IClassFixture<MongoDbFixture>
 {
     [Fact]

@@ -4,7 +4,7 @@ using MongoDB.Driver;
 
 namespace Examples.MongoDb.FirstTest;
 
-#region docs/mongodb.md
+#region docs/servers/mongodb.md
 public sealed class OrderTests(TestMongoDb database) : IClassFixture<MongoDbFixture>
 {
     [Fact]

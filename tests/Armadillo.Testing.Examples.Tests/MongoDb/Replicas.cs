@@ -3,7 +3,7 @@ using Armadillo.Testing.MongoDb;
 
 namespace Examples.MongoDb.Replicas;
 
-#region docs/mongodb.md
+#region docs/servers/mongodb.md
 [AllowLinkFaults]
 public sealed class ReplicaSet : MongoDbFixture
 {

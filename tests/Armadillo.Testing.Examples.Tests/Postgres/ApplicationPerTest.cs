@@ -10,7 +10,7 @@ namespace Examples.Postgres.ApplicationPerTest;
 
 public sealed class Shop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 
-#region docs/applications.md
+#region docs/servers/applications.md
 public sealed class OrderTests(TestDatabase database, ITestRun test) : IClassFixture<Shop>, IDisposable
 {
     private readonly WebApplicationFactory<Program> _shop = new WebApplicationFactory<Program>().WithWebHostBuilder(builder => builder

@@ -5,7 +5,7 @@ using Armadillo.Testing.Postgres;
 
 namespace Examples.Postgres.ApplicationProcess;
 
-#region docs/applications.md
+#region docs/servers/applications.md
 public sealed class Shop() : SystemFixture(
     new PostgresSpec { Name = "db", Migrations = [.. SqlMigration.FromDirectory("migrations")] },
     new ApplicationSpec<Program>("web") { Environment = { ["ConnectionStrings__Shop"] = "{db:connectionString}" } });

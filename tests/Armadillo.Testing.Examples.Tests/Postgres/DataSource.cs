@@ -11,7 +11,7 @@ public enum Mood
 
 public sealed class Moods() : PostgresFixture(Migration.FromSql("CREATE TYPE mood AS ENUM ('calm', 'very_hungry')"))
 {
-    #region docs/postgres.md
+    #region docs/servers/postgres.md
     protected override PostgresSpec Configure(PostgresSpec spec) =>
         spec with { ConfigureDataSource = builder => builder.MapEnum<Mood>() };
     #endregion

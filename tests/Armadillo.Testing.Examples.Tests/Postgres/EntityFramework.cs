@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore;
 
 namespace Examples.Postgres.EntityFramework;
 
-#region docs/postgres.md
+#region docs/servers/postgres.md
 public sealed class Shop() : PostgresFixture(SqlMigration.FromCode("EF Core", async (connectionString, cancellationToken) =>
 {
     await using var context = new ShopContext(connectionString);

@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace Examples.Postgres.Names;
 
-#region docs/postgres.md
+#region docs/servers/postgres.md
 public sealed class Shop : PostgresFixture
 {
     protected override PostgresSpec Configure(PostgresSpec spec) =>

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Examples.Postgres.OneApplication;
 
-#region docs/applications.md
+#region docs/servers/applications.md
 public sealed class ShopHost : WebApplicationFactory<Program>, IAsyncLifetime
 {
     private readonly PostgresFixture _postgres = new();

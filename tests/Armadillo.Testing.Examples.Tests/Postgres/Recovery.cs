@@ -4,7 +4,7 @@ namespace Examples.Postgres.Recovery;
 
 public sealed class Shop() : PostgresFixture(Migration.FromFile("schema.sql"));
 
-#region docs/postgres.md
+#region docs/servers/postgres.md
 public sealed class RecoveryTests(Shop shop) : IClassFixture<Shop>
 {
     [Fact]

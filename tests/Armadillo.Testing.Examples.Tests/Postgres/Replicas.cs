@@ -3,7 +3,7 @@ using Armadillo.Testing.Postgres;
 
 namespace Examples.Postgres.Replicas;
 
-#region docs/postgres.md
+#region docs/servers/postgres.md
 public sealed class ReplicatedShop() : PostgresFixture(SqlMigration.FromFile("schema.sql"))
 {
     protected override PostgresSpec Configure(PostgresSpec spec) => spec with { Replicas = 2 };
@@ -22,7 +22,7 @@ public sealed class ReportTests(TestDatabase database) : IClassFixture<Replicate
 }
 #endregion
 
-#region docs/postgres.md
+#region docs/servers/postgres.md
 public sealed class FailoverTests(PostgresServer server) : IClassFixture<ReplicatedShop>
 {
     [Fact]

@@ -7,7 +7,7 @@ using Npgsql;
 
 namespace Examples.Postgres.RequestPoints;
 
-#region docs/failure-points.md
+#region docs/faults/failure-points.md
 [ObserveConnections]
 public sealed class ObservedShop() : PostgresFixture(SqlMigration.FromFile("schema.sql"));
 
@@ -31,7 +31,7 @@ public sealed class PauseTests(TestDatabase database) : IClassFixture<ObservedSh
     [Fact]
     public async Task A_later_order_overtakes_a_paused_one()
     {
-        #region docs/failure-points.md
+        #region docs/faults/failure-points.md
         var orders = new Orders(database.DataSource);
         await using var point = await database.FailurePoints.SetAsync(Requests.Writing("orders"), Fail.Pause.Once());
         var first = orders.PlaceAsync("tea", 2);

@@ -3,7 +3,7 @@ using Armadillo.Testing.Postgres;
 
 namespace Examples.Postgres.SqlFiles;
 
-#region docs/postgres.md
+#region docs/servers/postgres.md
 public sealed class Shop() : PostgresFixture([
     .. SqlMigration.FromDirectory("migrations"),
     SqlMigration.FromFile("dump.sql"),                    // run by psql, also for pg_dump --no-owner --no-privileges --no-comments

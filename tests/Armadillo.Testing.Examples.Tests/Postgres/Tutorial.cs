@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace Examples.Postgres.Tutorial;
 
-#region docs/tutorial.md
+#region docs/sweeps/tutorial.md
 [ObserveConnections]
 public sealed class ShopServers() : SystemFixture(new PostgresSpec { Name = "db", Migrations = [SqlMigration.FromFile("vouchers.sql")] });
 
@@ -28,7 +28,7 @@ public class ShopHost : WebApplicationFactory<Program>, IAsyncLifetime
 }
 #endregion
 
-#region docs/tutorial.md
+#region docs/sweeps/tutorial.md
 public sealed class VoucherTests(ShopHost shop) : IClassFixture<ShopHost>
 {
     private readonly HttpClient _client = shop.CreateClient();

@@ -10,7 +10,7 @@ public sealed class StartTests
     [Fact]
     public async Task The_server_is_reached_through_PgBouncer()
     {
-        #region docs/concepts.md
+        #region docs/start/concepts.md
         await using var services = new ServiceCollection().AddArmadillo().AddPostgres().BuildServiceProvider();
         await using var server = await services.GetRequiredService<IPostgresStarter>().StartAsync(new PostgresSpec { PgBouncer = true });
         #endregion

@@ -3,7 +3,7 @@ using RabbitMQ.Client;
 
 namespace Examples.RabbitMq.FirstTest;
 
-#region docs/rabbitmq.md
+#region docs/servers/rabbitmq.md
 public sealed class OrderTests(TestVirtualHost virtualHost) : IClassFixture<RabbitMqFixture>
 {
     [Fact]

@@ -3,7 +3,7 @@ using RabbitMQ.Client;
 
 namespace Examples.RabbitMq.Names;
 
-#region docs/rabbitmq.md
+#region docs/servers/rabbitmq.md
 public sealed class Queues : RabbitMqFixture
 {
     protected override RabbitMqSpec Configure(RabbitMqSpec spec) => spec with

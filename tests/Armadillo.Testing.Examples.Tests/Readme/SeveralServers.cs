@@ -30,7 +30,7 @@ public sealed class OrderTests(Shop shop) : IClassFixture<Shop>
 }
 #endregion
 
-#region docs/failure-points.md
+#region docs/faults/failure-points.md
 public sealed class CrashTests(Shop shop) : IClassFixture<Shop>
 {
     [Fact]

@@ -3,7 +3,7 @@ using StackExchange.Redis;
 
 namespace Examples.Redis.FirstTest;
 
-#region docs/redis.md
+#region docs/servers/redis.md
 public sealed class SessionTests(TestRedis redis) : IClassFixture<RedisFixture>
 {
     [Fact]

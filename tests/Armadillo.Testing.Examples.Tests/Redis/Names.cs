@@ -2,7 +2,7 @@ using Armadillo.Testing.Redis;
 
 namespace Examples.Redis.Names;
 
-#region docs/redis.md
+#region docs/servers/redis.md
 public sealed class Cache : RedisFixture
 {
     protected override RedisSpec Configure(RedisSpec spec) => spec with

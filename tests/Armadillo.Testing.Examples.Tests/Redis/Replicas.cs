@@ -3,7 +3,7 @@ using Armadillo.Testing.Redis;
 
 namespace Examples.Redis.Replicas;
 
-#region docs/redis.md
+#region docs/servers/redis.md
 public sealed class Caches() : SystemFixture(
     new RedisSpec { Name = "primary" },
     new RedisSpec { Name = "replica", ReplicaOf = "primary" });

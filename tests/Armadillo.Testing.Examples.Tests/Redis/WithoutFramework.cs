@@ -10,7 +10,7 @@ public sealed class StartTests
     [Fact]
     public async Task The_connection_string_reaches_the_server()
     {
-        #region docs/concepts.md
+        #region docs/start/concepts.md
         await using var services = new ServiceCollection().AddArmadillo().BuildServiceProvider();
         await using var topology = await services.GetRequiredService<ITopologyStarter>().StartAsync(new RedisSpec());
         Console.WriteLine(topology["redis"].Access["connectionString"]);

@@ -6,7 +6,7 @@ namespace Armadillo.Testing.Etcd;
 
 public sealed class Store : TopologyFixture<EtcdSpec>;
 
-/// <summary>The kit of docs/writing-a-kit.md.</summary>
+/// <summary>The kit of docs/design/writing-a-kit.md.</summary>
 [Needs("etcd")]
 public sealed class EtcdTests(TestKeys keys) : IClassFixture<Store>
 {
@@ -17,7 +17,9 @@ public sealed class EtcdTests(TestKeys keys) : IClassFixture<Store>
     {
         var directory = GetDirectory();
 
-        Assert.Contains($"```csharp\n{File.ReadAllText(Path.Combine(directory, file))}```", File.ReadAllText(Path.Combine(directory, "../../../docs/writing-a-kit.md")), StringComparison.Ordinal);
+        var page = File.ReadAllText(Path.Combine(directory, "../../../docs/design/writing-a-kit.md"));
+
+        Assert.Contains($"```csharp\n{File.ReadAllText(Path.Combine(directory, file))}```", page, StringComparison.Ordinal);
     }
 
     [Theory]

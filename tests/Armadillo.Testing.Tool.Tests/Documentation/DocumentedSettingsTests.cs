@@ -32,12 +32,12 @@ public sealed partial class DocumentedSettingsTests : IDisposable
     }
 
     /// <summary>All variables in the shell examples of one document at once, and each of its JSON files.</summary>
-    public static TheoryData<string> Documents => [.. Directory.GetFiles(Path.Combine(_repository, "docs"), "*.md").Append(Path.Combine(_repository, "README.md")).Select(path => Path.GetRelativePath(_repository, path))];
+    public static TheoryData<string> Documents => [.. Page.AllNames];
 
     [Fact]
     public void Every_setting_is_documented_with_its_variable()
     {
-        var documented = File.ReadLines(Path.Combine(_repository, "docs", "configuration.md"))
+        var documented = File.ReadLines(Path.Combine(_repository, "docs", "reference", "configuration.md"))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal) && line.Contains("| `ARMADILLO_", StringComparison.Ordinal))
             .Select(line => string.Join('|', line.Split('|')[1..3]).Trim())
             .ToList();

@@ -10,11 +10,15 @@ internal sealed partial record Page(string Name, string Text)
 {
     public static string Repository => Path.GetFullPath(Path.Combine(GetThisFilePath(), "..", "..", "..", ".."));
 
-    public static IEnumerable<string> AllNames =>
-        Directory.GetFiles(Path.Combine(Repository, "docs"), "*.md").Select(path => $"docs/{Path.GetFileName(path)}").Append("README.md");
+    /// <summary>The folder <c>docs/site</c> has the settings of DocFX, and no pages.</summary>
+    public static IEnumerable<string> AllNames => Directory.GetFiles(Path.Combine(Repository, "docs"), "*.md", SearchOption.AllDirectories)
+        .Select(GetName).Where(name => !name.StartsWith("docs/site/", StringComparison.Ordinal)).Append("README.md");
 
     public static IEnumerable<string> KitNames =>
-        ["docs/postgres.md", "docs/mariadb.md", "docs/mongodb.md", "docs/rabbitmq.md", "docs/redis.md"];
+    [
+        "docs/servers/postgres.md", "docs/servers/mariadb.md", "docs/servers/mongodb.md", "docs/servers/rabbitmq.md",
+        "docs/servers/redis.md",
+    ];
 
     public IEnumerable<CodeBlock> Blocks => CSharpBlock().Matches(Text).Select(match => new CodeBlock(
         $"{Name}, line {Text.AsSpan(0, match.Groups["code"].Index).Count('\n')}",
@@ -25,10 +29,12 @@ internal sealed partial record Page(string Name, string Text)
     public IEnumerable<string> PackageNames => PackageName().Matches(CSharpBlock().Replace(Text, "")).Select(name => name.Value);
 
     /// <summary>The links to other pages of the docs whose text is one name in backticks.</summary>
-    public IEnumerable<(string Name, string Page)> CodeLinks =>
-        CodeLink().Matches(Text).Select(link => (link.Groups["name"].Value, $"docs/{link.Groups["page"].Value}"));
+    public IEnumerable<(string Name, string Page)> CodeLinks => CodeLink().Matches(Text)
+        .Select(link => (link.Groups["name"].Value, GetName(Path.Combine(Repository, Name, "..", link.Groups["page"].Value))));
 
     public static Page Read(string name) => new(name, File.ReadAllText(Path.Combine(Repository, name)));
+
+    private static string GetName(string path) => Path.GetRelativePath(Repository, path).Replace(Path.DirectorySeparatorChar, '/');
 
     private static string GetThisFilePath([CallerFilePath] string path = "") => path;
 
@@ -38,7 +44,7 @@ internal sealed partial record Page(string Name, string Text)
     [GeneratedRegex(@"(?<=`)[\w.]+(?=`)|(?<=dotnet add package )[\w.]+")]
     private static partial Regex PackageName();
 
-    [GeneratedRegex(@"\[`(?<name>\w+)`\]\((?<page>[a-z-]+\.md)[#)]")]
+    [GeneratedRegex(@"\[`(?<name>\w+)`\]\((?<page>[a-z./-]+\.md)[#)]")]
     private static partial Regex CodeLink();
 }
 

@@ -7,9 +7,11 @@ public sealed class RunningExampleTests
 
     public static TheoryData<string> Pages =>
     [
-        "README.md", "docs/tutorial.md", .. Page.KitNames,
-        "docs/arangodb.md", "docs/cluster.md", "docs/agency.md", "docs/applications.md", "docs/recipes.md", "docs/fixes.md",
-        "docs/application-instances.md",
+        "README.md", "docs/fixes.md", "docs/data/class-set-up.md", .. Page.KitNames,
+        "docs/servers/arangodb.md", "docs/servers/cluster.md", "docs/servers/agency.md", "docs/servers/applications.md",
+        "docs/servers/recipes.md", "docs/servers/application-instances.md",
+        "docs/sweeps/tutorial.md", "docs/sweeps/races.md", "docs/sweeps/lost-responses.md", "docs/sweeps/crash-sweep.md",
+        "docs/sweeps/verdicts.md", "docs/sweeps/sweep-details.md",
     ];
 
     [Theory]

@@ -7,7 +7,7 @@ public sealed class ToleranceTableTests
     [Fact]
     public void The_manual_lists_exactly_the_tolerances_that_a_sweep_has()
     {
-        var table = Page.Read("docs/verdicts.md").Text.Split('\n')
+        var table = Page.Read("docs/sweeps/verdicts.md").Text.Split('\n')
             .SkipWhile(line => !line.StartsWith("| `SweepTolerances`", StringComparison.Ordinal))
             .TakeWhile(line => line.StartsWith('|')).Skip(2);
 

@@ -29,7 +29,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     private readonly SuitePublisher _publisher;
     private readonly IDisposable _watch;
     private readonly TestCode _testCode = new();
-    private readonly ConcurrentDictionary<TestScope, TestSweep> _tests = [];
+    private readonly ConcurrentDictionary<TestScope, TestRequestSweeper> _tests = [];
 
     /// <summary>What each application sends while it is idle, by its <see cref="ApplicationIdentity"/>.</summary>
     private readonly ConcurrentDictionary<string, Housekeeping> _housekeeping = [];
@@ -65,7 +65,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
         // A file of accepted findings that cannot be used fails the tests before any time is spent.
         var runner = new RequestRunner(_publisher, Ledger, () => _timeLimit - _publisher.Clock.Elapsed);
         var requests = new TestRequests(scope, test, Ledger, ListFixtures);
-        _tests[scope] = new TestSweep(test.Id, requests, new TestSelection(_selection, test, runner), runner);
+        _tests[scope] = new TestRequestSweeper(test.Id, requests, new TestSelection(_selection, test, runner), runner);
     }
 
     public async Task EndTestAsync(TestScope scope, bool hasFailed, Problems problems)
@@ -82,7 +82,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
 
         try
         {
-            await SweepAsync(test, restoresPresent: false).ConfigureAwait(false);
+            await SweepAsync(test, restoreAfterwards: false).ConfigureAwait(false);
         }
         finally
         {
@@ -128,7 +128,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     {
         foreach (var test in _tests.Values.Where(test => test.Requests.HasWaiting(host)))
         {
-            await SweepAsync(test, restoresPresent: true).ConfigureAwait(false);
+            await SweepAsync(test, restoreAfterwards: true).ConfigureAwait(false);
         }
     }
 
@@ -175,7 +175,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
     }
 
     /// <summary>A request has no context of its test, which is therefore found by the servers that its application uses.</summary>
-    private TestSweep? FindTest(ApplicationHost host)
+    private TestRequestSweeper? FindTest(ApplicationHost host)
     {
         var tests = _tests.Values.Where(test => test.Requests.Leases.Count > 0).ToList();
         if (UsesFixture(host))
@@ -211,7 +211,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
         UnwatchedRequests.Add(Ledger, request, reason, test: null, onlyIfUnsafe: true);
     }
 
-    private async Task SweepAsync(TestSweep test, bool restoresPresent)
+    private async Task SweepAsync(TestRequestSweeper test, bool restoreAfterwards)
     {
         if (await test.Requests.TakeAsync().ConfigureAwait(false) is not [_, ..] requests)
         {
@@ -222,7 +222,7 @@ internal sealed class SuiteSweeper : ISuiteSweep, IStartupWatcher
         _publisher.Clock.Start();
         try
         {
-            await test.SweepAsync(requests, _selection, restoresPresent).ConfigureAwait(false);
+            await test.SweepAsync(requests, _selection, restoreAfterwards).ConfigureAwait(false);
         }
         finally
         {

@@ -21,7 +21,7 @@ internal static class TestSteps
         new TestMark(lease),
         new FailureReport(lease),
         new FailureAdvice(lease),
-        new ClassData(lease),
+        new SetUpDataCheck(lease),
         new HeldPointsOff(lease),
         new QuietServers(lease),
         new KitStateCapture(lease),

@@ -45,7 +45,7 @@ internal sealed class SuiteReport(SuiteLedger ledger, AcceptedFindings accepted,
     /// <summary>How many routes have a finding, alone or in a pair.</summary>
     public int AffectedCount => CountRoutes(sweep => sweep.IsFinding);
 
-    public EntryReview Entries => field ??= new EntryReview(ledger, Rows, accepted);
+    public AcceptedFindingsCheck Entries => field ??= new AcceptedFindingsCheck(ledger, Rows, accepted);
 
     public string Describe(FindingGroup finding) => FindingText.Describe(finding, accepted, Writer);
 

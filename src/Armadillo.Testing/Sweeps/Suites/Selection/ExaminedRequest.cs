@@ -6,7 +6,7 @@ internal sealed class ExaminedRequest
     private ExaminedRequest(RecordedRequest request, IReadOnlyList<CopyRun> copies)
     {
         (Request, Copies) = (request, copies);
-        Access = new DataAccess(request.Original, copies);
+        Access = new RequestTables(request.Original, copies);
         Kind = string.Join("\n\n", copies.Select(copy => copy.DescribeBehavior()).Prepend(request.Route));
     }
 
@@ -20,7 +20,7 @@ internal sealed class ExaminedRequest
     /// </summary>
     public string Kind { get; }
 
-    public DataAccess Access { get; }
+    public RequestTables Access { get; }
 
     /// <summary>Why a sweep of its copies says less than one of the request itself would; null when it says the same.</summary>
     public SweepGap? Gap { get; private init; }

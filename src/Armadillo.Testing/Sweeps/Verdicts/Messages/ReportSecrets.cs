@@ -23,7 +23,7 @@ internal sealed partial class ReportSecrets
             .Select(row => (Request: row.Request!, Outcome: row.Outcome.Split(", response lost")[0]));
         var secrets = shown.Concat((logged ?? []).Select(request => (Request: request, Outcome: "")))
             .DistinctBy(entry => (entry.Request.Text, entry.Outcome))
-            .SelectMany(entry => StatementSecrets.Find(entry.Request, entry.Outcome));
+            .SelectMany(entry => TrafficSecrets.Find(entry.Request, entry.Outcome));
         if (failure is FindingException finding)
         {
             var fields = finding.Seen.AllRows.Concat(finding.Judgement.Differences.Select(difference => difference.Row))

@@ -1,25 +1,25 @@
 namespace Armadillo.Testing.Sweeps.Suites;
 
-/// <summary>Says what a run that has ended shows about the entries of the file of accepted findings.</summary>
-/// <param name="ledger">The endpoints and sweeps.</param>
-/// <param name="rows">The rows of the report.</param>
-/// <param name="accepted">The entries.</param>
-internal sealed class EntryReview(SuiteLedger ledger, List<RouteRow> rows, AcceptedFindings accepted)
+/// <summary>Checks the file of accepted findings against a finished run, and finds its invalid, obsolete and unchecked entries.</summary>
+/// <param name="ledger">The endpoints of the application, and the sweeps of this run.</param>
+/// <param name="rows">The results of the routes and pairs, as the report shows them.</param>
+/// <param name="accepted">The entries of the file, and which of them have accepted a finding.</param>
+internal sealed class AcceptedFindingsCheck(SuiteLedger ledger, List<RouteRow> rows, AcceptedFindings accepted)
 {
-    /// <summary>The entries whose routes have passed this kind of sweep without them, or no longer exist.</summary>
+    /// <summary>The entries that are no longer needed, because their route has passed the sweep without them or no longer exists.</summary>
     public List<AcceptedFinding> Obsolete => field ??= [.. accepted.Unused.Where(IsObsolete)];
 
-    /// <summary>The entries about which this run says nothing, although their rows are its own.</summary>
+    /// <summary>The entries of this shard that the run could not check, because the sweep of their route was incomplete or failed.</summary>
     public IEnumerable<AcceptedFinding> Unchecked => accepted.Unused.Except(Obsolete).Except(OfOtherShards);
 
-    /// <summary>The unused entries that another shard may need, or reports.</summary>
+    /// <summary>The unused entries whose routes belong to other shards, wholly or in part.</summary>
     public List<AcceptedFinding> OfOtherShards => field ??= [.. accepted.Unused.Except(Obsolete).Where(ConcernsOtherShard)];
 
-    /// <summary>In upper case, because the case of an entry does not matter.</summary>
+    /// <summary>The routes of the application, in upper case because entries are matched without regard to case.</summary>
     private List<string> KnownRoutes =>
         field ??= ledger.ListRoutes().ConvertAll(route => RouteNames.RemoveVariants(route).ToUpperInvariant());
 
-    /// <summary>Returns one sentence and one entry for each entry that fails the run.</summary>
+    /// <summary>Returns a message for each invalid entry. Any such entry fails the run.</summary>
     public List<string> ListProblems()
     {
         var problems = new List<string>();
@@ -30,7 +30,7 @@ internal sealed class EntryReview(SuiteLedger ledger, List<RouteRow> rows, Accep
             {
                 problems.Add($"{name} has no reason, so it accepts nothing. Say why the finding is acceptable, or remove it:\n  {text}");
             }
-            else if (ListUnintended(entry) is [_, ..] others)
+            else if (ListAccidentalMatches(entry) is [_, ..] others)
             {
                 problems.Add($"{name} is the name of a route, but its * has also accepted a finding on {string.Join(", ", others)}. "
                     + $"Write {EntryRoute.LiteralStar} for that route alone, or ** for any text:\n  {text}");
@@ -74,8 +74,9 @@ internal sealed class EntryReview(SuiteLedger ledger, List<RouteRow> rows, Accep
             + $"{SweepText.Count(routeCount, "route")}: {string.Join(", ", names)}";
     }
 
-    /// <summary>A route without an endpoint has a star for each id, and earlier releases have printed its entry with that star.</summary>
-    private List<string> ListUnintended(AcceptedFinding entry)
+    /// <summary>Lists the other routes on which an entry has accepted a finding, although its <c>*</c> was meant literally.</summary>
+    /// <remarks>A route without an endpoint has a star for each id, and earlier releases printed its entry with that star.</remarks>
+    private List<string> ListAccidentalMatches(AcceptedFinding entry)
     {
         var route = accepted.GetRoute(entry);
         var names = rows.Select(row => row.Name).Concat(ledger.ListWritersOfOtherShards());
@@ -89,16 +90,17 @@ internal sealed class EntryReview(SuiteLedger ledger, List<RouteRow> rows, Accep
 
     private bool IsObsolete(AcceptedFinding entry)
     {
-        // Every shard sees that a route is gone, and only one says so.
-        if (IsGone(entry))
+        // Every shard sees that a route was removed, but only the shard of that route reports it.
+        if (IsRouteRemoved(entry))
         {
-            return IsOwn(entry);
+            return BelongsToThisShard(entry);
         }
 
-        return WasSweptWithout(entry) && !ConcernsOtherShard(entry);
+        return HasPassedWithout(entry) && !ConcernsOtherShard(entry);
     }
 
-    private bool IsOwn(AcceptedFinding entry) => ledger.Shard.Owns(accepted.GetRoute(entry).Routes.Select(EntryRoute.Unescape));
+    private bool BelongsToThisShard(AcceptedFinding entry) =>
+        ledger.Shard.Owns(accepted.GetRoute(entry).Routes.Select(EntryRoute.Unescape));
 
     private bool ConcernsOtherShard(AcceptedFinding entry)
     {
@@ -108,15 +110,15 @@ internal sealed class EntryReview(SuiteLedger ledger, List<RouteRow> rows, Accep
         }
 
         var route = accepted.GetRoute(entry);
-        if (route.HasWildcard && !IsGone(entry))
+        if (route.HasWildcard && !IsRouteRemoved(entry))
         {
             return ledger.ListPossibleRowsOfOtherShards().Any(route.Names);
         }
 
-        return !IsOwn(entry);
+        return !BelongsToThisShard(entry);
     }
 
-    private bool WasSweptWithout(AcceptedFinding entry)
+    private bool HasPassedWithout(AcceptedFinding entry)
     {
         // The routes that the setting excludes have no rows.
         var route = accepted.GetRoute(entry);
@@ -130,10 +132,10 @@ internal sealed class EntryReview(SuiteLedger ledger, List<RouteRow> rows, Accep
         return sweeps.Count > 0 && sweeps.TrueForAll(sweep => sweep is { HasPassed: true, Gaps.Count: 0 });
     }
 
-    private bool IsGone(AcceptedFinding entry) =>
-        KnownRoutes.Count > 0 && accepted.GetRoute(entry).Routes.Any(route => IsGone(RouteNames.RemoveVariants(route).ToUpperInvariant()));
+    private bool IsRouteRemoved(AcceptedFinding entry) => KnownRoutes.Count > 0
+        && accepted.GetRoute(entry).Routes.Any(route => IsRouteRemoved(RouteNames.RemoveVariants(route).ToUpperInvariant()));
 
-    private bool IsGone(string route)
+    private bool IsRouteRemoved(string route)
     {
         // Only routes whose methods may write are known without a request.
         var (pattern, method) = (new EntryRoute(route), route.Split(' ')[0]);

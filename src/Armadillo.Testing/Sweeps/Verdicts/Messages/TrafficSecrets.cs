@@ -4,27 +4,33 @@ using Armadillo.Testing.Secrets;
 namespace Armadillo.Testing.Sweeps.Verdicts;
 
 /// <summary>
-/// Finds the <see cref="PossibleSecrets"/> of a request and its response. The rows of a result may lack them, because a query only
-/// compares them, a transaction is rolled back, or the sweep has an invariant.
+/// Finds the <see cref="PossibleSecrets"/> in a request to a server and in its response, so that a report can mask them.
 /// </summary>
-internal static class StatementSecrets
+/// <remarks>
+/// Searching the changed rows is not enough. A secret may appear only in a <c>WHERE</c> clause or in a transaction that was rolled back,
+/// and a sweep with an invariant reads no rows at all.
+/// </remarks>
+internal static class TrafficSecrets
 {
-    /// <summary>No report has room for more from one request, and each secret costs a pass over the report.</summary>
-    private const int MaxCountOfValues = 500;
+    /// <summary>The most secrets to take from one request. No report shows more, and masking each costs a pass over the report.</summary>
+    private const int MaxSecretCount = 500;
 
-    /// <summary>No report shows more of one value.</summary>
+    /// <summary>The most characters of one value that a report shows.</summary>
     private const int MaxValueLength = 4000;
 
-    private const int BeginningLength = 4;
+    /// <summary>How many characters of a value <see cref="MayBeShown"/> looks for.</summary>
+    private const int PrefixLength = 4;
 
-    /// <param name="request">The request.</param>
-    /// <param name="outcome">What reports show of its response.</param>
+    /// <summary>Returns the texts that may be secrets.</summary>
+    /// <param name="request">The request to the server.</param>
+    /// <param name="outcome">The response, as reports show it.</param>
     public static IEnumerable<string> Find(WireRequest request, string outcome) =>
-        Find(ListStatementValues(request)).Take(MaxCountOfValues).Concat(Find(ListShownValues(request, outcome)));
+        Find(ListStatementValues(request)).Take(MaxSecretCount).Concat(Find(ListShownValues(request, outcome)));
 
     private static IEnumerable<string> Find(IEnumerable<TextValue> values) =>
         values.SelectMany(value => PossibleSecrets.Find(value.Name, value.Text));
 
+    /// <summary>Lists the literals and parameters of the statements that a report may show.</summary>
     private static IEnumerable<TextValue> ListStatementValues(WireRequest request)
     {
         var shown = $"{request.Text} {request.Outline}";
@@ -44,14 +50,15 @@ internal static class StatementSecrets
         }
     }
 
-    /// <summary>Most values of a long batch are not shown. No escape changes the first letters and digits of the others.</summary>
+    /// <summary>Returns whether the beginning of a value appears in the shown text, which omits most values of a long batch.</summary>
+    /// <remarks>Only leading letters and digits are compared, because escaping never changes them.</remarks>
     private static bool MayBeShown(StatementValue value, string shown)
     {
-        var beginning = string.Concat((value.Text ?? "").Take(BeginningLength).TakeWhile(char.IsAsciiLetterOrDigit));
-        return shown.Contains(beginning, StringComparison.Ordinal);
+        var prefix = string.Concat((value.Text ?? "").Take(PrefixLength).TakeWhile(char.IsAsciiLetterOrDigit));
+        return shown.Contains(prefix, StringComparison.Ordinal);
     }
 
-    /// <summary>A report also shows what no statement has as a value, such as a comment, a path or the response.</summary>
+    /// <summary>Lists what a report shows besides the values of statements, such as a comment, a path or the response.</summary>
     private static IEnumerable<TextValue> ListShownValues(WireRequest request, string outcome)
     {
         string[] shown = [request.Text, request.Outline];

@@ -2,16 +2,20 @@ using Armadillo.Testing.TestLifetime.SetUps;
 
 namespace Armadillo.Testing.TestLifetime.Steps;
 
-/// <summary>Refuses a test that would lack the data of its set-up, and reports the data that it gets from other classes.</summary>
-internal sealed class ClassData(TopologyLease lease) : TestStep
+/// <summary>
+/// Checks which data of class set-ups a test starts with. Fails the test if the data of its own class is missing, and reports any data
+/// that the test gets from other classes. After a failed test, names the set-ups that may have caused the failure.
+/// </summary>
+internal sealed class SetUpDataCheck(TopologyLease lease) : TestStep
 {
-    private StartingPoint _start = StartingPoint.None;
+    private StartingPoint _startingPoint = StartingPoint.None;
 
     private SetUpData Data => field ??= SetUpData.Of(lease.TestBed);
 
+    /// <summary>The set-ups whose data the test must find: that of its class, and those of its collection or namespace.</summary>
     private IReadOnlyList<SetUp> SetUps => lease.SetUp?.Chain ?? [];
 
-    private IEnumerable<SetUpLease> OwnLeases => SetUps.Select(setUp => setUp.Servers.Find(lease.TestBed)).OfType<SetUpLease>();
+    private IEnumerable<SetUpLease> SetUpLeases => SetUps.Select(setUp => setUp.Servers.Find(lease.TestBed)).OfType<SetUpLease>();
 
     public override Task BeginAsync()
     {
@@ -30,25 +34,25 @@ internal sealed class ClassData(TopologyLease lease) : TestStep
             return Task.CompletedTask;
         }
 
-        _start = Data.FindStartingPoint(lease.Topology, lease.SetUp);
+        _startingPoint = Data.FindStartingPoint(lease.Topology, lease.SetUp);
         foreach (var note in Data.TakeNotes())
         {
             lease.Report(note);
         }
 
-        foreach (var work in _start.Inherited)
+        foreach (var work in _startingPoint.Inherited)
         {
             lease.Report(SetUpAdvice.Inherited(work));
         }
 
-        foreach (var work in _start.Missing)
+        foreach (var work in _startingPoint.Missing)
         {
             lease.Report(SetUpAdvice.NotInherited(work));
         }
 
-        if (FindObstacle() is { } obstacle)
+        if (FindLostData() is { } lostData)
         {
-            throw SetUpAdvice.Refuse(lease.Topology.HideSecrets(obstacle));
+            throw SetUpAdvice.Refuse(lease.Topology.HideSecrets(lostData));
         }
 
         if (FindForeignData() is { } foreignData)
@@ -72,14 +76,15 @@ internal sealed class ClassData(TopologyLease lease) : TestStep
         return Task.CompletedTask;
     }
 
-    private string? FindObstacle()
+    /// <summary>Returns why the servers lack the data that one of the test's set-ups wrote; null if no data is lost.</summary>
+    private string? FindLostData()
     {
-        if (OwnLeases.FirstOrDefault(own => own.Failure is not null) is { } failed)
+        if (SetUpLeases.FirstOrDefault(own => own.Failure is not null) is { } failed)
         {
             return SetUpAdvice.NotSaved(failed.Owner, failed.Failure!);
         }
 
-        if (OwnLeases.FirstOrDefault(own => own.HasProvenWrites && own.Baseline!.Topology != lease.Topology) is { } replaced)
+        if (SetUpLeases.FirstOrDefault(own => own.HasProvenWrites && own.Baseline!.Topology != lease.Topology) is { } replaced)
         {
             return SetUpAdvice.Replaced(replaced.Owner);
         }
@@ -90,7 +95,7 @@ internal sealed class ClassData(TopologyLease lease) : TestStep
     /// <summary>Finds data of another class that cannot be kept away from the test.</summary>
     private ForeignData? FindForeignData()
     {
-        foreach (var other in SetUpDoubts.FindOtherWriters(lease.TestBed, lease.SetUp, _start))
+        foreach (var other in SetUpDoubts.FindOtherWriters(lease.TestBed, lease.SetUp, _startingPoint))
         {
             if (other.LeakedServer is { } server)
             {
@@ -120,14 +125,15 @@ internal sealed class ClassData(TopologyLease lease) : TestStep
         }
     }
 
+    /// <summary>Returns whether an application that this test can use has started on, and changed, the data of another class.</summary>
     private bool IsMixedStartup(SetUpLease.Save startup) =>
         startup is { FollowsOwnData: true, IsProven: true } && lease.HostSearch?.FindsInAssembly(startup.Application!) is true;
 
     private IEnumerable<string> ListPossibleCauses() =>
     [
-        .. OwnLeases.Select(own => own.Doubt).OfType<string>(),
+        .. SetUpLeases.Select(own => own.Doubt).OfType<string>(),
         .. SetUps.Where(setUp => setUp.HasUsedEarlierTopology(lease.TestBed)).Select(SetUpAdvice.Replaced),
-        .. SetUpDoubts.ListPossibleCauses(lease.TestBed, lease.SetUp, _start),
+        .. SetUpDoubts.ListPossibleCauses(lease.TestBed, lease.SetUp, _startingPoint),
     ];
 
     private sealed record ForeignData(SetUp Writer, string Message);

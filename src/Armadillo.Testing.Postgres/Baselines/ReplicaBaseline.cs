@@ -25,12 +25,14 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
 
     private SuperuserClient Client => replica.Client;
 
+    private UnloggedState UnloggedReader => field ??= new UnloggedState(Client);
+
     public override async Task CaptureAsync(CancellationToken cancellationToken)
     {
         var status = await ReplicaStatus.ReadAsync(Client, cancellationToken).ConfigureAwait(false);
         _wasChangedByFixture = status.IsPromoted || status.IsPaused;
         _run = Instance.GetLastRun();
-        _unloggedState = await new UnloggedState(Client).ReadAsync(cancellationToken).ConfigureAwait(false);
+        _unloggedState = await UnloggedReader.ReadAsync(cancellationToken).ConfigureAwait(false);
         _terminatedSessions = await CountTerminatedSessionsAsync(cancellationToken).ConfigureAwait(false);
         _transactions = new OpenTransactions(Client, IsTestConnection, pgBouncer: null);
         await _transactions.CaptureAsync(cancellationToken).ConfigureAwait(false);
@@ -108,7 +110,7 @@ internal sealed class ReplicaBaseline(PostgresServer primary, PostgresReplica re
             return "the test terminated sessions, whose dead connections may still be in pools";
         }
 
-        var unloggedState = await new UnloggedState(Client).ReadAsync(cancellationToken).ConfigureAwait(false);
+        var unloggedState = await UnloggedReader.ReadAsync(cancellationToken).ConfigureAwait(false);
         if (UnloggedState.FindChangedKind(_unloggedState, unloggedState) is { } kind)
         {
             return $"the test changed {kind}";

@@ -29,17 +29,35 @@ internal sealed class UnloggedState(SuperuserClient client)
     /// <summary>Returns its items, each with the words for its kind.</summary>
     public async Task<List<(string Kind, string Item)>> ReadAsync(CancellationToken cancellationToken)
     {
-        var items = await client.QueryAsync(Query, [_loadTime], row => (Kind: row.GetString(0), Item: row.GetString(1)), cancellationToken)
-            .ConfigureAwait(false);
-        var loadTime = items.Single(item => item.Kind == LoadTimeKind);
-        items.Remove(loadTime);
-        if (loadTime.Item == _loadTime)
+        var (loadTime, items) = await QueryAsync(client, _loadTime, cancellationToken).ConfigureAwait(false);
+        if (loadTime == _loadTime)
         {
             return [.. items, .. _settings];
         }
 
-        _loadTime = loadTime.Item;
+        if (_loadTime.Length > 0)
+        {
+            // An idle session reads the files only at its next statement, and they may have been changed back by then. A new session
+            // inherits the settings that the server has really loaded.
+            var newSession = new SuperuserClient(client.Server, client.Access);
+            await using var closesSession = newSession.ConfigureAwait(false);
+            (_, items) = await QueryAsync(newSession, knownLoadTime: "", cancellationToken).ConfigureAwait(false);
+        }
+
+        _loadTime = loadTime;
         _settings = items.FindAll(item => item.Kind == SettingsKind);
         return items;
+    }
+
+    /// <summary>Reads the state, without the settings if the session has not loaded them again since the known time.</summary>
+    private static async Task<(string LoadTime, List<(string Kind, string Item)> Items)> QueryAsync(
+        SuperuserClient session, string knownLoadTime, CancellationToken cancellationToken)
+    {
+        var items = await session
+            .QueryAsync(Query, [knownLoadTime], row => (Kind: row.GetString(0), Item: row.GetString(1)), cancellationToken)
+            .ConfigureAwait(false);
+        var loadTime = items.Single(item => item.Kind == LoadTimeKind);
+        items.Remove(loadTime);
+        return (loadTime.Item, items);
     }
 }

@@ -1,4 +1,5 @@
 using Armadillo.Testing.Postgres.Baselines;
+using Armadillo.Testing.Postgres.Databases;
 
 namespace Armadillo.Testing.Postgres.Tests.Baselines;
 
@@ -14,13 +15,15 @@ public sealed class UnloggedStateTests : ServerTestBase
         var before = await state.ReadAsync(limit.Token);
         Assert.Null(UnloggedState.FindChangedKind(before, await state.ReadAsync(limit.Token)));
 
-        await client.ExecuteAsync(["ALTER SYSTEM SET work_mem = '9MB'", "SELECT pg_reload_conf()"], limit.Token);
-        while (await client.QueryAsync("SHOW work_mem", row => row.GetString(0), limit.Token) is not ["9MB"])
+        // The sessions of the reader stay idle meanwhile, so they handle the reload only when the file is as before.
+        await using var other = new SuperuserClient(client.Server, client.Access);
+        await other.ExecuteAsync(["ALTER SYSTEM SET work_mem = '9MB'", "SELECT pg_reload_conf()"], limit.Token);
+        while (await other.QueryAsync("SHOW work_mem", row => row.GetString(0), limit.Token) is not ["9MB"])
         {
             await Task.Delay(10, limit.Token);
         }
 
-        await client.ExecuteAsync(["ALTER SYSTEM RESET work_mem"], limit.Token);
+        await other.ExecuteAsync(["ALTER SYSTEM RESET work_mem"], limit.Token);
 
         Assert.Equal("the settings of the server", UnloggedState.FindChangedKind(before, await state.ReadAsync(limit.Token)));
         Assert.Equal("the settings of the server", UnloggedState.FindChangedKind(before, await state.ReadAsync(limit.Token)));

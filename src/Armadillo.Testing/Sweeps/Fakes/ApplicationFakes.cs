@@ -57,6 +57,11 @@ internal sealed class ApplicationFakes(TestCode code)
             obstacle ??= "the application may cast it to another of its interfaces";
         }
 
+        if (obstacle is null && code.IsCastByEndpoint(service, target))
+        {
+            obstacle = "an endpoint of the tests may cast it";
+        }
+
         if (obstacle is null)
         {
             return _proxies.GetOrCreateValue(target).GetOrAdd(service, _ => FakeProxy.Create(service, target, this));

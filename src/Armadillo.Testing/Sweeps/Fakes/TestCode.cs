@@ -25,6 +25,7 @@ internal sealed class TestCode
     private readonly AssemblyOwners _owners = new();
     private readonly ConcurrentDictionary<Assembly, bool> _areOfTests = [];
     private List<Type>? _parametersOfPipeline;
+    private List<(Type Service, Type Target)>? _castsOfEndpoints;
 
     public bool IsOfUser(Assembly assembly) => _owners.Get(assembly) == AssemblyOwner.Application;
 
@@ -73,7 +74,20 @@ internal sealed class TestCode
         return (isInTests || ApplicationThreads.Current is null ? ServiceUser.Test : ServiceUser.Application, isThroughTests);
     }
 
-    /// <summary>Returns the types that the middleware, controllers and filters of the tests get. No registration shows those.</summary>
+    /// <summary>Returns whether an endpoint that the tests map gets a service, and may cast it in a way that a proxy would fail.</summary>
+    public bool IsCastByEndpoint(Type service, object fake)
+    {
+        if (_castsOfEndpoints is not { } casts)
+        {
+            var assemblies = AppDomain.CurrentDomain.GetAssemblies().Where(Contains).Where(EndpointCasts.MayHaveEndpoints);
+            _castsOfEndpoints = casts = [.. EndpointCasts.Find(assemblies.SelectMany(ListTypes)).Distinct()];
+        }
+
+        return casts.Exists(cast => cast.Service == service && cast.Target.IsInstanceOfType(fake)
+            && (cast.Target == service || !cast.Target.IsAssignableFrom(service)));
+    }
+
+    /// <summary>Returns the types that the middleware, controllers, hubs, pages and filters of the tests get.</summary>
     public IEnumerable<Type> ListParametersOfPipeline() => _parametersOfPipeline ??=
     [
         .. from type in AppDomain.CurrentDomain.GetAssemblies().Where(Contains).SelectMany(ListTypes)
@@ -86,7 +100,8 @@ internal sealed class TestCode
     {
         for (var parent = type.BaseType; parent is not null; parent = parent.BaseType)
         {
-            if (parent.FullName == "Microsoft.AspNetCore.Mvc.ControllerBase")
+            if (parent.FullName is "Microsoft.AspNetCore.Mvc.ControllerBase" or "Microsoft.AspNetCore.Mvc.RazorPages.PageModel"
+                or "Microsoft.AspNetCore.SignalR.Hub")
             {
                 return true;
             }

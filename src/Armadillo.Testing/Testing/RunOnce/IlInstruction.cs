@@ -16,6 +16,9 @@ internal sealed record IlInstruction(OpCode Code, int Operand, MemberInfo? Membe
     /// <summary>Its position in bytes, as a stack frame reports it.</summary>
     public int Offset { get; init; }
 
+    /// <summary>The type to which it casts, or for which it tests; null for other instructions.</summary>
+    public Type? CastType { get; init; }
+
     /// <summary>The integer or Boolean constant that it loads; null for other instructions.</summary>
     public int? Constant
     {

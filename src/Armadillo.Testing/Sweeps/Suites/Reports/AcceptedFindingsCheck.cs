@@ -9,7 +9,7 @@ internal sealed class AcceptedFindingsCheck(SuiteLedger ledger, List<RouteRow> r
     /// <summary>The entries that are no longer needed, because their route has passed the sweep without them or no longer exists.</summary>
     public List<AcceptedFinding> Obsolete => field ??= [.. accepted.Unused.Where(IsObsolete)];
 
-    /// <summary>The entries of this shard that the run could not check, because the sweep of their route was incomplete or failed.</summary>
+    /// <summary>The entries of this shard that the run could not check, because their sweep was incomplete or failed.</summary>
     public IEnumerable<AcceptedFinding> Unchecked => accepted.Unused.Except(Obsolete).Except(OfOtherShards);
 
     /// <summary>The unused entries whose routes belong to other shards, wholly or in part.</summary>

@@ -1,13 +1,13 @@
-# The navigation of the site. Every page of this folder must be listed.
+# The navigation of the site. Every page of this folder and its subfolders must be listed.
 - name: Overview
   href: index.md
-- name: Getting started
+- name: Start
   expanded: true
   items:
     - name: README and installation
       href: ../README.md
     - name: Tutorial
-      href: sweeps/tutorial.md
+      href: start/first-cluster.md
     - name: Concepts
       href: start/concepts.md
     - name: Test frameworks
@@ -16,82 +16,103 @@
       href: start/migrating.md
     - name: Samples
       href: ../samples/README.md
-- name: Guides
+- name: Servers
   expanded: true
   items:
-    - name: Your application
-      href: servers/applications.md
-    - name: Systems
-      href: servers/systems.md
-    - name: Reset
-      href: data/reset.md
-    - name: Sweeps
-      href: sweeps/sweeps.md
-    - name: Sweeping an existing suite
-      href: sweeps/suite-sweep.md
-    - name: Faults
-      href: faults/faults.md
-    - name: Failure points
-      href: faults/failure-points.md
-    - name: Chaos runs
-      href: faults/chaos.md
-    - name: Failures
-      href: faults/failures.md
-- name: Reference
-  expanded: true
-  items:
-    - name: PostgreSQL
-      href: servers/postgres.md
-    - name: Application instances
-      href: servers/application-instances.md
-    - name: MariaDB and MySQL
-      href: servers/mariadb.md
-    - name: Migration folders
-      href: data/migration-folders.md
-    - name: MongoDB
-      href: servers/mongodb.md
-    - name: Redis
-      href: servers/redis.md
-    - name: RabbitMQ
-      href: servers/rabbitmq.md
     - name: ArangoDB
       href: servers/arangodb.md
     - name: ArangoDB clusters
       href: servers/cluster.md
     - name: The ArangoDB agency
       href: servers/agency.md
+    - name: PostgreSQL
+      href: servers/postgres.md
+    - name: MariaDB and MySQL
+      href: servers/mariadb.md
+    - name: MongoDB
+      href: servers/mongodb.md
+    - name: Redis
+      href: servers/redis.md
+    - name: RabbitMQ
+      href: servers/rabbitmq.md
     - name: Any server
       href: servers/any-server.md
-    - name: Containers
-      href: servers/containers.md
     - name: A cluster of your own
       href: servers/own-cluster.md
+    - name: Containers
+      href: servers/containers.md
+    - name: Systems
+      href: servers/systems.md
+    - name: Your application
+      href: servers/applications.md
+    - name: Application instances
+      href: servers/application-instances.md
     - name: Recipes
       href: servers/recipes.md
-    - name: Sharing
-      href: data/sharing.md
-    - name: Set-up of a class
-      href: data/class-set-up.md
+- name: Test data
+  expanded: true
+  items:
+    - name: The reset between tests
+      href: data/reset.md
     - name: Details of the reset
       href: data/reset-details.md
-    - name: Kinds of bugs, and their fixes
-      href: fixes.md
-    - name: How a sweep judges
-      href: sweeps/verdicts.md
-    - name: Details of sweeps
-      href: sweeps/sweep-details.md
-    - name: Chaos workloads
-      href: faults/workloads.md
+    - name: Migration folders
+      href: data/migration-folders.md
+    - name: Set-up of a class
+      href: data/class-set-up.md
+    - name: Sharing
+      href: data/sharing.md
+- name: Faults and failures
+  expanded: true
+  items:
+    - name: Failure points
+      href: faults/failure-points.md
+    - name: Faults
+      href: faults/faults.md
     - name: Crashes
       href: faults/crashes.md
+    - name: Inspecting a failed test
+      href: faults/failures.md
     - name: Monitoring
       href: faults/monitoring.md
-    - name: The armadillo command
-      href: reference/tool.md
+    - name: Chaos runs
+      href: faults/chaos.md
+    - name: Chaos workloads
+      href: faults/workloads.md
+- name: Sweeps
+  expanded: true
+  items:
+    - name: Tutorial
+      href: sweeps/tutorial.md
+    - name: Sweeps
+      href: sweeps/sweeps.md
+    - name: The race sweep
+      href: sweeps/races.md
+    - name: The lost-response sweep
+      href: sweeps/lost-responses.md
+    - name: The crash sweep
+      href: sweeps/crash-sweep.md
+    - name: Sweeping an existing suite
+      href: sweeps/suite-sweep.md
+    - name: The report of a suite
+      href: sweeps/suite-report.md
+    - name: How a sweep judges
+      href: sweeps/verdicts.md
+    - name: What a sweep has covered
+      href: sweeps/sweep-details.md
+    - name: Kinds of bugs, and their fixes
+      href: fixes.md
+- name: Reference
+  expanded: true
+  items:
+    - name: Glossary
+      href: reference/glossary.md
     - name: Configuration
       href: reference/configuration.md
     - name: Troubleshooting
       href: reference/troubleshooting.md
+    - name: The armadillo command
+      href: reference/tool.md
     - name: Platforms
       href: reference/platforms.md
     - name: Versions
@@ -100,13 +121,25 @@
       href: reference/measurements.md
     - name: Changelog
       href: ../CHANGELOG.md
-- name: Internals
+- name: Design
   expanded: true
   items:
     - name: Architecture
       href: architecture.md
     - name: Writing a kit
       href: design/writing-a-kit.md
+    - name: Class set-ups
+      href: design/class-set-ups.md
+    - name: Rules for migration folders
+      href: design/migration-rules.md
+    - name: Scheduling
+      href: design/scheduling.md
+    - name: Masks and reference runs
+      href: design/masks.md
+    - name: Kinds and source lines
+      href: design/diagnoses.md
+    - name: How requests are selected
+      href: design/selection.md
     - name: The emulator
       href: ../emulator/README.md
     - name: Contributing

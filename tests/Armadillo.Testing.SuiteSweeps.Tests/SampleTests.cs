@@ -46,6 +46,14 @@ public sealed partial class SampleTests(SampleRun run) : IClassFixture<SampleRun
     }
 
     [Fact]
+    public void The_manual_shows_an_excerpt_of_this_report()
+    {
+        var page = File.ReadAllText(Path.Combine(Checkout.Root, "docs", "sweeps", "suite-sweep.md"));
+
+        ShownOutput.AssertIsPartOf(run.Output, page.Split("```text\n")[1].Split("```")[0]);
+    }
+
+    [Fact]
     public async Task The_shards_together_have_the_rows_and_the_unneeded_entries_of_the_whole_run()
     {
         var (rows, unneeded) = (new List<string>(), new List<string>());

@@ -103,7 +103,7 @@ public sealed class CodeBlockTests
         List<string>? fewest = null;
         foreach (var (place, namespaces) in places.SelectMany(place => usings.Distinct().Select(namespaces => (place, namespaces))))
         {
-            var errors = project.Compile(CompleteFile(place, namespaces, earlierTypes));
+            var errors = project.Compile(CompleteFiles(place, namespaces, earlierTypes));
             if (errors.Count == 0)
             {
                 return null;
@@ -115,12 +115,14 @@ public sealed class CodeBlockTests
         return string.Join("; ", fewest!);
     }
 
-    private static string CompleteFile(string code, string usings, Dictionary<string, string> earlierTypes)
+    /// <summary>A block that is a whole file has its own directives, so the types that it uses go into a second file.</summary>
+    private static string[] CompleteFiles(string code, string usings, Dictionary<string, string> earlierTypes)
     {
         var declared = CSharpSyntaxTree.ParseText(code).GetRoot().DescendantNodes().OfType<BaseTypeDeclarationSyntax>().Select(type => type.Identifier.Text).ToHashSet();
         var others = FindUsedTypes(code, earlierTypes, declared);
         var framework = code.Contains("using NUnit.Framework;", StringComparison.Ordinal) ? "" : "using Xunit;";
-        return code.Contains("using Armadillo.Testing;", StringComparison.Ordinal) ? code
-            : $"{usings} {framework}\n{code}\n{string.Join('\n', others)}";
+        var header = $"{usings} {framework}\n";
+        var isWholeFile = code.Contains("using Armadillo.Testing;", StringComparison.Ordinal);
+        return [isWholeFile ? code : header + code, header + string.Join('\n', others)];
     }
 }

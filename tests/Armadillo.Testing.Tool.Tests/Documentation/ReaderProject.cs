@@ -50,11 +50,11 @@ internal sealed class ReaderProject
     /// <summary>The directives for a block that is not a whole file.</summary>
     public string Usings { get; }
 
-    /// <summary>Adds a file to the project.</summary>
+    /// <summary>Adds files to the project.</summary>
     /// <returns>The errors of the compiler.</returns>
-    public List<string> Compile(string source) =>
+    public List<string> Compile(IEnumerable<string> sources) =>
     [
-        .. _compilation.AddSyntaxTrees(CSharpSyntaxTree.ParseText(source)).GetDiagnostics()
+        .. _compilation.AddSyntaxTrees(sources.Select(source => CSharpSyntaxTree.ParseText(source))).GetDiagnostics()
             .Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error)
             .Select(diagnostic => diagnostic.GetMessage(CultureInfo.InvariantCulture)).Distinct(),
     ];

@@ -7,7 +7,7 @@ public sealed class RunningExampleTests
 
     public static TheoryData<string> Pages =>
     [
-        "README.md", "docs/fixes.md", "docs/data/class-set-up.md", .. Page.KitNames,
+        "README.md", "docs/fixes.md", "docs/data/class-set-up.md", "docs/data/reset.md", .. Page.KitNames,
         "docs/servers/arangodb.md", "docs/servers/cluster.md", "docs/servers/agency.md", "docs/servers/applications.md",
         "docs/servers/recipes.md", "docs/servers/application-instances.md",
         "docs/sweeps/tutorial.md", "docs/sweeps/races.md", "docs/sweeps/lost-responses.md", "docs/sweeps/crash-sweep.md",

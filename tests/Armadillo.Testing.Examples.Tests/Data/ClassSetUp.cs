@@ -1,0 +1,81 @@
+using Armadillo.Testing;
+using Armadillo.Testing.Postgres;
+using Npgsql;
+
+namespace Examples.Data;
+
+#region docs/data/class-set-up.md
+public sealed class Club() : PostgresFixture(SqlMigration.FromSql("CREATE TABLE members (name text)"))
+{
+    public object? Execute(string sql)
+    {
+        using var connection = new NpgsqlConnection(ConnectionString);
+        connection.Open();
+        using var command = new NpgsqlCommand(sql, connection);
+        return command.ExecuteScalar();
+    }
+}
+
+[CollectionDefinition("club")]
+public sealed class SharedClub : ICollectionFixture<Club>;
+
+public sealed class WithAda
+{
+    public WithAda(Club club) => club.Execute("INSERT INTO members VALUES ('Ada')");
+}
+
+[Collection("club")]
+public sealed class MemberTests(Club club) : IClassFixture<WithAda>
+{
+    [Theory]
+    [InlineData("Bob")]
+    [InlineData("Eve")]
+    public void Each_test_starts_with_Ada(string name)
+    {
+        club.Execute($"INSERT INTO members VALUES ('{name}')");
+
+        Assert.Equal(2L, club.Execute("SELECT count(*) FROM members"));
+    }
+}
+
+[Collection("club")]
+public sealed class EmptyClubTests(Club club)
+{
+    [Fact]
+    public void Another_class_does_not_see_Ada() => Assert.Equal(0L, club.Execute("SELECT count(*) FROM members"));
+}
+#endregion
+
+#region docs/data/class-set-up.md
+public sealed class WithCountries
+{
+    private static bool _isSeeded;
+
+    public WithCountries(Club club)
+    {
+        if (!_isSeeded)
+        {
+            club.Execute("CREATE TABLE countries AS SELECT 'DE' AS code");    // for every class with this fixture
+            _isSeeded = true;
+        }
+
+        club.Execute("INSERT INTO members VALUES ('Ada')");                   // for this class only
+    }
+}
+#endregion
+
+[Collection("club")]
+public sealed class AddressTests(Club club) : IClassFixture<WithCountries>
+{
+    [Fact]
+    public void The_class_has_the_countries_and_one_member() =>
+        Assert.Equal(1L, club.Execute("SELECT count(*) FROM countries, members"));
+}
+
+[Collection("club")]
+public sealed class ShippingTests(Club club) : IClassFixture<WithCountries>
+{
+    [Fact]
+    public void The_class_has_the_countries_and_one_member() =>
+        Assert.Equal(1L, club.Execute("SELECT count(*) FROM countries, members"));
+}

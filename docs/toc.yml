@@ -136,7 +136,7 @@
       href: design/scheduling.md
     - name: Masks and reference runs
       href: design/masks.md
-    - name: Kinds and source lines
+    - name: Kinds of bugs and source lines
       href: design/diagnoses.md
     - name: How requests are selected
       href: design/selection.md

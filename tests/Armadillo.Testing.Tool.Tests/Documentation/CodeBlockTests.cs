@@ -78,16 +78,21 @@ public sealed class CodeBlockTests
     }
 
     /// <summary>Tries the places that a block can be meant for: a file, a class, a method, or one expression a line.</summary>
+    /// <remarks>In a method, a variable such as <c>bank</c> can stand for the page's fixture <c>Bank</c>.</remarks>
     /// <returns>The errors of the place where it has the fewest; null when it compiles somewhere.</returns>
     private static string? FindProblem(ReaderProject project, string code, Dictionary<string, string> earlierTypes)
     {
         var lines = code.Split('\n').Where(line => line.Trim().Length > 0).Select(line => line.Split("//")[0].TrimEnd().EndsWith(';') ? line : $"_ = new object?[] {{ {line}\n }};");
+        var fixtures = earlierTypes.Keys.Select(type => (Type: type, Variable: type.ToLowerInvariant()))
+            .Where(fixture => code.Contains($"await {fixture.Variable}.", StringComparison.Ordinal))
+            .Select(fixture => $"{fixture.Type} {fixture.Variable}");
         string[] places =
         [
             code,
             $"partial class Place {{ {code} }}",
             $"partial class Place {{ async Task RunAsync() {{ await Task.CompletedTask; {code} }} }}",
             $"partial class Place {{ async Task RunAsync() {{ await Task.CompletedTask; {string.Join('\n', lines)} }} }}",
+            $"class Test({string.Join(", ", fixtures)}) {{ async Task RunAsync() {{ {code} }} }}",
             $"class Cluster : ClusterFixture {{ {code} }}",
             $"class Server() : ServerFixture(\"server\") {{ {code} }}",
             $"class Database() : PostgresFixture {{ {code} }}",

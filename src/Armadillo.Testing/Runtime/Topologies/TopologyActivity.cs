@@ -133,7 +133,7 @@ internal sealed class TopologyActivity(Topology topology)
         {
             _heartbeats = _heartbeats.Union(result.NewHeartbeats);
             var names = topology.HideSecrets(string.Join("; ", result.NewHeartbeats));
-            lines.Add($"waits for an idle system ignore what has kept repeating since the start: {names}");
+            lines.Add($"note: the library's waits for an idle system ignore what has kept repeating since the start: {names}");
         }
 
         return lines;

@@ -6,7 +6,7 @@ namespace Examples.Postgres.SqlFiles;
 #region docs/servers/postgres.md
 public sealed class Shop() : PostgresFixture([
     .. SqlMigration.FromDirectory("migrations"),
-    SqlMigration.FromFile("dump.sql"),                    // run by psql, also for pg_dump --no-owner --no-privileges --no-comments
+    SqlMigration.FromFile("dump.sql"),    // may be the output of pg_dump --no-owner --no-privileges --no-comments
     SqlMigration.FromSql("INSERT INTO countries VALUES ('DE')")]);
 #endregion
 

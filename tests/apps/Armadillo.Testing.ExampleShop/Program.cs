@@ -6,6 +6,12 @@ using StackExchange.Redis;
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddSingleton(_ => NpgsqlDataSource.Create(builder.Configuration.GetConnectionString("Shop")!));
 builder.Services.AddSingleton<Orders>();
+var hasPayouts = builder.Configuration.GetValue<bool>("HasPayouts");
+if (hasPayouts)
+{
+    Payouts.AddServices(builder.Services);
+}
+
 var app = builder.Build();
 var orders = app.Services.GetRequiredService<Orders>();
 await orders.MigrateAsync();
@@ -29,6 +35,11 @@ if (app.Configuration.GetValue<bool>("VouchersHaveRace"))
 else
 {
     Vouchers.MapFixed(app);
+}
+
+if (hasPayouts)
+{
+    Payouts.Map(app);
 }
 
 await app.RunAsync();

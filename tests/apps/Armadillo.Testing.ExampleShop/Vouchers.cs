@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace ExampleShop;
 
-/// <summary>The endpoint of the tutorial, before and after its fix.</summary>
+/// <summary>The endpoint of the tutorial before and after its fix, and those that the other pages about sweeps add.</summary>
 internal static class Vouchers
 {
     public static void MapWithRace(WebApplication app)
@@ -33,6 +33,17 @@ internal static class Vouchers
                 INSERT INTO credits (voucher) SELECT id FROM won
                 """);
             return await redeem.ExecuteNonQueryAsync() == 1 ? Results.Ok() : Results.Conflict();
+        });
+        app.MapPost("/vouchers", async (NpgsqlDataSource db) =>
+        {
+            await using var create = db.CreateCommand("INSERT INTO vouchers (id) SELECT max(id) + 1 FROM vouchers RETURNING id");
+            return Results.Created($"/vouchers/{await create.ExecuteScalarAsync()}", null);
+        });
+        app.MapGet("/vouchers/uncredited", async (NpgsqlDataSource db) =>
+        {
+            await using var count = db.CreateCommand(
+                "SELECT count(*) FROM vouchers WHERE redeemed AND id NOT IN (SELECT voucher FROM credits)");
+            return await count.ExecuteScalarAsync();
         });
     }
 }

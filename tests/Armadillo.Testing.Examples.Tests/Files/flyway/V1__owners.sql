@@ -1,0 +1,1 @@
+CREATE TABLE owners AS SELECT '${owner}' AS name;

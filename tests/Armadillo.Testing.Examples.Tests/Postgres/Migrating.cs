@@ -1,0 +1,81 @@
+using Armadillo.Testing.Postgres;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Mvc.Testing;
+using Npgsql;
+
+namespace Examples.Postgres.Migrating;
+
+public sealed class FromTestcontainersTests
+{
+    #region docs/start/migrating.md
+    private readonly PostgresFixture _postgres = new() { InitialSpec = new() { Database = "shop", User = "clerk", Superuser = true } };
+    #endregion
+
+    [Fact]
+    public async Task The_server_has_the_names_of_the_container()
+    {
+        await using var postgres = _postgres;
+        await postgres.StartAsync();
+        await using var source = NpgsqlDataSource.Create(postgres.ConnectionString);
+        await using var names = source.CreateCommand("SELECT current_user || '@' || current_database()");
+
+        Assert.Equal("clerk@shop", await names.ExecuteScalarAsync());
+    }
+}
+
+public sealed class MigratesAtStartupTests
+{
+    #region docs/start/migrating.md
+    private readonly PostgresFixture _postgres = new()
+    {
+        BaselineApplication = db => new WebApplicationFactory<Program>()
+            .WithWebHostBuilder(builder => builder.UseSetting("ConnectionStrings:Shop", db.ConnectionString)),
+    };
+    #endregion
+
+    [Fact]
+    public async Task The_baseline_has_the_tables_of_the_application()
+    {
+        await using var postgres = _postgres;
+        await postgres.StartAsync();
+        await using var source = NpgsqlDataSource.Create(postgres.ConnectionString);
+        await using var count = source.CreateCommand("SELECT count(*) FROM orders");
+
+        Assert.Equal(0L, await count.ExecuteScalarAsync());
+    }
+}
+
+#region docs/start/migrating.md
+public sealed class ShopHost : WebApplicationFactory<Program>, IAsyncLifetime
+{
+    private readonly PostgresFixture _postgres = new();
+
+    public async Task InitializeAsync()
+    {
+        await _postgres.StartAsync();
+        StartServer();
+        await _postgres.CaptureBaselineAsync();
+    }
+
+    public Task ResetAsync() => _postgres.ResetAsync();
+
+    Task IAsyncLifetime.DisposeAsync() => _postgres.DisposeAsync().AsTask();
+
+    protected override void ConfigureWebHost(IWebHostBuilder builder) =>
+        builder.UseSetting("ConnectionStrings:Shop", _postgres.ConnectionString);
+}
+#endregion
+
+public sealed class OwnResetTests(ShopHost shop) : IClassFixture<ShopHost>
+{
+    [Fact]
+    public async Task A_reset_removes_the_order()
+    {
+        using var client = shop.CreateClient();
+        (await client.PostAsync("/orders", null)).EnsureSuccessStatusCode();
+
+        await shop.ResetAsync();
+
+        Assert.Equal("0", await client.GetStringAsync("/orders"));
+    }
+}
